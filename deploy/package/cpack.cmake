@@ -8,5 +8,6 @@ set(CPACK_DEB_COMPONENT_INSTALL OFF)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION web)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
+set(CMAKE_FIND_USE_CMAKE_SYSTEM_PATH OFF) # tools come from PATH alone, so that a test can take them away
 set(CPACK_DEBIAN_COMPRESSION_TYPE zstd) # a tenth of the time that xz takes, for a tenth more
 set(CPACK_STRIP_FILES OFF) # they are already
