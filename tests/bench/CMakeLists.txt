@@ -1,5 +1,5 @@
-# Benchmarks print ratios against a named peer or a raw limit, measured in the same run. Whoever runs them names these targets
-# (tests/bench/run, tests/run --long).
+# Benchmarks print ratios against a named peer or a raw limit, measured in the same run. The target bench_programs
+# builds what they start beside the daemons.
 if(BUILD_TESTING)
   add_executable(bench_messaging EXCLUDE_FROM_ALL messaging.cpp)
   target_link_libraries(bench_messaging PRIVATE coursegate_outbox coursegate_amqp coursegate_db coursegate_events
@@ -12,4 +12,8 @@ if(BUILD_TESTING)
   target_link_libraries(bench_purchases PRIVATE billing-lib)
   add_executable(bench_tasks EXCLUDE_FROM_ALL tasks.cpp)
   target_link_libraries(bench_tasks PRIVATE fulfilment-lib)
+  add_custom_target(bench_programs DEPENDS bench_messaging bench_web_load bench_inner bench_purchases bench_tasks)
+  foreach(target bench_messaging bench_inner bench_purchases bench_tasks)
+    coursegate_use_precompiled(${target})
+  endforeach()
 endif()

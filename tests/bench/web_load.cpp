@@ -10,6 +10,7 @@
 //   bench_web_load pages PORT PATH COOKIES PAGES SECONDS
 //       That many pages which are open and looked at, as the site's script keeps them (moves.js): a stream each, which
 //       comes back when it breaks, and another look at PATH when the stream says so and now and then.
+//       SIGTERM ends them before their time.
 //
 // Prints one line of JSON, and ends with 1 when an answer was an error or a stream ended.
 #include <fmt/format.h>
@@ -23,6 +24,8 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cmath>
+#include <csignal>
 #include <cstdlib>
 #include <cstring>
 #include <deque>
@@ -35,6 +38,9 @@ namespace {
 
 using steady = std::chrono::steady_clock;
 using milliseconds = std::chrono::duration<double, std::milli>;
+
+constexpr std::chrono::seconds patience{30}; // for a first answer
+volatile std::sig_atomic_t is_told_to_end = 0;
 
 // Less than 0 where nobody listens. `from`: the last byte of 127.0.1.x, one may have 2,000 connections; 0: any.
 int try_connection(int port, int from)
@@ -133,12 +139,13 @@ public:
         }
     }
 
-    void run(std::chrono::seconds lasts)
+    void run(std::chrono::milliseconds lasts)
     {
         began_ = steady::now();
         const auto end = began_ + lasts;
         std::vector<epoll_event> ready(all_.size());
-        for (auto now = began_; now < end; now = steady::now()) {
+        // A short run on a busy machine goes on until its first answer.
+        for (auto now = began_; now < (times_.count() > 0 ? end : end + patience); now = steady::now()) {
             send_due(now);
             const auto wait = std::chrono::nanoseconds(
                 std::clamp<steady::duration>(next_due() - now, {}, std::chrono::milliseconds(100)));
@@ -255,7 +262,7 @@ milliseconds time_of_day(std::string_view text)
 }
 
 int follow_streams(int port, const std::string& path, const std::string& token, std::size_t count,
-    std::chrono::seconds lasts)
+    std::chrono::milliseconds lasts)
 {
     constexpr std::string_view mark = "\"time\":\"";
     constexpr std::size_t whole = mark.size() + 27;
@@ -332,11 +339,12 @@ public:
         }
     }
 
-    void run(std::chrono::seconds lasts)
+    void run(std::chrono::milliseconds lasts)
     {
         const auto end = steady::now() + lasts;
         std::vector<epoll_event> ready(1024);
-        for (auto now = steady::now(); now < end; now = steady::now()) {
+        std::signal(SIGTERM, [](int) { is_told_to_end = 1; });
+        for (auto now = steady::now(); now < end && is_told_to_end == 0; now = steady::now()) {
             for (std::size_t i = 0; i < all_.size(); ++i)
                 tend(i, now);
             const int count = ::epoll_wait(epoll_, ready.data(), static_cast<int>(ready.size()), 20);
@@ -461,7 +469,7 @@ int main(int argc, char** argv)
     ::setrlimit(RLIMIT_NOFILE, &files);
     const int port = std::atoi(words[1].c_str());
     const auto count = std::stoul(words[4]);
-    const std::chrono::seconds lasts(std::atoi(words[5].c_str()));
+    const std::chrono::milliseconds lasts(std::lround(1000 * std::stod(words[5])));
     if (words[0] == "streams")
         return follow_streams(port, words[2], words[3], count, lasts);
     if (words[0] == "pages") {

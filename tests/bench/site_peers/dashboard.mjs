@@ -1,6 +1,7 @@
 // What students are told of their courses, as a good Node developer would read it from the same database: a pool, prepared
 // statements. It knows less than the real one: no rules, no manual orders, one language. Both peers written in Node use it.
 import pg from 'pg';
+import {text} from './texts.mjs';
 
 pg.types.setTypeParser(pg.types.builtins.INT8, Number);
 export const pool = new pg.Pool({connectionString: process.env.DATABASE_URL});
@@ -25,40 +26,42 @@ select s.module_id, s.module_title, s.lesson_id, s.lesson_title, p.passed, p.ste
  where s.course_id = $1 and not s.vanished
  order by s.module_position, s.lesson_position`};
 
-const says = {
-  confirmed: r => ['open', 'open', `The video of “${r.lesson_title}” is open.`, ''],
-  asked: r => ['moving', 'on its way', `The video of “${r.lesson_title}” is being opened right now.`,
-    'Reload the page in a minute.'],
-  failed: r => ['locked', 'locked',
-    `The video of “${r.lesson_title}” could not be opened, and the author has to put it right.`,
-    'Write to the author of the course on Stepik.'],
-  no_video: r => ['locked', 'locked', `“${r.lesson_title}” has no video yet.`,
-    'Go on with the course: the video opens by itself as soon as the author adds it.'],
-  not_passed: r => ['locked', 'locked',
-    `The video opens when all tasks of “${r.lesson_title}” are solved: ${r.steps_passed} of ${r.steps_total} so far.`,
-    `Solve step ${r.next_step} of this lesson on Stepik.`],
+const nothing = () => '';
+const says = { // state, its word, the reason, what to do
+  confirmed: ['open', text('open'), text('The video of “{lesson}” is open.'), nothing],
+  asked: ['moving', text('on its way'), text('The video of “{lesson}” is being opened right now.'), text('Reload the page in a minute.')],
+  failed: ['locked', text('locked'), text('The video of “{lesson}” could not be opened, and the author has to put it right.'),
+    text('Write to the author of the course on Stepik.')],
+  no_video: ['locked', text('locked'), text('“{lesson}” has no video yet.'),
+    text('Go on with the course: the video opens by itself as soon as the author adds it.')],
+  not_passed: ['locked', text('locked'), text('The video opens when all tasks of “{lesson}” are solved: {passed} of {total} so far.'),
+    text('Solve step {step} of this lesson on Stepik.')],
 };
+const lessonsPassed = text('Passed {passed} of {n} lesson');
+const videosOpen = text('{n} video open');
+const justNow = text('just now');
+const secondsAgo = text('{n} second ago');
+const minutesAgo = text('{n} minute ago');
+const wereRead = text('Your results were read from Stepik {when}.');
+const areOld = text("Stepik can't be read at the moment; your results are those of {when}.");
 
-const plural = (n, one) => `${n} ${one}${n === 1 ? '' : 's'}`;
-const progress = c => `Passed ${c.passed} of ${plural(c.passable, 'lesson')} · ${plural(c.open, 'video')} open`;
+const progress = c => `${lessonsPassed({passed: c.passed, n: c.passable})} · ${videosOpen({n: c.open})}`;
 
 function lessonOf(courseId, r) {
-  const [state, state_word, sentence, action] = says[r.grant_state ?? (r.boom_media ? 'not_passed' : 'no_video')](r);
+  const [state, word, reason, action] = says[r.grant_state ?? (r.boom_media ? 'not_passed' : 'no_video')];
+  const places = {lesson: r.lesson_title, passed: r.steps_passed, total: r.steps_total, step: r.next_step};
   const stepik = process.env.STEPIK_URL;
   const link = r.grant_state === 'failed' ? `${stepik}/course/${courseId}`
     : r.grant_state === null && r.next_step ? `${stepik}/lesson/${r.lesson_id}/step/${r.next_step}` : null;
-  return {course_id: courseId, lesson_id: r.lesson_id, title: r.lesson_title, path: `/lessons/${r.lesson_id}`, state, state_word,
-    sentence, action, link};
+  return {course_id: courseId, lesson_id: r.lesson_id, title: r.lesson_title, path: `/lessons/${r.lesson_id}`, state,
+    state_word: word(), sentence: reason(places), action: action(places), link};
 }
 
 async function courseOf(user, c) {
   const seconds = Math.floor((Date.now() - c.last_read_at) / 1000);
-  const ago = seconds < 10 ? 'just now'
-    : `${seconds < 60 ? plural(seconds, 'second') : plural(Math.floor(seconds / 60), 'minute')} ago`;
-  const out = {course_id: c.course_id, title: c.title, last_read_at: c.last_read_at,
-    fresh: c.ok ? `Your results were read from Stepik ${ago}.`
-      : `Stepik can't be read at the moment; your results are those of ${ago}.`,
-    may_check: true, check: '', progress: '', passed: 0, passable: 0, open: 0, modules: []};
+  const when = seconds < 10 ? justNow() : seconds < 60 ? secondsAgo({n: seconds}) : minutesAgo({n: Math.floor(seconds / 60)});
+  const out = {course_id: c.course_id, title: c.title, last_read_at: c.last_read_at, fresh: (c.ok ? wereRead : areOld)({when}),
+    may_check: true, check: '', end: '', progress: '', passed: 0, passable: 0, open: 0, modules: []};
   const {rows} = await pool.query({...lessons, values: [c.course_id, user.stepik_user_id, user.id]});
   for (const r of rows) {
     let module = out.modules.at(-1);

@@ -1,6 +1,7 @@
 // The student's dashboard in JSON as a good Fastify developer would write it, without a log line per request. tests/bench/site
 // starts it.
 import {createHash} from 'node:crypto';
+import {readFileSync} from 'node:fs';
 import fastify from 'fastify';
 import {dashboardOf, pool} from './dashboard.mjs';
 
@@ -9,8 +10,14 @@ select u.id, u.stepik_user_id, u.locale
   from accounts.sessions s join accounts.users u on u.id = s.user_id
  where s.token_hash = $1 and s.expires_at > now()`};
 
+// Our own schema of the answer: Fastify writes the JSON by it, and refuses an answer that lacks a required field.
+const api = JSON.parse(readFileSync(process.env.API_SCHEMA, 'utf8'));
+const withoutReferences = schema => JSON.parse(JSON.stringify(schema), (_, value) =>
+  value?.$ref ? withoutReferences(api.components.schemas[value.$ref.split('/').at(-1)]) : value);
+const answer = withoutReferences(api.paths['/v1/me/dashboard'].get.responses[200].content['application/json'].schema);
+
 const app = fastify();
-app.get('/v1/me/dashboard', async (request, reply) => {
+app.get('/v1/me/dashboard', {schema: {response: {200: answer}}}, async (request, reply) => {
   const token = /(?:^|; *)__Host-session=([0-9a-f]{64})/.exec(request.headers.cookie ?? '')?.[1] ?? '';
   const found = await pool.query({...session, values: [createHash('sha256').update(token).digest()]});
   return found.rows[0] ? dashboardOf(found.rows[0])

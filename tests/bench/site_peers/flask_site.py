@@ -1,7 +1,9 @@
 """The student's dashboard as a good Flask developer would write it: persistent connection, three statements, Jinja2.
 tests/bench/site runs it under gunicorn. It knows less than the real one: no rules, no manual orders, one language."""
 import hashlib
+import json
 import os
+import pathlib
 from datetime import datetime, timezone
 
 import psycopg2
@@ -12,6 +14,7 @@ app = Flask(__name__, template_folder=".")
 app.jinja_env.trim_blocks = app.jinja_env.lstrip_blocks = True
 connection = None
 STEPIK_URL = os.environ["STEPIK_URL"]
+CATALOGUE = json.loads(pathlib.Path(os.environ["TEXTS"]).read_text())  # Coursegate's own (tests/bench/peers.py)
 
 SESSION = """
 select u.id, u.stepik_user_id, u.email, u.first_name
@@ -39,14 +42,14 @@ select s.module_id, s.module_title, s.lesson_id, s.lesson_title, p.passed, p.ste
  order by s.module_position, s.lesson_position"""
 
 SAYS = {  # state, its word, the reason, what to do
-    "confirmed": ("open", "open", "The video of “{lesson_title}” is open.", ""),
-    "asked": ("moving", "on its way", "The video of “{lesson_title}” is being opened right now.",
+    "confirmed": ("open", "open", "The video of “{lesson}” is open.", ""),
+    "asked": ("moving", "on its way", "The video of “{lesson}” is being opened right now.",
               "Reload the page in a minute."),
-    "failed": ("locked", "locked", "The video of “{lesson_title}” could not be opened, and the author has to put it right.",
+    "failed": ("locked", "locked", "The video of “{lesson}” could not be opened, and the author has to put it right.",
                "Write to the author of the course on Stepik."),
-    "no_video": ("locked", "locked", "“{lesson_title}” has no video yet.",
+    "no_video": ("locked", "locked", "“{lesson}” has no video yet.",
                  "Go on with the course: the video opens by itself as soon as the author adds it."),
-    None: ("locked", "locked", "Solve all tasks, and the video opens: {steps_passed} of {steps_total} so far.", "Solve on Stepik"),
+    None: ("locked", "locked", "Solve all tasks, and the video opens: {passed} of {total} so far.", "Solve on Stepik"),
 }
 
 
@@ -60,28 +63,27 @@ def rows(statement, values):
         return cursor.fetchall()
 
 
-def plural(n, one):
-    return f"{n} {one}{'' if n == 1 else 's'}"
-
-
-def count(of, lessons):
-    return f"Passed {of['passed']} of {plural(lessons, 'lesson')} · {plural(of['open'], 'video')} open"
+@app.template_global()
+def say(key, **places):
+    """The catalogue's text with its places filled; `n` chooses the plural form. KeyError where the catalogue lacks the key."""
+    return CATALOGUE[key][0 if places.get("n") == 1 else -1].format_map(places)
 
 
 def read_course(user, course):
     seconds = int((datetime.now(timezone.utc) - course["last_read_at"]).total_seconds())
-    ago = "just now" if seconds < 10 else plural(seconds, "second") + " ago" if seconds < 60 else plural(seconds // 60, "minute") + " ago"
+    when = say("just now") if seconds < 10 else say("{n} second ago", n=seconds) if seconds < 60 else say("{n} minute ago", n=seconds // 60)
     out = {"course_id": course["course_id"], "title": course["title"], "passed": 0, "open": 0, "lessons": 0, "modules": [],
-           "fresh": f"Your results were read from Stepik {ago}." if course["ok"] else
-                    f"Stepik can't be read at the moment; your results are those of {ago}."}
+           "fresh": say("Your results were read from Stepik {when}." if course["ok"] else
+                        "Stepik can't be read at the moment; your results are those of {when}.", when=when)}
     for row in rows(LESSONS, {**user, **course}):
         if not out["modules"] or out["modules"][-1]["module_id"] != row["module_id"]:
             out["modules"].append({"module_id": row["module_id"], "title": row["module_title"], "passed": 0, "open": 0,
                                    "unfolded": False, "lessons": []})
         module = out["modules"][-1]
         state, word, sentence, action = SAYS[row["grant_state"] or (None if row["boom_media"] else "no_video")]
-        lesson = {"lesson_id": row["lesson_id"], "title": row["lesson_title"], "state": state, "state_word": word,
-                  "sentence": sentence.format(**row), "action": action.format(**row), "link": None,
+        lesson = {"lesson_id": row["lesson_id"], "title": row["lesson_title"], "state": state, "state_word": say(word),
+                  "sentence": say(sentence, lesson=row["lesson_title"], passed=row["steps_passed"], total=row["steps_total"]),
+                  "action": action and say(action), "link": None,
                   "steps_passed": row["steps_passed"], "steps_total": row["steps_total"]}
         if row["grant_state"] is None and row["next_step"]:
             lesson["link"] = f"{STEPIK_URL}/lesson/{row['lesson_id']}/step/{row['next_step']}"
@@ -98,7 +100,7 @@ def read_course(user, course):
     if "next" not in out:
         out["modules"][0]["unfolded"] = True
     out.setdefault("card", out.get("next", out["modules"][0]["lessons"][0]))
-    out["progress"] = count(out, out["lessons"])
+    out["progress"] = say("Passed {passed} of {n} lesson", passed=out["passed"], n=out["lessons"]) + " · " + say("{n} video open", n=out["open"])
     return out
 
 

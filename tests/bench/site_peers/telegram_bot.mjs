@@ -3,20 +3,27 @@
 import {run, sequentialize} from '@grammyjs/runner';
 import {Bot} from 'grammy';
 import {dashboardOf, pool} from './dashboard.mjs';
+import {text} from './texts.mjs';
 
 const person = {name: 'person', text: 'SELECT id, stepik_user_id, locale FROM accounts.users WHERE telegram_id = $1'};
-const escaped = text => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
-const press = (text, data) => [{text, callback_data: data}];
+const escaped = words => words.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+const press = (label, data) => ({text: label, callback_data: data});
+const [myVideos, allModules, checkMe, comesNext, finished, notWatched] =
+  ['My videos', 'All modules', 'Check me now', 'Next:', 'Course finished!', 'You have not watched this one yet'].map(key => text(key)());
 
 function menu({courses: [course], next}) {
-  const rows = [[{text: '🎬 My videos', callback_data: 'my'}, {text: '📂 All modules', callback_data: `back_${course.course_id}_1`}]];
-  let text = `📚 <b>${escaped(course.title)}</b>\n${course.progress}`;
-  if (next) {
-    text += `\n\n👉 Next: <b>${escaped(next.title)}</b>\n${escaped(next.action)}`;
-    rows.unshift(press(`👉 ${next.title}`, `lesson_${course.course_id}_${next.lesson_id}`));
+  const id = course.course_id;
+  const rows = [[press(`🎬 ${myVideos}`, 'my'), press(`📂 ${allModules}`, `back_${id}_1`)], [press(`🔄 ${checkMe}`, `check_${id}`)]];
+  let html = `📚 <b>${escaped(course.title)}</b>\n${course.progress}`;
+  if (course.passed === course.passable) {
+    const first = course.modules.flatMap(m => m.lessons).find(l => l.state === 'open'); // the benchmark's students watch nothing
+    html += `\n\n🎉 <b>${finished}</b>\n${notWatched}: <b>${escaped(first.title)}</b>`;
+    rows.unshift([press(`▶️ ${first.title}`, `lesson_${id}_${first.lesson_id}`)]);
+  } else if (next) {
+    html += `\n\n👉 ${comesNext} <b>${escaped(next.title)}</b>\n${escaped(next.action)}`;
+    rows.unshift([press(`👉 ${next.title}`, `lesson_${id}_${next.lesson_id}`)]);
   }
-  rows.push(press('🔄 Check me now', `check_${course.course_id}`));
-  return [text, {parse_mode: 'HTML', reply_markup: {inline_keyboard: rows}}];
+  return [html, {parse_mode: 'HTML', reply_markup: {inline_keyboard: rows}}];
 }
 
 const bot = new Bot(process.env.BOT_TOKEN, {client: {apiRoot: process.env.TELEGRAM_API_URL}});

@@ -1,0 +1,64 @@
+"""Starts the peers: the programs in site_peers/ that ours are measured against.
+
+A peer gets our English catalogue and our API's schema as files, so it keeps no copy of them that could grow old:
+TEXTS names {key: [singular, plural…]}, and API_SCHEMA names proto-schemas/http/openapi.yaml as JSON."""
+import contextlib
+import gettext
+import io
+import json
+import os
+import subprocess
+
+import yaml
+from world import ROOT, Failed, call, eventually, free_port
+
+FOLDER = ROOT / "tests/bench/site_peers"
+
+
+def gunicorn(app):
+    """The command for a Flask application, with as many workers as gunicorn's documentation advises."""
+    return "gunicorn", "--workers", 2 * os.cpu_count() + 1, "--bind", "127.0.0.1:{port}", app
+
+
+def texts_and_schema(world):
+    """Writes the two files, and returns the settings that name them."""
+    joined = subprocess.run(["msgcat", "--use-first", *ROOT.glob("libs/texts/po/en.po"), *ROOT.glob("services/*/po/en.po")],
+                            check=True, capture_output=True).stdout
+    compiled = subprocess.run(["msgfmt", "-o", "-", "-"], input=joined, check=True, capture_output=True).stdout
+    texts = {}
+    for key, form in gettext.GNUTranslations(io.BytesIO(compiled))._catalog.items():  # the key of a plural form is (text, number)
+        texts.setdefault(key if isinstance(key, str) else key[0], []).append(form)
+    schema = yaml.load((ROOT / "proto-schemas/http/openapi.yaml").read_text(encoding="utf-8"), yaml.CSafeLoader)
+    files = {"TEXTS": world.log_dir / "texts.json", "API_SCHEMA": world.log_dir / "openapi.json"}
+    files["TEXTS"].write_text(json.dumps(texts))
+    files["API_SCHEMA"].write_text(json.dumps(schema, default=str))
+    return files
+
+
+@contextlib.contextmanager
+def running(world, name, command, **settings):
+    """Yields the process. Its output goes to the world's log `name`, whose end is shown when the benchmark fails."""
+    with open(world.log_dir / f"{name}.log", "wb") as log:
+        process = subprocess.Popen(list(map(str, command)), cwd=FOLDER, stdout=log, stderr=log,
+                                   env={**os.environ, "NODE_ENV": "production", **{key: str(value) for key, value in settings.items()}})
+    try:
+        yield process
+    except Failed:
+        print(f"{name}'s log ends:\n{world.log_tail(name)}", flush=True)
+        raise
+    finally:
+        process.terminate()
+        process.wait()
+
+
+@contextlib.contextmanager
+def serving(world, name, command, **settings):
+    """An HTTP server on a free port, which it finds in PORT and as {port} in its command. Yields (port, pid) once it answers."""
+    port = free_port()
+    with running(world, name, [str(word).format(port=port) for word in command], PORT=port, **settings) as process:
+        def answers():
+            if process.poll() is not None:
+                raise Failed(f"{name} ended with {process.returncode}")
+            return call(f"http://127.0.0.1:{port}", "GET", "/nothing")[0] == 404
+        eventually(60, f"{name} answers", answers)
+        yield port, process.pid
