@@ -2,7 +2,32 @@
 
 #include <libpq-fe.h>
 
+#include <ctime>
+
 namespace coursegate::db {
+
+namespace {
+
+// libpq measures connect_timeout by time(). When that clock was set forward meanwhile, the timeout says nothing about
+// the server, and the connection is tried again.
+std::unique_ptr<pqxx::connection> connect_to(const std::string& options)
+{
+    for (;;) {
+        const auto began = std::chrono::steady_clock::now();
+        const auto began_by_time = std::time(nullptr);
+        try {
+            return std::make_unique<pqxx::connection>(options);
+        }
+        catch (const pqxx::broken_connection&) {
+            const std::chrono::seconds took_by_time{std::time(nullptr) - began_by_time};
+            const std::chrono::seconds rounding{2}; // time() counts whole seconds
+            if (took_by_time < std::chrono::steady_clock::now() - began + rounding)
+                throw;
+        }
+    }
+}
+
+} // namespace
 
 std::unique_ptr<pqxx::connection> entrance::pass(const std::string& options)
 {
@@ -12,7 +37,7 @@ std::unique_ptr<pqxx::connection> entrance::pass(const std::string& options)
             throw pqxx::broken_connection(refusal_);
     }
     try {
-        auto out = std::make_unique<pqxx::connection>(options);
+        auto out = connect_to(options);
         const std::lock_guard lock(mutex_);
         pause_.reset();
         return out;

@@ -1,0 +1,42 @@
+// libpq measures connect_timeout by time(), which this program can set forward.
+#include "pool_fixture.hpp"
+
+#include "coursegate/testkit/tcp_proxy.hpp"
+
+#include <catch2/catch.hpp>
+
+#include <atomic>
+#include <ctime>
+#include <future>
+
+using namespace coursegate;
+using namespace coursegate::db::tests;
+
+namespace {
+
+std::atomic<int> seconds_ahead{0};
+
+} // namespace
+
+extern "C" std::time_t time(std::time_t* copy) noexcept
+{
+    const auto now = std::chrono::system_clock::to_time_t(std::chrono::system_clock::now()) + seconds_ahead;
+    if (copy != nullptr)
+        *copy = now;
+    return now;
+}
+
+TEST_CASE("a clock that is set forward while a connection is being made is no timeout")
+{
+    fixture f;
+    testkit::tcp_proxy between(f.empty.url());
+    f.options.url = base::secret(between.url(f.empty.url()));
+    between.pause();
+    between.delay(20ms); // no answer is there when libpq first looks for it
+    auto connected = std::async(std::launch::async, [&] { db::session(f.options).execute_plain("select"); });
+    REQUIRE(testkit::eventually(20s, [&] { return between.accepted() > 0; }));
+    seconds_ahead = 12;
+    between.resume();
+    CHECK_NOTHROW(connected.get());
+    seconds_ahead = 0;
+}
