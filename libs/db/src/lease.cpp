@@ -7,10 +7,12 @@ namespace coursegate::db {
 namespace {
 
 // clock_timestamp(), not now(): the transaction may have begun, or waited for the row, long before. The term
-// stays while the holder stays, also over a pause in which nobody else took it.
+// stays while the holder stays, also over a pause in which nobody else took it. `not exists` spares those who do not
+// lead the row's lock, and with it a write to the disk each time they ask.
 constexpr statement take{"db.take_lease", R"(
     insert into leases as l (name, holder, term, held_until)
-    values ($1, $2, 1, clock_timestamp() + $3::bigint * interval '1 millisecond')
+    select $1, $2, 1, clock_timestamp() + $3::bigint * interval '1 millisecond'
+    where not exists (select from leases where name = $1 and holder <> $2 and held_until > clock_timestamp())
     on conflict (name) do update set
       term = case when l.holder = excluded.holder then l.term else l.term + 1 end,
       holder = excluded.holder,

@@ -49,21 +49,21 @@ struct fixture
 TEST_CASE("one holder at a time; the term grows with each change of holder")
 {
     fixture f;
-    const auto first = f.take("a", 10s);
+    const auto first = f.take("a", 1h);
     REQUIRE(first);
     CHECK(first->term == 1);
-    CHECK_FALSE(f.take("b", 10s));
+    CHECK_FALSE(f.take("b", 1h));
     const auto renewed = f.take("a", 100ms);
     REQUIRE(renewed);
     CHECK(renewed->term == 1);
     CHECK(f.leads(*first));
 
     std::optional<db::lease> second;
-    CHECK(testkit::eventually(20s, [&] { return (second = f.take("b", 10s)).has_value(); }));
+    CHECK(testkit::eventually(20s, [&] { return (second = f.take("b", 1h)).has_value(); }));
     CHECK(second->term == 2);
     CHECK_FALSE(f.leads(*first));
     CHECK(f.leads(*second));
-    CHECK_FALSE(f.take("a", 10s));
+    CHECK_FALSE(f.take("a", 1h));
 }
 
 TEST_CASE("a lease that ran out still fences while nobody else took it")
@@ -106,7 +106,7 @@ TEST_CASE("a new leader waits until the fenced work of the old one has ended")
         REQUIRE(db::still_leads(tx, *old));
         taker = std::thread([&] {
             fresh = other.transact(
-                [](db::transaction& inner) { return db::take_lease(inner, "sweep", "b", 10s); });
+                [](db::transaction& inner) { return db::take_lease(inner, "sweep", "b", 1h); });
             taken = true;
         });
         CHECK_FALSE(testkit::eventually(200ms, [&] { return taken.load(); }));
@@ -114,6 +114,18 @@ TEST_CASE("a new leader waits until the fenced work of the old one has ended")
     taker.join();
     REQUIRE(fresh);
     CHECK(fresh->term == 2);
+}
+
+TEST_CASE("who does not lead asks without writing")
+{
+    fixture f;
+    REQUIRE(f.take("a", 1h));
+    f.empty.owner().transact([](db::transaction& tx) {
+        CHECK_FALSE(db::take_lease(tx, "sweep", "b", 1h));
+        constexpr db::statement has_written{
+            "test.has_written", "select pg_current_xact_id_if_assigned() is not null as yes"};
+        CHECK_FALSE(db::get<bool>(tx.exec(has_written)[0], "yes"));
+    });
 }
 
 TEST_CASE("of many that try at once exactly one leads")
