@@ -26,6 +26,7 @@ void workers::start_calls(lane way, std::vector<call> calls)
 // buyers.asked_until passes and unclear_loop of some instance finds out. Never a blind second call.
 async::task<void> workers::make(call c)
 {
+    const auto awaited = awaited_.insert(c.buyer_id);
     call_result r;
     const auto way = c.way;
     access what = std::move(c.what);
@@ -77,6 +78,7 @@ async::task<void> workers::make(call c)
         unexpected.message = "the call failed unexpectedly";
         r.refused = unexpected;
     }
+    awaited_.erase(awaited);
     std::optional<std::chrono::milliseconds> rest;
     if (r.refused && r.refused->code == outcome::busy) {
         rest = std::clamp<std::chrono::milliseconds>(r.refused->wait.value_or(default_pause),

@@ -66,7 +66,8 @@ async::task<void> workers::read_back_one(unclear_list u)
     auto permit = co_await permit_for(u.way);
     if (!permit)
         co_return;
-    auto take = [this, &u](db::transaction& tx) { return take_unknown(tx, keys_, u); };
+    const std::vector<base::uuid> awaited(awaited_.begin(), awaited_.end());
+    auto take = [this, &u, &awaited](db::transaction& tx) { return take_unknown(tx, keys_, u, awaited); };
     const auto calls = co_await db_.transact(take);
     if (calls.empty())
         co_return;

@@ -21,9 +21,11 @@ call first_call_of(const batch& b, const student& s, const new_buyer& n, const c
     c.user_id = s.who.user_id;
     c.course_id = course.course_id;
     c.way = n.way;
-    c.replaces = std::any_of(s.grants.begin(), s.grants.end(), [&](const grant& g) {
-        return g.subscription == n.subscription && g.state == grant_state::confirmed;
-    });
+    // A buyer that was taken over is there before the plan that confirms its grant.
+    const auto is_here = [&](const auto& one) { return one.subscription == n.subscription; };
+    c.replaces = std::any_of(s.buyers.begin(), s.buyers.end(), is_here) ||
+                 std::any_of(s.grants.begin(), s.grants.end(),
+                     [&](const grant& g) { return is_here(g) && g.state == grant_state::confirmed; });
     c.what.api_key = api_key;
     c.what.subscription = n.subscription;
     c.what.media = n.boom_media;

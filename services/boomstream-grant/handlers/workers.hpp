@@ -41,10 +41,11 @@ struct worker_settings
 {
     budget_settings budget;
     std::chrono::milliseconds call_deadline{10'000}; // of one call to Boomstream
-    std::chrono::milliseconds poll{1'000};           // the truth behind the wake-ups
-    int students_at_once = 64;                       // fresh lane; backfill takes a quarter
-    int daily_audit_budget = 100;                    // repairs of a daily audit
-    int moves_at_once = 50;                          // old codes that are replaced at the same time
+    std::chrono::milliseconds lands_within{10'000}; // so long after its deadline a call may still take effect
+    std::chrono::milliseconds poll{1'000};          // the truth behind the wake-ups
+    int students_at_once = 64;                      // fresh lane; backfill takes a quarter
+    int daily_audit_budget = 100;                   // repairs of a daily audit
+    int moves_at_once = 50;                         // old codes that are replaced at the same time
 };
 
 // Must be registered before the pool starts. Outlives nothing it is given.
@@ -98,7 +99,7 @@ private:
     async::task<void> make(call c);
     async::task<void> settle(std::vector<call_result> results);
     void after(const settling& s);
-    std::chrono::milliseconds asked_for() const { return settings_.call_deadline + std::chrono::seconds(10); }
+    std::chrono::milliseconds asked_for() const { return settings_.call_deadline + settings_.lands_within; }
 
     // read_back.cpp
     async::task<std::chrono::microseconds> look_at_unclear();
@@ -136,7 +137,8 @@ private:
     async::together<call_result> answers_;
     async::gate calls_;
     std::set<std::pair<std::string, lane>>
-        reading_; // subscriptions whose list is being read, or waits for its turn
+        reading_;                       // subscriptions whose list is being read, or waits for its turn
+    std::multiset<base::uuid> awaited_; // buyers whose call is under way here
     std::map<std::int64_t, steady::time_point> noted_; // courses noted as good
     bool stopping_ = false;
     async::workers pictures_;          // that decode posters

@@ -31,10 +31,11 @@ constexpr db::statement leave_named{"access.leave_named",
     "insert into dirty (user_id, lane, since)"
     " select user_id, $3, since from unnest($1::uuid[], $2::timestamptz[]) as t (user_id, since)"};
 
-// With the account as it is now; without one the account's columns are NULL.
+// With the account as it is now; without one the account's columns are NULL. `at` is not now(): the transaction may be
+// older than the purchase that named the student, and the purchase would seem not to have begun.
 constexpr db::statement lock_students{"access.lock_students", R"(
     select s.user_id, s.stepik_user_id as known_stepik_user_id, s.linked_at, s.look_again_at,
-      s.reconciled_at < now() - interval '5 minutes' as looked_at_long_ago, now() as at,
+      s.reconciled_at < now() - interval '5 minutes' as looked_at_long_ago, clock_timestamp() as at,
       u.email, u.stepik_user_id, coalesce(u.has_code, false) as has_code, u.code_version
     from students s left join accounts.v_users u using (user_id)
     where s.user_id = any )" NAMED " order by s.user_id for update of s skip locked"};

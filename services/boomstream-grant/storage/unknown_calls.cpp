@@ -40,7 +40,7 @@ constexpr db::statement take_slot{"access.take_list_slot", R"(
 constexpr db::statement select_unknown_calls{"access.select_unknown_calls", R"(
     select buyer_id, flight, user_id, state, hash_box, ends_at, asked_until <= now() as certain, renew,
       moved_from is not null and state = 'asked' as moves, coalesce(reason = $3, false) as was_answered from buyers
-    where subscription_code = $1 and course_id = $2 and (asked_until <= now()
+    where subscription_code = $1 and course_id = $2 and (asked_until <= now() and buyer_id <> all($4::uuid[])
         or (read_from <= now() and asked_until is not null)))"};
 
 // Not in an early list: that proves nothing, the next one is read when asked_until has passed.
@@ -121,11 +121,12 @@ std::vector<unclear_list> find_unknown(db::transaction& tx, const base::keyring&
     return out;
 }
 
-std::vector<unknown_call> take_unknown(
-    db::transaction& tx, const base::keyring& keys, const unclear_list& list)
+std::vector<unknown_call> take_unknown(db::transaction& tx, const base::keyring& keys,
+    const unclear_list& list, const std::vector<base::uuid>& awaited)
 {
     std::vector<unknown_call> out;
-    const auto rows = tx.exec(select_unknown_calls, list.subscription, list.course_id, read_back_first);
+    const auto rows =
+        tx.exec(select_unknown_calls, list.subscription, list.course_id, read_back_first, awaited);
     if (rows.empty() || !take_list_slot(tx, list.subscription))
         return out;
     for (const auto& row : rows) {

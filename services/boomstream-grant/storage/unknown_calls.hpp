@@ -46,8 +46,10 @@ std::vector<unclear_list> find_unknown(db::transaction& tx, const base::keyring&
 
 // The calls that one listbuyers resolves; to be called when that call may go out at once, because it starts
 // the subscription's 5 s. Empty: somebody else was faster. A crash after it costs these 5 s.
-std::vector<unknown_call> take_unknown(
-    db::transaction& tx, const base::keyring& keys, const unclear_list& list);
+// `awaited`: buyers whose answers this process still waits for. Their asked_until passes early when the database's
+// clock is set forward, and they are left out.
+std::vector<unknown_call> take_unknown(db::transaction& tx, const base::keyring& keys,
+    const unclear_list& list, const std::vector<base::uuid>& awaited);
 
 // `there`: for each call, what the list says of it. nullopt: not in it.
 struct read_back

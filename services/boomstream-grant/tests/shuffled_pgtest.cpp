@@ -111,6 +111,18 @@ TEST_CASE("shuffled and doubled events end in the same state in the database and
                               : below(2) == 0 ? ugly::bad_gateway_after
                                               : ugly::cut_before);
 
+    // Unknown outcomes are read back when their time has run out: here after 3 s, by a clock that nobody sets.
+    auto looked_at = std::chrono::steady_clock::now();
+    w.sql("create table old_calls (buyer_id uuid, flight int)");
+    const auto end_old_calls = [&] {
+        if (std::chrono::steady_clock::now() - looked_at < 3s)
+            return;
+        w.sql(R"(
+    update access.buyers set asked_until = now() where asked_until > now() and (buyer_id, flight) in (table old_calls);
+    delete from old_calls;
+    insert into old_calls select buyer_id, flight from access.buyers where asked_until is not null)");
+        looked_at = std::chrono::steady_clock::now();
+    };
     w.play(
         [&]() -> async::task<void> {
             for (const auto& t : all)
@@ -118,9 +130,7 @@ TEST_CASE("shuffled and doubled events end in the same state in the database and
             co_await w.until(
                 "every history has come to its end",
                 [&] {
-                    // Unknown outcomes are read back when their time has run out: now.
-                    w.sql("update access.buyers set asked_until = now() where asked_until > now()"
-                          " and asked_at < now() - interval '3 seconds'");
+                    end_old_calls();
                     return w.quiet() &&
                            w.number("select count(*) from access.requests where state = 'pending'") == 0;
                 },

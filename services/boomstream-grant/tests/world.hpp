@@ -93,7 +93,8 @@ public:
     {
         settings.budget.rate = 0;
         settings.budget.concurrency = 4;
-        settings.call_deadline = 2000ms; // not a limit that a busy machine meets
+        settings.call_deadline = 20s; // not a limit that a busy machine meets
+        settings.lands_within = 1h;   // nor a clock that steps: a test says when nothing_is_under_way()
         settings.poll = 50ms;
     }
 
@@ -417,12 +418,13 @@ public:
         });
     }
 
-    // True when nothing waits: no named student, no due or flying call.
+    // True when nothing waits: no named student, no due or flying call. One statement, because one transaction ends
+    // a call and names its student.
     bool quiet()
     {
-        return number("select count(*) from access.dirty") == 0 &&
-               number("select count(*) from access.buyers where due_at is not null or asked_until is not "
-                      "null") == 0;
+        return number(R"(
+    select (select count(*) from access.dirty)
+      + (select count(*) from access.buyers where due_at is not null or asked_until is not null))") == 0;
     }
 
     boost::asio::io_context loop;

@@ -1,0 +1,91 @@
+// What depends on the moment at which a transaction begins or ends, or on a clock that is set. Each test holds that
+// moment still, so it fails every time or never.
+#include "coursegate/slices/entitlements.hpp"
+#include "world.hpp"
+
+#include <future>
+
+using namespace coursegate;
+using namespace coursegate::boomstream_grant;
+using namespace coursegate::boomstream_grant::test;
+
+TEST_CASE("a purchase that is committed after a worker's transaction has begun opens in that transaction")
+{
+    world w;
+    small_course(w);
+    w.add_user(0);
+    w.sql(R"(
+    create schema shop;
+    create table shop.v_entitlements (user_id uuid, course_id bigint, lesson_id bigint,
+      since timestamptz default now(), until timestamptz, source text, cause text, by_rule boolean))");
+    slices::join_entitlements(w.owner(), {{"shop", "shop.v_entitlements"}});
+
+    db::session worker(instance::pool_settings(w));
+    settings_cache known;
+    const auto calls = worker.transact([&](db::transaction& tx) {
+        tx.exec_script("select"); // from here on now() stands still
+        w.sql(R"(
+    insert into shop.v_entitlements (user_id, course_id, lesson_id, source, by_rule)
+      select id, 247644, 11, 'order 7', false from accounts.users;
+    insert into access.dirty (user_id, lane) select id, 'fresh' from accounts.users)");
+        return reconcile_round(tx, known, w.keys, lane::fresh, 1, 1, due_calls::no, 1h).calls.size();
+    });
+    CHECK(calls == 1);
+}
+
+TEST_CASE("a clock that is set forward does not make a call unknown while its answer is still awaited")
+{
+    world w;
+    small_course(w);
+    const auto anna = w.add_user(101);
+    const auto boris = w.add_user(102, "222222222");
+    w.stub.next = {ugly::late, ugly::cut_before};
+    w.play([&]() -> async::task<void> {
+        co_await w.pass(101, 11);
+        co_await w.until("under way", [&] { return w.stub.calls["addbuyer"] == 1; });
+        co_await w.pass(102, 12);
+        co_await w.until("an early list without Boris", [&] {
+            return w.stub.listed["SUB12"].size() == 1 &&
+                   w.number("select count(*) from access.buyers where read_from is not null") == 0;
+        });
+        w.nothing_is_under_way(); // by the database's clock, of both calls
+        co_await w.until_state(boris, 12, "confirmed");
+        CHECK(w.stub.listed["SUB11"].empty());
+        w.stub.release.set();
+        co_await w.until_state(anna, 11, "confirmed");
+    });
+    CHECK(w.stub.added["SUB11/123456789"] == 1);
+}
+
+TEST_CASE("the tests' quiet() is false while work moves from a call to a named student")
+{
+    world w;
+    small_course(w);
+    const auto anna = w.add_user(101);
+    w.play([&]() -> async::task<void> {
+        co_await w.pass(101, 11);
+        co_await w.until_state(anna, 11, "confirmed");
+    });
+    w.sql("update access.buyers set asked_until = now() + interval '1 hour'");
+
+    // As settle_calls does, and just when quiet() is about to read the buyers.
+    std::promise<void> is_locked;
+    auto settled = std::async(std::launch::async, [&] {
+        db::session worker(instance::pool_settings(w));
+        worker.transact([&](db::transaction& tx) {
+            tx.exec_script("lock table buyers");
+            is_locked.set_value();
+            tx.exec_script(R"(
+    do $$ begin
+      while not exists (select from pg_locks where relation = 'buyers'::regclass and not granted) loop
+        perform pg_sleep(0.01);
+      end loop;
+    end $$;
+    update buyers set asked_until = null;
+    insert into dirty (user_id, lane) select user_id, 'fresh' from buyers)");
+        });
+    });
+    REQUIRE(is_locked.get_future().wait_for(30s) == std::future_status::ready);
+    CHECK_FALSE(w.quiet());
+    settled.get();
+}
