@@ -303,9 +303,13 @@ TEST_CASE("a stream goes on where its page was read, shows what its reader may s
         const auto place = seen->id;
         stream.close();
 
-        // What came while nobody listened, in one piece.
+        // What came while nobody listened. The log tells a row when every older transaction of the whole server has
+        // ended, so it may come in pieces: here a neighbour holds the last two events back.
+        db::session neighbour(s.g.settings());
         std::vector<std::string> missed;
         for (int i = 0; i < 3; ++i) {
+            if (i == 1)
+                neighbour.execute_plain("begin; select pg_current_xact_id()");
             missed.push_back(s.grant_of(s.boris, 6, 502));
             const auto e = s.issued(missed.back(), s.boris, 6);
             co_await s.append(e);
@@ -314,9 +318,17 @@ TEST_CASE("a stream goes on where its page was read, shows what its reader may s
         co_await again.open(target, cookie_of(s.author) + "Last-Event-ID: " + place + "\r\n");
         seen = co_await again.next(20s);
         REQUIRE(seen);
+        auto told = seen->data;
+        CHECK_FALSE(has(told, missed[1]));
+        neighbour.execute_plain("commit");
+        while (!has(told, missed.back())) {
+            seen = co_await again.next(20s);
+            REQUIRE(seen);
+            told += seen->data;
+        }
         for (const auto& id : missed)
-            CHECK(has(seen->data, id));
-        CHECK_FALSE(has(seen->data, first)); // told before
+            CHECK(has(told, id));
+        CHECK_FALSE(has(told, first)); // told before
 
         // Who has signed out meanwhile is told no more.
         s.author.post("/logout", {{"csrf", s.author.csrf()}});
