@@ -45,7 +45,7 @@ try {
     part_watch judge{db, web, bird.gateway_url, target};
     queue_watch queues{db, threads, daemon.configuration().broker};
     canary student{db, web, bird};
-    daemon.every(1s, "event-log", [&] { return judge.follow(); });
+    daemon.every(2s, "event-log", [&] { return judge.follow(); });
     daemon.every(2s, "queues", [&] { return queues.look(); });
     daemon.every(10s, "parts", [&] { return judge.look(); });
     daemon.every(30s, "pace", [&] { return judge.measure(); });

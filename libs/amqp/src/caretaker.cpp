@@ -64,7 +64,8 @@ std::vector<std::string> caretaker::unbound()
     bool events_pass_by = false;
     for (const auto& q : impl_->wanted.queues) {
         const auto full = full_name(impl_->configuration.prefix, q.name);
-        if (impl_->link->ready(full) != 0U)
+        const auto state = impl_->link->look_at(full);
+        if (!state || (state->ready > 0 && state->readers == 0))
             continue;
         const auto lost = std::count_if(bindings_of_a_queue.begin(), bindings_of_a_queue.end(),
             [&](const char* binding) { return !impl_->lets_through(probe_key(q.name, binding)); });

@@ -31,8 +31,8 @@ namespace {
 using steady = std::chrono::steady_clock;
 
 constexpr std::chrono::seconds handlers_limit{20};
-// A binding that is gone shows with the next probe. Whoever puts it back waits longer.
-constexpr std::chrono::milliseconds longest_between_probes{2'000};
+// While no probe has come back to this instance: another instance of the daemon may have taken them all.
+constexpr std::chrono::milliseconds probe_while_unproven{2'000};
 constexpr std::chrono::milliseconds probe_again{200}; // after some that did not get through
 
 // The figures of one handler; looked up once.
@@ -402,8 +402,7 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
 
     async::task<void> probe_for_ever()
     {
-        const auto interval = std::min<std::chrono::milliseconds>(
-            thread.configuration().probe_interval, longest_between_probes);
+        const std::chrono::milliseconds interval = thread.configuration().probe_interval;
         auto next = interval;
         for (;;) {
             co_await probe_now.wait_for(next);
@@ -416,6 +415,8 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
                 through = co_await probe();
             if (!through)
                 next = probe_again;
+            else if (!std::ranges::all_of(thread.sources(), [](const auto& s) { return s->proven(); }))
+                next = std::min(interval, probe_while_unproven);
         }
     }
 

@@ -18,9 +18,10 @@ namespace {
 
 using steady = std::chrono::steady_clock;
 
-// /ready says it soon when an exchange or a queue is gone. The caretaker waits longer before it puts them back.
-constexpr std::chrono::seconds look_interval{2};
-constexpr std::size_t queues_in_a_look = 4; // messages wait meanwhile
+// Exchanges and the queues that have a gauge are looked at every probe interval. Each question costs the broker
+// processor time, and most queues are retry queues: those are part of every sixth look.
+constexpr std::size_t looks_between_whole_ones = 6;
+constexpr std::chrono::seconds look_while_missing{1};
 
 // An ack waits this long for company, as long as most of the prefetch is free. The broker writes each ack to its disk, just when
 // somebody waits for what the handler has published. Crash meanwhile: the messages come again, as after any crash before an ack.
@@ -142,8 +143,8 @@ void intake::serve(connection& c)
     open_.clear();
     for (auto& s : sources_)
         s->try_again_ = {};
-    next_look_ = {};
-    look_around(c, watched_.size());
+    look_at_everything_now();
+    look_around(c);
     revive(c);
     ready();
     begun_();
@@ -152,7 +153,7 @@ void intake::serve(connection& c)
         // Requests first: they may take in frames, which then don't make the socket readable, and drain()
         // finds them.
         if (consuming && !cancel_wanted_) {
-            look_around(c, queues_in_a_look);
+            look_around(c);
             revive(c);
         }
         c.drain(*this);
@@ -223,21 +224,29 @@ void intake::revive(connection& c)
 }
 
 // Is all there that this daemon needs, and how much waits in it? It may declare nothing itself.
-void intake::look_around(connection& c, std::size_t queues)
+void intake::look_around(connection& c)
 {
     if (steady::now() < next_look_)
         return;
-    next_look_ = steady::now() + look_interval;
+    const bool is_whole = looks_++ % looks_between_whole_ones == 0 || !gone_.empty();
     for (const auto& name : exchanges_of(configuration(), wanted_))
         note("exchange " + name, c.has_exchange(name));
-    for (std::size_t n = 0; n < std::min(queues, watched_.size()); ++n) {
-        const auto& q = watched_[next_watched_++ % watched_.size()];
+    for (const auto& q : watched_) {
+        if (!is_whole && q.ready == nullptr)
+            continue;
         const auto waiting = c.ready(q.name);
         note("queue " + q.name, waiting.has_value());
         if (waiting && q.ready != nullptr)
             q.ready->set(static_cast<double>(*waiting));
     }
+    next_look_ = steady::now() + (gone_.empty() ? configuration().probe_interval : look_while_missing);
     tell_what_is_missing();
+}
+
+void intake::look_at_everything_now()
+{
+    next_look_ = {};
+    looks_ = 0;
 }
 
 void intake::note(const std::string& what, bool is_there)
@@ -373,6 +382,7 @@ void intake::on_cancel(const std::string& consumer_tag)
         s->consuming_ = false;
         s->try_again_ = steady::now() + s->search_.next();
         note("queue " + s->full, false);
+        look_at_everything_now(); // more may have been deleted
         tell_what_is_missing();
     }
 }

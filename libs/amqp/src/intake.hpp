@@ -96,7 +96,8 @@ private:
 
     void begin(connection& c, source& s);
     void revive(connection& c);
-    void look_around(connection& c, std::size_t queues);
+    void look_around(connection& c);
+    void look_at_everything_now();
     void note(const std::string& what, bool is_there);
     void tell_what_is_missing();
     void take_probe(source& s, const message& m);
@@ -134,7 +135,7 @@ private:
         metrics::gauge* ready;
     };
     std::vector<watched_queue> watched_; // all that this daemon needs
-    std::size_t next_watched_ = 0;
+    std::size_t looks_ = 0;
     std::set<std::string> gone_;
 };
 

@@ -6,6 +6,7 @@
 #include "window.hpp"
 #include "worker.hpp"
 
+#include "coursegate/amqp/caretaker.hpp"
 #include "coursegate/base/clock.hpp"
 #include "coursegate/log/log.hpp"
 #include "coursegate/metrics/metrics.hpp"
@@ -23,9 +24,9 @@ using steady = std::chrono::steady_clock;
 constexpr std::size_t most_outstanding = 1'000;
 // Events stay here for a while after they were confirmed. A queue that somebody took the bindings of has missed some before the
 // caretaker noticed: then all go out anew, under the same ids.
-constexpr std::chrono::seconds sent_kept_for{10};
-constexpr std::size_t most_sent_kept = 5'000;
-constexpr std::chrono::seconds between_looks_for_missed{2};
+constexpr std::chrono::seconds sent_kept_for = caretaker::look_interval + std::chrono::seconds(15);
+constexpr std::size_t most_sent_kept = 10'000; // 500 a second, until the caretaker has told of it
+constexpr std::chrono::seconds between_looks_for_missed{5};
 constexpr std::chrono::seconds refused_for{5};
 
 constexpr auto event_content_type = "application/cloudevents+json";

@@ -115,6 +115,25 @@ TEST_CASE("events are held back for a queue that has lost both bindings")
     CHECK(f.waiting("log") == 2);
 }
 
+TEST_CASE("a queue with a backlog that loses both bindings is noticed while somebody reads it")
+{
+    fixture f(one_queue(1));
+    bool open = false;
+    f.handle([&](const events::lesson_passed&, events::message_context&) -> async::task<events::verdict> {
+        co_await testkit::eventually_async(40s, [&] { return open; });
+        co_return events::verdict::ack();
+    });
+    caretaker care(f.broker.settings(), f.wanted);
+    f.run([&]() -> async::task<void> {
+        co_await f.publish(messages(1, 3));
+        for (const auto* const binding : bindings_of_a_queue)
+            take_away(f, binding);
+        CHECK(f.depth(f.name()) > 0);
+        CHECK(care.unbound() == std::vector{f.name()});
+        open = true;
+    });
+}
+
 TEST_CASE("what a queue misses before anybody notices that it has no binding is sent anew")
 {
     auto two = one_queue();
@@ -128,7 +147,7 @@ TEST_CASE("what a queue misses before anybody notices that it has no binding is 
         CHECK(f.waiting() == 0);
         CHECK(care.unbound() == std::vector{f.name()});
         care.restore();
-        const bool came = co_await testkit::eventually_async(10s, [&] { return f.waiting() == 3; });
+        const bool came = co_await testkit::eventually_async(20s, [&] { return f.waiting() == 3; });
         CHECK(came);
     });
 }

@@ -21,18 +21,17 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr auto look_interval = 2s;
-// Daemons look every two seconds. Nothing heals before their /ready has told of it.
-constexpr auto time_to_be_noticed = 3s;
-// Bindings for copies, and those of a queue in which something waits, are just made again.
-constexpr int looks_between_rebinds = 2;
+// Bindings for copies, and those of a queue that caretaker::unbound leaves out, are just made again.
+constexpr int looks_between_rebinds = 4;
 
 // Leaves by an exception only.
 [[noreturn]] void look_after(amqp::caretaker& care, base::backoff& pause)
 {
     care.restore(); // nobody has looked since who knows when
     for (int look = 1;; ++look) {
-        std::this_thread::sleep_for(look_interval);
+        if (const auto sent = care.bring_back_unheard(); sent > 0)
+            log::warning("events that found no queue are published again", {{"events", sent}});
+        std::this_thread::sleep_for(amqp::caretaker::look_interval);
         const auto missing = care.missing();
         if (!missing.empty())
             care.hold_back();
@@ -41,14 +40,11 @@ constexpr int looks_between_rebinds = 2;
             log::warning("something is missing at RabbitMQ",
                 {{"what", fmt::format("{}", fmt::join(missing, ", "))},
                     {"bindings_of", fmt::format("{}", fmt::join(unbound, ", "))}});
-            std::this_thread::sleep_for(time_to_be_noticed);
             care.restore();
             log::warning("everything is there again at RabbitMQ");
         }
         else if (look % looks_between_rebinds == 0)
             care.rebind();
-        if (const auto sent = care.bring_back_unheard(); sent > 0)
-            log::warning("events that found no queue are published again", {{"events", sent}});
         pause.reset();
     }
 }

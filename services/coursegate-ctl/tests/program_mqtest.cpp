@@ -231,7 +231,7 @@ TEST_CASE("keep-queues puts back what somebody has deleted")
     amqp::caretaker look(t.broker.settings(), slices::whole_topology());
     amqp::remove(t.broker.settings(), one_queue(work)); // the exchanges of all, too
     CHECK_FALSE(look.missing().empty());
-    CHECK(testkit::eventually(30s, [&] { return look.missing().empty(); }));
+    CHECK(testkit::eventually(3 * amqp::caretaker::look_interval, [&] { return look.missing().empty(); }));
     CHECK(keeper.stop() == 0);
 }
 

@@ -10,7 +10,9 @@ namespace coursegate::monitor {
 namespace {
 
 // While its nodes choose a leader, RabbitMQ says the same of a queue as if it were empty and nobody read it.
-constexpr int looks_without_leader = 3; // two seconds apart: a real loss still rings within ten
+constexpr int looks_without_leader = 3; // two seconds apart
+// A look asks the broker seven questions for each queue.
+constexpr std::chrono::seconds rest_while_nothing_is_missing{15};
 
 std::vector<watched_queue> depths(amqp::inspector& inside, const std::string& prefix)
 {
@@ -69,6 +71,8 @@ queue_watch::queue_watch(db::pool& db, async::workers& threads, amqp::settings b
 
 async::task<void> queue_watch::look()
 {
+    if (std::chrono::steady_clock::now() < rests_until_)
+        co_return;
     const auto work = [inside = inside_, broker = broker_] {
         try {
             if (!*inside)
@@ -107,6 +111,8 @@ async::task<void> queue_watch::look()
         show_depth(q);
     }
     seen_ = std::move(found);
+    if (std::all_of(seen_.begin(), seen_.end(), [](const watched_queue& q) { return q.missing == 0; }))
+        rests_until_ = std::chrono::steady_clock::now() + rest_while_nothing_is_missing;
     if (std::any_of(seen_.begin(), seen_.end(), [](const watched_queue& q) { return q.lost > 0; }))
         co_await db_.transact(help_lost_passes);
 }

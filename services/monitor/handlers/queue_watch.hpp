@@ -6,6 +6,7 @@
 #include "coursegate/db/pool.hpp"
 #include "storage/ledger.hpp"
 
+#include <chrono>
 #include <memory>
 #include <string>
 #include <vector>
@@ -32,7 +33,9 @@ class queue_watch
 public:
     queue_watch(db::pool& db, async::workers& threads, amqp::settings broker);
 
-    async::task<void> look(); // throws base::dependency_down where database or broker are away
+    // Every two seconds. After a look that missed no event it does nothing for 15 s. Throws base::dependency_down
+    // where database or broker are away.
+    async::task<void> look();
     const std::vector<watched_queue>& seen() const
     {
         return seen_;
@@ -44,6 +47,7 @@ private:
     const amqp::settings broker_;
     std::shared_ptr<std::unique_ptr<amqp::inspector>> inside_; // of the one thread
     std::vector<watched_queue> seen_;
+    std::chrono::steady_clock::time_point rests_until_{};
 };
 
 } // namespace coursegate::monitor

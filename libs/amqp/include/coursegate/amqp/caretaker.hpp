@@ -9,6 +9,7 @@
 #include "coursegate/amqp/settings.hpp"
 #include "coursegate/amqp/topology.hpp"
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -20,6 +21,9 @@ namespace coursegate::amqp {
 class caretaker
 {
 public:
+    // How often missing() and unbound() are to be asked. Publishers keep what they sent for longer than this.
+    static constexpr std::chrono::seconds look_interval{15};
+
     caretaker(settings s, topology t);
     ~caretaker();
 
@@ -28,7 +32,7 @@ public:
 
     // Queues that have lost a binding, by full name; those that have lost both would miss events for ever, which are
     // held back then. Nobody can ask the broker for bindings: what is sent through each shows it. A queue in which
-    // something waits is left out, as nobody may be there to take that away again.
+    // something waits and that nobody reads is left out: the probes would pile up there.
     std::vector<std::string> unbound();
 
     // From now on events wait in the queue of the unheard: a queue that is not there would miss them for ever. Publishers are told to
