@@ -59,7 +59,7 @@ try {
     looker_store lookers{database};
     read_lookers between_sweeps{stepik, budget, lookers, keys};
     // Beside the timer: a slow answer of Stepik's is no reason for not being ready.
-    daemon.every(std::chrono::milliseconds(500), "lookers", [&]() -> async::task<void> {
+    daemon.every(std::chrono::seconds(1), "lookers", [&]() -> async::task<void> {
         daemon.background().spawn("stepik-sync.read_lookers", [&] { return between_sweeps(); });
         co_return;
     });

@@ -181,8 +181,10 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
                 called = called || settles;
                 leave_idle(me, called);
             }
-            if (polls && co_await keep_house() && !called && !me.lost_track)
-                continue; // looked a moment ago: empty
+            if (polls && co_await keep_house() && !called && !me.lost_track) {
+                me.claims = false; // the table was empty a moment ago
+                continue;
+            }
             bool more = true;
             while (!stopping && more) // g++ 12: no co_await behind && in a loop's condition
             {

@@ -27,7 +27,7 @@ async::task<void> schedule_tick(sweep_store& sweeps)
 void start_timers(runtime::daemon& daemon, const timed& t, std::chrono::seconds sweep_every)
 {
     // Sweeps may be seconds apart (demonstrations, tests); then a second of delay would show.
-    const std::chrono::milliseconds beat = sweep_every < 10s ? 250ms : 1000ms;
+    const std::chrono::milliseconds beat = sweep_every < 10s ? 500ms : 1000ms;
     daemon.every(beat, "schedule", [&sweeps = t.sweeps] { return schedule_tick(sweeps); });
     daemon.every(10s, "course-health", [&watch = t.watch] { return watch.judge_all(); });
     daemon.every(beat, "lookups", [&people = t.people, &daemon]() -> async::task<void> {

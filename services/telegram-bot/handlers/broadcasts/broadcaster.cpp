@@ -19,8 +19,8 @@ using steady = std::chrono::steady_clock;
 using namespace std::chrono_literals;
 
 constexpr std::chrono::milliseconds leads_for{5000};
-constexpr std::chrono::milliseconds idle{
-    1000}; // a broadcast that another instance was asked for is found by then
+constexpr std::chrono::milliseconds idle{1000}; // while a broadcast is under way
+constexpr std::chrono::seconds poll{5}; // a broadcast that another instance was asked for is found by then
 constexpr auto tidies_every = 1h;
 constexpr std::chrono::seconds naps{5};
 
@@ -146,7 +146,7 @@ struct broadcaster::impl
         if (ids.empty()) {
             paces.clear();
             co_await tidy();
-            co_return idle;
+            co_return poll;
         }
         auto take = [this](
                         db::transaction& tx) { return db::take_lease(tx, "broadcasts", holder, leads_for); };

@@ -23,7 +23,7 @@ using std::chrono::microseconds;
 // tables.
 constexpr std::chrono::seconds poll{2};
 // Telegram's answers are written down by the sender, which does not know what they mean to us.
-constexpr std::chrono::milliseconds look_for_answers{500};
+constexpr std::chrono::milliseconds look_for_answers{2000};
 constexpr std::chrono::seconds count_each{15};
 // Ends of access are known days before; this is soon enough for one that was set a moment ago, too.
 constexpr std::chrono::seconds look_for_closings{60};

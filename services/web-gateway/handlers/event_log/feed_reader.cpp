@@ -14,7 +14,7 @@ namespace {
 
 constexpr int page_rows = 500;
 // The truth behind NOTIFY, which may be lost with its connection.
-constexpr std::chrono::milliseconds poll{1000};
+constexpr std::chrono::milliseconds poll{5000};
 // Nobody follows: attach() wakes us.
 constexpr std::chrono::milliseconds nobody_follows{60'000};
 // Rows are there but an older transaction still runs: it ends soon, and nothing announces that.

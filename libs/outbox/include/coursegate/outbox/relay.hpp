@@ -21,10 +21,10 @@ namespace coursegate::outbox {
 
 struct relay_settings
 {
-    std::string claimed_by; // host:pid:random, unique among all relays; made up when empty
-    int batch = 500;        // rows per claim
-    int lanes = 2;          // batches in flight
-    std::chrono::milliseconds poll{1000};
+    std::string claimed_by;               // host:pid:random, unique among all relays; made up when empty
+    int batch = 500;                      // rows per claim
+    int lanes = 2;                        // batches in flight
+    std::chrono::milliseconds poll{5000}; // between two looks for rows that another process left
     std::chrono::milliseconds refused_pause{5000}; // before a row that the broker refused is sent again
     std::chrono::seconds claim{30};                // the publisher's confirm deadline must be shorter
 };
