@@ -68,6 +68,12 @@ x-proxy: &proxy
   ports: ["${HTTP_PORT:-80}:80", "${HTTPS_PORT:-443}:443"]
   depends_on: [web-gateway]
 
+# A server's health check tells `migrate` when to begin. Once it has passed, the next one rests for five minutes first, because each check
+# costs the engine 150 ms of processor time. A server that fails meanwhile makes every daemon unhealthy.
+x-server-check:
+  times: &seldom {interval: 2s, timeout: 6m, start_period: 3m, retries: 3}
+  script: &after_a_rest 'rm /dev/shm/healthy 2>/dev/null && sleep 300; eval "$$1" && touch /dev/shm/healthy'
+
 # Written by deploy/docker/write-compose, until "by hand".
 x-logins: &logins
   MIGRATE_DATABASE_URL: "${MIGRATE_DATABASE_URL:?.env}"
@@ -297,10 +303,8 @@ services:
       POSTGRES_DB: coursegate
     volumes: ["postgres:/var/lib/postgresql/data"]
     healthcheck:
-      test: ["CMD", "pg_isready", "-h", "127.0.0.1", "-U", "coursegate", "-d", "coursegate"]
-      interval: 2s
-      timeout: 3s
-      retries: 60
+      <<: *seldom
+      test: ["CMD", "bash", "-c", *after_a_rest, "check", "pg_isready -h 127.0.0.1 -U coursegate -d coursegate"]
 
   # users with least rights, loaded by the broker at boot
   broker-config:
@@ -317,13 +321,14 @@ services:
     hostname: rabbitmq
     depends_on:
       broker-config: {condition: service_completed_successfully}
-    environment: {RABBITMQ_CONFIG_FILES: "/broker/*.conf"}
+    environment:
+      RABBITMQ_CONFIG_FILES: "/broker/*.conf"
+      # each queue reports every 30 s, and nobody collects the charts of a management page (decision 52)
+      RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: "-rabbit quorum_tick_interval 30000 -rabbitmq_management_agent disable_metrics_collector true"
     volumes: ["rabbitmq:/var/lib/rabbitmq", "broker-config:/broker:ro"]
     healthcheck:
-      test: ["CMD", "rabbitmq-diagnostics", "-q", "check_port_connectivity"]
-      interval: 5s
-      timeout: 20s
-      retries: 30
+      <<: *seldom
+      test: ["CMD", "bash", "-c", *after_a_rest, "check", ": </dev/tcp/127.0.0.1/5672"] # the port opens last
 
   # may run any number of times; cut off in the middle, it goes on
   migrate:

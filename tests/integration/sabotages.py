@@ -26,6 +26,7 @@ class Line:
         self.there = urllib.parse.urlsplit(url)
         self.is_cut = self.is_silent = False
         self.open = []
+        self.writes = 0  # of clients
         self.listener = socket.create_server(("127.0.0.1", 0))
         self.url = urllib.parse.urlunsplit(self.there._replace(netloc=self.there.netloc.replace(
             f":{self.there.port}", f":{self.listener.getsockname()[1]}")))
@@ -53,6 +54,7 @@ class Line:
                     data = end.recv(65536)
                     if not data:
                         raise OSError
+                    self.writes += end is here
                     (there if end is here else here).sendall(data)
         here.close()
         there.close()
@@ -70,8 +72,8 @@ class Line:
 class Machine:
     """What a program with `environment` takes for its clock and its disk."""
 
-    def __init__(self, folder):
-        self.library, self.state = folder / "sabotage.so", folder / "sabotage"
+    def __init__(self, folder, name="machine"):
+        self.library, self.state = folder / f"{name}.so", folder / name
         subprocess.run(["cc", "-shared", "-fPIC", "-O1", "-o", self.library, ROOT / "tests/sabotage.c"], check=True)
         self.state.write_bytes(bytes(16))
 
@@ -89,6 +91,7 @@ class System:
 
     def __init__(self, world, machine, lines, ask, pairs, pace):
         self.world, self.machine, self.lines, self.ask, self.prefix = world, machine, lines, ask, world.prefix
+        self.database_machine = Machine(world.log_dir, "database-machine")
         self.done, self.is_over = [], threading.Event()
         self.held = []  # connections
         ports = {f"ADMIN_PORT_{services.variable(name)}": str(port) for name, port in world.admin_ports.items() if name in services.daemons()}
@@ -143,7 +146,7 @@ class System:
         self.world.start(daemon, name, ready=False, **settings)
 
     def servers(self, verb):
-        servers(verb, **(self.machine.environment() if verb.endswith("database") else {}))
+        servers(verb, **(self.database_machine.environment() if verb.endswith("database") else {}))
 
     def broker(self, words):
         return tell_broker(words)
@@ -229,7 +232,7 @@ TABLE = [
              lambda at: at.broker("rabbit_disk_monitor:set_disk_free_limit(1000000000000000)."),
              lambda at: at.broker("rabbit_disk_monitor:set_disk_free_limit(50000000).")),
     Sabotage("PostgreSQL's disk is full", "DaemonNotReady", "", 60,
-             lambda at: at.machine.put(disk_is_full=True), lambda at: (at.machine.put(), at.servers("start-database"))),
+             lambda at: at.database_machine.put(disk_is_full=True), lambda at: (at.database_machine.put(), at.servers("start-database"))),
     Sabotage("a queue loses its bindings while keep-queues hangs", "EventsLost", "boomstream-grant.passes", 40,
              unbind, lambda at: at.signal("keep-queues", signal.SIGCONT)),
     Sabotage("the line between boomstream-grant and PostgreSQL is cut", "CanaryBroken", "boomstream-grant", 60,

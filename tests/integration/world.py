@@ -155,19 +155,27 @@ class World:
                     server.execute(f'DROP DATABASE IF EXISTS "{old}"')
                 with contextlib.suppress(psycopg2.Error):  # another world was faster
                     server.execute(f'CREATE DATABASE "{migrated}" TEMPLATE "{self.database}" STRATEGY file_copy')
+        self.keep_queues(self.place("broker", "admin"))
+        return self
+
+    def keep_queues(self, amqp_url):
+        """Starts `coursegate-ctl keep-queues`, in the place of the one that runs."""
+        self.stop_keeper()
         with open(self.log_dir / "keep-queues.log", "ab") as log:
             self.keeper = subprocess.Popen([self.bin / "coursegate-ctl", "keep-queues"], stdout=log, stderr=log, start_new_session=True,
-                                           env={**self.environment(), "AMQP_URL": self.place("broker", "admin")})
-        return self
+                                           env={**self.environment(), "AMQP_URL": amqp_url})
+
+    def stop_keeper(self):
+        if self.keeper:
+            self.keeper.kill()
+            self.keeper.wait()
 
     def __exit__(self, kind, value, trace):
         for name in list(self.processes):
             self.stop(name, signal.SIGKILL if kind else signal.SIGTERM)
         if self._connection:
             self._connection.close()
-        if self.keeper:
-            self.keeper.kill()
-            self.keeper.wait()
+        self.stop_keeper()
         self.remove_queues()
         with self._server("postgres") as db:
             db.cursor().execute(f'DROP DATABASE IF EXISTS "{self.database}" WITH (FORCE)')

@@ -115,7 +115,9 @@ const std::vector<command>& own_commands()
             "look at the whole installation: what is wrong, how to mend it, and where the runbook tells more; exit 3 when "
             "something is",
             run_doctor},
-        {"ready", "ready", "ask the daemon on this host (ADMIN_PORT) whether it is ready: exit 0 or 1",
+        {"ready", "ready [--watch SECONDS --mark FILE]",
+            "ask the daemon on this host (ADMIN_PORT) whether it is ready: exit 0 or 1; where FILE says that it was, "
+            "go on asking for SECONDS",
             run_ready},
         {"admin", "admin --email EMAIL [--dry-run] [--json]",
             "make somebody an administrator of the site, and a user where there is none; safe to repeat",

@@ -1,27 +1,56 @@
 // ready: asks the daemon on this host whether it is ready (a container's health check).
+//
+// Starting a health check costs a Docker engine 150 ms of processor time, and a question on an open connection costs
+// nearly none. So with --watch one check stays and asks again and again: the engine keeps the last verdict meanwhile.
+// The check ends at once when the verdict changes. The file of --mark exists while the last verdict was "ready".
 #include "commands/command.hpp"
 
 #include "clients/gateway.hpp"
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
+
+#include <filesystem>
+#include <fstream>
+#include <thread>
 
 namespace coursegate::ctl {
+namespace {
 
+// With the image's HEALTHCHECK (5 s apart, two failures) a daemon that hangs is unhealthy within 25 s.
+constexpr std::chrono::seconds between_questions{10};
+constexpr std::chrono::seconds answer_deadline{5};
+
+} // namespace
+
+// Killed while it watches: the mark is gone, and the next check gives its verdict at once.
 int run_ready(runtime::environment& env, const std::vector<std::string>& words)
 {
-    const arguments args{words, {}, {}};
+    const arguments args{words, {"--watch", "--mark"}, {}};
+    if (args.has("--watch") != args.has("--mark"))
+        throw usage_error("--watch and --mark go together");
+    const std::chrono::seconds watch{args.number("--watch", 0, 1)};
     const auto port = env.integer("ADMIN_PORT", "the daemon's admin port", 1, 65535);
     env.finish();
-    json_api daemon{fmt::format("http://127.0.0.1:{}", port), {}};
+
+    const std::string mark = args.value("--mark");
+    std::error_code no_mark;
+    const bool was_ready = std::filesystem::remove(mark, no_mark);
+    const auto end = std::chrono::steady_clock::now() + watch;
+    json_api daemon{fmt::format("http://127.0.0.1:{}", port), {}, {}, answer_deadline};
     try {
-        daemon.get("/ready");
-        return 0;
+        daemon.text("/ready");
+        while (was_ready && std::chrono::steady_clock::now() < end) {
+            std::this_thread::sleep_for(std::min(between_questions, watch));
+            daemon.text("/ready");
+        }
     }
     catch (const call_failed& e) {
         fmt::print("{}\n", e.what());
         return 1;
     }
+    if (!mark.empty() && !std::ofstream(mark))
+        fmt::print("{} can't be written: each check asks once\n", mark);
+    return 0;
 }
 
 } // namespace coursegate::ctl
