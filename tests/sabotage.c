@@ -11,6 +11,7 @@
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
+#include <sys/time.h>
 #include <sys/uio.h>
 #include <time.h>
 #include <unistd.h>
@@ -38,6 +39,25 @@ int clock_gettime(clockid_t which, struct timespec* now)
     if (!failed && which == CLOCK_REALTIME && today)
         now->tv_sec += today->seconds_ahead;
     return failed;
+}
+
+/* PostgreSQL reads the clock by these two. */
+int gettimeofday(struct timeval* restrict now, void* restrict zone)
+{
+    struct timespec exactly;
+    (void)zone;
+    const int failed = clock_gettime(CLOCK_REALTIME, &exactly);
+    TIMESPEC_TO_TIMEVAL(now, &exactly);
+    return failed;
+}
+
+time_t time(time_t* copy)
+{
+    struct timespec now;
+    clock_gettime(CLOCK_REALTIME, &now);
+    if (copy)
+        *copy = now.tv_sec;
+    return now.tv_sec;
 }
 
 static int has_no_room(int fd, off_t end)
