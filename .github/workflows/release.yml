@@ -18,6 +18,8 @@ jobs:
         run: |
           docker build -f deploy/docker/Dockerfile --target packages --output out .
           mv out/packages dist
+      - name: docker compose up, as a newcomer does it, out of the layers that were just built
+        run: tests/integration/compose
       - name: From nothing to a first page, and from the release before and back
         env:
           GH_TOKEN: ${{ github.token }}
