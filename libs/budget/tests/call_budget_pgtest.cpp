@@ -257,10 +257,15 @@ TEST_CASE_METHOD(fixture, "a place stays taken for as long as its call lasts")
     auto s = limits(10'000, 1);
     s.lease = 3s;
     auto& first = add(s);
-    s.lanes[usual].patience = 10s;
     auto& second = add(s);
     auto mine = enter(first);
-    CHECK(refused(second) == errc::busy); // more than three leases later
+    // Renewals are counted instead of waited out: a clock that is set forward ends any lease.
+    for (int renewals = 0; renewals < 4; ++renewals) { // three in a lease
+        const auto ends = [&] { return one("select max(held_until) from learning.call_holders"); };
+        const auto before = ends();
+        until([&] { return ends() != before; });
+    }
+    CHECK(take(second, usual, 1).calls == 0);
     CHECK(held() == 1);
     mine.give_back();
     auto next = enter(second);
