@@ -42,7 +42,7 @@ It runs. Open in a browser:
 
 Try out:
   a game day                  {sandbox}/#tab=world   things break here: who notices, and do they heal?
-  deploy/demo ctl status      and the rest of README's "Operating it"
+  deploy/demo ctl status      and the rest of "The operator's commands" in docs/running.md
   kill -9 a daemon            {daemons}
   the API                     curl -H "Authorization: Bearer {token}" {site}/v1/courses
   metrics, readiness          http://127.0.0.1:PORT/metrics, /ready: {metrics}

@@ -179,7 +179,7 @@ std::vector<std::string> faults_of_settings(const setting_values& all)
 
 std::string explained_settings(const setting_values& all, std::vector<described_setting> first)
 {
-    // as in README: one entry for all who say the same of a setting, first what most of them read
+    // as in docs/settings.md: one entry for all who say the same of a setting, first what most of them read
     std::vector<std::pair<asked_setting, std::vector<std::string>>> found;
     const auto daemons = daemon_names();
     for (const auto& daemon : daemons)
