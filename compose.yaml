@@ -285,8 +285,9 @@ services:
     environment:
       # outside /etc/rabbitmq, whose owner an image may change: broker-config writes there again at the next start
       RABBITMQ_CONFIG_FILES: "/broker/*.conf"
-      # each queue reports every 30 s, and nobody collects the charts of a management page (decision 52)
-      RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: "-rabbit quorum_tick_interval 30000 -rabbitmq_management_agent disable_metrics_collector true"
+      # Each queue reports every 30 s, nobody collects the charts of a management page, and there is no other node to greet (decision 52).
+      RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: >-
+        -rabbit quorum_tick_interval 30000 -rabbitmq_management_agent disable_metrics_collector true -aten heartbeat_interval 5000
     volumes: ["rabbitmq:/var/lib/rabbitmq", "broker-config:/broker:ro"]
     healthcheck:
       <<: *seldom

@@ -49,9 +49,9 @@ USER coursegate
 # Daemons listen where the other containers can reach them; the published ports are compose.yaml's business.
 ENV PATH=/usr/lib/coursegate:/usr/bin HOST=0.0.0.0 ADMIN_PORT=9080
 # A daemon is healthy when it says so itself: work is possible and happening.
-# While it stays so, one check goes on asking for ten minutes: starting a check costs the engine far more than asking (decision 52).
-HEALTHCHECK --interval=5s --timeout=11m --start-period=60s --retries=2 \
-  CMD ["coursegate-ctl", "ready", "--watch", "600", "--mark", "/dev/shm/ready"]
+# While it stays so, one check goes on asking for half an hour: starting a check costs the engine far more than asking (decision 52).
+HEALTHCHECK --interval=5s --timeout=31m --start-period=60s --retries=2 \
+  CMD ["coursegate-ctl", "ready", "--watch", "1800", "--mark", "/dev/shm/ready"]
 STOPSIGNAL SIGTERM
 CMD ["coursegate-ctl", "help"]
 

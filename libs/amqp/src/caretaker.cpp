@@ -38,7 +38,7 @@ caretaker::caretaker(settings s, topology t) : impl_(std::make_unique<impl>(std:
 
 caretaker::~caretaker() = default;
 
-std::vector<std::string> caretaker::missing()
+std::vector<std::string> caretaker::missing(scope of)
 {
     auto& link = *impl_->link;
     const auto& prefix = impl_->configuration.prefix;
@@ -49,9 +49,12 @@ std::vector<std::string> caretaker::missing()
         if (!link.has_exchange(name))
             out.push_back(std::move(name));
     std::vector<std::string> queues{unheard_exchange(prefix), missed_queue(prefix)};
-    for (const auto& q : impl_->wanted.queues)
-        for (auto& name : queues_of(full_name(prefix, q.name)))
-            queues.push_back(std::move(name));
+    for (const auto& q : impl_->wanted.queues) {
+        const auto full = full_name(prefix, q.name);
+        for (auto& name : queues_of(full))
+            if (of == scope::everything || name == full)
+                queues.push_back(std::move(name));
+    }
     for (auto& name : queues)
         if (!link.ready(name))
             out.push_back(std::move(name));

@@ -32,6 +32,7 @@ TEST_CASE("what was deleted is named, and is there again")
     by_hand(f)->delete_exchange(listeners);
     by_hand(f)->delete_queue(f.dead());
     CHECK(care.missing() == std::vector<std::string>{listeners, f.dead()});
+    CHECK(care.missing(caretaker::scope::way_of_events) == std::vector<std::string>{listeners});
     care.restore();
     CHECK(care.missing().empty());
 }

@@ -21,8 +21,9 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Bindings for copies, and those of a queue that caretaker::unbound leaves out, are just made again.
-constexpr int looks_between_rebinds = 4;
+// A whole look asks for retry and dead queues, too. And it makes again the bindings that no probe shows: those for
+// copies, and those of a queue that caretaker::unbound leaves out.
+constexpr int looks_between_whole_ones = 4;
 
 // Leaves by an exception only.
 [[noreturn]] void look_after(amqp::caretaker& care, base::backoff& pause)
@@ -32,7 +33,9 @@ constexpr int looks_between_rebinds = 4;
         if (const auto sent = care.bring_back_unheard(); sent > 0)
             log::warning("events that found no queue are published again", {{"events", sent}});
         std::this_thread::sleep_for(amqp::caretaker::look_interval);
-        const auto missing = care.missing();
+        using scope = amqp::caretaker::scope;
+        const bool is_whole = look % looks_between_whole_ones == 0;
+        const auto missing = care.missing(is_whole ? scope::everything : scope::way_of_events);
         if (!missing.empty())
             care.hold_back();
         const auto unbound = missing.empty() ? care.unbound() : std::vector<std::string>{};
@@ -43,7 +46,7 @@ constexpr int looks_between_rebinds = 4;
             care.restore();
             log::warning("everything is there again at RabbitMQ");
         }
-        else if (look % looks_between_rebinds == 0)
+        else if (is_whole)
             care.rebind();
         pause.reset();
     }

@@ -27,8 +27,13 @@ public:
     caretaker(settings s, topology t);
     ~caretaker();
 
+    enum class scope
+    {
+        everything,
+        way_of_events, // without retry and dead queues, which are six in seven: a copy for them waits and is sent again
+    };
     // Exchanges and queues that are not there, by full name.
-    std::vector<std::string> missing();
+    std::vector<std::string> missing(scope of = scope::everything);
 
     // Queues that have lost a binding, by full name; those that have lost both would miss events for ever, which are
     // held back then. Nobody can ask the broker for bindings: what is sent through each shows it. A queue in which
