@@ -1,9 +1,12 @@
 // telegram_libraries.mjs SANDBOX: the bots of tests/integration/telegram_libraries, one per library.
+import { webcrypto } from 'node:crypto';
 import assert from 'node:assert/strict';
 import { autoRetry } from '@grammyjs/auto-retry';
 import { Bot as GrammyBot, InputFile as GrammyFile } from 'grammy';
 import { Bot as ApiBot, InputFile as ApiFile } from 'node-telegram-bot-api';
 import { Telegraf } from 'telegraf';
+
+globalThis.crypto ??= webcrypto; // node-telegram-bot-api expects it, and Node 18 has none
 
 const [sandbox] = process.argv.slice(2);
 const bytes = Buffer.from('%PDF-1.4 an invoice');
