@@ -104,15 +104,16 @@ TEST_CASE("what is away is waited for, and the person told once")
 {
     playground p;
     wishes w;
-    w.patience = 2s;
+    w.patience = 1h; // a busy machine makes fewer tries in a second, so the test says when it is over
     p.add(w);
     p.play([&]() -> async::task<void> {
         p.send(ann, "/miss");
+        co_await p.until([&] { return p.number("select max(tries) from telegram.updates") > 5; });
+        p.sql("update telegram.updates set received_at = received_at - interval '1 hour'");
         co_await p.until([&] { return p.heard(ann).size() == 2; });
         const auto heard = p.heard(ann);
         CHECK(heard[0].find("longer than usual") != std::string::npos);
         CHECK(heard[1].find("our fault") != std::string::npos);
-        CHECK(p.number("select max(tries) from telegram.updates") > 5);
     });
 }
 
