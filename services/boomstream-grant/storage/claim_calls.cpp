@@ -23,6 +23,8 @@ constexpr db::statement select_due{"access.select_due_calls", R"(
         b.flight, b.due_at
       from buyers b where b.course_id = c.course_id and b.lane = $3 and b.due_at <= now()
         and (c.connected or b.state in ('closing', 'live')) and b.asked_until is null
+        -- The refusal of the key that made this call due may be newer than the list of courses.
+        and not exists (select from provider_health h where h.course_id = c.course_id and not h.ok)
         and not exists (select from buyers o where o.user_id = b.user_id
           and o.subscription_code = b.subscription_code
           and o.asked_until is not null)

@@ -33,6 +33,29 @@ TEST_CASE("a purchase that is committed after a worker's transaction has begun o
     CHECK(calls == 1);
 }
 
+TEST_CASE("a key that is refused after a worker has read the courses gets no further call")
+{
+    world w;
+    small_course(w);
+    w.add_user(101);
+    w.write_pass(101, 11);
+    w.sql("insert into access.dirty (user_id, lane) select id, 'fresh' from accounts.users");
+    db::session worker(instance::pool_settings(w));
+    settings_cache known;
+    worker.transact([&](db::transaction& tx) {
+        reconcile_round(tx, known, w.keys, lane::fresh, 1, 0, due_calls::no, 1h);
+    });
+    REQUIRE(w.number("select count(*) from access.buyers where due_at <= now()") == 1);
+
+    const auto calls = worker.transact([&](db::transaction& tx) {
+        const auto courses = read_courses(tx);
+        w.sql(
+            "insert into access.provider_health (course_id, ok, problem) values (247644, false, 'refused')");
+        return claim_calls(tx, w.keys, courses, lane::fresh, 1, 1h).calls.size();
+    });
+    CHECK(calls == 0);
+}
+
 TEST_CASE("a clock that is set forward does not make a call unknown while its answer is still awaited")
 {
     world w;
