@@ -100,10 +100,8 @@ async::task<permits> call_budget::impl::take(queue& q, int most, int callers)
         out.why = errc::quiet;
         out.retry_in = std::chrono::ceil<microseconds>(quiet_until - now);
     }
-    else if (free <= 0) {
-        turned_away = true;
+    else if (free <= 0)
         out.retry_in = {};
-    }
     else if (!is_shared())
         out.calls = free;
     else if (granted() > 0 && now < good_from) // booked, and not to be used before
@@ -237,7 +235,16 @@ call_budget::~call_budget() = default;
 async::task<permits> call_budget::take(lane_number lane, int most)
 {
     const auto self = impl_;
-    co_return co_await self->take(self->queues.at(lane), most, most);
+    auto& q = self->queues.at(lane);
+    // Callers that wait in enter() keep their places. They wake a turn of the event loop after a place came free,
+    // and a caller of take() that comes again at once would take it each time.
+    const int wanted = q.inside > 0 ? std::min(most, self->free_places(q) - q.inside) : most;
+    permits out;
+    if (wanted > 0)
+        out = co_await self->take(q, wanted, wanted);
+    if (out.calls == 0 && out.retry_in.count() == 0) // no place: on_free tells of the next one
+        self->turned_away = true;
+    co_return out;
 }
 
 void call_budget::finished(lane_number lane)

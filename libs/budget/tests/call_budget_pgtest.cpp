@@ -271,6 +271,31 @@ TEST_CASE_METHOD(fixture, "a place stays taken for as long as its call lasts")
     auto next = enter(second);
 }
 
+TEST_CASE_METHOD(fixture, "who takes all places again and again does not keep a waiting caller out")
+{
+    auto s = limits(0, 0);
+    s.at_once = 4;
+    auto& budget = add(s);
+    int told_of_free_places = 0;
+    budget.on_free([&] { ++told_of_free_places; });
+    bool has_entered = false;
+    const auto wait = [&]() -> async::task<void> {
+        const auto entered = co_await budget.enter(urgent);
+        has_entered = entered.has_value();
+    };
+    testkit::run(loop, [&]() -> async::task<void> {
+        const auto all = co_await budget.take(urgent, 64);
+        boost::asio::co_spawn(loop, wait, boost::asio::detached);
+        co_await testkit::yield();
+        budget.unused(urgent, all.calls);
+        const auto again = co_await budget.take(urgent, 64);
+        CHECK(again.calls == 3);
+        CHECK(told_of_free_places == 0); // it would come again for nothing
+        budget.unused(urgent, again.calls);
+    });
+    until([&] { return has_entered; });
+}
+
 TEST_CASE_METHOD(fixture, "nobody waits out a long pause, and a person not even a short one")
 {
     auto& budget = add(10'000, 2);
