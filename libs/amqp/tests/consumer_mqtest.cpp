@@ -173,7 +173,8 @@ TEST_CASE("what can't be read is parked with its reason, and the rest go on")
     reasons.erase(wrong_data.message_id);
     CHECK(reasons.begin()->second == "bad luck");
     CHECK(testkit::eventually(30s, [&] { return f.waiting() == 0; }));
-    CHECK(f.depth(f.name() + ".retry.1s") + f.waiting() <= 1); // the bug is tried again
+    // The bug is tried again. A message that moves between the two looks is counted twice, so look again.
+    CHECK(testkit::eventually(30s, [&] { return f.depth(f.name() + ".retry.1s") + f.waiting() <= 1; }));
 }
 
 TEST_CASE("while a dependency is down the same messages wait here, nothing counts as an attempt, and all are "
