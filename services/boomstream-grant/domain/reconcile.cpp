@@ -413,7 +413,10 @@ void planner::respond_to_grant(const grant_request& r, const lesson_key& key)
     bool all = true;
     for (const auto i : grants_of(key.first, key.second)) {
         const auto& g = grants_[i];
-        if (g.gone)
+        const bool is_wished = std::any_of(d->second.wishes.begin(), d->second.wishes.end(),
+            [&](const wish& w) { return w.subscription == g.subscription; });
+        // What was revoked in a subscription that the lesson has left stays revoked.
+        if (g.gone || (!is_wished && g.state == grant_state::revoked))
             continue;
         if (g.state == grant_state::failed && g.waits)
             return reply(r, "refused", "Boomstream refused it: " + g.provider_reason);

@@ -751,3 +751,12 @@ TEST_CASE("thousands of random histories end as the facts say, whatever the orde
         h.check();
     }
 }
+
+TEST_CASE(
+    "a request to open a lesson ends, though a grant in a subscription that the lesson has left is revoked")
+{
+    constexpr std::uint64_t seed = 2655684715; // the random history that showed it
+    history h(seed);
+    h.run(40 + static_cast<int>(seed % 120));
+    h.check();
+}
