@@ -54,5 +54,8 @@ def cpu_seconds(pid):
 def memory_of(pid):
     """MB of the process and its children; what several share counts once."""
     pids = [pid, *map(int, pathlib.Path(f"/proc/{pid}/task/{pid}/children").read_text().split())]
-    return sum(int(re.search(r"^Pss: +(\d+)", pathlib.Path(f"/proc/{p}/smaps_rollup").read_text(), re.M).group(1))
-               for p in pids) / 1024
+    try:
+        return sum(int(re.search(r"^Pss: +(\d+)", pathlib.Path(f"/proc/{p}/smaps_rollup").read_text(), re.M).group(1))
+                   for p in pids) / 1024
+    except PermissionError:  # our daemons show their mappings only to who may trace them; the resident size is never smaller
+        return sum(status(p, "VmRSS") for p in pids)
