@@ -7,7 +7,9 @@
 TEST_DATABASE_URL and TEST_AMQP_URL name private servers (tests/run starts them); COURSEGATE_BIN names the folder
 with the programs. Logs of a failed test stay in .local/log/<name>/.
 """
+import collections
 import contextlib
+import errno
 import http.client
 import json
 import os
@@ -44,12 +46,26 @@ class Failed(AssertionError):
     pass
 
 
+_reservations = collections.deque(maxlen=256)  # more than the systems of one test use at a time
+
+
 def free_port():
-    """One that nobody listens on, below those that the kernel gives to outgoing connections: they would take it before the daemon does."""
+    """A port that nobody listens on, and that no other test gets: its program may start much later, or restart. The reservation is an
+    abstract Unix socket, named as testkit::free_port names it. The range lies below the ports of deploy/local/servers and below the ports
+    that the kernel gives to outgoing connections."""
     while True:
-        port = random.randrange(12000, 32000)
-        with contextlib.suppress(OSError), socket.socket() as s:
-            s.bind(("127.0.0.1", port))
+        port = random.SystemRandom().randrange(12000, 20000)
+        reservation = socket.socket(socket.AF_UNIX)
+        try:
+            reservation.bind(f"\0coursegate-port-{port}")
+            with socket.socket() as s:
+                s.bind(("127.0.0.1", port))
+        except OSError as error:
+            reservation.close()
+            if error.errno != errno.EADDRINUSE:
+                raise
+        else:
+            _reservations.append(reservation)
             return port
 
 
@@ -207,7 +223,8 @@ class World:
         if kind == "secret":
             return SECRETS.get(name) or f"{name.lower()}-of-the-tests-0123456789"
         if kind == "inner":  # web-gateway is told it before the daemon starts
-            return f"http://127.0.0.1:{self.inner_ports.setdefault(name, free_port())}"
+            self.inner_ports[name] = self.inner_ports.get(name) or free_port()
+            return f"http://127.0.0.1:{self.inner_ports[name]}"
         # where the sandbox is not started, nobody is: never the real Stepik, at which our known secrets are refused
         return self.sandbox_url or "http://127.0.0.1:1" if name == "sandbox" else self.gateway_url or ""
 

@@ -8,11 +8,13 @@
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
+#include <sys/un.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <array>
 #include <csignal>
+#include <cstddef>
 #include <cstdint>
 #include <cstdlib>
 #include <cstring>
@@ -40,27 +42,50 @@ std::vector<char*> pointers(std::vector<std::string>& all)
     return out;
 }
 
+// The bound socket, or -1 when the address is in use.
+template <class Address>
+int bind_to(int family, const Address& address, std::size_t size)
+{
+    const int fd = ::socket(family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    if (fd >= 0 && ::bind(fd, reinterpret_cast<const sockaddr*>(&address), static_cast<socklen_t>(size)) == 0)
+        return fd;
+    if (errno != EADDRINUSE)
+        failed("free_port");
+    ::close(fd);
+    return -1;
+}
+
+bool is_free(int port)
+{
+    sockaddr_in address{};
+    address.sin_family = AF_INET;
+    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+    address.sin_port = htons(static_cast<std::uint16_t>(port));
+    const int fd = bind_to(AF_INET, address, sizeof address);
+    return fd >= 0 && ::close(fd) == 0;
+}
+
 } // namespace
 
-// Below those that the kernel gives to outgoing connections: they would take it before the program does.
+// An abstract Unix socket that stays open: the kernel ends the reservation with the process. tests/integration/world.py
+// uses the same names.
+bool reserve_port(int port)
+{
+    const auto name = "coursegate-port-" + std::to_string(port);
+    sockaddr_un address{};
+    address.sun_family = AF_UNIX;
+    name.copy(address.sun_path + 1, name.size());
+    return bind_to(AF_UNIX, address, offsetof(sockaddr_un, sun_path) + 1 + name.size()) >= 0;
+}
+
+// The range lies below the ports of deploy/local/servers and below those that the kernel gives to outgoing connections.
 int free_port()
 {
     std::random_device random;
-    std::uniform_int_distribution<int> any(12'000, 31'999);
-    for (;;) {
-        const int port = any(random);
-        const int fd = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-        if (fd < 0)
-            failed("free_port");
-        sockaddr_in address{};
-        address.sin_family = AF_INET;
-        address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-        address.sin_port = htons(static_cast<std::uint16_t>(port));
-        const bool is_free = ::bind(fd, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0;
-        ::close(fd);
-        if (is_free)
+    std::uniform_int_distribution<int> any(12'000, 19'999);
+    for (;;)
+        if (const int port = any(random); is_free(port) && reserve_port(port))
             return port;
-    }
 }
 
 std::string built_program(const std::string& name)

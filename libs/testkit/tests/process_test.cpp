@@ -4,6 +4,7 @@
 
 #include <csignal>
 #include <cstdlib>
+#include <set>
 
 using namespace coursegate;
 using namespace std::chrono_literals;
@@ -84,9 +85,10 @@ TEST_CASE("a program that is not there is an error at once")
     CHECK_THROWS_AS(testkit::process(o), std::system_error);
 }
 
-TEST_CASE("free ports are ports")
+TEST_CASE("a free port is given out once, also while nobody listens on it")
 {
-    const int port = testkit::free_port();
-    CHECK(port > 1023);
-    CHECK(port < 65536);
+    std::set<int> ports;
+    for (int i = 0; i < 400; ++i) // by chance alone, ten of them would repeat
+        REQUIRE(ports.insert(testkit::free_port()).second);
+    CHECK_FALSE(testkit::reserve_port(*ports.begin()));
 }

@@ -11,8 +11,11 @@
 
 namespace coursegate::testkit {
 
-// A TCP port on 127.0.0.1 that was free a moment ago.
+// A TCP port on 127.0.0.1 that nobody listens on. No other test gets the port while this process lives.
 int free_port();
+
+// Keeps free_port() of every process from giving this port out. False when the port is reserved already.
+bool reserve_port(int port);
 
 // Path of a program of this build ("stepik-sync"): beside the running test program.
 std::string built_program(const std::string& name);
