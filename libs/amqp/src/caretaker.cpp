@@ -31,7 +31,8 @@ struct caretaker::impl
     topology wanted;
     std::unique_ptr<connection> link;
     inspector messages;
-    std::uint64_t left = 0; // in the queue of the unheard: nobody is to get these
+    std::set<std::string> unread; // queues that had messages and no reader at the last look
+    std::uint64_t left = 0;       // in the queue of the unheard: nobody is to get these
 };
 
 caretaker::caretaker(settings s, topology t) : impl_(std::make_unique<impl>(std::move(s), std::move(t))) {}
@@ -68,7 +69,11 @@ std::vector<std::string> caretaker::unbound()
     for (const auto& q : impl_->wanted.queues) {
         const auto full = full_name(impl_->configuration.prefix, q.name);
         const auto state = impl_->link->look_at(full);
-        if (!state || (state->ready > 0 && state->readers == 0))
+        if (!state)
+            continue;
+        if (state->ready == 0 || state->readers > 0)
+            impl_->unread.erase(q.name);
+        else if (!impl_->unread.insert(q.name).second)
             continue;
         const auto lost = std::count_if(bindings_of_a_queue.begin(), bindings_of_a_queue.end(),
             [&](const char* binding) { return !impl_->lets_through(probe_key(q.name, binding)); });
@@ -80,6 +85,13 @@ std::vector<std::string> caretaker::unbound()
     if (events_pass_by)
         hold_back();
     return out;
+}
+
+void caretaker::rebind_unread()
+{
+    for (const auto& q : impl_->wanted.queues)
+        if (impl_->unread.contains(q.name))
+            bind_to_events(*impl_->link, impl_->configuration, q);
 }
 
 void caretaker::hold_back()

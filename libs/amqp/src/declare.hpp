@@ -14,6 +14,7 @@ void check_topology(const topology& t);
 // All throw connection_lost, refused_by_broker (a queue that exists with other arguments, no permission).
 void declare_all(connection& c, const settings& s, const topology& t);
 void bind_all(connection& c, const settings& s, const topology& t); // what declare_all ends with
+void bind_to_events(connection& c, const settings& s, const queue& q);
 
 // The headers that lead into a queue by one of `bindings_of_a_queue`.
 arguments binding_headers(const queue& q, const std::string& binding);

@@ -25,7 +25,7 @@ constexpr std::size_t most_outstanding = 1'000;
 // Events stay here for a while after they were confirmed. A queue that somebody took the bindings of has missed some before the
 // caretaker noticed: then all go out anew, under the same ids.
 constexpr std::chrono::seconds sent_kept_for = caretaker::look_interval + std::chrono::seconds(15);
-constexpr std::size_t most_sent_kept = 10'000; // 500 a second, until the caretaker has told of it
+constexpr std::size_t most_sent_kept = 25'000; // 1,250 a second, until the caretaker has told of it
 constexpr std::chrono::seconds between_looks_for_missed{5};
 constexpr std::chrono::seconds refused_for{5};
 

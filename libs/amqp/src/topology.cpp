@@ -114,17 +114,21 @@ arguments binding_headers(const queue& q, const std::string& binding)
     return out;
 }
 
+void bind_to_events(connection& c, const settings& s, const queue& q)
+{
+    for (const auto* const binding : bindings_of_a_queue)
+        c.bind(full_name(s.prefix, q.name), listeners_exchange(s.prefix), "", binding_headers(q, binding));
+}
+
 void bind_all(connection& c, const settings& s, const topology& t)
 {
-    const auto listeners = listeners_exchange(s.prefix);
     for (const auto& q : t.queues) {
         const auto full = full_name(s.prefix, q.name);
         for (const auto& name : queues_of(full))
             c.bind(name, copies_exchange(s.prefix, full), name);
-        for (const auto* const binding : bindings_of_a_queue)
-            c.bind(full, listeners, "", binding_headers(q, binding));
+        bind_to_events(c, s, q);
     }
-    c.bind_exchange(listeners, events_exchange(s.prefix), "#"); // last: from here on events pass
+    c.bind_exchange(listeners_exchange(s.prefix), events_exchange(s.prefix), "#"); // last: now events pass
 }
 
 void declare_all(connection& c, const settings& s, const topology& t)

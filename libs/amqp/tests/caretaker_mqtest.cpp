@@ -135,6 +135,28 @@ TEST_CASE("a queue with a backlog that loses both bindings is noticed while some
     });
 }
 
+TEST_CASE("a queue with a backlog and no reader is probed once, and is bound again without probes")
+{
+    fixture f;
+    caretaker care(f.broker.settings(), f.wanted);
+    const auto lose_bindings = [&] {
+        for (const auto* const binding : bindings_of_a_queue)
+            take_away(f, binding);
+    };
+    f.run([&]() -> async::task<void> {
+        co_await f.publish(messages(1, 1));
+        CHECK(testkit::eventually(10s, [&] { return f.depth(f.name()) == 1; }));
+        lose_bindings();
+        CHECK(care.unbound() == std::vector{f.name()});
+        care.restore();
+    });
+    lose_bindings();
+    CHECK(care.unbound().empty());
+    care.rebind_unread();
+    caretaker another(f.broker.settings(), f.wanted);
+    CHECK(another.unbound().empty());
+}
+
 TEST_CASE("what a queue misses before anybody notices that it has no binding is sent anew")
 {
     auto two = one_queue();

@@ -21,9 +21,17 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// A whole look asks for retry and dead queues, too. And it makes again the bindings that no probe shows: those for
-// copies, and those of a queue that caretaker::unbound leaves out.
+// A whole look asks for retry and dead queues, too. And it makes again the bindings for copies, which no probe shows.
 constexpr int looks_between_whole_ones = 4;
+
+// Waits for the next look. A queue whose daemon is away gets no probes, so it is bound again every three seconds.
+void rest(amqp::caretaker& care)
+{
+    for (auto rested = 0s; rested < amqp::caretaker::look_interval; rested += 3s) {
+        std::this_thread::sleep_for(3s);
+        care.rebind_unread();
+    }
+}
 
 // Leaves by an exception only.
 [[noreturn]] void look_after(amqp::caretaker& care, base::backoff& pause)
@@ -32,7 +40,7 @@ constexpr int looks_between_whole_ones = 4;
     for (int look = 1;; ++look) {
         if (const auto sent = care.bring_back_unheard(); sent > 0)
             log::warning("events that found no queue are published again", {{"events", sent}});
-        std::this_thread::sleep_for(amqp::caretaker::look_interval);
+        rest(care);
         using scope = amqp::caretaker::scope;
         const bool is_whole = look % looks_between_whole_ones == 0;
         const auto missing = care.missing(is_whole ? scope::everything : scope::way_of_events);

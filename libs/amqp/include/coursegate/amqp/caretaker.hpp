@@ -37,8 +37,11 @@ public:
 
     // Queues that have lost a binding, by full name; those that have lost both would miss events for ever, which are
     // held back then. Nobody can ask the broker for bindings: what is sent through each shows it. A queue in which
-    // something waits and that nobody reads is left out: the probes would pile up there.
+    // something waits and that nobody reads is probed once and then left out: the probes would pile up there.
     std::vector<std::string> unbound();
+
+    // Binds the queues again that unbound() leaves out, since nobody would notice a binding that they lose.
+    void rebind_unread();
 
     // From now on events wait in the queue of the unheard: a queue that is not there would miss them for ever. Publishers are told to
     // send those of the last seconds once more.
