@@ -19,8 +19,8 @@ namespace {
 using steady = std::chrono::steady_clock;
 
 // Exchanges and the queues that have a gauge are looked at every probe interval. Each question costs the broker
-// processor time, and most queues are retry queues: those are part of every sixth look.
-constexpr std::size_t looks_between_whole_ones = 6;
+// processor time, and most queues are retry queues: those are part of every third look.
+constexpr std::size_t looks_between_whole_ones = 3;
 constexpr std::chrono::seconds look_while_missing{1};
 
 // An ack waits this long for company, as long as most of the prefetch is free. The broker writes each ack to its disk, just when

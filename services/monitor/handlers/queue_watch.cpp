@@ -12,7 +12,7 @@ namespace {
 // While its nodes choose a leader, RabbitMQ says the same of a queue as if it were empty and nobody read it.
 constexpr int looks_without_leader = 3; // two seconds apart
 // A look asks the broker seven questions for each queue.
-constexpr std::chrono::seconds rest_while_nothing_is_missing{15};
+constexpr std::chrono::seconds rest_while_nothing_is_missing{30};
 
 std::vector<watched_queue> depths(amqp::inspector& inside, const std::string& prefix)
 {

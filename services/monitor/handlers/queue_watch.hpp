@@ -33,7 +33,7 @@ class queue_watch
 public:
     queue_watch(db::pool& db, async::workers& threads, amqp::settings broker);
 
-    // Every two seconds. After a look that missed no event it does nothing for 15 s. Throws base::dependency_down
+    // Every two seconds. After a look that missed no event it does nothing for 30 s. Throws base::dependency_down
     // where database or broker are away.
     async::task<void> look();
     const std::vector<watched_queue>& seen() const

@@ -6,8 +6,11 @@
 namespace coursegate::stepik_sync {
 
 using namespace std::chrono_literals;
+using steady = std::chrono::steady_clock;
 
-async::task<void> schedule_tick(sweep_store& sweeps)
+constexpr auto followers_rest = 2s; // an instance that does not lead asks for the lease this often
+
+async::task<bool> schedule_tick(sweep_store& sweeps)
 {
     static auto& leads =
         metrics::get_gauge("coursegate_stepik_leader", "1 where this instance leads the schedule");
@@ -22,13 +25,21 @@ async::task<void> schedule_tick(sweep_store& sweeps)
     if (report.sweeps_begun + report.structures_due + report.requests_given_up > 0)
         log::debug("scheduled", {{"sweeps", report.sweeps_begun}, {"structures", report.structures_due},
                                     {"requests_given_up", report.requests_given_up}});
+    co_return report.leads;
 }
 
 void start_timers(runtime::daemon& daemon, const timed& t, std::chrono::seconds sweep_every)
 {
     // Sweeps may be seconds apart (demonstrations, tests); then a second of delay would show.
     const std::chrono::milliseconds beat = sweep_every < 10s ? 500ms : 1000ms;
-    daemon.every(beat, "schedule", [&sweeps = t.sweeps] { return schedule_tick(sweeps); });
+    const auto next_tick = std::make_shared<steady::time_point>();
+    daemon.every(beat, "schedule", [&sweeps = t.sweeps, next_tick]() -> async::task<void> {
+        if (steady::now() < *next_tick)
+            co_return;
+        const bool leads = co_await schedule_tick(sweeps);
+        if (!leads)
+            *next_tick = steady::now() + followers_rest;
+    });
     daemon.every(10s, "course-health", [&watch = t.watch] { return watch.judge_all(); });
     daemon.every(beat, "lookups", [&people = t.people, &daemon]() -> async::task<void> {
         people.start(daemon.background());

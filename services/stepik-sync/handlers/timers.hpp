@@ -19,7 +19,7 @@ struct timed
 };
 void start_timers(runtime::daemon& daemon, const timed& t, std::chrono::seconds sweep_every);
 
-// One tick of the schedule, with its metrics.
-async::task<void> schedule_tick(sweep_store& sweeps);
+// One tick of the schedule, with its metrics. True where this instance leads.
+async::task<bool> schedule_tick(sweep_store& sweeps);
 
 } // namespace coursegate::stepik_sync

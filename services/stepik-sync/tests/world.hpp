@@ -184,7 +184,7 @@ public:
 
     void tick(instance* on = nullptr)
     {
-        run([&]() { return schedule_tick((on == nullptr ? one : on)->sweeps); });
+        run([&]() -> async::task<void> { co_await schedule_tick((on == nullptr ? one : on)->sweeps); });
     }
 
     // Delivers the daemon's own messages until there are none; returns how many.

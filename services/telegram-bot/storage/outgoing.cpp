@@ -140,6 +140,8 @@ constexpr db::statement forget{"telegram.forget_messages",
 
 // Until a closed bot, or one without a limit, is looked at again by itself.
 constexpr std::chrono::seconds slow_look{1};
+// While no message waits. A commit of this instance wakes the sender; the look finds what a dead instance left.
+constexpr std::chrono::seconds idle_look{4};
 
 } // namespace
 
@@ -201,9 +203,10 @@ claim take_messages(
     else {
         const auto next =
             tx.exec(select_next, bot, of_chat.may_be_ahead().count(), of_group.may_be_ahead().count());
-        if (const auto pause = db::get_optional<std::int64_t>(next[0], "pause"))
-            out.next_check =
-                std::clamp<microseconds>(microseconds(*pause), std::chrono::milliseconds(10), slow_look);
+        const auto pause = db::get_optional<std::int64_t>(next[0], "pause");
+        out.next_check =
+            pause ? std::clamp<microseconds>(microseconds(*pause), std::chrono::milliseconds(10), slow_look)
+                  : idle_look;
     }
     return out;
 }

@@ -29,7 +29,7 @@ struct settings
     std::chrono::milliseconds confirm_deadline{10'000}; // shorter than the outbox claim
     // Of one address. start() waits as long as all of them may take, and once more.
     std::chrono::milliseconds connect_timeout{5'000};
-    std::chrono::seconds probe_interval{10};
+    std::chrono::seconds probe_interval{20};
 };
 
 // Parses a comma-separated AMQP_URL. Throws base::bad_configuration naming AMQP_URL and, for each address
