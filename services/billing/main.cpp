@@ -46,8 +46,7 @@ try {
     heard.on<events::stars_answered>("billing.stars", "billing.on_stars_answered", on_stars_answered{db});
 
     const site::pages words;
-    checkout orders{ex, db};
-    const desk d{db, daemon.keys(), words, orders, money, site_url};
+    const desk d{db, daemon.keys(), words, money, site_url};
     std::vector<site::inner_route> routes;
     for (auto* const table : {buyer_pages, seller_pages, billing_api, provider_notices})
         for (auto& route : table(d))

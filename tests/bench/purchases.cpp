@@ -2,7 +2,7 @@
 // GET /buy: somebody new orders the product by the promo code, by a provider that has the money at once. DATABASE_URL: billing's own.
 #include "clients/provider.hpp"
 #include "handlers/cashier.hpp"
-#include "handlers/checkout.hpp"
+#include "storage/orders.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/http/server.hpp"
@@ -58,7 +58,7 @@ public:
 
 struct open_shop
 {
-    checkout& orders;
+    db::pool& database;
     cashier& money;
     const base::uuid product;
     const std::string code;
@@ -72,7 +72,8 @@ struct open_shop
         w.email = "buyer@example.org";
         w.code = code;
         w.way = "transfer";
-        const auto placed = co_await orders.place(w);
+        auto place = [&](db::transaction& tx) { return place_order(tx, w); };
+        const auto placed = co_await database.transact(place);
         if (!placed.payment_id)
             co_return http::response::error(409, "refused", "The order did not come to be.");
         co_await money.ask_now(*placed.payment_id);
@@ -95,7 +96,6 @@ int main(int argc, char** argv)
     providers all;
     all.push_back(std::make_unique<paid_at_once>());
     cashier money(loop.get_executor(), db, keys, std::move(all), "");
-    checkout orders(loop.get_executor(), db);
 
     http::server_settings settings;
     settings.port = std::atoi(argv[1]);
@@ -103,7 +103,7 @@ int main(int argc, char** argv)
     http::route buy;
     buy.method = "GET";
     buy.pattern = "/buy";
-    buy.handler = open_shop{orders, money, base::parse_uuid(argv[2]).value(), argv[3]};
+    buy.handler = open_shop{db, money, base::parse_uuid(argv[2]).value(), argv[3]};
     http::server server(loop.get_executor(), settings, {buy});
     boost::asio::co_spawn(loop, db.start(), boost::asio::detached);
     boost::asio::co_spawn(loop, server.start(), boost::asio::detached);

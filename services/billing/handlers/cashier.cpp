@@ -17,24 +17,13 @@ constexpr std::size_t most_calls = 32; // at the same time, of this process
 constexpr auto till_poll = 2s;         // another instance may have written what is due
 constexpr auto till_full = 100ms;      // with more to do than it may at once
 constexpr auto buyers_patience = 6s;
-constexpr std::size_t buyers_in_a_transaction = 256;
 
 } // namespace
 
-struct cashier::waiting_buyer
-{
-    base::uuid payment_id;
-    payment_ptr taken{}; // nothing: somebody asks already
-};
-
 cashier::cashier(
     async::executor ex, db::pool& db, const base::keyring& keys, providers all, std::string site_url)
-    : executor_(ex), db_(db), keys_(keys), all_(std::move(all)), site_url_(std::move(site_url)),
-      buyers_(ex, buyers_in_a_transaction,
-          [this](
-              std::vector<std::shared_ptr<waiting_buyer>> some) { return take_for_buyers(std::move(some)); }),
-      answers_(ex, most_calls, [this](std::vector<answered_payment> some) { return note(std::move(some)); }),
-      calls_(ex), loops_(ex)
+    : executor_(ex), db_(db), keys_(keys), all_(std::move(all)), site_url_(std::move(site_url)), calls_(ex),
+      loops_(ex)
 {
     auto& payments = loops_.add("payments", [this] { return pay(); });
     auto& refunds = loops_.add("refunds", [this] { return return_money(); });
@@ -106,31 +95,8 @@ async::task<void> cashier::look(payment_ptr p)
         log::warning("nobody knows what came of a payment: it is asked for again",
             {{"provider", p->account.provider}, {"payment", base::to_string(p->request.payment_id)},
                 {"detail", answer.detail}});
-    answered_payment answered{p, std::move(answer)};
-    co_await answers_.add(std::move(answered));
-}
-
-async::task<void> cashier::note(std::vector<answered_payment> all)
-{
-    try {
-        auto body = [&](db::transaction& tx) { note_answers(tx, all); };
-        co_await db_.transact(body);
-        co_return;
-    }
-    catch (const db::constraint_violation&) {
-        if (all.size() == 1)
-            throw;
-    }
-    // One that can't be written down keeps nobody else from the money.
-    for (const auto& one : all)
-        try {
-            auto body = [&](db::transaction& tx) { note_answers(tx, {one}); };
-            co_await db_.transact(body);
-        }
-        catch (const db::constraint_violation& e) {
-            log::error("what a provider said of a payment can't be so",
-                {{"payment", one.payment->request.payment_id}, {"detail", e.what()}});
-        }
+    auto body = [&](db::transaction& tx) { note_answer(tx, *p, answer); };
+    co_await db_.transact(body);
 }
 
 async::task<void> cashier::look_and_tell(payment_ptr p, std::shared_ptr<async::signal> done)
@@ -139,29 +105,15 @@ async::task<void> cashier::look_and_tell(payment_ptr p, std::shared_ptr<async::s
     done->set();
 }
 
-async::task<void> cashier::take_for_buyers(std::vector<std::shared_ptr<waiting_buyer>> all)
-{
-    std::vector<base::uuid> ids;
-    for (const auto& one : all)
-        ids.push_back(one->payment_id);
-    auto body = [&](db::transaction& tx) { return take_payments(tx, keys_, ids); };
-    auto taken = co_await db_.transact(body);
-    for (auto& p : taken) {
-        const auto buyer = std::find_if(all.begin(), all.end(),
-            [&](const auto& one) { return one->payment_id == p.request.payment_id && !one->taken; });
-        (*buyer)->taken = with_way_back(std::move(p));
-    }
-}
-
 async::task<void> cashier::ask_now(const base::uuid& payment_id)
 {
-    const auto mine = std::make_shared<waiting_buyer>(waiting_buyer{payment_id});
-    co_await buyers_.add(mine);
-    const auto p = mine->taken;
-    if (!p) { // somebody asks already, after the provider's notice: the answer is here in a moment
+    auto body = [&](db::transaction& tx) { return take_payment(tx, keys_, payment_id); };
+    auto taken = co_await db_.transact(body);
+    if (!taken) { // somebody asks already, after the provider's notice: the answer is here in a moment
         co_await async::sleep_for(400ms);
         co_return;
     }
+    const auto p = with_way_back(std::move(*taken));
     const auto done = std::make_shared<async::signal>(executor_);
     if (calls_.spawn("billing.payment", [this, p, done] { return look_and_tell(p, done); }))
         co_await done->wait_for(buyers_patience);

@@ -11,7 +11,6 @@
 #include "coursegate/async/gate.hpp"
 #include "coursegate/async/loop.hpp"
 #include "coursegate/async/signal.hpp"
-#include "coursegate/async/together.hpp"
 #include "coursegate/base/keyring.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/principal.hpp"
@@ -55,11 +54,8 @@ private:
     async::task<std::chrono::microseconds> return_money();
     async::task<std::chrono::microseconds> compare_lists();
 
-    struct waiting_buyer;
-    async::task<void> take_for_buyers(std::vector<std::shared_ptr<waiting_buyer>> all);
     payment_ptr with_way_back(due_payment p) const;
     async::task<void> look(payment_ptr p);
-    async::task<void> note(std::vector<answered_payment> all);
     async::task<void> look_and_tell(payment_ptr p, std::shared_ptr<async::signal> done);
     async::task<void> send_back(refund_ptr r);
     provider* partner(std::string_view name) const;
@@ -69,9 +65,6 @@ private:
     const base::keyring& keys_;
     const providers all_;
     const std::string site_url_;
-    async::together<std::shared_ptr<waiting_buyer>> buyers_; // whose payments are taken together, too
-    async::together<answered_payment>
-        answers_; // those that come while some are written down are in the next transaction
     async::gate calls_;
     async::loops loops_;
 };

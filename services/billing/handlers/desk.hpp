@@ -2,7 +2,6 @@
 #pragma once
 
 #include "handlers/cashier.hpp"
-#include "handlers/checkout.hpp"
 
 #include "coursegate/base/keyring.hpp"
 #include "coursegate/db/pool.hpp"
@@ -22,7 +21,6 @@ struct desk
     db::pool& db;
     const base::keyring& keys;
     const site::pages& words;
-    checkout& orders;
     cashier& money;
     std::string site_url; // APP_URL: where people reach the site
 };

@@ -9,8 +9,6 @@
 
 #include "coursegate/base/clock.hpp"
 
-#include <map>
-
 namespace coursegate::billing {
 namespace {
 
@@ -33,12 +31,12 @@ constexpr std::chrono::hours page_may_be_open{1};
 constexpr db::statement take_due_ones{
     "billing.take_due_payments", TAKE_PAYMENTS("look_at <= now() order by look_at limit $1")};
 
-constexpr db::statement take_these{"billing.take_payments",
+constexpr db::statement take_one{"billing.take_payment",
     TAKE_PAYMENTS(
-        "payment_id = any ($1) and look_at is not null and (taken_until is null or taken_until < now())")};
+        "payment_id = $1 and look_at is not null and (taken_until is null or taken_until < now())")};
 
-constexpr db::statement lock_payments{"billing.lock_payments",
-    "select payment_id, state from billing.payments where payment_id = any ($1) order by payment_id for no key update"};
+constexpr db::statement lock_payment{
+    "billing.lock_payment", "select state from billing.payments where payment_id = $1 for no key update"};
 
 // What was told of while somebody asked is read once more. Nobody takes it for a second, however often it is told of.
 #define LOOK_AGAIN                                                                                           \
@@ -53,10 +51,9 @@ constexpr db::statement update_answered{"billing.note_payment",
     " pay_url = coalesce(nullif($5, ''), pay_url), pay_text = coalesce(nullif($6, ''), pay_text), detail = $7"
     " where payment_id = $1"};
 
-constexpr db::statement update_succeeded{"billing.note_paid_payments",
-    "update billing.payments p set look_at = null, state = 'succeeded', detail = '', succeeded_at = now(),"
-    " object_id = coalesce(nullif(a.object_id, ''), p.object_id)"
-    " from unnest($1::uuid[], $2::text[]) as a(payment_id, object_id) where p.payment_id = a.payment_id"};
+constexpr db::statement update_succeeded{"billing.note_paid_payment",
+    "update billing.payments set look_at = null, state = 'succeeded', detail = '', succeeded_at = now(),"
+    " object_id = coalesce(nullif($2, ''), object_id) where payment_id = $1"};
 
 #define LOOK_SOON " set is_told_of = true, looks = 0, look_at = greatest(now(), taken_until)"
 
@@ -106,17 +103,6 @@ due_payment read_due_payment(const pqxx::row& r, const base::keyring& keys)
     return out;
 }
 
-template <class Which>
-std::vector<due_payment> take_payments_by(
-    db::transaction& tx, const base::keyring& keys, const db::statement& how, const Which& which)
-{
-    const auto [from, to] = change_by(payment_news::asking);
-    std::vector<due_payment> out;
-    for (const auto& r : tx.exec(how, which, from, to))
-        out.push_back(read_due_payment(r, keys));
-    return out;
-}
-
 // Nothing: somebody will tell.
 std::optional<base::time_point> next_look(const due_payment& p, const payment_answer& a)
 {
@@ -136,86 +122,61 @@ std::optional<difference_kind> difference_in(const payment_request& p, const pay
     return std::nullopt;
 }
 
-// True: it has succeeded, for the first time, and is to be credited.
-bool write_answer(db::transaction& tx, const due_payment& p, const payment_answer& a, payment_state before)
+void credit(db::transaction& tx, const due_payment& p, const payment_answer& a)
 {
     const auto& asked = p.request;
-    if (!a.is_known) {
-        tx.exec(update_unclear, asked.payment_id, next_look(p, a));
-        return false;
-    }
-    const auto now = a.news ? after(before, *a.news).value_or(before) : before;
-    if (now != payment_state::succeeded) {
-        const bool is_over = now == payment_state::cancelled || now == payment_state::failed;
-        tx.exec(update_answered, asked.payment_id, is_over ? std::nullopt : next_look(p, a), to_string(now),
-            a.object_id, a.pay_url, a.pay_text, a.detail);
-        return false;
-    }
-    if (before == payment_state::succeeded)
-        return false;
-    if (const auto kind = difference_in(asked, a)) {
-        add_difference(tx, {*kind, p.account.account_id, a.object_id, asked.payment_id, asked.order_id,
-                               asked.amount, a.amount});
-        tx.exec(update_unclear, asked.payment_id, nullptr);
-        return false;
-    }
-    return true;
-}
-
-void credit(db::transaction& tx, const std::vector<answered_payment>& all)
-{
-    std::vector<base::uuid> payments, orders;
-    std::vector<std::string> objects;
-    std::vector<order_booking> bookings;
-    for (const auto& [p, a] : all) {
-        const auto& asked = p->request;
-        payments.push_back(asked.payment_id);
-        objects.push_back(a.object_id);
-        orders.push_back(asked.order_id);
-        const booked_order of{asked.order_id, p->account.seller_id};
-        bookings.push_back({of, p->account.provider, received(asked.payment_id, asked.amount)});
-        if (a.fee)
-            bookings.push_back({of, p->account.provider, charged(asked.payment_id, *a.fee)});
-    }
-    tx.exec(update_succeeded, payments, objects);
-    book(tx, bookings);
-    settle(tx, orders);
+    tx.exec(update_succeeded, asked.payment_id, a.object_id);
+    const booked_order of{asked.order_id, p.account.seller_id};
+    book(tx, of, p.account.provider, received(asked.payment_id, asked.amount));
+    if (a.fee)
+        book(tx, of, p.account.provider, charged(asked.payment_id, *a.fee));
+    settle(tx, asked.order_id);
 }
 
 } // namespace
 
 std::vector<due_payment> take_due_payments(db::transaction& tx, const base::keyring& keys, int most)
 {
-    return take_payments_by(tx, keys, take_due_ones, most);
+    const auto [from, to] = change_by(payment_news::asking);
+    std::vector<due_payment> out;
+    for (const auto& r : tx.exec(take_due_ones, most, from, to))
+        out.push_back(read_due_payment(r, keys));
+    return out;
 }
 
-std::vector<due_payment> take_payments(
-    db::transaction& tx, const base::keyring& keys, const std::vector<base::uuid>& ids)
+std::optional<due_payment> take_payment(
+    db::transaction& tx, const base::keyring& keys, const base::uuid& payment_id)
 {
     plan_by_index(tx);
-    return take_payments_by(tx, keys, take_these, ids);
+    const auto [from, to] = change_by(payment_news::asking);
+    const auto taken = tx.exec(take_one, payment_id, from, to);
+    return taken.empty() ? std::nullopt : std::optional(read_due_payment(taken[0], keys));
 }
 
-void note_answers(db::transaction& tx, const std::vector<answered_payment>& all)
+void note_answer(db::transaction& tx, const due_payment& p, const payment_answer& a)
 {
     plan_by_index(tx);
-    std::map<base::uuid, std::string> troubles; // by account
-    std::vector<base::uuid> ids;
-    for (const auto& [p, a] : all) {
-        troubles[p->account.account_id] = a.trouble;
-        ids.push_back(p->request.payment_id);
+    note_trouble(tx, p.account.account_id, a.trouble);
+    const auto& asked = p.request;
+    const auto before =
+        parse_payment_state(db::get<std::string>(tx.exec(lock_payment, asked.payment_id).at(0), "state"));
+    const auto now = a.news ? after(before, *a.news).value_or(before) : before;
+    if (!a.is_known)
+        tx.exec(update_unclear, asked.payment_id, next_look(p, a));
+    else if (now != payment_state::succeeded) {
+        const bool is_over = now == payment_state::cancelled || now == payment_state::failed;
+        tx.exec(update_answered, asked.payment_id, is_over ? std::nullopt : next_look(p, a), to_string(now),
+            a.object_id, a.pay_url, a.pay_text, a.detail);
     }
-    for (const auto& [account_id, trouble] : troubles)
-        note_trouble(tx, account_id, trouble);
-    std::map<base::uuid, payment_state> before;
-    for (const auto& r : tx.exec(lock_payments, ids))
-        before[db::get<base::uuid>(r, "payment_id")] = parse_payment_state(db::get<std::string>(r, "state"));
-    std::vector<answered_payment> succeeded;
-    for (const auto& one : all)
-        if (write_answer(tx, *one.payment, one.answer, before.at(one.payment->request.payment_id)))
-            succeeded.push_back(one);
-    if (!succeeded.empty())
-        credit(tx, succeeded);
+    else if (before == payment_state::succeeded)
+        return;
+    else if (const auto kind = difference_in(asked, a)) {
+        add_difference(tx, {*kind, p.account.account_id, a.object_id, asked.payment_id, asked.order_id,
+                               asked.amount, a.amount});
+        tx.exec(update_unclear, asked.payment_id, nullptr);
+    }
+    else
+        credit(tx, p, a);
 }
 
 void look_soon(db::transaction& tx, const base::uuid& payment_id)

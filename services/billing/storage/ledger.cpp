@@ -9,9 +9,8 @@ namespace {
 
 constexpr db::statement insert_bookings{"billing.book", R"(
     insert into billing.ledger (booking, account, seller_id, provider, currency, amount, order_id)
-    select booking, account, seller_id, nullif(provider, ''), currency, amount, order_id
-    from unnest($1::text[], $2::text[], $3::uuid[], $4::text[], $5::text[], $6::bigint[], $7::uuid[])
-      as e(booking, account, seller_id, provider, currency, amount, order_id)
+    select $1, account, $2, case when account = 'provider' then nullif($3, '') end, $4, amount, $5
+    from unnest($6::text[], $7::bigint[]) as entries(account, amount)
     on conflict (booking, account) do nothing)"};
 
 constexpr db::statement take_look{"billing.take_ledger_look",
@@ -99,38 +98,19 @@ int faults_known(db::transaction& tx)
     return db::get<int>(tx.exec(count_faults)[0], "faults");
 }
 
-// How many entries were new.
-std::size_t write_entries(db::transaction& tx, const std::vector<order_booking>& all)
-{
-    std::vector<std::string> keys, accounts, providers, currencies;
-    std::vector<base::uuid> sellers, orders;
-    std::vector<std::int64_t> amounts;
-    for (const auto& one : all)
-        for (const auto& e : one.booking.entries) {
-            keys.push_back(one.booking.key);
-            accounts.emplace_back(e.account);
-            sellers.push_back(one.order.seller_id);
-            providers.push_back(e.account == "provider" ? one.provider : "");
-            currencies.emplace_back(to_string(one.booking.currency));
-            amounts.push_back(e.parts);
-            orders.push_back(one.order.order_id);
-        }
-    if (keys.empty())
-        return 0;
-    return tx.exec(insert_bookings, keys, accounts, sellers, providers, currencies, amounts, orders)
-        .affected_rows();
-}
-
 } // namespace
 
 bool book(db::transaction& tx, const booked_order& o, const std::string& provider, const booking& b)
 {
-    return write_entries(tx, {{o, provider, b}}) > 0;
-}
-
-void book(db::transaction& tx, const std::vector<order_booking>& all)
-{
-    write_entries(tx, all);
+    std::vector<std::string> accounts;
+    std::vector<std::int64_t> amounts;
+    for (const auto& e : b.entries) {
+        accounts.emplace_back(e.account);
+        amounts.push_back(e.parts);
+    }
+    const auto inserted = tx.exec(
+        insert_bookings, b.key, o.seller_id, provider, to_string(b.currency), o.order_id, accounts, amounts);
+    return inserted.affected_rows() > 0;
 }
 
 int check_ledger(db::transaction& tx)

@@ -6,7 +6,6 @@
 #include "coursegate/db/pool.hpp"
 
 #include <string>
-#include <vector>
 
 namespace coursegate::billing {
 
@@ -18,14 +17,6 @@ struct booked_order
 
 // Writes it down once; false: it was booked before. `provider` is that of the account 'provider'.
 bool book(db::transaction& tx, const booked_order& o, const std::string& provider, const booking& b);
-
-struct order_booking
-{
-    booked_order order;
-    std::string provider;
-    billing::booking booking;
-};
-void book(db::transaction& tx, const std::vector<order_booking>& all); // each once, in one statement
 
 // Compares each order with its payments, refunds and bookings: those with news since the last look, those with faults, and a part of the
 // older ones. Any number of instances may call it. How many have faults; billing.ledger_faults has them in words.

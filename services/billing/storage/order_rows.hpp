@@ -46,6 +46,10 @@ inline constexpr std::string_view service = "billing";
 void plan_by_index(db::transaction& tx);
 
 order read_order(const pqxx::row& r);
+std::vector<base::uuid> order_ids(const pqxx::result& rows);
+
+// All orders of one buyer, by id: what one order opens decides about the others.
+void lock_orders_of(db::transaction& tx, const base::uuid& user_id);
 
 // The promo codes' uses that these orders hold are free again.
 void release_uses(db::transaction& tx, const std::vector<base::uuid>& orders);

@@ -18,6 +18,9 @@ constexpr db::statement select_order{
 constexpr db::statement select_order_to_change{"billing.order_to_change",
     "select" ORDER_COLUMNS "from billing.orders o where order_id = $1 for no key update of o"};
 
+constexpr db::statement lock_orders{"billing.lock_orders_of_buyer",
+    "select from billing.orders where user_id = $1 order by order_id for no key update"};
+
 constexpr db::statement select_has_left{"billing.has_buyer_left",
     "select not exists (select from accounts.v_emails where user_id = $1) as has_left"};
 
@@ -82,9 +85,23 @@ order read_order(const pqxx::row& r)
     return out;
 }
 
+std::vector<base::uuid> order_ids(const pqxx::result& rows)
+{
+    std::vector<base::uuid> out;
+    for (const auto& r : rows)
+        out.push_back(db::get<base::uuid>(r, "order_id"));
+    return out;
+}
+
+void lock_orders_of(db::transaction& tx, const base::uuid& user_id)
+{
+    tx.exec(lock_orders, user_id);
+}
+
 void release_uses(db::transaction& tx, const std::vector<base::uuid>& orders)
 {
-    tx.exec(free_uses, orders);
+    if (!orders.empty())
+        tx.exec(free_uses, orders);
 }
 
 events::envelope rights_changed(

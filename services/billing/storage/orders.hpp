@@ -89,29 +89,26 @@ struct placed_order
     std::optional<base::uuid> payment_id{}; // where the order is new, and its seller takes money by that way
 };
 
-// Many at once, because a popular code is one row that all of them want: one statement of each kind, whatever their number. The answers
-// are in the order of the wishes. handlers/checkout.hpp gathers them.
+// Locks the buyer, then the buyer's orders, then the promo codes; settling takes the last two in the same order. A crash
+// before COMMIT leaves no order. After COMMIT, and where nobody knows (db::in_doubt), the same order_id finds the order.
 //
-// What is sold for a number of days, for months or years goes on from the end of what its buyer has: so they renew it. Who orders something
-// again before paying leaves the older order to expire at once; whichever of them is paid, the others do.
-std::vector<placed_order> place_orders(db::transaction& tx, const std::vector<order_wish>& wishes);
+// A product that is sold for days, months or years goes on from the end of what its buyer has: so the buyer renews it.
+// A second order of the same product expires the unpaid first one; whichever order is paid, the others expire.
+placed_order place_order(db::transaction& tx, const order_wish& wish);
 
-// What place_orders would say, for a page that shows the price first.
+// What place_order would say, for a page that shows the price first.
 struct quote
 {
     std::optional<order_refusal> refusal{};
     money full_price;
     money total; // without a refusal
+    std::optional<base::uuid> code_id{};
 };
 quote quoted(db::transaction& tx, const order_wish& wish);
 
-// Money of these orders was booked. One that has enough is paid, and what was bought opens; domain/settling.hpp says what becomes of the
-// rest, and the buyer is told.
-void settle(db::transaction& tx, const std::vector<base::uuid>& orders, const events::cause& because = {});
-inline void settle(db::transaction& tx, const base::uuid& order_id, const events::cause& because = {})
-{
-    settle(tx, std::vector<base::uuid>{order_id}, because);
-}
+// Money of this order was booked. An order that has enough is paid, and what was bought opens; domain/settling.hpp says
+// what becomes of the rest, and the buyer is told.
+void settle(db::transaction& tx, const base::uuid& order_id, const events::cause& because = {});
 
 // All that is earned goes back, or a person has decided that what was bought closes: it does so at once, whenever the money arrives.
 void take_back(db::transaction& tx, const base::uuid& order_id, const events::cause& because = {});

@@ -36,18 +36,16 @@ constexpr db::statement insert_payment{"billing.want_payment",
     "insert into billing.payments (payment_id, order_id, account_id, currency, amount, request_key, look_at)"
     " values ($1, $2, $3, $4, $5, $6, now() + interval '3 seconds')"};
 
-constexpr db::statement insert_first_payments{"billing.want_payments", R"(
+// One statement, because the buyer holds a promo code's lock that other buyers wait for.
+constexpr db::statement insert_first_payment{"billing.want_first_payment", R"(
     with wanted as (
       insert into billing.payments (payment_id, order_id, account_id, currency, amount, request_key, look_at)
-      select w.payment_id, o.order_id, a.account_id, o.currency, o.total, gen_random_uuid(), now() + interval '3 seconds'
-      from unnest($1::uuid[], $2::uuid[], $3::text[]) as w(payment_id, order_id, way) join billing.orders o using (order_id)
-      join billing.provider_accounts a on a.seller_id = o.seller_id and a.provider = w.way and a.is_on
-        and o.currency = any (a.currencies)
-      where o.state = 'open' returning payment_id, order_id, account_id),
-    patient as (
-      update billing.orders o set expires_at = now() + a.waits from wanted w join billing.provider_accounts a using (account_id)
-      where o.order_id = w.order_id and a.waits > interval '30 minutes')
-    select payment_id, order_id from wanted)"};
+      select $1, o.order_id, a.account_id, o.currency, o.total, gen_random_uuid(), now() + interval '3 seconds'
+      from billing.orders o join billing.provider_accounts a using (seller_id)
+      where o.order_id = $2 and o.state = 'open' and a.provider = $3 and a.is_on and o.currency = any (a.currencies)
+      returning account_id)
+    update billing.orders set expires_at = greatest(expires_at, now() + waits)
+    from wanted join billing.provider_accounts using (account_id) where order_id = $2)"};
 
 constexpr db::statement select_unsettled{"billing.longest_unsettled", R"(
     select (select coalesce(extract(epoch from now() - min(coalesce(p.asked_at, p.created_at))), 0)::int from billing.payments p
@@ -126,20 +124,13 @@ payment want_payment(db::transaction& tx, const base::uuid& order_id, const std:
     return read_payment(tx.exec(select_payment, id)[0]);
 }
 
-std::unordered_map<base::uuid, base::uuid> want_payments(
-    db::transaction& tx, const std::vector<way_to_pay>& all)
+std::optional<base::uuid> want_first_payment(
+    db::transaction& tx, const base::uuid& order_id, const std::string& way)
 {
-    std::vector<base::uuid> payments, orders;
-    std::vector<std::string> ways;
-    for (const auto& one : all) {
-        payments.push_back(base::new_uuid());
-        orders.push_back(one.order_id);
-        ways.push_back(one.way);
-    }
-    std::unordered_map<base::uuid, base::uuid> out;
-    for (const auto& r : tx.exec(insert_first_payments, payments, orders, ways))
-        out.emplace(db::get<base::uuid>(r, "order_id"), db::get<base::uuid>(r, "payment_id"));
-    return out;
+    const auto id = base::new_uuid();
+    if (tx.exec(insert_first_payment, id, order_id, way).affected_rows() == 0)
+        return std::nullopt;
+    return id;
 }
 
 std::vector<payment> payments_of(db::transaction& tx, const base::uuid& order_id)

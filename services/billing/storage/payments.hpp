@@ -13,11 +13,9 @@
 
 #include <chrono>
 #include <cstdint>
-#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <vector>
 
 namespace coursegate::billing {
@@ -45,14 +43,9 @@ bool needs_email(std::string_view provider); // it sends the receipt there
 // way takes. Throws `refused` naming "way".
 payment want_payment(db::transaction& tx, const base::uuid& order_id, const std::string& way);
 
-// The same for new orders, many at once. Nothing for those whose seller does not take money by that way.
-struct way_to_pay
-{
-    base::uuid order_id{};
-    std::string way;
-};
-std::unordered_map<base::uuid, base::uuid> want_payments(
-    db::transaction& tx, const std::vector<way_to_pay>& all); // order → payment
+// The same for a new order: the payment's id. Nothing where the order is paid, or its seller does not take money this way.
+std::optional<base::uuid> want_first_payment(
+    db::transaction& tx, const base::uuid& order_id, const std::string& way);
 
 std::vector<payment> payments_of(db::transaction& tx, const base::uuid& order_id); // the newest first
 
@@ -82,20 +75,15 @@ struct due_payment
     payment_request request;
     int looks = 0; // since something was heard of it
 };
-// Those whose turn it is. Nobody else takes them for a minute, or until note_answers().
+// Those whose turn it is. Nobody else takes them for a minute, or until note_answer().
 std::vector<due_payment> take_due_payments(db::transaction& tx, const base::keyring& keys, int most);
-// These, whenever their turn is; without those that somebody has taken.
-std::vector<due_payment> take_payments(
-    db::transaction& tx, const base::keyring& keys, const std::vector<base::uuid>& ids);
+// This payment, whenever its turn is. Nothing where somebody has taken it.
+std::optional<due_payment> take_payment(
+    db::transaction& tx, const base::keyring& keys, const base::uuid& payment_id);
 
-struct answered_payment
-{
-    std::shared_ptr<const due_payment> payment;
-    payment_answer answer;
-};
-// What providers answered. Another amount, currency or order than ours is credited to nobody and becomes a difference for staff. Successes are
-// booked once, and settle their orders (storage/orders.hpp), all of them with one statement of each kind.
-void note_answers(db::transaction& tx, const std::vector<answered_payment>& all);
+// What the provider answered. Another amount, currency or order than ours is credited to nobody and becomes a difference
+// for staff. A success is booked once, and settles its order (storage/orders.hpp).
+void note_answer(db::transaction& tx, const due_payment& p, const payment_answer& a);
 
 // Somebody says that something has happened to it: it is read at once, or once more after whoever reads it now.
 void look_soon(db::transaction& tx, const base::uuid& payment_id);

@@ -1,4 +1,4 @@
-// place_orders, quoted and give: how an order comes to be.
+// place_order, quoted and give: how an order comes to be.
 #include "domain/price.hpp"
 #include "domain/written.hpp"
 #include "storage/account_rows.hpp"
@@ -12,376 +12,186 @@
 
 #include <nlohmann/json.hpp>
 
-#include <algorithm>
-#include <map>
-#include <unordered_map>
-#include <utility>
-
 namespace coursegate::billing {
 namespace {
 
-// Each one may ask a seller's provider for a payment.
+// Each order may ask a seller's provider for a payment.
 constexpr std::int64_t unpaid_orders_an_hour = 20;
 
-constexpr db::statement select_placed{
-    "billing.placed_orders", "select" ORDER_COLUMNS "from billing.orders o where order_id = any ($1)"};
+// A buyer's first order has no row to lock yet.
+constexpr db::statement lock_buyer{
+    "billing.lock_buyer", "select pg_advisory_xact_lock(hashtextextended('billing.buyer/' || $1::uuid, 0))"};
 
 constexpr db::statement expire_older{"billing.expire_older_orders", R"(
-    update billing.orders o set state = $5, expires_at = now()
-    from unnest($1::uuid[], $2::uuid[], $3::uuid[]) as w(order_id, user_id, product_id)
-    where o.user_id = w.user_id and o.product_id = w.product_id and o.state = any ($4) and o.order_id <> w.order_id
+    update billing.orders o set state = $4, expires_at = now()
+    where user_id = $1 and product_id = $2 and state = any ($3)
       and not exists (select from billing.ledger l where l.order_id = o.order_id)
-    returning o.order_id)"};
+    returning order_id)"};
 
-#define CODES_OF_WISHES                                                                                         \
-    "select w.product_id, w.code as typed, c.code_id, coalesce(c.percent, 0) as percent, c.amount, c.currency," \
-    "  c.most_uses - c.taken as left_over, c.most_per_person, c.is_on and coalesce(c.until > now(), true) as"   \
-    "  counts, coalesce(c.product_id = w.product_id, true) as is_for_it"                                        \
-    " from unnest($1::uuid[], $2::text[]) as w(product_id, code) join billing.products p using (product_id)"    \
-    " join billing.codes c on c.seller_id = p.seller_id and c.code = w.code order by c.code_id"
+// The code that was typed, and the codes of the orders $3. By id, so two buyers who swap codes do not deadlock.
+constexpr db::statement lock_codes{"billing.lock_codes", R"(
+    select from billing.codes where code_id in (
+      select code_id from billing.codes join billing.products p using (seller_id) where p.product_id = $1 and code = $2
+      union select code_id from billing.orders where order_id = any ($3))
+    order by code_id for no key update)"};
 
-constexpr db::statement select_codes{"billing.codes_to_show", CODES_OF_WISHES};
-constexpr db::statement lock_codes{"billing.codes_to_use", CODES_OF_WISHES " for no key update of c"};
+// `terms` is what an order keeps of its product, read together with the price.
+constexpr db::statement select_offer{"billing.product_to_order", R"(
+    select state = 'on_sale' as is_on_sale, coalesce(until <= now(), false) as has_ended, contents = '[]' as is_empty,
+      (select amount from billing.prices where product_id = $1 and currency = $3) as price,
+      jsonb_build_object('seller_id', seller_id, 'title', title, 'term', term, 'days', days, 'until', until,
+        'contents', contents) as terms,)" OWNS("$2", "contents", "p.until") R"(as is_owned
+    from billing.products p, lateral (
+      select coalesce(jsonb_agg(jsonb_strip_nulls(jsonb_build_object('course_id', course_id, 'module_id', module_id,
+        'lesson_id', lesson_id, 'item_id', item_id)) order by course_id, module_id, lesson_id, item_id), '[]') as contents
+      from billing.product_contents where product_id = $1) listed
+    where product_id = $1)"};
 
-constexpr db::statement select_sold{"billing.products_to_order", R"(
-    select product_id, state = 'on_sale' as is_on_sale, coalesce(until > now(), true) as is_to_come,
-      (select coalesce(jsonb_object_agg(currency, amount), '{}') from billing.prices r where r.product_id = p.product_id) as prices,
-      jsonb_build_object('seller_id', seller_id, 'title', title, 'term', term, 'days', days, 'until', until, 'contents',
-        (select coalesce(jsonb_agg(jsonb_strip_nulls(jsonb_build_object('course_id', course_id, 'module_id', module_id,
-            'lesson_id', lesson_id, 'item_id', item_id)) order by course_id, module_id, lesson_id, item_id), '[]')
-         from billing.product_contents c where c.product_id = p.product_id)) as agreed
-    from billing.products p where product_id = any ($1))"};
+// The use of an order that the new order would replace (expire_older) counts as free.
+constexpr db::statement select_code{"billing.code_to_use", R"(
+    select c.code_id, coalesce(c.percent, 0) as percent, c.amount, c.currency,
+      c.is_on and coalesce(c.until > now(), true) as counts, coalesce(c.product_id = $1, true) as is_for_it,
+      c.most_uses - c.taken + uses.replaced as left_over, c.most_per_person - uses.kept as left_for_buyer
+    from billing.products p join billing.codes c using (seller_id), lateral (
+      select count(*) filter (where is_replaced) as replaced, count(*) filter (where not is_replaced) as kept
+      from (select o.state = 'open' and o.product_id = $1
+              and not exists (select from billing.ledger l where l.order_id = o.order_id) as is_replaced
+            from billing.orders o where o.code_id = c.code_id and o.user_id = $2 and o.holds_use) held) uses
+    where p.product_id = $1 and c.code = $3)"};
 
-// $3: of the code, or of none. `held`: uses by an order that the new one takes the place of.
-constexpr db::statement select_buyers{
-    "billing.what_buyers_have", "select" OWNS("w.user_id", "w.agreed -> 'contents'",
-                                    "(w.agreed ->> 'until')::timestamptz") R"(as is_owned, uses, held,
-      (select count(*) from billing.orders n where n.user_id = w.user_id and n.created_at > now() - interval '1 hour'
-         and n.paid_at is null) as unpaid
-    from unnest($1::uuid[], $2::uuid[], $3::uuid[], $4::jsonb[]) with ordinality as w(user_id, product_id, code_id, agreed, nth)
-    cross join lateral (
-      select count(*) filter (where not gives_way) as uses, count(*) filter (where gives_way) as held
-      from (select u.state = 'open' and u.product_id = w.product_id -- as expire_older has it
-              and not exists (select from billing.ledger l where l.order_id = u.order_id) as gives_way
-            from billing.orders u where u.code_id = w.code_id and u.user_id = w.user_id and u.holds_use) h) u
-    order by nth)"};
+constexpr db::statement count_unpaid{"billing.unpaid_orders_of_the_hour", R"(
+    select count(*) as unpaid from billing.orders
+    where user_id = $1 and created_at > now() - interval '1 hour' and paid_at is null)"};
 
-constexpr db::statement insert_orders{"billing.place_orders", R"(
-    insert into billing.orders as o (order_id, seller_id, product_id, user_id, email, title, term, days, until, contents, currency,
-      full_price, total, code_id, holds_use, given_by, expires_at)
-    select order_id, seller_id, product_id, user_id, email, title, term, days, until, contents, currency, full_price, total, code_id,
-      code_id is not null, given_by, now() + interval '30 minutes'
-    from jsonb_to_recordset($1::jsonb) as w(order_id uuid, seller_id uuid, product_id uuid, user_id uuid, email text, title text,
-      term text, days int, until timestamptz, contents jsonb, currency text, full_price bigint, total bigint, code_id uuid,
-      given_by text)
-    on conflict (order_id) do nothing returning order_id, code_id, total)"};
+constexpr db::statement insert_order{"billing.place_order", R"(
+    insert into billing.orders (order_id, product_id, user_id, email, currency, full_price, total, code_id, holds_use,
+      given_by, expires_at, seller_id, title, term, days, until, contents)
+    select $1, $2, $3, $4, $5, $6, $7, $8::uuid, $8::uuid is not null, $9, now() + interval '30 minutes', terms.*
+    from jsonb_to_record($10) as terms(seller_id uuid, title text, term text, days int, until timestamptz, contents jsonb)
+    on conflict (order_id) do nothing)"};
 
-constexpr db::statement take_uses{"billing.take_uses", R"(
-    update billing.codes c set taken = taken + t.uses from unnest($1::uuid[], $2::bigint[]) as t(code_id, uses)
-    where c.code_id = t.code_id)"};
+constexpr db::statement take_use{
+    "billing.take_use", "update billing.codes set taken = taken + 1 where code_id = $1"};
 
 constexpr db::statement select_person_to_give{"billing.person_to_give", R"(
     select user_id, email from accounts.v_emails where user_id = $1 or lower(email) = lower($2)
     order by (user_id = $1) desc limit 1)"};
 
-struct product_to_order
+// A product as one buyer finds it. The defaults describe a product that does not exist.
+struct product_offer
 {
     bool is_on_sale = false;
-    bool is_to_come = false; // it does not end before it begins
-    std::map<std::string, std::int64_t> prices;
-    nlohmann::json agreed; // what an order keeps of it
-};
-using products_to_order = std::unordered_map<base::uuid, product_to_order>;
-
-// One for each product and code as typed; orders of one transaction take their uses one after another.
-struct code_to_use
-{
-    base::uuid code_id{};
-    code_offer offer;
-};
-using codes_to_use = std::map<std::pair<base::uuid, std::string>, code_to_use>;
-
-struct buyer_facts
-{
+    bool has_ended = false;
+    bool is_empty = true;
     bool is_owned = false;
-    std::int64_t uses = 0;
-    std::int64_t held = 0;
-    std::int64_t unpaid = 0; // orders of the last hour
+    std::optional<std::int64_t> price; // in the buyer's currency
+    std::string terms;                 // JSON
 };
 
-using known_orders = std::unordered_map<base::uuid, order>;
-
-void recall_orders(db::transaction& tx, const std::vector<base::uuid>& ids, known_orders& known)
+product_offer read_offer(db::transaction& tx, const order_wish& w)
 {
-    for (const auto& r : tx.exec(select_placed, ids)) {
-        auto o = read_order(r);
-        known.insert_or_assign(o.order_id, std::move(o));
+    product_offer out;
+    for (const auto& r : tx.exec(select_offer, w.product_id, w.user_id, to_string(w.currency))) {
+        out.is_on_sale = db::get<bool>(r, "is_on_sale");
+        out.has_ended = db::get<bool>(r, "has_ended");
+        out.is_empty = db::get<bool>(r, "is_empty");
+        out.is_owned = db::get<bool>(r, "is_owned");
+        out.price = db::get_optional<std::int64_t>(r, "price");
+        out.terms = db::get<std::string>(r, "terms");
     }
+    return out;
 }
 
-void expire_what_they_replace(db::transaction& tx, const std::vector<order_wish>& wishes)
+void apply_code(db::transaction& tx, const order_wish& w, quote& price)
 {
-    std::vector<base::uuid> ids, users, products;
-    for (const auto& w : wishes) {
-        ids.push_back(w.order_id);
-        users.push_back(w.user_id);
-        products.push_back(w.product_id);
+    const auto found = tx.exec(select_code, w.product_id, w.user_id, code_of(w.code));
+    if (found.empty()) {
+        price.refusal = order_refusal::no_such_code;
+        return;
     }
+    const auto r = found[0];
+    code_offer code;
+    code.percent = db::get<int>(r, "percent");
+    code.less = read_money(r, "amount", "currency");
+    code.is_for_it = db::get<bool>(r, "is_for_it");
+    code.counts = db::get<bool>(r, "counts");
+    code.left_over = db::get_optional<std::int64_t>(r, "left_over");
+    code.left_for_buyer = db::get<std::int64_t>(r, "left_for_buyer");
+    const auto [refusal, total] = with_code(price.full_price, code);
+    price = {refusal, price.full_price, total, db::get<base::uuid>(r, "code_id")};
+}
+
+quote price_of(db::transaction& tx, const order_wish& w, const product_offer& offer)
+{
+    if (!offer.is_on_sale || offer.has_ended)
+        return {order_refusal::not_on_sale, {0, w.currency}, {0, w.currency}};
+    if (!offer.price)
+        return {order_refusal::no_such_price, {0, w.currency}, {0, w.currency}};
+    quote out{std::nullopt, {*offer.price, w.currency}, {*offer.price, w.currency}};
+    if (!code_of(w.code).empty())
+        apply_code(tx, w, out);
+    if (offer.is_owned)
+        out.refusal = order_refusal::bought_already;
+    else if (!out.refusal && w.expected && *w.expected != out.total)
+        out.refusal = order_refusal::price_changed;
+    return out;
+}
+
+// Expires the buyer's unpaid orders of the same product, and locks the codes that the old orders and the new one use.
+void replace_older_orders(db::transaction& tx, const order_wish& w)
+{
     const auto [from, to] = change_by(order_news::timed_out);
-    std::vector<base::uuid> expired;
-    for (const auto& r : tx.exec(expire_older, ids, users, products, from, to))
-        expired.push_back(db::get<base::uuid>(r, "order_id"));
-    if (!expired.empty())
-        release_uses(tx, expired);
+    const auto expired = order_ids(tx.exec(expire_older, w.user_id, w.product_id, from, to));
+    tx.exec(lock_codes, w.product_id, code_of(w.code), expired);
+    release_uses(tx, expired);
 }
 
-codes_to_use read_codes(db::transaction& tx, const std::vector<order_wish>& wishes, const db::statement& how)
+// False: the id belongs to another order. An order that costs nothing is paid at once.
+bool insert(db::transaction& tx, const order_wish& w, const product_offer& offer, const quote& price,
+    const std::optional<std::string>& given_by = {}, const events::cause& because = {})
 {
-    codes_to_use out;
-    std::vector<base::uuid> products;
-    std::vector<std::string> typed;
-    for (const auto& w : wishes)
-        if (auto code = code_of(w.code); !code.empty() && out.try_emplace({w.product_id, code}).second) {
-            products.push_back(w.product_id);
-            typed.push_back(std::move(code));
-        }
-    out.clear();
-    if (typed.empty())
-        return out;
-    for (const auto& r : tx.exec(how, products, typed)) {
-        auto& c = out[{db::get<base::uuid>(r, "product_id"), db::get<std::string>(r, "typed")}];
-        c.code_id = db::get<base::uuid>(r, "code_id");
-        c.offer.percent = db::get<int>(r, "percent");
-        if (const auto less = db::get_optional<std::int64_t>(r, "amount"))
-            c.offer.less = money{*less, parse_currency(db::get<std::string>(r, "currency")).value()};
-        c.offer.is_for_it = db::get<bool>(r, "is_for_it");
-        c.offer.counts = db::get<bool>(r, "counts");
-        c.offer.left_over = db::get_optional<std::int64_t>(r, "left_over");
-        c.offer.left_for_buyer = db::get<std::int64_t>(r, "most_per_person");
-    }
-    return out;
-}
-
-products_to_order read_products(db::transaction& tx, const std::vector<order_wish>& wishes)
-{
-    std::vector<base::uuid> ids;
-    for (const auto& w : wishes)
-        if (std::find(ids.begin(), ids.end(), w.product_id) == ids.end())
-            ids.push_back(w.product_id);
-    products_to_order out;
-    for (const auto& r : tx.exec(select_sold, ids)) {
-        auto& p = out[db::get<base::uuid>(r, "product_id")];
-        p.is_on_sale = db::get<bool>(r, "is_on_sale");
-        p.is_to_come = db::get<bool>(r, "is_to_come");
-        p.prices = nlohmann::json::parse(db::get<std::string>(r, "prices"))
-                       .get<std::map<std::string, std::int64_t>>();
-        p.agreed = nlohmann::json::parse(db::get<std::string>(r, "agreed"));
-    }
-    return out;
-}
-
-// In the order of the wishes.
-std::vector<buyer_facts> read_buyers(db::transaction& tx, const std::vector<order_wish>& wishes,
-    const products_to_order& products, const codes_to_use& codes)
-{
-    std::vector<base::uuid> users, ordered, used;
-    std::vector<std::string> agreed;
-    for (const auto& w : wishes) {
-        const auto code = codes.find({w.product_id, code_of(w.code)});
-        const auto product = products.find(w.product_id);
-        users.push_back(w.user_id);
-        ordered.push_back(w.product_id);
-        used.push_back(code == codes.end() ? base::uuid() : code->second.code_id);
-        agreed.push_back(product == products.end() ? "{\"contents\":[]}" : product->second.agreed.dump());
-    }
-    std::vector<buyer_facts> out;
-    for (const auto& r : tx.exec(select_buyers, users, ordered, used, agreed))
-        out.push_back({db::get<bool>(r, "is_owned"), db::get<std::int64_t>(r, "uses"),
-            db::get<std::int64_t>(r, "held"), db::get<std::int64_t>(r, "unpaid")});
-    return out;
-}
-
-// Judges wishes one after another, and remembers the uses that it has promised.
-class judge
-{
-public:
-    judge(const products_to_order& products, const codes_to_use& codes) : products_(products), codes_(codes)
-    {}
-
-    quote price_of(const order_wish& w, const buyer_facts& buyer)
-    {
-        const auto found = products_.find(w.product_id);
-        if (found == products_.end() || !found->second.is_on_sale || !found->second.is_to_come)
-            return {order_refusal::not_on_sale, {0, w.currency}, {0, w.currency}};
-        const auto price = found->second.prices.find(std::string(to_string(w.currency)));
-        if (price == found->second.prices.end())
-            return {order_refusal::no_such_price, {0, w.currency}, {0, w.currency}};
-        const money full{price->second, w.currency};
-        auto out = with_code_of(w, full, buyer);
-        if (buyer.is_owned)
-            out.refusal = order_refusal::bought_already;
-        else if (!out.refusal && w.expected && *w.expected != out.total)
-            out.refusal = order_refusal::price_changed;
-        return {out.refusal, full, out.total};
-    }
-
-    // Nothing: it has none.
-    std::optional<base::uuid> take_use(const order_wish& w)
-    {
-        const auto code = codes_.find({w.product_id, code_of(w.code)});
-        if (code == codes_.end())
-            return std::nullopt;
-        ++taken_[code->second.code_id];
-        ++taken_by_[{code->second.code_id, w.user_id}];
-        return code->second.code_id;
-    }
-
-private:
-    priced with_code_of(const order_wish& w, const money& full, const buyer_facts& buyer)
-    {
-        const auto typed = code_of(w.code);
-        if (typed.empty())
-            return {std::nullopt, full};
-        const auto code = codes_.find({w.product_id, typed});
-        if (code == codes_.end())
-            return {order_refusal::no_such_code, full};
-        const auto& id = code->second.code_id;
-        auto offer = code->second.offer;
-        if (offer.left_over)
-            *offer.left_over += buyer.held - taken_[id];
-        offer.left_for_buyer -= buyer.uses + taken_by_[{id, w.user_id}];
-        return with_code(full, offer);
-    }
-
-    const products_to_order& products_;
-    const codes_to_use& codes_;
-    std::map<base::uuid, std::int64_t> taken_;
-    std::map<std::pair<base::uuid, base::uuid>, std::int64_t> taken_by_;
-};
-
-// What insert_orders reads.
-nlohmann::json agreed_row(
-    const order_wish& w, const product_to_order& p, const money& full, const money& total)
-{
-    auto out = p.agreed;
-    out["order_id"] = base::to_string(w.order_id);
-    out["product_id"] = base::to_string(w.product_id);
-    out["user_id"] = base::to_string(w.user_id);
-    out["email"] = w.email;
-    out["currency"] = std::string(to_string(total.currency));
-    out["full_price"] = full.parts;
-    out["total"] = total.parts;
-    return out;
-}
-
-// Writes them down, with the uses of their codes. What costs nothing is paid at once.
-void insert(db::transaction& tx, const nlohmann::json& rows, const events::cause& because)
-{
-    std::map<base::uuid, std::int64_t> uses;
-    std::vector<base::uuid> free;
-    for (const auto& r : tx.exec(insert_orders, rows.dump())) {
-        if (const auto code = db::get_optional<base::uuid>(r, "code_id"))
-            ++uses[*code];
-        if (db::get<std::int64_t>(r, "total") == 0)
-            free.push_back(db::get<base::uuid>(r, "order_id"));
-    }
-    std::vector<base::uuid> codes;
-    std::vector<std::int64_t> taken;
-    for (const auto& [code, count] : uses) {
-        codes.push_back(code);
-        taken.push_back(count);
-    }
-    if (!codes.empty())
-        tx.exec(take_uses, codes, taken);
-    if (!free.empty())
-        settle(tx, free, because);
-}
-
-bool is_same(const order_wish& w, const order& o)
-{
-    return w.user_id == o.user_id && w.product_id == o.product_id;
-}
-
-std::vector<base::uuid> ids_of(const std::vector<order_wish>& wishes)
-{
-    std::vector<base::uuid> out;
-    for (const auto& w : wishes)
-        out.push_back(w.order_id);
-    return out;
+    const auto inserted =
+        tx.exec(insert_order, w.order_id, w.product_id, w.user_id, w.email, to_string(price.total.currency),
+            price.full_price.parts, price.total.parts, price.code_id, given_by, offer.terms);
+    if (inserted.affected_rows() == 0)
+        return false;
+    if (price.code_id)
+        tx.exec(take_use, *price.code_id);
+    if (price.total.parts == 0)
+        settle(tx, w.order_id, because);
+    return true;
 }
 
 } // namespace
 
-std::vector<placed_order> place_orders(db::transaction& tx, const std::vector<order_wish>& wishes)
+placed_order place_order(db::transaction& tx, const order_wish& w)
 {
     plan_by_index(tx);
-    known_orders known;
-    recall_orders(tx, ids_of(wishes), known);
-    std::vector<order_wish> fresh;
-    for (const auto& w : wishes) {
-        const bool is_doubled = std::any_of(fresh.begin(), fresh.end(),
-            [&](const order_wish& other) { return other.order_id == w.order_id; });
-        if (!known.contains(w.order_id) && !is_doubled)
-            fresh.push_back(w);
+    tx.exec(lock_buyer, w.user_id);
+    lock_orders_of(tx, w.user_id);
+    if (const auto known = find_order(tx, w.order_id)) {
+        if (known->user_id != w.user_id || known->product_id != w.product_id)
+            return {order_refusal::another_order};
+        return {std::nullopt, *known};
     }
 
-    std::unordered_map<base::uuid, order_refusal> refusals;
-    std::unordered_map<base::uuid, base::uuid> payments;
-    if (!fresh.empty()) {
-        expire_what_they_replace(tx, fresh);
-        const auto codes = read_codes(tx, fresh, lock_codes);
-        const auto products = read_products(tx, fresh);
-        const auto buyers = read_buyers(tx, fresh, products, codes);
-        judge judging(products, codes);
-        auto rows = nlohmann::json::array();
-        std::vector<way_to_pay> ways;
-        std::map<base::uuid, std::int64_t> placed_by; // here, by buyer
-        for (std::size_t i = 0; i < fresh.size(); ++i) {
-            const auto& w = fresh[i];
-            const auto price = judging.price_of(w, buyers.at(i));
-            if (price.refusal) {
-                refusals.emplace(w.order_id, *price.refusal);
-                continue;
-            }
-            if (buyers.at(i).unpaid + placed_by[w.user_id] >= unpaid_orders_an_hour) {
-                refusals.emplace(w.order_id, order_refusal::too_many_orders);
-                continue;
-            }
-            ++placed_by[w.user_id];
-            auto row = agreed_row(w, products.at(w.product_id), price.full_price, price.total);
-            if (const auto code = judging.take_use(w))
-                row["code_id"] = base::to_string(*code);
-            rows.push_back(std::move(row));
-            if (!w.way.empty())
-                ways.push_back({w.order_id, w.way});
-        }
-        if (!rows.empty())
-            insert(tx, rows, {});
-        if (!ways.empty())
-            payments = want_payments(tx, ways);
-        recall_orders(tx, ids_of(fresh), known);
-    }
+    replace_older_orders(tx, w);
+    const auto offer = read_offer(tx, w);
+    const auto price = price_of(tx, w, offer);
+    if (price.refusal)
+        return {price.refusal};
+    if (db::get<std::int64_t>(tx.exec(count_unpaid, w.user_id)[0], "unpaid") >= unpaid_orders_an_hour)
+        return {order_refusal::too_many_orders};
+    if (!insert(tx, w, offer, price))
+        return {order_refusal::another_order};
 
-    std::vector<placed_order> out;
-    for (const auto& w : wishes) {
-        placed_order answer;
-        if (const auto why = refusals.find(w.order_id); why != refusals.end())
-            answer.refusal = why->second;
-        else if (answer.order = known.at(w.order_id); !is_same(w, answer.order))
-            answer = {order_refusal::another_order, {}, {}};
-        else if (const auto wanted = payments.find(w.order_id); wanted != payments.end())
-            answer.payment_id = wanted->second;
-        out.push_back(std::move(answer));
-    }
-    return out;
+    const auto payment_id = want_first_payment(tx, w.order_id, w.way);
+    return {std::nullopt, find_order(tx, w.order_id).value(), payment_id};
 }
 
 quote quoted(db::transaction& tx, const order_wish& wish)
 {
-    const std::vector<order_wish> one{wish};
-    const auto codes = read_codes(tx, one, select_codes);
-    const auto products = read_products(tx, one);
-    return judge(products, codes).price_of(wish, read_buyers(tx, one, products, codes).at(0));
+    return price_of(tx, wish, read_offer(tx, wish));
 }
 
 order give(db::transaction& tx, const site::act& by, const order_wish& wish)
@@ -392,22 +202,18 @@ order give(db::transaction& tx, const site::act& by, const order_wish& wish)
     auto w = wish;
     w.user_id = db::get<base::uuid>(person[0], "user_id");
     w.email = db::get<std::string>(person[0], "email");
-    const auto products = read_products(tx, {w});
-    const auto product = products.find(w.product_id);
-    if (product == products.end() || product->second.agreed["contents"].empty())
+    tx.exec(lock_buyer, w.user_id);
+    const auto offer = read_offer(tx, w);
+    if (offer.is_empty)
         throw site::refused(site::refusal::not_found, site::slug::not_found,
             "There is no such product, or nothing in it.", "product");
-    if (!product->second.is_to_come)
+    if (offer.has_ended)
         throw site::invalid("product", "Its time is over.");
-    if (read_buyers(tx, {w}, products, {}).at(0).is_owned)
+    if (offer.is_owned)
         throw site::refused(
             site::refusal::conflict, site::slug::duplicate, "This person has it already.", "email");
 
-    auto row = agreed_row(w, product->second, {}, {});
-    row["given_by"] = by.actor();
-    auto rows = nlohmann::json::array();
-    rows.push_back(std::move(row));
-    insert(tx, rows, site::cause_of(by));
+    insert(tx, w, offer, {}, by.actor(), site::cause_of(by));
     auto out = locked_order(tx, w.order_id);
     site::write_audit(tx, service, by, "order.give",
         shown_at(tx, out.seller_id, "order/" + std::to_string(out.number)), nullptr,

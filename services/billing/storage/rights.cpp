@@ -18,7 +18,7 @@ namespace {
     " where state = 'paid' and c.item_id is null and (c.module_id is null or s.lesson_id is not null)"
 
 constexpr db::statement insert_rights{
-    "billing.open_bought", RIGHTS_OF_ORDERS " and order_id = any ($1) on conflict do nothing"};
+    "billing.open_bought", RIGHTS_OF_ORDERS " and order_id = $1 on conflict do nothing"};
 
 constexpr db::statement insert_new_lessons{"billing.follow_structure", RIGHTS_OF_ORDERS R"(
       and contents @? '$[*].module_id' and contents @> jsonb_build_array(jsonb_build_object('course_id', $1::bigint))
@@ -28,9 +28,9 @@ constexpr db::statement insert_new_lessons{"billing.follow_structure", RIGHTS_OF
 
 } // namespace
 
-void open_what_was_bought(db::transaction& tx, const std::vector<base::uuid>& orders)
+void open_what_was_bought(db::transaction& tx, const base::uuid& order_id)
 {
-    tx.exec(insert_rights, orders);
+    tx.exec(insert_rights, order_id);
 }
 
 void follow_structure(db::transaction& tx, std::int64_t course_id)

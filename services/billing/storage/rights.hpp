@@ -5,12 +5,11 @@
 #include "coursegate/db/pool.hpp"
 
 #include <cstdint>
-#include <vector>
 
 namespace coursegate::billing {
 
-// Of paid orders. Doing it again changes nothing.
-void open_what_was_bought(db::transaction& tx, const std::vector<base::uuid>& orders);
+// Of a paid order. Doing it again changes nothing.
+void open_what_was_bought(db::transaction& tx, const base::uuid& order_id);
 
 // A course has other lessons in its modules: who bought a module has its new ones, too. What has left the module stays theirs.
 void follow_structure(db::transaction& tx, std::int64_t course_id);

@@ -26,15 +26,13 @@ namespace {
 
 using texts::say;
 
-// All orders of these orders' buyers: what one of them opens decides about the others.
-constexpr db::statement lock_buyers_orders{"billing.lock_orders_of_buyers", R"(
-    select order_id, user_id from billing.orders
-    where user_id in (select user_id from billing.orders where order_id = any ($1)) order by order_id for no key update)"};
+constexpr db::statement select_buyer{
+    "billing.buyer_of_order", "select user_id from billing.orders where order_id = $1"};
 
-constexpr db::statement select_standings{"billing.orders_to_settle",
+constexpr db::statement select_standing{"billing.order_to_settle",
     "select" ORDER_COLUMNS "," MONEY_AT_HAND
     "as at_hand, code_id is not null and not holds_use as lacks_use, coalesce(until <= now(), false) as has_ended," OWNS(
-        "o.user_id", "o.contents", "o.until") "as is_owned from billing.orders o where order_id = any ($1)"};
+        "o.user_id", "o.contents", "o.until") "as is_owned from billing.orders o where order_id = $1"};
 
 constexpr db::statement take_use_again{"billing.take_use_again", R"(
     with taken as (update billing.codes c set taken = taken + 1 from billing.orders o
@@ -46,21 +44,21 @@ constexpr db::statement take_use_again{"billing.take_use_again", R"(
 
 // What was bought for a time goes on from the end of the same that the buyer has.
 constexpr db::statement update_paid{
-    "billing.pay_orders", R"(
+    "billing.pay_order", R"(
     update billing.orders o set state = $2, paid_at = now(), begins_at = b.begins_at,
       ends_at = case term when 'until' then until when 'days' then b.begins_at + days * interval '1 day'
         when 'month' then b.begins_at + interval '1 month' when 'year' then b.begins_at + interval '1 year' end
     from (select n.order_id, greatest(now(), (select max(ends_at) from billing.orders e
               where e.user_id = n.user_id and e.state = 'paid' and)" SAME_AGAIN(
-                              "n", "e") R"(and n.term in ('days', 'month', 'year'))) as begins_at
-          from billing.orders n where n.order_id = any ($1)) b
+                             "n", "e") R"(and n.term in ('days', 'month', 'year'))) as begins_at
+          from billing.orders n where n.order_id = $1) b
     where o.order_id = b.order_id returning)" ORDER_COLUMNS R"(,
       array(select distinct (c ->> 'course_id')::bigint from jsonb_array_elements(o.contents) c order by 1) as courses)"};
 
-// What they would open is open, or was ordered twice. Money that comes late counts as for any order that has expired.
+// What the other orders would open is open, or was ordered twice. Money that comes late counts as for any order that has expired.
 constexpr db::statement expire_needless{"billing.expire_needless_orders", R"(
     update billing.orders o set state = $3, expires_at = now() from billing.orders p
-    where p.order_id = any ($1) and o.user_id = p.user_id and o.order_id <> p.order_id and o.state = any ($2)
+    where p.order_id = $1 and o.user_id = p.user_id and o.order_id <> p.order_id and o.state = any ($2)
       and (o.product_id = p.product_id or)" OWNS("o.user_id", "o.contents", "o.until") R"()
       and not exists (select from billing.ledger l where l.order_id = o.order_id)
     returning o.order_id)"};
@@ -78,25 +76,6 @@ constexpr db::statement select_refund_made{
 
 constexpr db::statement select_language{
     "billing.language_of_buyer", "select locale from accounts.v_notice_settings where user_id = $1"};
-
-// In how many steps the orders are settled, so that no two of one step have the same buyer.
-std::vector<std::vector<base::uuid>> one_of_each_buyer(
-    const pqxx::result& locked, const std::vector<base::uuid>& wanted)
-{
-    const std::set<base::uuid> wanted_too(wanted.begin(), wanted.end());
-    std::map<base::uuid, std::size_t> seen;
-    std::vector<std::vector<base::uuid>> out;
-    for (const auto& r : locked) {
-        const auto id = db::get<base::uuid>(r, "order_id");
-        if (!wanted_too.contains(id))
-            continue;
-        const auto step = seen[db::get<base::uuid>(r, "user_id")]++;
-        if (step == out.size())
-            out.emplace_back();
-        out[step].push_back(id);
-    }
-    return out;
-}
 
 // As the buyer writes it.
 std::string told_amount(db::transaction& tx, const order& o, std::int64_t parts)
@@ -145,35 +124,23 @@ order_paid event_of(const order& o, std::int64_t course_id)
     return e;
 }
 
-// Nobody is asked for money for what these have opened.
-void expire_what_they_spare(db::transaction& tx, const std::vector<base::uuid>& paid)
+// The order has its money: what was bought opens, and the buyer's other orders of the same expire.
+void pay(db::transaction& tx, const base::uuid& order_id, const events::cause& because)
 {
+    const auto r = tx.exec(update_paid, order_id, change_by(order_news::covered).to)[0];
+    const auto o = read_order(r);
+    open_what_was_bought(tx, order_id);
     const auto [from, to] = change_by(order_news::timed_out);
-    std::vector<base::uuid> expired;
-    for (const auto& r : tx.exec(expire_needless, paid, from, to))
-        expired.push_back(db::get<base::uuid>(r, "order_id"));
-    if (!expired.empty())
-        release_uses(tx, expired);
-}
+    release_uses(tx, order_ids(tx.exec(expire_needless, order_id, from, to)));
+    book(tx, {order_id, o.seller_id}, "", earned(order_id, o.total));
 
-// They have what they need: what was bought opens.
-void pay(db::transaction& tx, const std::vector<base::uuid>& orders, const events::cause& because)
-{
-    std::vector<order_booking> bookings;
+    const auto courses = db::get<std::vector<std::int64_t>>(r, "courses");
     std::vector<events::envelope> news;
-    for (const auto& r : tx.exec(update_paid, orders, change_by(order_news::covered).to)) {
-        const auto o = read_order(r);
-        const auto courses = db::get<std::vector<std::int64_t>>(r, "courses");
-        bookings.push_back({{o.order_id, o.seller_id}, "", earned(o.order_id, o.total)});
-        for (const auto course_id : courses)
-            news.push_back(rights_changed(o.user_id, course_id, because));
-        news.push_back(events::wrap(service, notice_of_purchase(o, courses.at(0)), because));
-        if (!o.is_given)
-            news.push_back(events::wrap(service, event_of(o, courses.at(0)), because));
-    }
-    open_what_was_bought(tx, orders);
-    expire_what_they_spare(tx, orders);
-    book(tx, bookings);
+    for (const auto course_id : courses)
+        news.push_back(rights_changed(o.user_id, course_id, because));
+    news.push_back(events::wrap(service, notice_of_purchase(o, courses.at(0)), because));
+    if (!o.is_given)
+        news.push_back(events::wrap(service, event_of(o, courses.at(0)), because));
     outbox::add_envelopes(tx, news);
 }
 
@@ -206,47 +173,27 @@ void close_order(db::transaction& tx, const base::uuid& order_id, order_state s)
     release_uses(tx, {order_id});
 }
 
-// No two of one buyer.
-void settle_step(db::transaction& tx, const std::vector<base::uuid>& orders, const events::cause& because)
-{
-    std::vector<base::uuid> paid;
-    std::vector<std::pair<order, settlement>> surpluses;
-    for (const auto& r : tx.exec(select_standings, orders)) {
-        auto o = read_order(r);
-        order_standing standing;
-        standing.state = o.state;
-        standing.total = o.total.parts;
-        standing.at_hand = db::get<std::int64_t>(r, "at_hand");
-        standing.is_owned = db::get<bool>(r, "is_owned");
-        standing.has_ended = db::get<bool>(r, "has_ended");
-        auto s = settled(standing);
-        if (s.pays && db::get<bool>(r, "lacks_use") &&
-            tx.exec(take_use_again, o.order_id).affected_rows() == 0) {
-            standing.has_use = false;
-            s = settled(standing);
-        }
-        const bool is_waiting = o.state == order_state::open;
-        if (s.pays)
-            paid.push_back(o.order_id);
-        else if (is_waiting && standing.at_hand >= standing.total)
-            close_order(tx, o.order_id, after(o.state, order_news::cancelled).value());
-        else if (is_waiting && standing.at_hand > 0)
-            tell_what_lacks(tx, o, standing.at_hand, because);
-        if (s.goes_back > 0)
-            surpluses.emplace_back(std::move(o), s);
-    }
-    if (!paid.empty())
-        pay(tx, paid, because);
-    for (const auto& [o, s] : surpluses)
-        give_back(tx, o, s, because);
-}
-
 } // namespace
 
-void settle(db::transaction& tx, const std::vector<base::uuid>& orders, const events::cause& because)
+void settle(db::transaction& tx, const base::uuid& order_id, const events::cause& because)
 {
-    for (const auto& step : one_of_each_buyer(tx.exec(lock_buyers_orders, orders), orders))
-        settle_step(tx, step, because);
+    lock_orders_of(tx, db::get<base::uuid>(tx.exec(select_buyer, order_id).at(0), "user_id"));
+    const auto r = tx.exec(select_standing, order_id)[0];
+    const auto o = read_order(r);
+    order_standing standing{o.state, o.total.parts, db::get<std::int64_t>(r, "at_hand"),
+        db::get<bool>(r, "is_owned"), db::get<bool>(r, "has_ended")};
+    if (settled(standing).pays && db::get<bool>(r, "lacks_use"))
+        standing.has_use = tx.exec(take_use_again, order_id).affected_rows() > 0;
+    const auto outcome = settled(standing);
+    const bool is_waiting = o.state == order_state::open;
+    if (outcome.pays)
+        pay(tx, order_id, because);
+    else if (is_waiting && standing.at_hand >= standing.total)
+        close_order(tx, order_id, after(o.state, order_news::cancelled).value());
+    else if (is_waiting && standing.at_hand > 0)
+        tell_what_lacks(tx, o, standing.at_hand, because);
+    if (outcome.goes_back > 0)
+        give_back(tx, o, outcome, because);
 }
 
 void take_back(db::transaction& tx, const base::uuid& order_id, const events::cause& because)

@@ -72,14 +72,6 @@ constexpr db::statement delete_old{"billing.purge_orders", R"(
         where order_id in (select order_id from old) or payment_id in (select payment_id from paid))
     delete from billing.orders where order_id in (select order_id from old))"};
 
-std::vector<base::uuid> order_ids(const pqxx::result& rows)
-{
-    std::vector<base::uuid> out;
-    for (const auto& r : rows)
-        out.push_back(db::get<base::uuid>(r, "order_id"));
-    return out;
-}
-
 events::envelope reminder_of(const order& o, bool is_on_sale)
 {
     events::notice_wanted n(o.user_id, "order/" + base::to_string(o.order_id) + "/ends",
@@ -100,10 +92,9 @@ int expire_orders(db::transaction& tx, int most)
 {
     const auto [from, to] = change_by(order_news::timed_out);
     const auto expired = order_ids(tx.exec(expire_due, most, from, to));
-    if (expired.empty())
-        return 0;
-    release_uses(tx, expired);
-    settle(tx, expired);
+    for (const auto& order_id : expired)
+        settle(tx, order_id);
+    release_uses(tx, expired); // codes are locked after orders, as in place_order
     return static_cast<int>(expired.size());
 }
 
@@ -132,7 +123,8 @@ void forget_who_left(db::transaction& tx, const base::uuid& user_id)
     const auto [from, to] = change_by(order_news::cancelled);
     const auto cancelled = order_ids(tx.exec(cancel_waiting, all, from, to));
     release_uses(tx, cancelled);
-    settle(tx, cancelled);
+    for (const auto& order_id : cancelled)
+        settle(tx, order_id);
     tx.exec(delete_rights_of_who_left, user_id);
     tx.exec(update_pseudonym, all, base::new_uuid());
 }

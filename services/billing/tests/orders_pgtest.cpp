@@ -1,6 +1,5 @@
 #include "small_shop.hpp"
 
-#include "handlers/checkout.hpp"
 #include "storage/code_tries.hpp"
 #include "storage/ledger.hpp"
 #include "storage/refunds.hpp"
@@ -14,6 +13,9 @@
 #include <catch2/catch.hpp>
 
 #include <algorithm>
+#include <array>
+#include <atomic>
+#include <map>
 
 using namespace coursegate;
 using namespace coursegate::billing;
@@ -141,12 +143,10 @@ TEST_CASE("one person begins no more orders than a seller's provider can bear")
     small_shop s;
     const auto anna = s.add_buyer();
     const auto refused = [&](int many) {
-        std::vector<order_wish> wishes;
+        int count = 0;
         for (int i = 0; i < many; ++i)
-            wishes.push_back(s.wish(anna, "course"));
-        const auto placed = s.in([&](db::transaction& tx) { return place_orders(tx, wishes); });
-        return std::count_if(placed.begin(), placed.end(),
-            [](const placed_order& p) { return p.refusal == order_refusal::too_many_orders; });
+            count += s.place(s.wish(anna, "course")).refusal == order_refusal::too_many_orders;
+        return count;
     };
     CHECK(refused(12) == 0);
     CHECK(refused(12) == 4);
@@ -276,44 +276,94 @@ TEST_CASE(
     CHECK(s.in(check_ledger) == 0);
 }
 
-TEST_CASE("64 people who want the last 10 uses of a code at once make exactly 10")
-{
-    small_shop s;
-    constexpr int people = 64;
-    std::vector<order_wish> wishes;
-    for (int i = 0; i < people; ++i)
-        wishes.push_back(s.wish(s.add_buyer(), "course", "TEN"));
+namespace {
 
+// Places the orders at the same moment, through two instances. Counts the answers by refusal.
+std::map<std::optional<order_refusal>, int> place_at_once(
+    small_shop& s, const std::vector<order_wish>& wishes)
+{
     boost::asio::io_context loop;
     db::pool one{loop.get_executor(), s.settings_as("billing")};
     db::pool other{loop.get_executor(), s.settings_as("billing")};
-    checkout here{loop.get_executor(), one};
-    checkout there{loop.get_executor(), other}; // another instance
-    int placed = 0;
-    int sold_out = 0;
+    std::map<std::optional<order_refusal>, int> answers;
+    std::atomic<std::size_t> transactions = 0;
     testkit::run(loop, [&]() -> async::task<void> {
         co_await one.start();
         co_await other.start();
-        async::gate people_at_once(loop.get_executor());
-        for (int i = 0; i < people; ++i) {
+        async::gate buyers(loop.get_executor());
+        for (std::size_t i = 0; i < wishes.size(); ++i) {
             auto buy = [&, i]() -> async::task<void> {
-                const auto got =
-                    co_await (i % 2 == 0 ? here : there).place(wishes[static_cast<std::size_t>(i)]);
-                placed += got.refusal ? 0 : 1;
-                sold_out += got.refusal == order_refusal::code_sold_out ? 1 : 0;
+                auto place = [&](db::transaction& tx) {
+                    ++transactions;
+                    return place_order(tx, wishes[i]);
+                };
+                const auto placed = co_await (i % 2 == 0 ? one : other).transact(place);
+                ++answers[placed.refusal];
             };
-            people_at_once.spawn("buyer", buy);
+            buyers.spawn("buyer", buy);
         }
-        co_await people_at_once.close(false);
+        co_await buyers.close(false);
         co_await one.stop();
         co_await other.stop();
     });
-    CHECK(placed == 10);
-    CHECK(sold_out == people - 10);
-    CHECK(
-        s.one(
-            "select taken || ' ' || (select count(*) from billing.orders where holds_use) from billing.codes where code = 'TEN'") ==
-        "10 10");
+    CHECK(transactions == wishes.size()); // a deadlock would have run a transaction again
+    return answers;
+}
+
+const std::string uses_taken_and_held =
+    "select sum(taken) || ' ' || (select count(*) from billing.orders where holds_use) from billing.codes";
+
+} // namespace
+
+TEST_CASE("64 people who want the last 10 uses of a code at once make exactly 10")
+{
+    small_shop s;
+    std::vector<order_wish> wishes;
+    for (int i = 0; i < 64; ++i)
+        wishes.push_back(s.wish(s.add_buyer(), "course", "TEN"));
+    auto answers = place_at_once(s, wishes);
+    CHECK(answers[std::nullopt] == 10);
+    CHECK(answers[order_refusal::code_sold_out] == 54);
+    CHECK(s.one(uses_taken_and_held) == "10 10");
+}
+
+TEST_CASE("a buyer who presses the button 30 times at once in two tabs has one open order")
+{
+    small_shop s;
+    const auto anna = s.add_buyer();
+    const auto tabs = std::array{s.wish(anna, "course", "TEN"), s.wish(anna, "course")};
+    std::vector<order_wish> wishes;
+    for (std::size_t i = 0; i < 30; ++i)
+        wishes.push_back(tabs[i / 2 % 2]);
+    CHECK(place_at_once(s, wishes)[std::nullopt] == 30);
+    CHECK(s.one("select string_agg(state, ' ' order by state) from billing.orders") == "expired open");
+    const auto uses = s.one("select count(code_id) from billing.orders where state = 'open'");
+    CHECK(s.one(uses_taken_and_held) == uses + " " + uses);
+}
+
+TEST_CASE("orders that one buyer places at once do not pass the limit of an hour")
+{
+    small_shop s;
+    const auto anna = s.add_buyer();
+    std::vector<order_wish> wishes;
+    for (int i = 0; i < 30; ++i)
+        wishes.push_back(s.wish(anna, "course"));
+    CHECK(place_at_once(s, wishes)[order_refusal::too_many_orders] == 10);
+}
+
+TEST_CASE("buyers who swap their codes at once do not wait for each other in a circle")
+{
+    small_shop s;
+    s.add_code("ONE", "10, null, null", "null", 1);
+    s.add_code("TWO", "20, null, null", "null", 1);
+    std::vector<order_wish> wishes;
+    for (int i = 0; i < 30; ++i) {
+        const auto buyer = s.add_buyer();
+        REQUIRE(!s.place(s.wish(buyer, "course", i % 2 == 0 ? "ONE" : "TWO")).refusal);
+        wishes.push_back(s.wish(buyer, "course", i % 2 == 0 ? "TWO" : "ONE"));
+    }
+    CHECK(place_at_once(s, wishes)[std::nullopt] == 30);
+    CHECK(s.one(uses_taken_and_held) == "30 30");
 }
 
 TEST_CASE("what another daemon gives is bought as often as somebody likes, one after the other")

@@ -106,7 +106,7 @@ public:
     }
     placed_order place(const order_wish& w)
     {
-        return in([&](db::transaction& tx) { return place_orders(tx, {w}).at(0); });
+        return in([&](db::transaction& tx) { return place_order(tx, w); });
     }
     order placed(const base::uuid& buyer, const std::string& product, const std::string& code = "")
     {

@@ -101,8 +101,8 @@ public:
         w.currency = c;
         sql("insert into accounts.users (id, email) values ('" + base::to_string(w.user_id) + "', '" +
             base::to_string(w.user_id) + "@example.org')");
-        const auto placed = write([&](db::transaction& tx) { return place_orders(tx, {w}); });
-        REQUIRE(!placed.at(0).refusal);
+        const auto placed = write([&](db::transaction& tx) { return place_order(tx, w); });
+        REQUIRE(!placed.refusal);
         return w.order_id;
     }
 
@@ -175,9 +175,8 @@ public:
     base::keyring keys{base::secret(base::to_base64(std::string(32, 'k')))};
     http::client web{loop.get_executor()};
     cashier money{loop.get_executor(), pool, keys, all(), "https://site.test"};
-    checkout orders{loop.get_executor(), pool};
     site::pages words;
-    desk shared{pool, keys, words, orders, money, "https://site.test"};
+    desk shared{pool, keys, words, money, "https://site.test"};
     testkit::played_gateway gateway{loop};
     site::inner_server server{
         loop.get_executor(), notices_alone(), gateway.settings(), words, provider_notices(shared)};

@@ -3,7 +3,6 @@
 #include "handlers/buyer_pages/offer.hpp"
 #include "handlers/buyer_pages/purchase.hpp"
 #include "handlers/buyer_pages/shop.hpp"
-#include "handlers/checkout.hpp"
 #include "storage/orders.hpp"
 #include "storage/payments.hpp"
 
@@ -98,7 +97,8 @@ async::task<http::response> order_form(const desk& d, http::request& request, co
     typed.refusal = co_await begin_try(d, who, typed.code);
     if (typed.refusal)
         co_return co_await show_product(d, who, product_id, typed);
-    const auto placed = co_await d.orders.place(wish);
+    auto place = [&](db::transaction& tx) { return place_order(tx, wish); };
+    const auto placed = co_await d.db.transact(place);
     co_await end_try(d, who, typed.code, placed.refusal);
     if (placed.refusal) {
         typed.refusal = placed.refusal;
@@ -156,7 +156,8 @@ async::task<http::response> buy_route(const desk& d, http::request& request, con
     wish.email = who.email;
     wish.currency = *in;
 
-    const auto placed = co_await d.orders.place(wish);
+    auto place = [&](db::transaction& tx) { return place_order(tx, wish); };
+    const auto placed = co_await d.db.transact(place);
     if (placed.refusal == order_refusal::too_many_orders)
         co_return http::response::error(
             429, std::string(site::slug::too_many_requests), "Too many new orders, try again in an hour.");
