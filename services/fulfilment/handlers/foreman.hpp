@@ -1,18 +1,16 @@
 // Hands out work: workers come for tasks, and report what became of them.
 //
-// Who comes while others are served is in the next transaction with all who came meanwhile; alone, one waits for nobody. Who finds
-// nothing waits here until there is something (NOTIFY, from whichever instance), not by asking again and again.
+// A worker that finds no task waits here until there is one (NOTIFY, from whichever instance), and does not poll.
 #pragma once
 
 #include "storage/leases.hpp"
 
 #include "coursegate/async/component.hpp"
 #include "coursegate/async/loop.hpp"
-#include "coursegate/async/together.hpp"
+#include "coursegate/async/signal.hpp"
 #include "coursegate/db/pool.hpp"
 
 #include <chrono>
-#include <memory>
 #include <set>
 #include <vector>
 
@@ -23,7 +21,6 @@ class foreman final : public async::component
 {
 public:
     foreman(async::executor ex, db::pool& db);
-    ~foreman() override;
 
     // web-gateway gives up after 25 s, and it has 64 connections for all pages and calls of this daemon.
     static constexpr std::chrono::seconds longest_wait{20};
@@ -43,17 +40,11 @@ public:
     async::health check() const override { return loops_.check(); }
 
 private:
-    struct wish_slip;
-    struct report_slip;
-    async::task<void> serve(std::vector<std::shared_ptr<wish_slip>> all);
-    async::task<void> note(std::vector<std::shared_ptr<report_slip>> all);
     async::task<std::chrono::microseconds> take_back();
     async::task<std::chrono::microseconds> look_for_silent();
 
     async::executor executor_;
     db::pool& db_;
-    async::together<std::shared_ptr<wish_slip>> wishes_; // a request that is given up leaves its slip behind
-    async::together<std::shared_ptr<report_slip>> reports_;
     std::set<async::signal*> waiting_;
     async::loops loops_;
     bool is_stopping_ = false;

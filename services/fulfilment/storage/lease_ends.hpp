@@ -1,4 +1,4 @@
-// How leases end: every way there is goes through end_leases(). For storage/ alone.
+// How leases end: every way there is goes through end_lease(). For storage/ alone.
 #pragma once
 
 #include "domain/task.hpp"
@@ -12,7 +12,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 namespace coursegate::fulfilment {
 
@@ -40,19 +39,17 @@ struct locked_task
     std::optional<base::uuid> worker_id{};
     bool begun = false;
 };
-// In the order of their ids, whoever asks: so nobody waits in a circle. What is not there is left out.
-std::vector<locked_task> lock_tasks(db::transaction& tx, const std::vector<base::uuid>& task_ids);
+std::optional<locked_task> lock_task(db::transaction& tx, const base::uuid& task_id);
 
 struct lease_end
 {
-    const locked_task* task = nullptr;
     task_news news = task_news::done; // done, tried, given_up or cancelled, that after() allows
     std::string outcome;              // "done", "failed", "expired", "cancelled"
     std::string said;
     site::act by{};
 };
-// Writes the tasks, what became of their leases, the events, and the notices to the buyers.
-void end_leases(db::transaction& tx, const std::vector<lease_end>& ends);
+// Writes the task, what became of its lease, the event, and the notice to the buyer.
+void end_lease(db::transaction& tx, const locked_task& t, const lease_end& e);
 
 // tried, or given_up where that was the last try. Who let a lease run out and had not begun has tried nothing.
 task_news after_failure(const locked_task& t);

@@ -10,7 +10,6 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
-#include <map>
 
 namespace coursegate::fulfilment {
 namespace {
@@ -24,32 +23,29 @@ constexpr db::statement select_packages_with_work{"fulfilment.packages_with_work
       and ($3 = '' or p.category = $3)
     order by oldest.free_at)"};
 
-// $3 and $4 have an element for each task that is wanted: who gets it.
 constexpr db::statement take_tasks{"fulfilment.lease", R"(
     with free as (
       select task_id from fulfilment.tasks
       where package_id = $1 and state = 'waiting' and free_at <= now() and ($5::uuid is null or task_id = $5)
       order by free_at limit $2 for no key update skip locked),
-    numbered as (select task_id, row_number() over () as slot from free),
     t as (
       update fulfilment.tasks t set state = 'leased', token = nextval('fulfilment.lease_tokens'), leased_at = now(),
         leased_until = now() + make_interval(secs => (select lease_seconds from fulfilment.packages where package_id = $1)),
-        worker_id = ($3::uuid[])[n.slot], begun = ($4::boolean[])[n.slot]
-      from numbered n where t.task_id = n.task_id returning t.*, n.slot)
-    select t.slot,)" TASK_COLUMNS " from t" WHAT_BELONGS_TO_TASK " order by t.slot"};
+        worker_id = $3, begun = $4
+      where t.task_id = any (array(select task_id from free)) returning t.*)
+    select)" TASK_COLUMNS " from t" WHAT_BELONGS_TO_TASK " order by t.free_at, t.number"};
 
 constexpr db::statement select_next_free{"fulfilment.next_free", R"(
     select min(next.free_at) as at from fulfilment.packages p
     cross join lateral (select free_at from fulfilment.tasks t
       where t.package_id = p.package_id and t.state = 'waiting' and t.free_at > now() order by free_at limit 1) next)"};
 
-constexpr db::statement extend_leases{"fulfilment.extend", R"(
+constexpr db::statement extend_lease{"fulfilment.extend", R"(
     update fulfilment.tasks t set leased_until = now() + make_interval(secs => p.lease_seconds), begun = true
-    from fulfilment.packages p where t.task_id = any ($1) and p.package_id = t.package_id
-    returning t.task_id, t.leased_until)"};
+    from fulfilment.packages p where t.task_id = $1 and p.package_id = t.package_id returning t.leased_until as at)"};
 
-constexpr db::statement select_ended{"fulfilment.ended_leases",
-    "select token, task_id, worker_id, outcome, said from fulfilment.lease_ends where token = any ($1)"};
+constexpr db::statement select_same_end{"fulfilment.same_lease_end", R"(
+    select from fulfilment.lease_ends where token = $1 and task_id = $2 and worker_id = $3 and outcome = $4 and said = $5)"};
 
 constexpr db::statement select_expired{"fulfilment.expired", R"(
     select task_id from fulfilment.tasks where state = 'leased' and leased_until <= now()
@@ -57,20 +53,6 @@ constexpr db::statement select_expired{"fulfilment.expired", R"(
 
 constexpr db::statement select_next_expiry{
     "fulfilment.next_expiry", "select min(leased_until) as at from fulfilment.tasks where state = 'leased'"};
-
-// Who gets the n-th task: each worker one, then each a second one, and so on.
-std::vector<std::size_t> turns(const std::vector<lease_wish>& wishes)
-{
-    std::vector<std::size_t> out;
-    for (int round = 0;; ++round) {
-        const auto before = out.size();
-        for (std::size_t i = 0; i < wishes.size(); ++i)
-            if (round < wishes[i].most)
-                out.push_back(i);
-        if (out.size() == before)
-            return out;
-    }
-}
 
 std::string outcome_of(lease_word w)
 {
@@ -102,11 +84,16 @@ bool has_lease(const lease_report& r, const locked_task& t)
     return t.state == task_state::leased && t.token == r.token && t.worker_id == r.worker_id;
 }
 
-void write_refusal(db::transaction& tx, const lease_report& r, const locked_task& t)
+// A report that finds no lease either repeats the report that ended the lease, or is refused.
+lease_answer answer_late_report(db::transaction& tx, const lease_report& r, const locked_task& t)
 {
+    if (r.word != lease_word::extended &&
+        !tx.exec(select_same_end, r.token, r.task_id, r.worker_id, outcome_of(r.word), r.said).empty())
+        return lease_answer::repeated;
     site::write_audit(tx, service, r.by, "task.refuse_result", target_of(t.course_id, t.number),
         {{"state", to_string(t.state)}, {"token", t.token}},
         {{"said", outcome_of(r.word)}, {"token", r.token}});
+    return has_ended(t.state) ? lease_answer::ended : lease_answer::lost;
 }
 
 std::optional<base::time_point> read_time(const pqxx::result& rows)
@@ -130,32 +117,20 @@ worker worker_of(const site::visitor& who, const std::string& name)
     return out;
 }
 
-std::vector<std::vector<task>> lease_tasks(
-    db::transaction& tx, const wanted_work& what, const std::vector<lease_wish>& wishes)
+std::vector<task> lease_tasks(db::transaction& tx, const wanted_work& what, const lease_wish& wish)
 {
-    std::vector<std::vector<task>> out(wishes.size());
-    auto turn = turns(wishes);
+    std::vector<task> out;
     for (const auto& p :
         tx.exec(select_packages_with_work, what.courses, what.package_id, what.category, what.task_id))
     {
-        if (turn.empty())
+        const auto room = wish.most - std::ssize(out);
+        if (room <= 0)
             break;
-        std::vector<base::uuid> workers;
-        std::vector<bool> begun;
-        for (const auto i : turn) {
-            workers.push_back(wishes[i].who.worker_id);
-            begun.push_back(wishes[i].begun);
-        }
-        const auto taken = tx.exec(
-            take_tasks, db::get<base::uuid>(p, "package_id"), turn.size(), workers, begun, what.task_id);
-        for (const auto& r : taken)
-            out[turn[static_cast<std::size_t>(db::get<std::int64_t>(r, "slot") - 1)]].push_back(read_task(r));
-        turn.erase(turn.begin(), turn.begin() + static_cast<std::ptrdiff_t>(taken.size()));
+        for (const auto& r : tx.exec(take_tasks, db::get<base::uuid>(p, "package_id"), room,
+                 wish.who.worker_id, wish.begun, what.task_id))
+            out.push_back(read_task(r));
     }
-    std::vector<worker> seen;
-    for (const auto& w : wishes)
-        seen.push_back(w.who);
-    note_workers(tx, seen);
+    note_worker(tx, wish.who);
     return out;
 }
 
@@ -164,96 +139,33 @@ std::optional<base::time_point> next_free(db::transaction& tx)
     return read_time(tx.exec(select_next_free));
 }
 
-std::vector<report_answer> report(db::transaction& tx, const std::vector<lease_report>& reports)
+report_answer report(db::transaction& tx, const lease_report& r)
 {
-    std::vector<base::uuid> ids;
-    for (const auto& r : reports)
-        ids.push_back(r.task_id);
-    const auto locked = lock_tasks(tx, ids);
-    std::map<base::uuid, locked_task> now; // as the reports change them
-    std::map<base::uuid, const locked_task*> before;
-    for (const auto& t : locked) {
-        now.emplace(t.task_id, t);
-        before.emplace(t.task_id, &t);
-    }
-
-    std::vector<report_answer> out(reports.size());
-    std::vector<lease_end> ends;
-    std::vector<base::uuid> extended;
-    std::vector<std::size_t> late; // reports that found no lease
-    std::vector<std::int64_t> late_tokens;
-    std::vector<worker> seen;
-    for (std::size_t i = 0; i < reports.size(); ++i) {
-        const auto& r = reports[i];
-        const auto found = now.find(r.task_id);
-        if (found == now.end() || !may_touch(r, found->second))
-            continue;
-        auto& t = found->second;
-        if (!has_lease(r, t)) {
-            late.push_back(i);
-            late_tokens.push_back(r.token);
-            continue;
-        }
-        const auto news = news_of(r, t);
-        if (news == task_news::extended)
-            extended.push_back(r.task_id);
-        else
-            ends.push_back({before.at(r.task_id), news, outcome_of(r.word), r.said, r.by});
-        t.state = after(t.state, news).value();
-        out[i].answer = lease_answer::accepted;
-        out[i].state = t.state;
-        seen.push_back({r.worker_id, {}, {}});
-    }
-
-    std::map<base::uuid, base::time_point> until;
-    if (!extended.empty())
-        for (const auto& r : tx.exec(extend_leases, extended))
-            until.emplace(db::get<base::uuid>(r, "task_id"), db::get<base::time_point>(r, "leased_until"));
-    for (std::size_t i = 0; i < reports.size(); ++i)
-        if (out[i].answer == lease_answer::accepted && reports[i].word == lease_word::extended)
-            out[i].leased_until = until.at(reports[i].task_id);
-    end_leases(tx, ends);
-
-    if (!late.empty()) {
-        const auto ended = tx.exec(select_ended, late_tokens);
-        for (const auto i : late) {
-            const auto& r = reports[i];
-            const auto& t = now.at(r.task_id);
-            const bool is_same = std::any_of(ended.begin(), ended.end(), [&](const pqxx::row& l) {
-                return r.word != lease_word::extended && db::get<std::int64_t>(l, "token") == r.token &&
-                       db::get<base::uuid>(l, "task_id") == r.task_id &&
-                       db::get_optional<base::uuid>(l, "worker_id") == r.worker_id &&
-                       db::get<std::string>(l, "outcome") == outcome_of(r.word) &&
-                       db::get<std::string>(l, "said") == r.said;
-            });
-            out[i].state = t.state;
-            out[i].answer = is_same              ? lease_answer::repeated
-                            : has_ended(t.state) ? lease_answer::ended
-                                                 : lease_answer::lost;
-            if (!is_same)
-                write_refusal(tx, r, t);
-        }
-    }
-    if (!seen.empty())
-        note_workers(tx, seen);
+    const auto t = lock_task(tx, r.task_id);
+    if (!t || !may_touch(r, *t))
+        return {};
+    if (!has_lease(r, *t))
+        return {answer_late_report(tx, r, *t), t->state};
+    const auto news = news_of(r, *t);
+    report_answer out{lease_answer::accepted, after(t->state, news).value()};
+    if (news == task_news::extended)
+        out.leased_until = read_time(tx.exec(extend_lease, r.task_id));
+    else
+        end_lease(tx, *t, {news, outcome_of(r.word), r.said, r.by});
+    note_worker(tx, {r.worker_id, {}, {}});
     return out;
 }
 
 int return_expired(db::transaction& tx, int most)
 {
-    std::vector<base::uuid> ids;
-    for (const auto& r : tx.exec(select_expired, most))
-        ids.push_back(db::get<base::uuid>(r, "task_id"));
-    if (ids.empty())
-        return 0;
-    const auto locked = lock_tasks(tx, ids);
-    std::vector<lease_end> ends;
     site::act by;
     by.who = service;
-    for (const auto& t : locked)
-        ends.push_back({&t, after_expiry(t), "expired", "", by});
-    end_leases(tx, ends);
-    return static_cast<int>(ends.size());
+    const auto expired = tx.exec(select_expired, most);
+    for (const auto& r : expired) {
+        const auto t = lock_task(tx, db::get<base::uuid>(r, "task_id")).value();
+        end_lease(tx, t, {after_expiry(t), "expired", "", by});
+    }
+    return static_cast<int>(expired.size());
 }
 
 std::optional<base::time_point> next_expiry(db::transaction& tx)

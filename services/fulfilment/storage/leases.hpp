@@ -4,9 +4,8 @@
 // somebody else has had the task, shows an older one and changes nothing. A lease that has run out is the worker's until it was taken
 // back, which return_expired() does.
 //
-// All of it works on many at once, since a transaction costs the same for one and for fifty. A crash before COMMIT: the tasks are as
-// they were. After it, before the worker has heard: a lease runs out and the task is free again; a result that is sent again is the
-// same result.
+// A crash before COMMIT: the tasks are as they were. After COMMIT, before the worker has heard: a lease runs out and the
+// task is free again; a result that is sent again is the same result.
 #pragma once
 
 #include "storage/tasks.hpp"
@@ -16,7 +15,6 @@
 #include "coursegate/site/visitor.hpp"
 
 #include <chrono>
-#include <compare>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -40,8 +38,6 @@ struct wanted_work
     std::optional<base::uuid> package_id{};
     std::optional<base::uuid> task_id{}; // this one alone: somebody has picked it from a list
     std::string category;                // empty: any
-
-    auto operator<=>(const wanted_work&) const = default;
 };
 
 struct lease_wish
@@ -50,9 +46,8 @@ struct lease_wish
     int most = 1;
     bool begun = true; // false: it only has them, and will say when it begins
 };
-// For each wish its tasks, which may be none; the oldest first.
-std::vector<std::vector<task>> lease_tasks(
-    db::transaction& tx, const wanted_work& what, const std::vector<lease_wish>& wishes);
+// The oldest first; there may be none.
+std::vector<task> lease_tasks(db::transaction& tx, const wanted_work& what, const lease_wish& wish);
 
 // When there is something to lease that rests now; nothing: nothing rests.
 std::optional<base::time_point> next_free(db::transaction& tx);
@@ -90,8 +85,8 @@ struct report_answer
     task_state state = task_state::waiting;         // the task's, now
     std::optional<base::time_point> leased_until{}; // of one that was extended
 };
-// In the order of the reports. What was lost or ended otherwise stands in the audit log.
-std::vector<report_answer> report(db::transaction& tx, const std::vector<lease_report>& reports);
+// A report whose lease was lost, or had ended otherwise, stands in the audit log.
+report_answer report(db::transaction& tx, const lease_report& r);
 
 // Takes back leases that have run out, at most `most`; how many.
 int return_expired(db::transaction& tx, int most);

@@ -194,7 +194,7 @@ void send_back(
     db::transaction& tx, const site::act& by, const site::staff_rights& may, const base::uuid& task_id)
 {
     task_to_change(tx, may, task_id);
-    const auto t = lock_tasks(tx, {task_id}).at(0);
+    const auto t = lock_task(tx, task_id).value();
     if (!after(t.state, task_news::sent_back))
         throw refused(refusal::conflict, slug::task_state, "Only a failed task can be sent back.", "task_id");
     tx.exec(free_again, task_id);

@@ -9,8 +9,6 @@
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
-#include <set>
-
 namespace coursegate::fulfilment {
 namespace {
 
@@ -32,21 +30,16 @@ constexpr db::statement select_scores{"fulfilment.scoreboard", R"(
     from fulfilment.workers w left join has using (worker_id) left join had using (worker_id)
     where has.n is not null or had.n is not null order by leased desc, w.worker_id)"};
 
-// Whose row somebody else writes just now is seen by them.
-constexpr db::statement upsert_workers{"fulfilment.note_workers", R"(
-    with seen as (
-      select worker_id, nullif(user_id, '00000000-0000-0000-0000-000000000000') as user_id, name
-      from unnest($1::uuid[], $2::uuid[], $3::text[]) as s (worker_id, user_id, name)),
-    stale as (
-      select w.worker_id from fulfilment.workers w join seen s using (worker_id)
-      where w.last_seen_at < now() - interval '1 second' or w.silent_since is not null or (s.name <> '' and s.name <> w.name)
-      order by w.worker_id for no key update of w skip locked),
-    met as (
-      update fulfilment.workers w set last_seen_at = now(), silent_since = null, user_id = coalesce(s.user_id, w.user_id),
-        name = case when s.name = '' then w.name else s.name end
-      from seen s where w.worker_id = s.worker_id and w.worker_id in (select worker_id from stale))
-    insert into fulfilment.workers (worker_id, user_id, name) select worker_id, user_id, name from seen s
-    where not exists (select from fulfilment.workers w where w.worker_id = s.worker_id) on conflict do nothing)"};
+// A row that another transaction writes just now is skipped: that transaction has seen the worker, too.
+constexpr db::statement upsert_worker{"fulfilment.note_worker", R"(
+    with met as (
+      update fulfilment.workers set last_seen_at = now(), silent_since = null, user_id = coalesce($2, user_id),
+        name = coalesce(nullif($3, ''), name)
+      where worker_id = (select worker_id from fulfilment.workers where worker_id = $1
+        and (last_seen_at < now() - interval '1 second' or silent_since is not null or $3 not in ('', name))
+        for no key update skip locked))
+    insert into fulfilment.workers (worker_id, user_id, name) select $1, $2, $3
+    where not exists (select from fulfilment.workers where worker_id = $1) on conflict do nothing)"};
 
 constexpr db::statement mark_silent{"fulfilment.mark_silent", R"(
     update fulfilment.workers w set silent_since = last_seen_at
@@ -87,18 +80,9 @@ std::vector<worker_score> scoreboard(
     return out;
 }
 
-void note_workers(db::transaction& tx, const std::vector<worker>& seen)
+void note_worker(db::transaction& tx, const worker& seen)
 {
-    std::set<base::uuid> known;
-    std::vector<base::uuid> ids, users;
-    std::vector<std::string> names;
-    for (const auto& w : seen)
-        if (known.insert(w.worker_id).second) {
-            ids.push_back(w.worker_id);
-            users.push_back(w.user_id.value_or(base::uuid()));
-            names.push_back(w.name);
-        }
-    tx.exec(upsert_workers, ids, users, names);
+    tx.exec(upsert_worker, seen.worker_id, seen.user_id, seen.name);
 }
 
 int note_silent(db::transaction& tx)

@@ -32,8 +32,8 @@ struct worker_score
 std::vector<worker_score> scoreboard(
     db::transaction& tx, const site::staff_rights& may, base::time_point since);
 
-// They are there. At most once a second is written down.
-void note_workers(db::transaction& tx, const std::vector<worker>& seen);
+// The worker is there. This is written down at most once a second.
+void note_worker(db::transaction& tx, const worker& seen);
 
 // Marks workers that let a lease run out and were not heard of for two, and tells the authors of the courses that wait for them; how
 // many are silent now.

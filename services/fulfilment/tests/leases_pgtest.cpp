@@ -91,26 +91,24 @@ TEST_CASE("a task that failed rests before its next try")
     CHECK(w.lease(w.wanda).size() == 1);
 }
 
-TEST_CASE("workers who come together share what there is, and the oldest task is the first")
+TEST_CASE("a worker gets as many tasks as it asks for, and the oldest task is the first")
 {
     workshop w;
     w.add_tasks(5);
-    const std::vector<lease_wish> wishes{{w.wanda, 10}, {w.willi, 10}};
-    const auto given = w.in([&](db::transaction& tx) { return lease_tasks(tx, {}, wishes); });
-    CHECK(given[0].size() == 3);
-    CHECK(given[1].size() == 2);
-    CHECK(given[0][0].number == 1);
-    CHECK(given[1][0].number == 2);
-    CHECK(given[1][0].worker_id == w.willi.worker_id);
+    const auto first = w.lease(w.wanda, 3), rest = w.lease(w.willi, 10);
+    REQUIRE(first.size() == 3);
+    REQUIRE(rest.size() == 2);
+    CHECK(first[0].number == 1);
+    CHECK(rest[0].number == 4);
+    CHECK(rest[0].worker_id == w.willi.worker_id);
 }
 
 TEST_CASE("workers get tasks of their own courses, packages and categories alone")
 {
     workshop w;
     w.add_tasks(1);
-    const std::vector<lease_wish> one{{w.wanda, 1}};
     const auto found = [&](const wanted_work& what) {
-        return w.in([&](db::transaction& tx) { return lease_tasks(tx, what, one).at(0).size(); });
+        return w.in([&](db::transaction& tx) { return lease_tasks(tx, what, {w.wanda}).size(); });
     };
     wanted_work what;
     what.courses = std::vector<std::int64_t>{6};

@@ -92,14 +92,12 @@ public:
 
     std::vector<task> lease(const worker& who, int most = 1)
     {
-        const std::vector<lease_wish> wishes{{who, most}};
-        return in([&](db::transaction& tx) { return lease_tasks(tx, {}, wishes).at(0); });
+        return in([&](db::transaction& tx) { return lease_tasks(tx, {}, {who, most}); });
     }
     report_answer say(const worker& who, const task& t, lease_word word, const std::string& said = "")
     {
-        const std::vector<lease_report> reports{
-            {t.task_id, t.token, who.worker_id, {}, word, said, somebody()}};
-        return in([&](db::transaction& tx) { return report(tx, reports).at(0); });
+        const lease_report r{t.task_id, t.token, who.worker_id, {}, word, said, somebody()};
+        return in([&](db::transaction& tx) { return report(tx, r); });
     }
     task again(const task& t)
     {
