@@ -1,8 +1,11 @@
 #include "coursegate/courses/checks.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 namespace coursegate::courses {
+
+BOOST_DESCRIBE_STRUCT(sync_state, (), (finished_at, outcome, detail))
+
 namespace {
 
 constexpr db::statement select_sync_request{"checks.sync_request",
@@ -36,14 +39,7 @@ constexpr db::statement select_reading{"checks.reading",
 
 std::optional<sync_state> sync_request(db::transaction& tx, const base::uuid& request_id)
 {
-    const auto rows = tx.exec(select_sync_request, request_id);
-    if (rows.empty())
-        return std::nullopt;
-    sync_state out;
-    out.finished_at = db::get_optional<base::time_point>(rows[0], "finished_at");
-    out.outcome = db::get_optional<std::string>(rows[0], "outcome");
-    out.detail = db::get_optional<std::string>(rows[0], "detail");
-    return out;
+    return db::read_first<sync_state>(tx.exec(select_sync_request, request_id));
 }
 
 recent_syncs recent_syncs_of(db::transaction& tx, std::int64_t course_id, const base::uuid& except)

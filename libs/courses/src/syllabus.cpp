@@ -1,8 +1,12 @@
 #include "coursegate/courses/syllabus.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 namespace coursegate::courses {
+
+BOOST_DESCRIBE_STRUCT(media_part, (), (lesson_id, part, boom_media, subscription_code, title, seconds))
+BOOST_DESCRIBE_STRUCT(access_rule, (), (scope, scope_id, rule, days))
+
 namespace {
 
 constexpr db::statement select_structure{"learning.structure", R"(
@@ -55,13 +59,7 @@ std::vector<media_part> media_of(db::transaction& tx, std::int64_t course_id)
 {
     std::vector<media_part> out;
     for (const auto& r : tx.exec(select_media, course_id)) {
-        media_part m;
-        m.lesson_id = db::get<std::int64_t>(r, "lesson_id");
-        m.part = db::get<int>(r, "part");
-        m.boom_media = db::get<std::string>(r, "boom_media");
-        m.subscription_code = db::get_optional<std::string>(r, "subscription_code");
-        m.title = db::get<std::string>(r, "title");
-        m.seconds = db::get_optional<int>(r, "seconds");
+        auto m = db::read<media_part>(r);
         if (const auto poster = db::get_optional<std::string>(r, "poster_id"))
             m.poster = "/posters/" + *poster;
         out.push_back(std::move(m));
@@ -71,16 +69,7 @@ std::vector<media_part> media_of(db::transaction& tx, std::int64_t course_id)
 
 std::vector<access_rule> rules_of(db::transaction& tx, std::int64_t course_id)
 {
-    std::vector<access_rule> out;
-    for (const auto& r : tx.exec(select_rules, course_id)) {
-        access_rule rule;
-        rule.scope = db::get<std::string>(r, "scope");
-        rule.scope_id = db::get<std::int64_t>(r, "scope_id");
-        rule.rule = db::get<std::string>(r, "rule");
-        rule.days = db::get_optional<int>(r, "days");
-        out.push_back(std::move(rule));
-    }
-    return out;
+    return db::read_all<access_rule>(tx.exec(select_rules, course_id));
 }
 
 std::shared_ptr<const syllabus> known_syllabuses::find(

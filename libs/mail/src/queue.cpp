@@ -1,7 +1,7 @@
 #include "coursegate/mail/queue.hpp"
 
 #include "coursegate/base/backoff.hpp"
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/log/log.hpp"
 #include "coursegate/metrics/metrics.hpp"
 
@@ -9,6 +9,8 @@
 #include <type_traits>
 
 namespace coursegate::mail {
+
+BOOST_DESCRIBE_STRUCT(queued_letter, (), (kind, user_id, language, subject, until, tries))
 
 namespace {
 
@@ -88,18 +90,12 @@ std::optional<queued_letter> take_due_letter(db::transaction& tx)
     if (rows.empty())
         return std::nullopt;
     const auto& r = rows[0];
-    queued_letter out;
+    auto out = db::read<queued_letter>(r);
     out.id = db::get<base::uuid>(r, "letter_id");
-    out.kind = db::get<std::string>(r, "kind");
-    out.user_id = db::get_optional<base::uuid>(r, "user_id");
     out.to = db::get<std::string>(r, "email");
-    out.language = db::get<std::string>(r, "language");
-    out.subject = db::get<std::string>(r, "subject");
     out.text = db::get<std::string>(r, "body");
     out.secret_box = db::get_bytes(r, "secret_box");
-    out.until = db::get_optional<base::time_point>(r, "until");
     out.written_at = db::get<base::time_point>(r, "created_at");
-    out.tries = db::get<int>(r, "tries");
     return out;
 }
 

@@ -3,7 +3,7 @@
 #include "storage/account_rows.hpp"
 #include "storage/products.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"
 #include "coursegate/site/input.hpp"
 #include "coursegate/texts/catalogue.hpp"
@@ -13,6 +13,10 @@
 #include <algorithm>
 
 namespace coursegate::billing {
+
+BOOST_DESCRIBE_STRUCT(
+    promo_code, (), (code_id, seller_id, code, product_id, most_uses, most_per_person, until, taken, is_on))
+
 namespace {
 
 using texts::say;
@@ -45,19 +49,10 @@ constexpr db::statement upsert_code{"billing.save_code", R"(
 
 promo_code read_code(const pqxx::row& r)
 {
-    promo_code out;
-    out.code_id = db::get<base::uuid>(r, "code_id");
-    out.seller_id = db::get<base::uuid>(r, "seller_id");
-    out.code = db::get<std::string>(r, "code");
+    auto out = db::read<promo_code>(r);
     out.percent = db::get_optional<int>(r, "percent").value_or(0);
     if (const auto amount = db::get_optional<std::int64_t>(r, "amount"))
         out.less = money{*amount, parse_currency(db::get<std::string>(r, "currency")).value()};
-    out.product_id = db::get_optional<base::uuid>(r, "product_id");
-    out.most_uses = db::get_optional<int>(r, "most_uses");
-    out.most_per_person = db::get<int>(r, "most_per_person");
-    out.until = db::get_optional<base::time_point>(r, "until");
-    out.taken = db::get<int>(r, "taken");
-    out.is_on = db::get<bool>(r, "is_on");
     return out;
 }
 

@@ -5,11 +5,15 @@
 #include "storage/ledger.hpp"
 #include "storage/order_rows.hpp"
 
+#include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"
 #include "coursegate/site/refused.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
 namespace coursegate::billing {
+
+BOOST_DESCRIBE_STRUCT(dispute, (), (dispute_id, payment_id, note, opened_at, closed_at))
+
 namespace {
 
 #define DISPUTE_VIEW                                                                                         \
@@ -40,14 +44,9 @@ constexpr db::statement update_dispute{"billing.close_dispute",
 
 dispute read_dispute(const pqxx::row& r)
 {
-    dispute out;
-    out.dispute_id = db::get<base::uuid>(r, "dispute_id");
-    out.payment_id = db::get<base::uuid>(r, "payment_id");
+    auto out = db::read<dispute>(r);
     out.amount = read_money(r, "amount", "currency").value();
     out.state = parse_dispute_state(db::get<std::string>(r, "state"));
-    out.note = db::get<std::string>(r, "note");
-    out.opened_at = db::get<base::time_point>(r, "opened_at");
-    out.closed_at = db::get_optional<base::time_point>(r, "closed_at");
     return out;
 }
 

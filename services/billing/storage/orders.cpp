@@ -2,11 +2,17 @@
 
 #include "storage/order_rows.hpp"
 
+#include "coursegate/db/rows.hpp"
 #include "coursegate/events/entitlement_changed.hpp"
 #include "coursegate/events/event.hpp"
 #include "coursegate/site/refused.hpp"
 
 namespace coursegate::billing {
+
+BOOST_DESCRIBE_STRUCT(order, (),
+    (order_id, number, seller_id, product_id, user_id, email, title, code, is_given, created_at, expires_at,
+        paid_at, begins_at, ends_at))
+
 namespace {
 
 constexpr db::statement prefer_indexes{
@@ -64,33 +70,16 @@ std::vector<order> read_orders(const pqxx::result& rows)
 order read_order(const pqxx::row& r)
 {
     const auto in = parse_currency(db::get<std::string>(r, "currency")).value();
-    order out;
-    out.order_id = db::get<base::uuid>(r, "order_id");
-    out.number = db::get<std::int64_t>(r, "number");
-    out.seller_id = db::get<base::uuid>(r, "seller_id");
-    out.product_id = db::get<base::uuid>(r, "product_id");
-    out.user_id = db::get<base::uuid>(r, "user_id");
-    out.email = db::get<std::string>(r, "email");
-    out.title = db::get<std::string>(r, "title");
+    auto out = db::read<order>(r);
     out.full_price = {db::get<std::int64_t>(r, "full_price"), in};
     out.total = {db::get<std::int64_t>(r, "total"), in};
-    out.code = db::get<std::string>(r, "code");
     out.state = parse_order_state(db::get<std::string>(r, "state"));
-    out.is_given = db::get<bool>(r, "is_given");
-    out.created_at = db::get<base::time_point>(r, "created_at");
-    out.expires_at = db::get<base::time_point>(r, "expires_at");
-    out.paid_at = db::get_optional<base::time_point>(r, "paid_at");
-    out.begins_at = db::get_optional<base::time_point>(r, "begins_at");
-    out.ends_at = db::get_optional<base::time_point>(r, "ends_at");
     return out;
 }
 
 std::vector<base::uuid> order_ids(const pqxx::result& rows)
 {
-    std::vector<base::uuid> out;
-    for (const auto& r : rows)
-        out.push_back(db::get<base::uuid>(r, "order_id"));
-    return out;
+    return db::column<base::uuid>(rows, "order_id");
 }
 
 void lock_orders_of(db::transaction& tx, const base::uuid& user_id)

@@ -1,9 +1,12 @@
 #include "storage/outline.hpp"
 
 #include "coursegate/courses/syllabus.hpp"
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 namespace coursegate::billing {
+
+BOOST_DESCRIBE_STRUCT(good, (), (course_id, item_id, title))
+
 namespace {
 
 constexpr db::statement select_goods{"billing.goods_of",
@@ -27,11 +30,7 @@ std::vector<outlined_module> outline_of(db::transaction& tx, std::int64_t course
 
 std::vector<good> goods_of(db::transaction& tx, const std::vector<std::int64_t>& courses)
 {
-    std::vector<good> out;
-    for (const auto& r : tx.exec(select_goods, courses))
-        out.push_back({db::get<std::int64_t>(r, "course_id"), db::get<base::uuid>(r, "item_id"),
-            db::get<std::string>(r, "title")});
-    return out;
+    return db::read_all<good>(tx.exec(select_goods, courses));
 }
 
 } // namespace coursegate::billing

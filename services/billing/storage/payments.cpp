@@ -5,11 +5,16 @@
 #include "storage/ledger.hpp"
 #include "storage/order_rows.hpp"
 
+#include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"
 #include "coursegate/site/refused.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
 namespace coursegate::billing {
+
+BOOST_DESCRIBE_STRUCT(
+    payment, (), (payment_id, order_id, provider, pay_url, pay_text, detail, created_at, succeeded_at))
+
 namespace {
 
 using texts::say;
@@ -76,17 +81,9 @@ constexpr db::statement update_arrived{"billing.confirm_payment",
 
 payment read_payment(const pqxx::row& r)
 {
-    payment out;
-    out.payment_id = db::get<base::uuid>(r, "payment_id");
-    out.order_id = db::get<base::uuid>(r, "order_id");
-    out.provider = db::get<std::string>(r, "provider");
+    auto out = db::read<payment>(r);
     out.amount = read_money(r, "amount", "currency").value();
     out.state = parse_payment_state(db::get<std::string>(r, "state"));
-    out.pay_url = db::get<std::string>(r, "pay_url");
-    out.pay_text = db::get<std::string>(r, "pay_text");
-    out.detail = db::get<std::string>(r, "detail");
-    out.created_at = db::get<base::time_point>(r, "created_at");
-    out.succeeded_at = db::get_optional<base::time_point>(r, "succeeded_at");
     return out;
 }
 
@@ -94,10 +91,7 @@ payment read_payment(const pqxx::row& r)
 
 std::vector<std::string> ways_to_pay(db::transaction& tx, const base::uuid& seller_id, currency c)
 {
-    std::vector<std::string> out;
-    for (const auto& r : tx.exec(select_ways, seller_id, to_string(c)))
-        out.push_back(db::get<std::string>(r, "provider"));
-    return out;
+    return db::column<std::string>(tx.exec(select_ways, seller_id, to_string(c)), "provider");
 }
 
 bool needs_email(std::string_view provider)

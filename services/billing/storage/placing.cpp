@@ -6,6 +6,7 @@
 #include "storage/orders.hpp"
 #include "storage/payments.hpp"
 
+#include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"
 #include "coursegate/site/refused.hpp"
 #include "coursegate/texts/catalogue.hpp"
@@ -13,6 +14,9 @@
 #include <nlohmann/json.hpp>
 
 namespace coursegate::billing {
+
+BOOST_DESCRIBE_STRUCT(code_offer, (), (percent, is_for_it, counts, left_over, left_for_buyer))
+
 namespace {
 
 // Each order may ask a seller's provider for a payment.
@@ -110,13 +114,8 @@ void apply_code(db::transaction& tx, const order_wish& w, quote& price)
         return;
     }
     const auto r = found[0];
-    code_offer code;
-    code.percent = db::get<int>(r, "percent");
+    auto code = db::read<code_offer>(r);
     code.less = read_money(r, "amount", "currency");
-    code.is_for_it = db::get<bool>(r, "is_for_it");
-    code.counts = db::get<bool>(r, "counts");
-    code.left_over = db::get_optional<std::int64_t>(r, "left_over");
-    code.left_for_buyer = db::get<std::int64_t>(r, "left_for_buyer");
     const auto [refusal, total] = with_code(price.full_price, code);
     price = {refusal, price.full_price, total, db::get<base::uuid>(r, "code_id")};
 }

@@ -4,7 +4,7 @@
 #include "storage/account_rows.hpp"
 
 #include "coursegate/base/words.hpp"
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
@@ -15,6 +15,9 @@
 #include <utility>
 
 namespace coursegate::billing {
+
+BOOST_DESCRIBE_STRUCT(product, (), (product_id, seller_id, title, about, until, state))
+
 namespace {
 
 using texts::say;
@@ -100,15 +103,9 @@ currency known_currency(const std::string& word)
 
 product read_product(const pqxx::row& r)
 {
-    product out;
-    out.product_id = db::get<base::uuid>(r, "product_id");
-    out.seller_id = db::get<base::uuid>(r, "seller_id");
-    out.title = db::get<std::string>(r, "title");
-    out.about = db::get<std::string>(r, "about");
+    auto out = db::read<product>(r);
     out.term = parse_term(db::get<std::string>(r, "term")).value();
     out.days = db::get_optional<int>(r, "days").value_or(0);
-    out.until = db::get_optional<base::time_point>(r, "until");
-    out.state = db::get<std::string>(r, "state");
     const auto courses = db::get<std::vector<std::int64_t>>(r, "courses");
     const auto modules = db::get<std::vector<std::int64_t>>(r, "modules");
     const auto lessons = db::get<std::vector<std::int64_t>>(r, "lessons");

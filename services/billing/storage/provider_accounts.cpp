@@ -4,11 +4,16 @@
 #include "storage/order_rows.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/log/log.hpp"
 #include "coursegate/site/audit.hpp"
 #include "coursegate/site/refused.hpp"
 
 namespace coursegate::billing {
+
+BOOST_DESCRIBE_STRUCT(provider_account, (), (account_id, seller_id, provider, notice_token))
+BOOST_DESCRIBE_STRUCT(seller_account, (), (account_id, provider, is_on, trouble, checked_at))
+
 namespace {
 
 constexpr db::statement select_accounts{"billing.accounts_of",
@@ -64,12 +69,8 @@ std::string shown_at(db::transaction& tx, const base::uuid& seller_id, const std
 
 provider_account read_account(const pqxx::row& r, const base::keyring& keys)
 {
-    provider_account out;
-    out.account_id = db::get<base::uuid>(r, "account_id");
-    out.seller_id = db::get<base::uuid>(r, "seller_id");
-    out.provider = db::get<std::string>(r, "provider");
+    auto out = db::read<provider_account>(r);
     out.settings = nlohmann::json::parse(db::get<std::string>(r, "settings"));
-    out.notice_token = db::get<std::string>(r, "notice_token");
     if (r["secret_box"].is_null())
         return out;
     const auto row = row_of(out.seller_id, out.provider);
@@ -85,17 +86,12 @@ std::vector<seller_account> accounts_of(db::transaction& tx, const base::uuid& s
 {
     std::vector<seller_account> out;
     for (const auto& r : tx.exec(select_accounts, seller_id)) {
-        seller_account a;
-        a.account_id = db::get<base::uuid>(r, "account_id");
-        a.provider = db::get<std::string>(r, "provider");
+        auto a = db::read<seller_account>(r);
         a.settings = nlohmann::json::parse(db::get<std::string>(r, "settings"));
         for (const auto& word : db::get<std::vector<std::string>>(r, "currencies"))
             a.currencies.push_back(parse_currency(word).value());
         a.has_secret = !r["secret_box"].is_null();
-        a.is_on = db::get<bool>(r, "is_on");
         a.notice_path = "/billing/notices/" + a.provider + "/" + db::get<std::string>(r, "notice_token");
-        a.trouble = db::get<std::string>(r, "trouble");
-        a.checked_at = db::get<base::time_point>(r, "checked_at");
         a.compared_at = db::get_optional<base::time_point>(r, "compared_until");
         out.push_back(std::move(a));
     }

@@ -6,6 +6,7 @@
 #include "storage/order_rows.hpp"
 #include "storage/payments.hpp"
 
+#include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"
 #include "coursegate/site/refused.hpp"
 #include "coursegate/texts/catalogue.hpp"
@@ -13,6 +14,9 @@
 #include <algorithm>
 
 namespace coursegate::billing {
+
+BOOST_DESCRIBE_STRUCT(refund, (), (refund_id, payment_id, provider, reason, detail, decided_at, returned_at))
+
 namespace {
 
 using texts::say;
@@ -58,17 +62,10 @@ constexpr db::statement update_again{"billing.refund_again",
 
 refund read_refund(const pqxx::row& r)
 {
-    refund out;
-    out.refund_id = db::get<base::uuid>(r, "refund_id");
-    out.payment_id = db::get<base::uuid>(r, "payment_id");
-    out.provider = db::get<std::string>(r, "provider");
+    auto out = db::read<refund>(r);
     out.amount = read_money(r, "amount", "currency").value();
     out.state = parse_refund_state(db::get<std::string>(r, "state"));
     out.is_by_itself = db::get<std::string>(r, "decided_by") == service;
-    out.reason = db::get<std::string>(r, "reason");
-    out.detail = db::get<std::string>(r, "detail");
-    out.decided_at = db::get<base::time_point>(r, "decided_at");
-    out.returned_at = db::get_optional<base::time_point>(r, "returned_at");
     return out;
 }
 

@@ -1,10 +1,13 @@
 #include "storage/sales.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 #include <algorithm>
 
 namespace coursegate::billing {
+
+BOOST_DESCRIBE_STRUCT(shown_entry, (), (entry_id, booking, account, provider, order_id, title, email, at))
+
 namespace {
 
 #define ENTRIES_ASKED_FOR                                                                                    \
@@ -79,17 +82,9 @@ std::vector<shown_entry> entries(
     for (const auto& r : tx.exec(select_entries, f.seller_id, f.from, f.to, f.account, f.provider,
              word_of(f.currency), f.product_id, f.order_id, below, most))
     {
-        shown_entry one;
-        one.entry_id = db::get<std::int64_t>(r, "entry_id");
-        one.booking = db::get<std::string>(r, "booking");
-        one.account = db::get<std::string>(r, "account");
-        one.provider = db::get<std::string>(r, "provider");
+        auto one = db::read<shown_entry>(r);
         one.amount = {db::get<std::int64_t>(r, "amount"), currency_in(r)};
-        one.order_id = db::get<base::uuid>(r, "order_id");
         one.order_number = db::get<std::int64_t>(r, "number");
-        one.title = db::get<std::string>(r, "title");
-        one.email = db::get<std::string>(r, "email");
-        one.at = db::get<base::time_point>(r, "at");
         out.push_back(std::move(one));
     }
     return out;

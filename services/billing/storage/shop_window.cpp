@@ -1,8 +1,11 @@
 #include "storage/shop_window.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 namespace coursegate::billing {
+
+BOOST_DESCRIBE_STRUCT(shown_part, (), (product_id, course_id, course, lessons, videos, path))
+
 namespace {
 
 #define LESSONS_OF_CONTENT                                                                                   \
@@ -70,16 +73,10 @@ std::vector<shown_part> parts_of(db::transaction& tx, const std::vector<base::uu
 {
     std::vector<shown_part> out;
     for (const auto& r : tx.exec(select_shown_parts, products)) {
-        shown_part p;
-        p.product_id = db::get<base::uuid>(r, "product_id");
-        p.course_id = db::get<std::int64_t>(r, "course_id");
-        p.course = db::get<std::string>(r, "course");
+        auto p = db::read<shown_part>(r);
         if (const auto cover = db::get_optional<base::uuid>(r, "cover_id"))
             p.cover = "/covers/" + base::to_string(*cover);
         p.part = db::get_optional<std::string>(r, "part").value_or("");
-        p.lessons = db::get<int>(r, "lessons");
-        p.videos = db::get<int>(r, "videos");
-        p.path = db::get<std::string>(r, "path");
         out.push_back(std::move(p));
     }
     return out;

@@ -2,12 +2,15 @@
 
 #include "storage/payments.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/events/stars_invoice_wanted.hpp"
 #include "coursegate/events/stars_refund_wanted.hpp"
 #include "coursegate/outbox/outbox.hpp"
 
 namespace coursegate::billing {
+
+BOOST_DESCRIBE_STRUCT(star_charge, (), (charge_id, stars, paid_at, returned_at, refusal, reference))
+
 namespace {
 
 constexpr db::statement select_own_bot{"billing.find_own_bot", R"(
@@ -48,14 +51,8 @@ constexpr db::statement select_star_refunds{"billing.star_refunds_of_invoice", R
 
 star_charge read_star_charge(const pqxx::row& r)
 {
-    star_charge out;
-    out.charge_id = db::get<std::string>(r, "charge_id");
-    out.stars = db::get<std::int64_t>(r, "stars");
-    out.paid_at = db::get<base::time_point>(r, "paid_at");
-    out.returned_at = db::get_optional<base::time_point>(r, "returned_at");
-    out.refusal = db::get<std::string>(r, "refusal");
+    auto out = db::read<star_charge>(r);
     out.refused_request = db::get_optional<base::uuid>(r, "asked_by");
-    out.reference = db::get<std::string>(r, "reference");
     return out;
 }
 

@@ -1,8 +1,11 @@
 #include "storage/stored_tables.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 namespace coursegate::ctl {
+
+BOOST_DESCRIBE_STRUCT(stored_table, (), (name, columns, sorting, is_sequence, has_bytes))
+
 namespace {
 
 constexpr db::statement select_schemas{"ctl.migrated_schemas",
@@ -27,26 +30,13 @@ constexpr db::statement select_tables{"ctl.stored_tables", R"(
 
 std::vector<std::string> migrated_schemas(db::transaction& tx)
 {
-    std::vector<std::string> out;
-    for (const auto& r : tx.exec(select_schemas))
-        out.push_back(db::get<std::string>(r, "schema"));
-    return out;
+    return db::column<std::string>(tx.exec(select_schemas), "schema");
 }
 
 std::vector<stored_table> stored_tables(db::transaction& tx, const std::vector<std::string>& schemas)
 {
     tx.exec_script("set local search_path = ''");
-    std::vector<stored_table> out;
-    for (const auto& r : tx.exec(select_tables, schemas)) {
-        stored_table one;
-        one.name = db::get<std::string>(r, "name");
-        one.columns = db::get<std::string>(r, "columns");
-        one.sorting = db::get<std::string>(r, "sorting");
-        one.is_sequence = db::get<bool>(r, "is_sequence");
-        one.has_bytes = db::get<bool>(r, "has_bytes");
-        out.push_back(std::move(one));
-    }
-    return out;
+    return db::read_all<stored_table>(tx.exec(select_tables, schemas));
 }
 
 } // namespace coursegate::ctl

@@ -1,9 +1,14 @@
 #include "storage/system_state.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/slices/slices.hpp"
 
 namespace coursegate::ctl {
+
+BOOST_DESCRIBE_STRUCT(course_state, (),
+    (course_id, stepik_ok, pages_done, pages_expected, provider_ok, waiting_fresh, waiting_backfill))
+BOOST_DESCRIBE_STRUCT(grant_count, (), (course_id, state, count))
+
 namespace {
 
 constexpr db::statement count_grants{"ctl.count_grants",
@@ -35,8 +40,7 @@ system_state read_system_state(db::session& owner)
                                 " by " + db::get<std::string>(row, "paused_by") + ": " +
                                 db::get<std::string>(row, "reason");
         for (const auto& row : tx.exec(count_grants))
-            out.grants.push_back({db::get<std::int64_t>(row, "course_id"), db::get<std::string>(row, "state"),
-                db::get<std::int64_t>(row, "count")});
+            out.grants.push_back(db::read<grant_count>(row));
         for (const auto& slice : slices::all()) {
             // schema names come from our own slice.json, never from outside
             const auto sql =
@@ -49,17 +53,10 @@ system_state read_system_state(db::session& owner)
                 db::get<double>(rows[0], "oldest")});
         }
         for (const auto& row : tx.exec(read_courses)) {
-            course_state c;
-            c.course_id = db::get<std::int64_t>(row, "course_id");
-            c.stepik_ok = db::get<bool>(row, "stepik_ok");
+            auto c = db::read<course_state>(row);
             c.stepik_problems = db::get<std::vector<std::string>>(row, "problems");
             c.last_good_sweep = db::get_optional<base::time_point>(row, "last_good_sweep_at");
-            c.pages_done = db::get<int>(row, "pages_done");
-            c.pages_expected = db::get<int>(row, "pages_expected");
-            c.provider_ok = db::get<bool>(row, "provider_ok");
             c.provider_problem = db::get<std::string>(row, "problem");
-            c.waiting_fresh = db::get<int>(row, "waiting_fresh");
-            c.waiting_backfill = db::get<int>(row, "waiting_backfill");
             out.courses.push_back(std::move(c));
         }
         for (const auto& row : tx.exec(read_outages))

@@ -6,6 +6,7 @@
 #include "storage/packages.hpp"
 #include "storage/task_rows.hpp"
 
+#include "coursegate/db/rows.hpp"
 #include "coursegate/events/notice_wanted.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/site/audit.hpp"
@@ -14,6 +15,11 @@
 #include <nlohmann/json.hpp>
 
 namespace coursegate::fulfilment {
+
+BOOST_DESCRIBE_STRUCT(locked_task, (),
+    (task_id, number, package_id, course_id, title, user_id, tries, most_tries, retry_seconds, token,
+        worker_id, begun))
+
 namespace {
 
 using texts::say;
@@ -91,20 +97,8 @@ std::optional<locked_task> lock_task(db::transaction& tx, const base::uuid& task
     if (found.empty())
         return std::nullopt;
     const auto r = found[0];
-    locked_task t;
-    t.task_id = db::get<base::uuid>(r, "task_id");
-    t.number = db::get<std::int64_t>(r, "number");
-    t.package_id = db::get<base::uuid>(r, "package_id");
-    t.course_id = db::get<std::int64_t>(r, "course_id");
-    t.title = db::get<std::string>(r, "title");
-    t.user_id = db::get<base::uuid>(r, "user_id");
+    auto t = db::read<locked_task>(r);
     t.state = parse_task_state(db::get<std::string>(r, "state"));
-    t.tries = db::get<int>(r, "tries");
-    t.most_tries = db::get<int>(r, "most_tries");
-    t.retry_seconds = db::get<int>(r, "retry_seconds");
-    t.token = db::get<std::int64_t>(r, "token");
-    t.worker_id = db::get_optional<base::uuid>(r, "worker_id");
-    t.begun = db::get<bool>(r, "begun");
     return t;
 }
 

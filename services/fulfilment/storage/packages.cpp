@@ -2,6 +2,7 @@
 
 #include "storage/package_rows.hpp"
 
+#include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"
 #include "coursegate/site/refused.hpp"
 #include "coursegate/texts/catalogue.hpp"
@@ -9,6 +10,10 @@
 #include <nlohmann/json.hpp>
 
 namespace coursegate::fulfilment {
+
+BOOST_DESCRIBE_STRUCT(package, (),
+    (package_id, course_id, title, about, category, units_a_day, features, ranges, takes_file, most_tries))
+
 namespace {
 
 constexpr db::statement select_packages{"fulfilment.packages",
@@ -83,23 +88,13 @@ void must_keep_what_was_sold(db::transaction& tx, const package& before, const p
 
 package read_package(const pqxx::row& r)
 {
-    package out;
-    out.package_id = db::get<base::uuid>(r, "package_id");
-    out.course_id = db::get<std::int64_t>(r, "course_id");
-    out.title = db::get<std::string>(r, "title");
-    out.about = db::get<std::string>(r, "about");
-    out.category = db::get<std::string>(r, "category");
-    out.units_a_day = db::get<int>(r, "units_a_day");
-    out.features = db::get<std::vector<std::string>>(r, "features");
-    out.ranges = db::get<std::vector<std::string>>(r, "ranges");
+    auto out = db::read<package>(r);
     for (const auto& word : db::get<std::vector<std::string>>(r, "address_kinds"))
         if (const auto kind = find_address_kind(word))
             out.address_kinds.push_back(*kind);
-    out.takes_file = db::get<bool>(r, "takes_file");
     for (const auto& f : nlohmann::json::parse(db::get<std::string>(r, "asked")))
         out.fields.push_back({f.at("name").get<std::string>(), f.at("required").get<bool>()});
     out.lease = std::chrono::seconds(db::get<int>(r, "lease_seconds"));
-    out.most_tries = db::get<int>(r, "most_tries");
     out.rest = std::chrono::seconds(db::get<int>(r, "retry_seconds"));
     if (const auto due = db::get_optional<int>(r, "due_seconds"))
         out.due = std::chrono::seconds(*due);

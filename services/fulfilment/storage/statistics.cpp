@@ -1,8 +1,11 @@
 #include "storage/statistics.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 namespace coursegate::fulfilment {
+
+BOOST_DESCRIBE_STRUCT(task_counts, (), (waiting, leased, begun, done, failed, cancelled, late))
+
 namespace {
 
 #define TASK_COUNTS                                                                                          \
@@ -29,14 +32,7 @@ constexpr db::statement select_counts{"fulfilment.counts", "select" TASK_COUNTS}
 
 task_counts read_counts(const pqxx::row& r)
 {
-    task_counts out;
-    out.waiting = db::get<int>(r, "waiting");
-    out.leased = db::get<int>(r, "leased");
-    out.begun = db::get<int>(r, "begun");
-    out.done = db::get<int>(r, "done");
-    out.failed = db::get<int>(r, "failed");
-    out.cancelled = db::get<int>(r, "cancelled");
-    out.late = db::get<int>(r, "late");
+    auto out = db::read<task_counts>(r);
     if (const auto ms = db::get_optional<std::int64_t>(r, "p95"))
         out.p95 = std::chrono::milliseconds(*ms);
     return out;

@@ -4,12 +4,19 @@
 #include "storage/packages.hpp"
 #include "storage/task_rows.hpp"
 
+#include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"
 #include "coursegate/site/refused.hpp"
 
 #include <nlohmann/json.hpp>
 
 namespace coursegate::fulfilment {
+
+BOOST_DESCRIBE_STRUCT(task, (),
+    (task_id, number, package_id, course_id, title, category, user_id, address, words, file, tries,
+        created_at, free_at, due_at, ended_at, token, worker_id, worker, leased_until, begun))
+BOOST_DESCRIBE_STRUCT(past_lease, (), (worker, leased_at, ended_at, outcome, said))
+
 namespace {
 
 using site::refusal;
@@ -108,31 +115,11 @@ std::vector<task> read_tasks(const pqxx::result& rows)
 
 task read_task(const pqxx::row& r)
 {
-    task out;
-    out.task_id = db::get<base::uuid>(r, "task_id");
-    out.number = db::get<std::int64_t>(r, "number");
-    out.package_id = db::get<base::uuid>(r, "package_id");
-    out.course_id = db::get<std::int64_t>(r, "course_id");
-    out.title = db::get<std::string>(r, "title");
-    out.category = db::get<std::string>(r, "category");
-    out.user_id = db::get<base::uuid>(r, "user_id");
-    out.address = db::get<std::string>(r, "address");
-    out.words = db::get<std::string>(r, "words");
+    auto out = db::read<task>(r);
     if (const auto fields = db::get<std::string>(r, "fields"); fields != "{}")
         out.fields = nlohmann::json::parse(fields).get<std::map<std::string, std::string>>();
-    out.file = db::get<std::string>(r, "file");
     out.state = parse_task_state(db::get<std::string>(r, "state"));
-    out.tries = db::get<int>(r, "tries");
-    out.created_at = db::get<base::time_point>(r, "created_at");
-    out.free_at = db::get<base::time_point>(r, "free_at");
-    out.due_at = db::get_optional<base::time_point>(r, "due_at");
-    out.ended_at = db::get_optional<base::time_point>(r, "ended_at");
     out.said = db::get<std::string>(r, "said");
-    out.token = db::get<std::int64_t>(r, "token");
-    out.worker_id = db::get_optional<base::uuid>(r, "worker_id");
-    out.worker = db::get<std::string>(r, "worker");
-    out.leased_until = db::get_optional<base::time_point>(r, "leased_until");
-    out.begun = db::get<bool>(r, "begun");
     return out;
 }
 
@@ -182,12 +169,7 @@ task task_seen_by(db::transaction& tx, const site::staff_rights& may, const base
 
 std::vector<past_lease> past_leases(db::transaction& tx, const base::uuid& task_id)
 {
-    std::vector<past_lease> out;
-    for (const auto& r : tx.exec(select_past_leases, task_id))
-        out.push_back({db::get<std::string>(r, "worker"), db::get<base::time_point>(r, "leased_at"),
-            db::get<base::time_point>(r, "ended_at"), db::get<std::string>(r, "outcome"),
-            db::get<std::string>(r, "said")});
-    return out;
+    return db::read_all<past_lease>(tx.exec(select_past_leases, task_id));
 }
 
 void send_back(

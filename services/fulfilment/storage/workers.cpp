@@ -4,12 +4,16 @@
 #include "storage/leases.hpp"
 #include "storage/packages.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/events/notice_wanted.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
 namespace coursegate::fulfilment {
+
+BOOST_DESCRIBE_STRUCT(
+    worker_score, (), (worker_id, name, has, leased, done, failed, last_seen_at, silent_since))
+
 namespace {
 
 using texts::say;
@@ -65,17 +69,9 @@ std::vector<worker_score> scoreboard(
 {
     std::vector<worker_score> out;
     for (const auto& r : tx.exec(select_scores, may.seen_courses(), since)) {
-        auto& s = out.emplace_back();
-        s.worker_id = db::get<base::uuid>(r, "worker_id");
-        s.name = db::get<std::string>(r, "name");
-        s.has = db::get<int>(r, "has");
-        s.leased = db::get<int>(r, "leased");
-        s.done = db::get<int>(r, "done");
-        s.failed = db::get<int>(r, "failed");
+        auto& s = out.emplace_back(db::read<worker_score>(r));
         if (const auto ms = db::get_optional<std::int64_t>(r, "p95"))
             s.p95 = std::chrono::milliseconds(*ms);
-        s.last_seen_at = db::get<base::time_point>(r, "last_seen_at");
-        s.silent_since = db::get_optional<base::time_point>(r, "silent_since");
     }
     return out;
 }

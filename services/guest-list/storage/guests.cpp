@@ -1,6 +1,6 @@
 #include "storage/guests.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/events/entitlement_changed.hpp"
 #include "coursegate/events/notice_wanted.hpp"
 #include "coursegate/outbox/outbox.hpp"
@@ -12,23 +12,25 @@
 #include <nlohmann/json.hpp>
 
 namespace coursegate::guest_list {
+
+BOOST_DESCRIBE_STRUCT(guest, (), (guest_id, course_id, email, has_account, until, invited_at))
+
 namespace {
 
 constexpr std::string_view service = "guest-list";
 
-#define GUEST_COLUMNS "guest_id, course_id, email, user_id, until, invited_at"
+constexpr db::statement select_guests{"guests.guests", R"(
+    select guest_id, course_id, email, user_id, user_id is not null as has_account, until, invited_at from guests.guests
+    where $1::bigint[] is null or course_id = any ($1) order by invited_at desc, guest_id)"};
 
-constexpr db::statement select_guests{"guests.guests",
-    "select " GUEST_COLUMNS " from guests.guests where $1::bigint[] is null or course_id = any ($1)"
-    " order by invited_at desc, guest_id"};
-
-constexpr db::statement select_guest{
-    "guests.guest", "select " GUEST_COLUMNS " from guests.guests where guest_id = $1 for update"};
+constexpr db::statement select_guest{"guests.guest", R"(
+    select guest_id, course_id, email, user_id, user_id is not null as has_account, until, invited_at
+    from guests.guests where guest_id = $1 for update)"};
 
 constexpr db::statement upsert_guest{"guests.invite", R"(
     insert into guests.guests (guest_id, course_id, email, until, invited_by) values ($1, $2, $3, $4, $5)
     on conflict (course_id, lower(email)) do update set until = excluded.until, invited_by = excluded.invited_by
-    returning guest_id, course_id, email, user_id, until, invited_at)"};
+    returning guest_id, course_id, email, user_id, user_id is not null as has_account, until, invited_at)"};
 
 constexpr db::statement select_person{
     "guests.who_has_email", "select user_id from accounts.v_emails where lower(email) = lower($1)"};
@@ -59,8 +61,9 @@ constexpr db::statement select_own{"guests.invitations_of", R"(
     from guests.guests g left join catalog.v_course_heads c using (course_id)
     where g.user_id = $1 and (g.until is null or g.until > now()) order by 3, 2)"};
 
-constexpr db::statement delete_own{"guests.decline",
-    "delete from guests.guests where guest_id = $1 and user_id = $2 returning " GUEST_COLUMNS};
+constexpr db::statement delete_own{"guests.decline", R"(
+    delete from guests.guests where guest_id = $1 and user_id = $2
+    returning guest_id, course_id, email, user_id, user_id is not null as has_account, until, invited_at)"};
 
 constexpr db::statement select_title{
     "guests.course_title", "select title from catalog.v_course_heads where course_id = $1"};
@@ -68,18 +71,6 @@ constexpr db::statement select_title{
 std::string shown(std::int64_t course_id, const std::string& title)
 {
     return title.empty() ? std::to_string(course_id) : title;
-}
-
-guest read_guest(const pqxx::row& r)
-{
-    guest out;
-    out.guest_id = db::get<base::uuid>(r, "guest_id");
-    out.course_id = db::get<std::int64_t>(r, "course_id");
-    out.email = db::get<std::string>(r, "email");
-    out.has_account = !r["user_id"].is_null();
-    out.until = db::get_optional<base::time_point>(r, "until");
-    out.invited_at = db::get<base::time_point>(r, "invited_at");
-    return out;
 }
 
 std::string target_of(const guest& g)
@@ -123,10 +114,7 @@ void welcome(
 
 std::vector<guest> guests(db::transaction& tx, const site::staff_rights& may)
 {
-    std::vector<guest> out;
-    for (const auto& r : tx.exec(select_guests, may.seen_courses()))
-        out.push_back(read_guest(r));
-    return out;
+    return db::read_all<guest>(tx.exec(select_guests, may.seen_courses()));
 }
 
 guest invite(db::transaction& tx, const site::act& by, const invitation& i)
@@ -135,7 +123,7 @@ guest invite(db::transaction& tx, const site::act& by, const invitation& i)
         throw site::refused(site::refusal::not_found, site::slug::course_not_found,
             "Course " + std::to_string(i.course_id) + " is not connected here.", "course");
     const auto row = tx.exec(upsert_guest, base::new_uuid(), i.course_id, i.email, i.until, by.who)[0];
-    auto out = read_guest(row);
+    auto out = db::read<guest>(row);
     auto account = db::get_optional<base::uuid>(row, "user_id");
     if (account)
         tell(tx, *account, out.course_id, site::cause_of(by));
@@ -157,7 +145,7 @@ void remove_guest(
     const auto found = tx.exec(select_guest, guest_id);
     if (found.empty() || !may.sees(db::get<std::int64_t>(found[0], "course_id")))
         throw site::refused(site::refusal::not_found, site::slug::not_found, "There is no such guest.", "id");
-    const auto g = read_guest(found[0]);
+    const auto g = db::read<guest>(found[0]);
     site::must_change(may, g.course_id);
     tx.exec(delete_guest, guest_id);
     site::write_audit(tx, service, by, "guest.remove", target_of(g),
@@ -182,7 +170,7 @@ void decline(db::transaction& tx, const site::act& by, const base::uuid& user_id
     if (gone.empty())
         throw site::refused(
             site::refusal::not_found, site::slug::not_found, "There is no such invitation.", "id");
-    const auto g = read_guest(gone[0]);
+    const auto g = db::read<guest>(gone[0]);
     site::write_audit(tx, service, by, "guest.decline", target_of(g), account_of(user_id), nullptr);
     tell(tx, user_id, g.course_id, site::cause_of(by));
 }

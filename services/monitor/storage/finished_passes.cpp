@@ -1,8 +1,12 @@
 #include "storage/finished_passes.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 namespace coursegate::monitor {
+
+BOOST_DESCRIBE_STRUCT(finished_pass, (),
+    (grant_id, course_id, lesson_id, passed_before, seen_at, asked_at, confirmed_at, told_at))
+
 namespace {
 
 constexpr db::statement select_finished{"monitor.finished_passes", R"(
@@ -19,20 +23,7 @@ constexpr db::statement update_exported{"monitor.note_exported",
 
 std::vector<finished_pass> take_finished(db::transaction& tx, int most)
 {
-    std::vector<finished_pass> out;
-    for (const auto& r : tx.exec(select_finished, most)) {
-        finished_pass p;
-        p.grant_id = db::get<base::uuid>(r, "grant_id");
-        p.course_id = db::get<std::int64_t>(r, "course_id");
-        p.lesson_id = db::get<std::int64_t>(r, "lesson_id");
-        p.passed_before = db::get<base::time_point>(r, "passed_before");
-        p.seen_at = db::get<base::time_point>(r, "seen_at");
-        p.asked_at = db::get_optional<base::time_point>(r, "asked_at");
-        p.confirmed_at = db::get<base::time_point>(r, "confirmed_at");
-        p.told_at = db::get_optional<base::time_point>(r, "told_at");
-        out.push_back(p);
-    }
-    return out;
+    return db::read_all<finished_pass>(tx.exec(select_finished, most));
 }
 
 void note_exported(db::transaction& tx, const std::vector<finished_pass>& all)

@@ -1,8 +1,11 @@
 #include "storage/parts.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 namespace coursegate::monitor {
+
+BOOST_DESCRIBE_STRUCT(outage, (), (part, began_at, ended_at))
+
 namespace {
 
 // One course whose key is wrong is its author's trouble; all of them are everybody's. The canary student, who
@@ -100,8 +103,7 @@ part_history read_parts(db::transaction& tx)
 {
     part_history out;
     for (const auto& r : tx.exec(select_outages))
-        out.outages.push_back({db::get<std::string>(r, "part"), db::get<base::time_point>(r, "began_at"),
-            db::get_optional<base::time_point>(r, "ended_at")});
+        out.outages.push_back(db::read<outage>(r));
     const auto usual = tx.exec(select_usual)[0];
     out.has_bot = db::get<bool>(usual, "has_bot");
     out.usual_seconds = db::get_optional<double>(usual, "usual_seconds");

@@ -1,11 +1,14 @@
 #include "storage/rounds.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/events/entitlement_changed.hpp"
 #include "coursegate/events/sync_requested.hpp"
 #include "coursegate/outbox/outbox.hpp"
 
 namespace coursegate::monitor {
+
+BOOST_DESCRIBE_STRUCT(progress, (), (is_done, is_taken, daemon_is_here, is_unsent, problem))
+
 namespace {
 
 constexpr std::string_view canary_service = "monitor";
@@ -88,13 +91,7 @@ constexpr db::statement select_last{"monitor.last_round", R"(
 
 progress progress_in(const pqxx::result& found)
 {
-    progress out;
-    out.is_done = db::get<bool>(found[0], "is_done");
-    out.is_taken = db::get<bool>(found[0], "is_taken");
-    out.daemon_is_here = db::get<bool>(found[0], "daemon_is_here");
-    out.is_unsent = db::get<bool>(found[0], "is_unsent");
-    out.problem = db::get<std::string>(found[0], "problem");
-    return out;
+    return db::read<progress>(found[0]);
 }
 
 void tell_of_change(db::transaction& tx, const round& r)

@@ -1,12 +1,14 @@
 #include "storage/email_store.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/events/stepik_account_found.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "domain/absence.hpp"
 #include "storage/course_columns.hpp"
 
 namespace coursegate::stepik_sync {
+
+BOOST_DESCRIBE_STRUCT(email_turn, (), (learners_group, user_id, email, absences))
 
 namespace {
 
@@ -83,13 +85,9 @@ async::task<std::optional<email_turn>> email_store::claim()
         const auto rows = tx.exec(claim_email);
         if (rows.empty())
             return std::nullopt;
-        email_turn out;
+        auto out = db::read<email_turn>(rows[0]);
         out.course = read_course(rows[0], db::get<std::int64_t>(rows[0], "course_id"));
-        out.learners_group = db::get<std::int64_t>(rows[0], "learners_group");
-        out.user_id = db::get<base::uuid>(rows[0], "user_id");
-        out.email = db::get<std::string>(rows[0], "email");
         out.account_as_of = db::get<base::time_point>(rows[0], "changed_at");
-        out.absences = db::get<int>(rows[0], "absences");
         return out;
     };
     co_return co_await pool_.autocommit(body); // in doubt: the claim runs out

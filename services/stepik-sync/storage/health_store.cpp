@@ -1,10 +1,15 @@
 #include "storage/health_store.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 #include <algorithm>
 
 namespace coursegate::stepik_sync {
+
+BOOST_DESCRIBE_STRUCT(connection_facts, (),
+    (course_found, can_view_grades, has_learners_group, failed_calls, failing_since, rate_limited_until,
+        last_error, connected_at, sweep_running, lessons, unreadable_lessons, skipped_rows, absent_steps,
+        doubted_absences))
 
 namespace {
 
@@ -62,27 +67,13 @@ constexpr db::statement store_verdict{"learning.store_health", R"(
 
 connection_facts facts_of(const pqxx::row& row, std::chrono::seconds otherwise)
 {
-    connection_facts f;
+    auto f = db::read<connection_facts>(row);
     f.is_paused = db::get<bool>(row, "paused");
-    f.connected_at = db::get<base::time_point>(row, "connected_at");
     const int own = db::get<int>(row, "sweep_seconds");
     f.sweep_every = own > 0 ? std::chrono::seconds(own) : otherwise;
     f.token = token_state_from(db::get<std::string>(row, "token_state"));
-    f.course_found = db::get<bool>(row, "course_found");
-    f.can_view_grades = db::get_optional<bool>(row, "can_view_grades");
-    f.has_learners_group = db::get_optional<bool>(row, "has_learners_group");
-    f.failed_calls = db::get<int>(row, "failed_calls");
-    f.failing_since = db::get_optional<base::time_point>(row, "failing_since");
-    f.rate_limited_until = db::get_optional<base::time_point>(row, "rate_limited_until");
-    f.last_error = db::get<std::string>(row, "last_error");
     f.last_good_sweep_at = db::get_optional<base::time_point>(row, "good_sweep_ended_at");
     f.last_structure_at = db::get_optional<base::time_point>(row, "structure_read_at");
-    f.unreadable_lessons = db::get<int>(row, "unreadable_lessons");
-    f.skipped_rows = db::get<int>(row, "skipped_rows");
-    f.doubted_absences = db::get<int>(row, "doubted_absences");
-    f.lessons = db::get<int>(row, "lessons");
-    f.absent_steps = db::get<std::vector<std::string>>(row, "absent_steps");
-    f.sweep_running = db::get<bool>(row, "sweep_running");
     return f;
 }
 

@@ -1,6 +1,6 @@
 #include "storage/lookup_store.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/events/event.hpp"
 #include "coursegate/events/student_left.hpp"
 #include "coursegate/outbox/outbox.hpp"
@@ -8,6 +8,9 @@
 #include "storage/course_columns.hpp"
 
 namespace coursegate::stepik_sync {
+
+BOOST_DESCRIBE_STRUCT(lookup_turn, (), (stepik_user_id, absences, claimed_at))
+BOOST_DESCRIBE_STRUCT(absence_facts, (), (known, missing, listed, learners))
 
 namespace {
 
@@ -114,11 +117,8 @@ async::task<std::optional<lookup_turn>> lookup_store::claim()
         const auto rows = tx.exec(claim_lookup);
         if (rows.empty())
             return std::nullopt;
-        lookup_turn out;
+        auto out = db::read<lookup_turn>(rows[0]);
         out.claimed_here = std::chrono::steady_clock::now();
-        out.claimed_at = db::get<base::time_point>(rows[0], "claimed_at");
-        out.stepik_user_id = db::get<std::int64_t>(rows[0], "stepik_user_id");
-        out.absences = db::get<int>(rows[0], "absences");
         out.course = read_course(rows[0], db::get<std::int64_t>(rows[0], "course_id"));
         return out;
     };
@@ -149,11 +149,7 @@ async::task<absence> lookup_store::absent(const lookup_turn& turn, base::time_po
         const auto row = tx.exec(read_absence, course_id, turn.stepik_user_id)[0];
         absence out = absence::remembered;
         if (db::get<bool>(row, "was_there")) {
-            absence_facts f;
-            f.known = db::get<int>(row, "known");
-            f.missing = db::get<int>(row, "missing");
-            f.listed = db::get<int>(row, "listed");
-            f.learners = db::get_optional<int>(row, "learners");
+            auto f = db::read<absence_facts>(row);
             if (!is_believable(f)) {
                 tx.exec(set_aside, course_id, turn.stepik_user_id);
                 return absence::doubted;

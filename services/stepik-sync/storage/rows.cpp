@@ -1,6 +1,6 @@
 #include "storage/rows.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/events/event.hpp"
 #include "coursegate/events/lesson_passed.hpp"
 #include "coursegate/events/student_enrolled.hpp"
@@ -11,6 +11,9 @@
 #include <set>
 
 namespace coursegate::stepik_sync {
+
+BOOST_DESCRIBE_STRUCT(lesson_state, (),
+    (passed, steps_passed, steps_total, missing_steps, passed_after, passed_before, seen_at, backfill))
 
 namespace {
 
@@ -193,15 +196,7 @@ std::map<std::int64_t, std::map<std::int64_t, lesson_state>> states_in(const pqx
 {
     std::map<std::int64_t, std::map<std::int64_t, lesson_state>> out;
     for (const auto& row : rows) {
-        lesson_state s;
-        s.passed = db::get<bool>(row, "passed");
-        s.steps_passed = db::get<int>(row, "steps_passed");
-        s.steps_total = db::get<int>(row, "steps_total");
-        s.missing_steps = db::get<std::vector<std::int64_t>>(row, "missing_steps");
-        s.passed_after = db::get_optional<base::time_point>(row, "passed_after");
-        s.passed_before = db::get_optional<base::time_point>(row, "passed_before");
-        s.seen_at = db::get_optional<base::time_point>(row, "seen_at");
-        s.backfill = db::get<bool>(row, "backfill");
+        auto s = db::read<lesson_state>(row);
         out[db::get<std::int64_t>(row, "stepik_user_id")][db::get<std::int64_t>(row, "lesson_id")] =
             std::move(s);
     }

@@ -1,6 +1,6 @@
 #include "storage/structure_store.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/events/course_structure_synced.hpp"
 #include "coursegate/events/structure_sync_due.hpp"
 #include "coursegate/images/images.hpp"
@@ -10,6 +10,9 @@
 #include "storage/course_columns.hpp"
 
 namespace coursegate::stepik_sync {
+
+BOOST_DESCRIBE_STRUCT(known_lesson, (), (module_id, position, title, steps_amount, gradable_steps, vanished))
+BOOST_DESCRIBE_STRUCT(known_step, (), (lesson_id, position, block, gradable, vanished))
 
 namespace {
 
@@ -143,24 +146,13 @@ known_structure read_known(db::transaction& tx, std::int64_t course_id)
         out.modules.push_back(std::move(m));
     }
     for (const auto& row : tx.exec(read_lessons, course_id)) {
-        known_lesson l;
+        auto l = db::read<known_lesson>(row);
         l.id = db::get<std::int64_t>(row, "lesson_id");
-        l.module_id = db::get<std::int64_t>(row, "module_id");
-        l.position = db::get<int>(row, "position");
-        l.title = db::get<std::string>(row, "title");
-        l.steps_amount = db::get<int>(row, "steps_amount");
-        l.gradable_steps = db::get<int>(row, "gradable_steps");
-        l.vanished = db::get<bool>(row, "vanished");
         out.lessons.push_back(std::move(l));
     }
     for (const auto& row : tx.exec(read_steps, course_id)) {
-        known_step s;
+        auto s = db::read<known_step>(row);
         s.id = db::get<std::int64_t>(row, "step_id");
-        s.lesson_id = db::get<std::int64_t>(row, "lesson_id");
-        s.position = db::get<int>(row, "position");
-        s.block = db::get<std::string>(row, "block");
-        s.gradable = db::get<bool>(row, "gradable");
-        s.vanished = db::get<bool>(row, "vanished");
         out.steps.push_back(std::move(s));
     }
     return out;

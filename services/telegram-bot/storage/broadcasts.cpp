@@ -1,6 +1,6 @@
 #include "storage/broadcasts.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"
 
 #include <nlohmann/json.hpp>
@@ -8,6 +8,11 @@
 #include <algorithm>
 
 namespace coursegate::telegram_bot {
+
+BOOST_DESCRIBE_STRUCT(broadcast, (),
+    (bot, course_id, written_by, author, chat_id, message_id, state, recipients, queued, sent, gone, declined,
+        failed, withdrawn, created_at))
+
 namespace {
 
 #define BROADCAST_COLUMNS                                                                                    \
@@ -147,29 +152,14 @@ std::string kind_of(const audience& a)
 
 broadcast read(const pqxx::row& r)
 {
-    broadcast out;
+    auto out = db::read<broadcast>(r);
     out.id = db::get<base::uuid>(r, "broadcast_id");
-    out.bot = db::get<std::string>(r, "bot");
-    out.course_id = db::get<std::int64_t>(r, "course_id");
     out.course_title = db::get<std::string>(r, "title");
     if (out.course_title.empty())
         out.course_title = std::to_string(out.course_id);
     out.to = audience_named(db::get<std::string>(r, "audience")).value_or(audience{});
     out.text = db::get<std::string>(r, "body");
-    out.written_by = db::get<base::uuid>(r, "written_by");
-    out.author = db::get<std::string>(r, "author");
-    out.chat_id = db::get<std::int64_t>(r, "chat_id");
-    out.message_id = db::get<std::int64_t>(r, "message_id");
-    out.state = db::get<std::string>(r, "state");
-    out.recipients = db::get<int>(r, "recipients");
-    out.queued = db::get<int>(r, "queued");
     out.all_settled = db::get<int>(r, "settled");
-    out.sent = db::get<int>(r, "sent");
-    out.gone = db::get<int>(r, "gone");
-    out.declined = db::get<int>(r, "declined");
-    out.failed = db::get<int>(r, "failed");
-    out.withdrawn = db::get<int>(r, "withdrawn");
-    out.created_at = db::get<base::time_point>(r, "created_at");
     return out;
 }
 
@@ -248,10 +238,7 @@ void withdraw_messages(db::transaction& tx, const broadcast& b)
 
 std::vector<base::uuid> broadcasts_under_way(db::transaction& tx)
 {
-    std::vector<base::uuid> out;
-    for (const auto& r : tx.exec(select_under_way))
-        out.push_back(db::get<base::uuid>(r, "broadcast_id"));
-    return out;
+    return db::column<base::uuid>(tx.exec(select_under_way), "broadcast_id");
 }
 
 std::optional<broadcast> take_up_broadcast(db::transaction& tx, const base::uuid& id)

@@ -1,10 +1,13 @@
 #include "storage/checks.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 #include <algorithm>
 
 namespace coursegate::telegram_bot {
+
+BOOST_DESCRIBE_STRUCT(waiting_message, (), (chat_id, message_id, user_id, lesson_id))
+
 namespace {
 
 constexpr db::statement delete_old{"checks.delete_old",
@@ -78,13 +81,9 @@ std::vector<waiting_message> note_answer(db::transaction& tx, const check& answe
         const auto bot = db::get<std::string>(r, "bot");
         const auto key = db::get<std::string>(r, "key");
         if (out.empty() || out.back().bot != bot || out.back().key != key) {
-            auto& m = out.emplace_back();
+            auto& m = out.emplace_back(db::read<waiting_message>(r));
             m.bot = bot;
             m.key = key;
-            m.chat_id = db::get<std::int64_t>(r, "chat_id");
-            m.message_id = db::get<std::int64_t>(r, "message_id");
-            m.user_id = db::get<base::uuid>(r, "user_id");
-            m.lesson_id = db::get<std::int64_t>(r, "lesson_id");
         }
         auto& c = out.back().checks.emplace_back();
         c.request_id = db::get<base::uuid>(r, "request_id");

@@ -1,8 +1,11 @@
 #include "storage/closings.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 namespace coursegate::telegram_bot {
+
+BOOST_DESCRIBE_STRUCT(untold_closing, (), (user_id, course_id, title, notice_id))
+
 namespace {
 
 constexpr int at_once = 500;
@@ -48,12 +51,8 @@ closings_page untold_closings(db::transaction& tx, const std::optional<base::uui
         return out;
     const auto last = *base::parse_uuid(db::get<std::string>(page[0], "last"));
     for (const auto& r : tx.exec(select_untold, after, last)) {
-        auto& c = out.untold.emplace_back();
-        c.user_id = db::get<base::uuid>(r, "user_id");
-        c.course_id = db::get<std::int64_t>(r, "course_id");
-        c.title = db::get<std::string>(r, "title");
+        auto& c = out.untold.emplace_back(db::read<untold_closing>(r));
         c.closes_at = db::get<base::time_point>(r, "access_until");
-        c.notice_id = db::get<base::uuid>(r, "notice_id");
         c.tried_telegram = db::get_optional<bool>(r, "tried").value_or(false);
     }
     if (db::get<int>(page[0], "n") == at_once)

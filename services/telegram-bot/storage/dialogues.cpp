@@ -1,8 +1,11 @@
 #include "storage/dialogues.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 namespace coursegate::telegram_bot {
+
+BOOST_DESCRIBE_STRUCT(dialogue, (), (telegram_id, step, data))
+
 namespace {
 
 constexpr db::statement upsert_question{"dialogues.ask", R"(
@@ -30,12 +33,9 @@ std::optional<dialogue> open_question(db::transaction& tx, const std::string& bo
     const auto rows = tx.exec(select_question, bot, chat_id);
     if (rows.empty())
         return std::nullopt;
-    dialogue out;
+    auto out = db::read<dialogue>(rows[0]);
     out.bot = bot;
     out.chat_id = chat_id;
-    out.telegram_id = db::get<std::int64_t>(rows[0], "telegram_id");
-    out.step = db::get<std::string>(rows[0], "step");
-    out.data = db::get<std::string>(rows[0], "data");
     return out;
 }
 

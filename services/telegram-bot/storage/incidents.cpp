@@ -1,8 +1,11 @@
 #include "storage/incidents.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 namespace coursegate::telegram_bot {
+
+BOOST_DESCRIBE_STRUCT(incident, (), (course_id, kind, detail, affected, began_at, well_since, told))
+
 namespace {
 
 // What is broken now. A paused course is nobody's worry.
@@ -106,18 +109,11 @@ std::vector<incident> read(const pqxx::result& rows)
 {
     std::vector<incident> out;
     for (const auto& r : rows) {
-        incident i;
+        auto i = db::read<incident>(r);
         i.id = db::get<std::int64_t>(r, "incident_id");
-        i.course_id = db::get<std::int64_t>(r, "course_id");
         i.course_title = db::get<std::string>(r, "title");
         if (i.course_title.empty())
             i.course_title = std::to_string(i.course_id);
-        i.kind = db::get<std::string>(r, "kind");
-        i.detail = db::get<std::string>(r, "detail");
-        i.affected = db::get<std::int64_t>(r, "affected");
-        i.began_at = db::get<base::time_point>(r, "began_at");
-        i.well_since = db::get<base::time_point>(r, "well_since");
-        i.told = db::get<int>(r, "told");
         out.push_back(std::move(i));
     }
     return out;
@@ -173,10 +169,7 @@ std::vector<listening_chat> staff_of_course(db::transaction& tx, std::int64_t co
 
 std::vector<base::uuid> authors_without_chat(db::transaction& tx, std::int64_t course_id)
 {
-    std::vector<base::uuid> out;
-    for (const auto& r : tx.exec(select_chatless, course_id))
-        out.push_back(db::get<base::uuid>(r, "user_id"));
-    return out;
+    return db::column<base::uuid>(tx.exec(select_chatless, course_id), "user_id");
 }
 
 void remember_chat(db::transaction& tx, std::int64_t incident_id, const listening_chat& c)

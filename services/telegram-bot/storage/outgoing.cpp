@@ -1,10 +1,14 @@
 #include "storage/outgoing.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 #include <algorithm>
 
 namespace coursegate::telegram_bot {
+
+BOOST_DESCRIBE_STRUCT(
+    outgoing, (), (id, chat_id, lane, body, edits, by_key, twice_if_unsure, tries, was_unsure))
+
 namespace {
 
 using std::chrono::microseconds;
@@ -171,10 +175,7 @@ claim take_messages(
     for (const auto& r : tx.exec(claim_messages, bot, taker, answers, others, of_chat.may_be_ahead().count(),
              of_group.may_be_ahead().count(), sending_claim.count()))
     {
-        out.messages.push_back({db::get<std::int64_t>(r, "id"), db::get<std::int64_t>(r, "chat_id"),
-            db::get<int>(r, "lane"), db::get<std::string>(r, "body"), db::get<std::int64_t>(r, "edits"),
-            db::get<bool>(r, "by_key"), db::get<bool>(r, "twice_if_unsure"), db::get<int>(r, "tries"),
-            db::get<bool>(r, "was_unsure")});
+        out.messages.push_back(db::read<outgoing>(r));
         if (auto box = db::get_bytes(r, "secret_box"); !box.empty()) {
             out.messages.back().key = db::get<std::string>(r, "key");
             out.messages.back().secret_box = std::move(box);

@@ -1,6 +1,6 @@
 #include "storage/people.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 #include <map>
 
@@ -174,9 +174,7 @@ void forget_who_left(db::transaction& tx, const std::optional<base::uuid>& only)
 {
     if (only && db::get<bool>(tx.exec(select_is_here, only)[0], "is_here"))
         return; // an import tells of thousands
-    std::vector<base::uuid> left;
-    for (const auto& r : tx.exec(select_left, only))
-        left.push_back(db::get<base::uuid>(r, "user_id"));
+    const auto left = db::column<base::uuid>(tx.exec(select_left, only), "user_id");
     if (!left.empty())
         for (const auto& statement :
             {delete_openings, delete_wanted, delete_notices, delete_letters, delete_listeners})

@@ -1,8 +1,11 @@
 #include "storage/students.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 namespace coursegate::telegram_bot {
+
+BOOST_DESCRIBE_STRUCT(student, (), (user_id, telegram_id, has_stepik, is_locked))
+
 namespace {
 
 // The dispatcher asks it with each update: one statement for account, language and rights.
@@ -31,10 +34,7 @@ std::optional<student> read(const pqxx::result& rows)
     if (rows.empty())
         return std::nullopt;
     const auto& r = rows[0];
-    student out;
-    out.user_id = db::get<base::uuid>(r, "user_id");
-    out.telegram_id = db::get<std::int64_t>(r, "telegram_id");
-    out.has_stepik = db::get<bool>(r, "has_stepik");
+    auto out = db::read<student>(r);
     out.speaks.language = db::get<std::string>(r, "locale");
     out.speaks.time_zone = db::get<std::string>(r, "time_zone");
     if (const auto roles = db::get_optional<std::vector<std::string>>(r, "roles"))
@@ -43,7 +43,6 @@ std::optional<student> read(const pqxx::result& rows)
         out.authors_of.insert(courses->begin(), courses->end());
     const auto slices = db::get<std::vector<std::string>>(r, "entitled_by");
     out.entitled_by.insert(slices.begin(), slices.end());
-    out.is_locked = db::get<bool>(r, "is_locked");
     return out;
 }
 

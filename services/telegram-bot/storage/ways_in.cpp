@@ -1,10 +1,13 @@
 #include "storage/ways_in.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 #include <nlohmann/json.hpp>
 
 namespace coursegate::telegram_bot {
+
+BOOST_DESCRIBE_STRUCT(way_in_notice, (), (key, telegram_id, language))
+
 namespace {
 
 constexpr db::statement select_untold{"telegram.untold_ways_in", R"(
@@ -19,10 +22,7 @@ std::vector<way_in_notice> untold_ways_in(db::transaction& tx, const std::vector
 {
     std::vector<way_in_notice> out;
     for (const auto& r : tx.exec(select_untold, bots)) {
-        way_in_notice n;
-        n.key = db::get<std::string>(r, "key");
-        n.telegram_id = db::get<std::int64_t>(r, "telegram_id");
-        n.language = db::get<std::string>(r, "language");
+        auto n = db::read<way_in_notice>(r);
         for (const auto& change : nlohmann::json::parse(db::get<std::string>(r, "changes"))) {
             way_in_notice::change c;
             c.text = change.at("text").get<std::string>();

@@ -1,9 +1,14 @@
 #include "storage/access.hpp"
 
 #include "coursegate/courses/facts.hpp"
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(request_state, (), (state, detail, at))
+BOOST_DESCRIBE_STRUCT(
+    listed_grant, (), (user_id, course_id, lesson_id, passed_after, passed_before, seen_at, changed_at))
+
 namespace {
 
 #define GRANT_COLUMNS                                                                                        \
@@ -118,11 +123,7 @@ std::optional<request_state> read_request(const pqxx::result& rows)
 {
     if (rows.empty())
         return std::nullopt;
-    request_state out;
-    out.state = db::get<std::string>(rows[0], "state");
-    out.detail = db::get_optional<std::string>(rows[0], "detail");
-    out.at = db::get_optional<base::time_point>(rows[0], "at");
-    return out;
+    return db::read<request_state>(rows[0]);
 }
 
 audit_state read_audit(const pqxx::row& r)
@@ -149,17 +150,10 @@ std::vector<listed_grant> list_grants(db::transaction& tx, const grant_filter& f
     for (const auto& r : tx.exec(select_grants, f.course_id, f.user_id, f.lesson_id, f.state, f.cause,
              f.before, f.limit, f.only, f.provider_reason, f.from, f.to))
     {
-        listed_grant g;
+        auto g = db::read<listed_grant>(r);
         g.grant = read_grant(r);
-        g.user_id = db::get<base::uuid>(r, "user_id");
         g.email = db::get_optional<std::string>(r, "email").value_or("");
-        g.course_id = db::get<std::int64_t>(r, "course_id");
-        g.lesson_id = db::get<std::int64_t>(r, "lesson_id");
         g.boom_media = db::get_optional<std::string>(r, "boom_media").value_or("");
-        g.passed_after = db::get_optional<base::time_point>(r, "passed_after");
-        g.passed_before = db::get_optional<base::time_point>(r, "passed_before");
-        g.seen_at = db::get_optional<base::time_point>(r, "seen_at");
-        g.changed_at = db::get_optional<base::time_point>(r, "changed_at");
         out.push_back(std::move(g));
     }
     return out;

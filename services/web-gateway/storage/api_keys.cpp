@@ -5,7 +5,7 @@
 #include "storage/known_person_columns.hpp"
 #include "storage/way_in_notices.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/events/notice_wanted.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/texts/catalogue.hpp"
@@ -13,6 +13,9 @@
 #include <nlohmann/json.hpp>
 
 namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(listed_api_key, (), (key_id, name, hint, created_at, expires_at, last_used_at, expired))
+
 namespace {
 
 // Of two at the same moment the second counts what the first has made.
@@ -91,15 +94,8 @@ std::vector<listed_api_key> api_keys_of(db::transaction& tx, const base::uuid& u
 {
     std::vector<listed_api_key> out;
     for (const auto& r : tx.exec(select_own, user_id)) {
-        listed_api_key k;
-        k.key_id = db::get<base::uuid>(r, "key_id");
-        k.name = db::get<std::string>(r, "name");
-        k.hint = db::get<std::string>(r, "hint");
+        auto k = db::read<listed_api_key>(r);
         k.scopes = scopes_in(r);
-        k.created_at = db::get<base::time_point>(r, "created_at");
-        k.expires_at = db::get_optional<base::time_point>(r, "expires_at");
-        k.last_used_at = db::get_optional<base::time_point>(r, "last_used_at");
-        k.expired = db::get<bool>(r, "expired");
         out.push_back(std::move(k));
     }
     return out;

@@ -2,11 +2,16 @@
 
 #include "storage/person_search.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 #include <map>
 
 namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(audit_row, (),
+    (id, at, who, on_behalf_of, what, target, course_id, before, after, why, request_id, address, api_key_id,
+        through))
+
 namespace {
 
 constexpr db::statement select_rows{"accounts.find_audit_rows", R"(
@@ -78,27 +83,8 @@ std::vector<audit_row> find_audit_rows(
         if (!rows.empty())
             target = db::get<std::string>(rows[0], "target");
     }
-    std::vector<audit_row> out;
-    for (const auto& r : tx.exec(select_rows, f.only, f.own, f.person, f.what, target, f.course_id, f.from,
-             f.to, before, limit, pattern_of_person(f.person.value_or(""))))
-    {
-        audit_row row;
-        row.id = db::get<std::int64_t>(r, "id");
-        row.at = db::get<base::time_point>(r, "at");
-        row.who = db::get<std::string>(r, "who");
-        row.on_behalf_of = db::get_optional<std::string>(r, "on_behalf_of");
-        row.what = db::get<std::string>(r, "what");
-        row.target = db::get<std::string>(r, "target");
-        row.course_id = db::get_optional<std::int64_t>(r, "course_id");
-        row.before = db::get_optional<std::string>(r, "before");
-        row.after = db::get_optional<std::string>(r, "after");
-        row.why = db::get_optional<std::string>(r, "why");
-        row.request_id = db::get<std::string>(r, "request_id");
-        row.address = db::get_optional<std::string>(r, "address");
-        row.api_key_id = db::get_optional<base::uuid>(r, "api_key_id");
-        row.through = db::get_optional<std::string>(r, "through");
-        out.push_back(std::move(row));
-    }
+    auto out = db::read_all<audit_row>(tx.exec(select_rows, f.only, f.own, f.person, f.what, target,
+        f.course_id, f.from, f.to, before, limit, pattern_of_person(f.person.value_or(""))));
     name_people(tx, out);
     return out;
 }

@@ -1,8 +1,14 @@
 #include "storage/buyers.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(used_up_devices, (), (user_id, email, name, course_id, since))
+BOOST_DESCRIBE_STRUCT(finding, (), (kind, course_id, subscription_code, buyers, detail, since))
+BOOST_DESCRIBE_STRUCT(
+    foreign_buyer, (), (email, subscription_code, lesson_titles, lessons, ends_at, user_id, name))
+
 namespace {
 
 constexpr db::statement select_used_up{"access.students_without_devices", R"(
@@ -54,12 +60,7 @@ std::vector<used_up_devices> students_without_devices(
 {
     std::vector<used_up_devices> out;
     for (const auto& r : tx.exec(select_used_up, courses, most)) {
-        used_up_devices d;
-        d.user_id = db::get<base::uuid>(r, "user_id");
-        d.email = db::get<std::string>(r, "email");
-        d.name = db::get<std::string>(r, "name");
-        d.course_id = db::get<std::int64_t>(r, "course_id");
-        d.since = db::get<base::time_point>(r, "since");
+        auto d = db::read<used_up_devices>(r);
         d.is_renewed = db::get<bool>(r, "renew");
         out.push_back(std::move(d));
     }
@@ -74,18 +75,7 @@ bool lacks_devices(
 
 std::vector<finding> findings_in(db::transaction& tx, const std::optional<std::vector<std::int64_t>>& courses)
 {
-    std::vector<finding> out;
-    for (const auto& r : tx.exec(select_findings, courses)) {
-        finding f;
-        f.kind = db::get<std::string>(r, "kind");
-        f.course_id = db::get<std::int64_t>(r, "course_id");
-        f.subscription_code = db::get<std::string>(r, "subscription_code");
-        f.buyers = db::get<int>(r, "buyers");
-        f.detail = db::get<std::string>(r, "detail");
-        f.since = db::get<base::time_point>(r, "since");
-        out.push_back(std::move(f));
-    }
-    return out;
+    return db::read_all<finding>(tx.exec(select_findings, courses));
 }
 
 std::vector<foreign_buyer> foreign_buyers_of(db::transaction& tx, const student_scope& scope,
@@ -95,16 +85,9 @@ std::vector<foreign_buyer> foreign_buyers_of(db::transaction& tx, const student_
     for (const auto& r :
         tx.exec(select_foreign, course_id, scope.everybody, scope.courses, scope.creator, skip, limit, id))
     {
-        foreign_buyer b;
+        auto b = db::read<foreign_buyer>(r);
         b.id = db::get<base::uuid>(r, "foreign_id");
-        b.email = db::get<std::string>(r, "email");
-        b.subscription_code = db::get<std::string>(r, "subscription_code");
-        b.lesson_titles = db::get<std::string>(r, "lesson_titles");
-        b.lessons = db::get<int>(r, "lessons");
-        b.ends_at = db::get_optional<base::time_point>(r, "ends_at");
         b.is_left_alone = db::get<bool>(r, "left_alone");
-        b.user_id = db::get_optional<base::uuid>(r, "user_id");
-        b.name = db::get<std::string>(r, "name");
         out.push_back(std::move(b));
     }
     return out;

@@ -2,13 +2,16 @@
 
 #include "domain/names.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/site/person.hpp"
 
 #include <algorithm>
 #include <map>
 
 namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(redrive, (), (queue, who, at, sent, done_before))
+
 namespace {
 
 constexpr db::statement select_handled{"accounts.handled_messages", R"(
@@ -149,13 +152,8 @@ std::optional<redrive> find_redrive(db::transaction& tx, const base::uuid& id)
     const auto rows = tx.exec(select_redrive, id);
     if (rows.empty())
         return std::nullopt;
-    redrive out;
+    auto out = db::read<redrive>(rows[0]);
     out.id = db::get<base::uuid>(rows[0], "redrive_id");
-    out.queue = db::get<std::string>(rows[0], "queue");
-    out.who = db::get<std::string>(rows[0], "who");
-    out.at = db::get<base::time_point>(rows[0], "at");
-    out.sent = db::get<std::vector<std::string>>(rows[0], "sent");
-    out.done_before = db::get<std::vector<std::string>>(rows[0], "done_before");
     return out;
 }
 

@@ -1,12 +1,15 @@
 #include "storage/feed.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 #include <algorithm>
 #include <charconv>
 #include <stdexcept>
 
 namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(feed_row, (), (event_id, event, type, course_id, stepik_user_id, user_id))
+
 namespace {
 
 // Empty text and 0 stand for NULL in the arrays: none of these ids is ever 0.
@@ -88,14 +91,8 @@ feed_page read_feed(
               : tx.exec(select_feed, xid, from.seq, limit);
     feed_page out;
     for (const auto& r : rows) {
-        feed_row row;
+        auto row = db::read<feed_row>(r);
         row.position = read_position(r);
-        row.event_id = db::get<base::uuid>(r, "event_id");
-        row.event = db::get<std::string>(r, "event");
-        row.type = db::get<std::string>(r, "type");
-        row.course_id = db::get_optional<std::int64_t>(r, "course_id");
-        row.stepik_user_id = db::get_optional<std::int64_t>(r, "stepik_user_id");
-        row.user_id = db::get_optional<base::uuid>(r, "user_id");
         out.rows.push_back(std::move(row));
     }
     if (out.rows.empty()) {

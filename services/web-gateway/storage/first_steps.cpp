@@ -2,11 +2,14 @@
 
 #include "storage/audit_log.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 #include <nlohmann/json.hpp>
 
 namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(first_steps, (), (course_id, lessons, with_video, students, with_account, has_telegram))
+
 namespace {
 
 constexpr db::statement select_steps{"catalog.first_steps", R"(
@@ -32,18 +35,7 @@ constexpr db::statement put_away{"catalog.put_first_steps_away",
 std::vector<first_steps> first_steps_in(
     db::transaction& tx, const std::vector<std::int64_t>& courses, const base::uuid& who_looks)
 {
-    std::vector<first_steps> out;
-    for (const auto& r : tx.exec(select_steps, courses, who_looks, most_students_counted)) {
-        first_steps s;
-        s.course_id = db::get<std::int64_t>(r, "course_id");
-        s.lessons = db::get<int>(r, "lessons");
-        s.with_video = db::get<int>(r, "with_video");
-        s.students = db::get<int>(r, "students");
-        s.with_account = db::get<int>(r, "with_account");
-        s.has_telegram = db::get<bool>(r, "has_telegram");
-        out.push_back(s);
-    }
-    return out;
+    return db::read_all<first_steps>(tx.exec(select_steps, courses, who_looks, most_students_counted));
 }
 
 void put_first_steps_away(db::transaction& tx, const act& by, std::int64_t course_id)

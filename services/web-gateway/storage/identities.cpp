@@ -7,7 +7,7 @@
 #include "storage/way_in_notices.hpp"
 
 #include "coursegate/base/encoding.hpp"
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/events/account_linked.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/texts/catalogue.hpp"
@@ -157,10 +157,7 @@ std::optional<base::uuid> owner_of(db::transaction& tx, const identity& who)
     const auto& query = who.provider == identity_provider::google     ? select_google
                         : who.provider == identity_provider::telegram ? select_telegram
                                                                       : select_stepik;
-    const auto rows = tx.exec(query, who.subject);
-    if (rows.empty())
-        return std::nullopt;
-    return db::get<base::uuid>(rows[0], "id");
+    return db::get_first<base::uuid>(tx.exec(query, who.subject), "id");
 }
 
 void tell_linked(db::transaction& tx, const act& by, const base::uuid& user_id,

@@ -6,7 +6,7 @@
 #include "storage/users.hpp"
 
 #include "coursegate/base/text.hpp"
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/site/input.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
@@ -17,6 +17,14 @@
 #include <stdexcept>
 
 namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(import_view, (),
+    (import_id, file_name, unused, encoding, separator, state, created_at, total, waiting, created, known,
+        fills, filled, refused, people, linked))
+BOOST_DESCRIBE_STRUCT(new_user, (), (email, first_name, last_name, stepik_user_id, phone, locale))
+BOOST_DESCRIBE_STRUCT(
+    import_row, (), (line, email, first_name, last_name, outcome, fills, at_stepik, user_id))
+
 namespace {
 
 using texts::say;
@@ -248,39 +256,11 @@ verdict verdict_of(const taken& others, const student_row& r)
     return {"new"};
 }
 
-import_view read_view(const pqxx::row& r)
-{
-    import_view out;
-    out.import_id = db::get<base::uuid>(r, "import_id");
-    out.file_name = db::get<std::string>(r, "file_name");
-    out.unused = db::get<std::vector<std::string>>(r, "unused");
-    out.encoding = db::get<std::string>(r, "encoding");
-    out.separator = db::get<std::string>(r, "separator");
-    out.state = db::get<std::string>(r, "state");
-    out.created_at = db::get<base::time_point>(r, "created_at");
-    out.total = db::get<int>(r, "total");
-    out.waiting = db::get<int>(r, "waiting");
-    out.created = db::get<int>(r, "created");
-    out.known = db::get<int>(r, "known");
-    out.fills = db::get<int>(r, "fills");
-    out.filled = db::get<int>(r, "filled");
-    out.refused = db::get<int>(r, "refused");
-    out.people = db::get<int>(r, "people");
-    out.linked = db::get<int>(r, "linked");
-    return out;
-}
-
 new_user wish_of(const base::keyring& keys, const base::uuid& import_id, const pqxx::row& r)
 {
-    new_user out;
-    out.email = db::get<std::string>(r, "email");
-    out.first_name = db::get<std::string>(r, "first_name");
-    out.last_name = db::get<std::string>(r, "last_name");
-    out.stepik_user_id = db::get_optional<std::int64_t>(r, "stepik_user_id");
-    out.phone = db::get_optional<std::string>(r, "phone");
+    auto out = db::read<new_user>(r);
     if (!r["code_box"].is_null())
         out.first_code = opened_code(keys, import_id, db::get<int>(r, "line"), db::get_bytes(r, "code_box"));
-    out.locale = db::get<std::string>(r, "locale");
     return out;
 }
 
@@ -366,16 +346,13 @@ std::optional<import_view> find_import(
     db::transaction& tx, const base::uuid& user_id, const base::uuid& import_id)
 {
     const auto rows = tx.exec(select_import, user_id, import_id);
-    return rows.empty() ? std::nullopt : std::optional(read_view(rows[0]));
+    return rows.empty() ? std::nullopt : std::optional(db::read<import_view>(rows[0]));
 }
 
 std::vector<import_view> imports_of(
     db::transaction& tx, const base::uuid& user_id, const std::optional<base::uuid>& before, int limit)
 {
-    std::vector<import_view> out;
-    for (const auto& r : tx.exec(select_own, user_id, before, limit))
-        out.push_back(read_view(r));
-    return out;
+    return db::read_all<import_view>(tx.exec(select_own, user_id, before, limit));
 }
 
 std::vector<import_row> rows_of_import(db::transaction& tx, const base::keyring& keys,
@@ -383,15 +360,7 @@ std::vector<import_row> rows_of_import(db::transaction& tx, const base::keyring&
 {
     std::vector<import_row> out;
     for (const auto& r : tx.exec(select_rows, import_id, outcome, after, limit)) {
-        import_row one;
-        one.line = db::get<int>(r, "line");
-        one.email = db::get<std::string>(r, "email");
-        one.first_name = db::get<std::string>(r, "first_name");
-        one.last_name = db::get<std::string>(r, "last_name");
-        one.outcome = db::get<std::string>(r, "outcome");
-        one.fills = db::get<std::vector<std::string>>(r, "fills");
-        one.at_stepik = db::get<std::string>(r, "at_stepik");
-        one.user_id = db::get_optional<base::uuid>(r, "user_id");
+        auto one = db::read<import_row>(r);
         // What an account gets, and how it stands with Stepik, says more than what was left out.
         if (auto column = db::get<std::string>(r, "fault_column");
             !column.empty() && one.outcome != "fills" && outcome != "not_linked")

@@ -1,8 +1,14 @@
 #include "storage/known_person_columns.hpp"
 
+#include "coursegate/db/rows.hpp"
+
 #include <vector>
 
 namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(
+    known_person, (), (user_id, email, first_name, last_name, locale, time_zone, has_factor))
+
 namespace {
 
 constexpr db::statement select_person{"accounts.find_person",
@@ -14,18 +20,11 @@ constexpr db::statement select_person{"accounts.find_person",
 
 known_person read_person(const pqxx::row& r)
 {
-    known_person out;
-    out.user_id = db::get<base::uuid>(r, "user_id");
-    out.email = db::get<std::string>(r, "email");
-    out.first_name = db::get<std::string>(r, "first_name");
-    out.last_name = db::get<std::string>(r, "last_name");
-    out.locale = db::get<std::string>(r, "locale");
-    out.time_zone = db::get<std::string>(r, "time_zone");
+    auto out = db::read<known_person>(r);
     for (auto& name : db::get<std::vector<std::string>>(r, "roles"))
         out.roles.insert(std::move(name));
     for (const auto id : db::get<std::vector<std::int64_t>>(r, "courses"))
         out.authors_of.insert(id);
-    out.has_factor = db::get<bool>(r, "has_factor");
     return out;
 }
 

@@ -1,6 +1,6 @@
 #include "storage/learning.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 namespace coursegate::web_gateway {
 namespace {
@@ -53,10 +53,7 @@ course_health read_health(const pqxx::row& r)
 
 std::vector<std::int64_t> courses_with_lesson(db::transaction& tx, std::int64_t lesson_id)
 {
-    std::vector<std::int64_t> out;
-    for (const auto& r : tx.exec(select_courses_with_lesson, lesson_id))
-        out.push_back(db::get<std::int64_t>(r, "course_id"));
-    return out;
+    return db::column<std::int64_t>(tx.exec(select_courses_with_lesson, lesson_id), "course_id");
 }
 
 std::optional<trail_enrolment> enrolment_of(

@@ -1,8 +1,11 @@
 #include "storage/leavers.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(leaver, (), (email, name, left_at, lessons))
+
 namespace {
 
 // What was closed just now counts no more, whether or not boomstream-grant has heard of it. What somebody bought stays theirs.
@@ -34,12 +37,8 @@ std::vector<leaver> leavers_of(db::transaction& tx, std::int64_t course_id)
 {
     std::vector<leaver> out;
     for (const auto& r : tx.exec(select_leavers, course_id, most_leavers)) {
-        leaver l;
+        auto l = db::read<leaver>(r);
         l.user_id = db::get<base::uuid>(r, "id");
-        l.email = db::get<std::string>(r, "email");
-        l.name = db::get<std::string>(r, "name");
-        l.left_at = db::get<base::time_point>(r, "left_at");
-        l.lessons = db::get<std::vector<std::int64_t>>(r, "lessons");
         out.push_back(std::move(l));
     }
     return out;

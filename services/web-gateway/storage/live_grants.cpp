@@ -2,9 +2,15 @@
 
 #include "storage/person_search.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(live_grant, (),
+    (grant_id, user_id, email, name, course_id, course_title, lesson_id, lesson_title, state, provider_reason,
+        revoke_reason, passed_after, seen_at, wanted_at, asked_at, confirmed_at, told_at, changed_at))
+BOOST_DESCRIBE_STRUCT(access_times, (), (hour, count, p50, p95, p99))
+
 namespace {
 
 #define GRANT_ROWS                                                                                           \
@@ -64,27 +70,9 @@ std::vector<live_grant> read_grants(const pqxx::result& rows)
 {
     std::vector<live_grant> out;
     for (const auto& r : rows) {
-        live_grant g;
-        g.grant_id = db::get<base::uuid>(r, "grant_id");
-        g.user_id = db::get<base::uuid>(r, "user_id");
-        g.email = db::get<std::string>(r, "email");
-        g.name = db::get<std::string>(r, "name");
-        g.course_id = db::get<std::int64_t>(r, "course_id");
-        g.course_title = db::get<std::string>(r, "course_title");
-        g.lesson_id = db::get<std::int64_t>(r, "lesson_id");
-        g.lesson_title = db::get<std::string>(r, "lesson_title");
-        g.state = db::get<std::string>(r, "state");
+        auto g = db::read<live_grant>(r);
         g.cause = db::get_optional<std::string>(r, "cause").value_or("");
         g.lane = db::get_optional<std::string>(r, "lane").value_or("");
-        g.provider_reason = db::get_optional<std::string>(r, "provider_reason");
-        g.revoke_reason = db::get_optional<std::string>(r, "revoke_reason");
-        g.passed_after = db::get_optional<base::time_point>(r, "passed_after");
-        g.seen_at = db::get_optional<base::time_point>(r, "seen_at");
-        g.wanted_at = db::get_optional<base::time_point>(r, "wanted_at");
-        g.asked_at = db::get_optional<base::time_point>(r, "asked_at");
-        g.confirmed_at = db::get_optional<base::time_point>(r, "confirmed_at");
-        g.told_at = db::get_optional<base::time_point>(r, "told_at");
-        g.changed_at = db::get_optional<base::time_point>(r, "changed_at");
         out.push_back(std::move(g));
     }
     return out;
@@ -133,17 +121,7 @@ std::vector<live_grant> find_touched(db::transaction& tx, const live_filter& f, 
 std::vector<access_times> access_times_of(
     db::transaction& tx, const live_filter& f, const std::vector<base::time_point>& hours)
 {
-    std::vector<access_times> out;
-    for (const auto& r : tx.exec(select_times, times_of(hours), f.only, f.course_id)) {
-        access_times t;
-        t.hour = db::get<int>(r, "hour");
-        t.count = db::get<int>(r, "count");
-        t.p50 = db::get<double>(r, "p50");
-        t.p95 = db::get<double>(r, "p95");
-        t.p99 = db::get<double>(r, "p99");
-        out.push_back(t);
-    }
-    return out;
+    return db::read_all<access_times>(tx.exec(select_times, times_of(hours), f.only, f.course_id));
 }
 
 } // namespace coursegate::web_gateway

@@ -1,10 +1,13 @@
 #include "storage/live_pages.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 #include <algorithm>
 
 namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(reader_facts, (), (stepik_user_id, courses, has_news))
+
 namespace {
 
 const std::vector<std::string> of_no_page{
@@ -50,15 +53,7 @@ std::vector<reader_facts> facts_of_readers(db::transaction& tx, const std::vecto
         users.push_back(one.user_id);
         ages.push_back(one.age);
     }
-    std::vector<reader_facts> out;
-    for (const auto& r : tx.exec(select_facts, users, ages, of_no_page)) {
-        reader_facts one;
-        one.stepik_user_id = db::get_optional<std::int64_t>(r, "stepik_user_id");
-        one.courses = db::get<std::vector<std::int64_t>>(r, "courses");
-        one.has_news = db::get<bool>(r, "has_news");
-        out.push_back(std::move(one));
-    }
-    return out;
+    return db::read_all<reader_facts>(tx.exec(select_facts, users, ages, of_no_page));
 }
 
 bool changes_pages(std::string_view event_type)
@@ -68,10 +63,7 @@ bool changes_pages(std::string_view event_type)
 
 std::vector<base::uuid> ended_sessions(db::transaction& tx, const std::vector<base::uuid>& sessions)
 {
-    std::vector<base::uuid> out;
-    for (const auto& r : tx.exec(select_ended, sessions))
-        out.push_back(db::get<base::uuid>(r, "session_id"));
-    return out;
+    return db::column<base::uuid>(tx.exec(select_ended, sessions), "session_id");
 }
 
 void note_lookers(

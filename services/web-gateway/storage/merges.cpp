@@ -11,7 +11,7 @@
 #include "storage/users.hpp"
 #include "storage/way_in_notices.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
 #include <nlohmann/json.hpp>
@@ -107,29 +107,20 @@ struct belongings
     std::vector<std::int64_t> makers_courses{};
     bool has_factor = false;
 };
+BOOST_DESCRIBE_STRUCT(belongings, (),
+    (email, is_stepik_proved, stepik_courses, is_telegram_proved, telegram_username, google_email, phone,
+        sessions, has_come_in, is_authors, makers_courses, has_factor))
 
 belongings belongings_of(db::transaction& tx, const base::uuid& id)
 {
     const auto r = tx.exec(select_belongings, id)[0];
-    belongings out;
-    out.email = db::get<std::string>(r, "email");
+    auto out = db::read<belongings>(r);
     if (is_nobodys(*out.email))
         out.email.reset();
     out.stepik = db::get_optional<std::int64_t>(r, "stepik_user_id");
-    out.is_stepik_proved = db::get<bool>(r, "is_stepik_proved");
-    out.stepik_courses = db::get_optional<std::vector<std::int64_t>>(r, "stepik_courses");
     out.telegram = db::get_optional<std::int64_t>(r, "telegram_id");
-    out.is_telegram_proved = db::get<bool>(r, "is_telegram_proved");
-    out.telegram_username = db::get<std::string>(r, "telegram_username");
     out.google = db::get_optional<std::string>(r, "google_sub");
-    out.google_email = db::get<std::string>(r, "google_email");
-    out.phone = db::get_optional<std::string>(r, "phone");
     out.password = db::get_optional<std::string>(r, "password_hash");
-    out.sessions = db::get<int>(r, "sessions");
-    out.has_come_in = db::get<bool>(r, "has_come_in");
-    out.is_authors = db::get<bool>(r, "is_authors");
-    out.makers_courses = db::get<std::vector<std::int64_t>>(r, "makers_courses");
-    out.has_factor = db::get<bool>(r, "has_factor");
     return out;
 }
 

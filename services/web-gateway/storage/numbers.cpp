@@ -1,11 +1,17 @@
 #include "storage/numbers.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 #include <algorithm>
 #include <numeric>
 
 namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(lesson_numbers, (), (lesson_id, passable, has_video, passed, opened, watched, finished))
+BOOST_DESCRIBE_STRUCT(
+    counted_student, (), (stepik_user_id, user_id, email, name, date_joined, last_viewed, passed_before))
+BOOST_DESCRIBE_STRUCT(last_passed, (), (lesson_id, people, gone))
+
 namespace {
 
 constexpr db::statement select_people{"learning.count_people", R"(
@@ -121,16 +127,9 @@ course_numbers numbers_of(
     out.enrolled = db::get<int>(people_row, "enrolled");
     out.active = db::get<int>(people_row, "active");
     for (const auto& r : tx.exec(select_lessons, course_id)) {
-        lesson_numbers l;
-        l.lesson_id = db::get<std::int64_t>(r, "lesson_id");
+        auto l = db::read<lesson_numbers>(r);
         l.title = db::get_optional<std::string>(r, "lesson_title").value_or("");
         l.module_title = db::get_optional<std::string>(r, "module_title").value_or("");
-        l.passable = db::get<bool>(r, "passable");
-        l.has_video = db::get<bool>(r, "has_video");
-        l.passed = db::get<int>(r, "passed");
-        l.opened = db::get<int>(r, "opened");
-        l.watched = db::get<int>(r, "watched");
-        l.finished = db::get<int>(r, "finished");
         out.lessons.push_back(std::move(l));
     }
     out.days.assign(days.size() - 1, 0);
@@ -144,11 +143,7 @@ course_numbers numbers_of(
 
 std::vector<last_passed> furthest_lessons(db::transaction& tx, std::int64_t course_id)
 {
-    std::vector<last_passed> out;
-    for (const auto& r : tx.exec(select_furthest, course_id))
-        out.push_back(
-            {db::get<std::int64_t>(r, "lesson_id"), db::get<int>(r, "people"), db::get<int>(r, "gone")});
-    return out;
+    return db::read_all<last_passed>(tx.exec(select_furthest, course_id));
 }
 
 std::vector<counted_student> people_of(db::transaction& tx, std::int64_t course_id, counted which,
@@ -159,19 +154,7 @@ std::vector<counted_student> people_of(db::transaction& tx, std::int64_t course_
                       : which == counted::gone
                           ? tx.exec(select_gone, course_id, lessons, after, limit)
                           : tx.exec(select_enrolled, course_id, which == counted::active, after, limit);
-    std::vector<counted_student> out;
-    for (const auto& r : rows) {
-        counted_student s;
-        s.stepik_user_id = db::get<std::int64_t>(r, "stepik_user_id");
-        s.user_id = db::get_optional<base::uuid>(r, "user_id");
-        s.email = db::get<std::string>(r, "email");
-        s.name = db::get<std::string>(r, "name");
-        s.date_joined = db::get_optional<base::time_point>(r, "date_joined");
-        s.last_viewed = db::get_optional<base::time_point>(r, "last_viewed");
-        s.passed_before = db::get_optional<base::time_point>(r, "passed_before");
-        out.push_back(std::move(s));
-    }
-    return out;
+    return db::read_all<counted_student>(rows);
 }
 
 } // namespace coursegate::web_gateway

@@ -2,10 +2,17 @@
 
 #include "storage/person_search.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/input/address.hpp"
 
 namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(listed_pace, (), (passed, lessons, last_viewed))
+BOOST_DESCRIBE_STRUCT(listed_person, (), (name, email, stepik_user_id))
+BOOST_DESCRIBE_STRUCT(people_counts, (), (stuck, away, without_account))
+BOOST_DESCRIBE_STRUCT(stuck_student, (),
+    (email, name, course_id, module_id, lesson_id, lesson_title, steps_passed, steps_total, last_viewed))
+
 namespace {
 
 #define STUDIES " e.left_at is null and not e.is_teacher "
@@ -150,11 +157,8 @@ std::optional<listed_pace> read_pace(const pqxx::row& r)
     const auto course_id = db::get_optional<std::int64_t>(r, "course_id");
     if (!course_id)
         return std::nullopt;
-    listed_pace out;
+    auto out = db::read<listed_pace>(r);
     out.course_id = *course_id;
-    out.passed = db::get<int>(r, "passed");
-    out.lessons = db::get<int>(r, "lessons");
-    out.last_viewed = db::get_optional<base::time_point>(r, "last_viewed");
     return out;
 }
 
@@ -188,11 +192,8 @@ std::vector<listed_person> list_people(db::transaction& tx, const student_scope&
              input::stepik_id_in(wish.words, input::stepik_thing::user).value, wish.before,
              wish.shown == people_shown::stuck, wish.shown == people_shown::away, wish.limit))
     {
-        listed_person p;
+        auto p = db::read<listed_person>(r);
         p.user_id = db::get<base::uuid>(r, "id");
-        p.name = db::get<std::string>(r, "name");
-        p.email = db::get<std::string>(r, "email");
-        p.stepik_user_id = db::get_optional<std::int64_t>(r, "stepik_user_id");
         p.pace = read_pace(r);
         if (const auto title = db::get_optional<std::string>(r, "lesson_title"); p.pace && title) {
             p.pace->stuck_at = *title;
@@ -212,20 +213,13 @@ void note_people_in_need(db::transaction& tx, std::int64_t course_id)
 
 std::vector<std::int64_t> all_courses(db::transaction& tx)
 {
-    std::vector<std::int64_t> out;
-    for (const auto& r : tx.exec(select_all_courses))
-        out.push_back(db::get<std::int64_t>(r, "course_id"));
-    return out;
+    return db::column<std::int64_t>(tx.exec(select_all_courses), "course_id");
 }
 
 people_counts count_people(db::transaction& tx, const std::vector<std::int64_t>& courses)
 {
     const auto row = tx.exec(select_counts, most_counted, courses)[0];
-    people_counts out;
-    out.stuck = db::get<int>(row, "stuck");
-    out.away = db::get<int>(row, "away");
-    out.without_account = db::get<int>(row, "without_account");
-    return out;
+    return db::read<people_counts>(row);
 }
 
 stuck_students find_stuck(db::transaction& tx, const std::vector<std::int64_t>& courses, int limit)
@@ -233,17 +227,8 @@ stuck_students find_stuck(db::transaction& tx, const std::vector<std::int64_t>& 
     stuck_students out;
     for (const auto& r : tx.exec(select_stuck, limit, courses)) {
         out.people = db::get<int>(r, "people");
-        stuck_student s;
+        auto s = db::read<stuck_student>(r);
         s.user_id = db::get<base::uuid>(r, "id");
-        s.email = db::get<std::string>(r, "email");
-        s.name = db::get<std::string>(r, "name");
-        s.course_id = db::get<std::int64_t>(r, "course_id");
-        s.module_id = db::get<std::int64_t>(r, "module_id");
-        s.lesson_id = db::get<std::int64_t>(r, "lesson_id");
-        s.lesson_title = db::get<std::string>(r, "lesson_title");
-        s.steps_passed = db::get<int>(r, "steps_passed");
-        s.steps_total = db::get<int>(r, "steps_total");
-        s.last_viewed = db::get<base::time_point>(r, "last_viewed");
         out.last_seen.push_back(std::move(s));
     }
     return out;

@@ -3,11 +3,15 @@
 #include "domain/watching.hpp"
 #include "storage/audit_log.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 #include <nlohmann/json.hpp>
 
 namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(
+    play_link, (), (link_id, session_id, user_id, course_id, lesson_id, part, is_used, look_request))
+
 namespace {
 
 #define LINK_COLUMNS                                                                                         \
@@ -52,16 +56,7 @@ std::optional<play_link> only(const pqxx::result& rows)
     if (rows.empty())
         return std::nullopt;
     const auto& r = rows[0];
-    play_link out;
-    out.link_id = db::get<base::uuid>(r, "link_id");
-    out.session_id = db::get<base::uuid>(r, "session_id");
-    out.user_id = db::get<base::uuid>(r, "user_id");
-    out.course_id = db::get<std::int64_t>(r, "course_id");
-    out.lesson_id = db::get<std::int64_t>(r, "lesson_id");
-    out.part = db::get<int>(r, "part");
-    out.is_used = db::get<bool>(r, "is_used");
-    out.look_request = db::get_optional<base::uuid>(r, "look_request");
-    return out;
+    return db::read<play_link>(r);
 }
 
 } // namespace

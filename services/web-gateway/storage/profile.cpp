@@ -8,12 +8,15 @@
 #include "storage/second_factors.hpp"
 #include "storage/sessions.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/slices/personal_data.hpp"
 
 #include <nlohmann/json.hpp>
 
 namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(own_profile, (), (first_name, last_name, time_zone))
+
 namespace {
 
 constexpr db::statement select_profile{"accounts.own_profile",
@@ -200,11 +203,8 @@ std::optional<own_profile> profile_of(db::transaction& tx, const base::uuid& use
     const auto rows = tx.exec(select_profile, user_id);
     if (rows.empty())
         return std::nullopt;
-    own_profile out;
-    out.first_name = db::get<std::string>(rows[0], "first_name");
-    out.last_name = db::get<std::string>(rows[0], "last_name");
+    auto out = db::read<own_profile>(rows[0]);
     out.language = db::get<std::string>(rows[0], "locale");
-    out.time_zone = db::get<std::string>(rows[0], "time_zone");
     return out;
 }
 

@@ -3,7 +3,7 @@
 #include "domain/refused.hpp"
 #include "storage/audit_log.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/events/grant_requested.hpp"
 #include "coursegate/events/grant_revoke_requested.hpp"
 #include "coursegate/events/undo_requested.hpp"
@@ -14,6 +14,9 @@
 #include <map>
 
 namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(undoable_batch, (), (batch_id, opens, course_id, lessons, people, email, at))
+
 namespace {
 
 constexpr db::statement insert_batch{"accounts.insert_batch", R"(
@@ -81,19 +84,7 @@ events::envelope request_of(
 
 std::vector<undoable_batch> read_batches(const pqxx::result& rows)
 {
-    std::vector<undoable_batch> out;
-    for (const auto& r : rows) {
-        undoable_batch b;
-        b.batch_id = db::get<base::uuid>(r, "batch_id");
-        b.opens = db::get<bool>(r, "opens");
-        b.course_id = db::get<std::int64_t>(r, "course_id");
-        b.lessons = db::get<int>(r, "lessons");
-        b.people = db::get<int>(r, "people");
-        b.email = db::get<std::string>(r, "email");
-        b.at = db::get<base::time_point>(r, "at");
-        out.push_back(std::move(b));
-    }
-    return out;
+    return db::read_all<undoable_batch>(rows);
 }
 
 } // namespace

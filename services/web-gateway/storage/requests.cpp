@@ -2,7 +2,7 @@
 
 #include "storage/audit_log.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/events/audit_requested.hpp"
 #include "coursegate/events/devices_requested.hpp"
 #include "coursegate/events/grant_requested.hpp"
@@ -14,6 +14,10 @@
 #include <nlohmann/json.hpp>
 
 namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(
+    work_request, (), (request_id, kind, course_id, lesson_id, user_id, stepik_user_id, actor, requested_at))
+
 namespace {
 
 constexpr db::statement insert_request{"accounts.insert_request",
@@ -202,16 +206,7 @@ std::optional<work_request> find_request(db::transaction& tx, const base::uuid& 
     if (rows.empty())
         return std::nullopt;
     const auto& r = rows[0];
-    work_request out;
-    out.request_id = db::get<base::uuid>(r, "request_id");
-    out.kind = db::get<std::string>(r, "kind");
-    out.course_id = db::get<std::int64_t>(r, "course_id");
-    out.lesson_id = db::get_optional<std::int64_t>(r, "lesson_id");
-    out.user_id = db::get_optional<base::uuid>(r, "user_id");
-    out.stepik_user_id = db::get_optional<std::int64_t>(r, "stepik_user_id");
-    out.actor = db::get<std::string>(r, "actor");
-    out.requested_at = db::get<base::time_point>(r, "requested_at");
-    return out;
+    return db::read<work_request>(r);
 }
 
 int purge_requests(db::transaction& tx, int most)

@@ -7,11 +7,15 @@
 #include "storage/stepik_arrivals.hpp"
 #include "storage/telegram_links.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 #include <nlohmann/json.hpp>
 
 namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(
+    listed_session, (), (session_id, signed_in_by, created_at, last_seen_at, expires_at, user_agent, address))
+
 namespace {
 
 constexpr db::statement insert_session{"accounts.start_session", R"(
@@ -100,19 +104,7 @@ live_session read_live(const pqxx::row& r)
 
 std::vector<listed_session> listed(const pqxx::result& rows)
 {
-    std::vector<listed_session> out;
-    for (const auto& r : rows) {
-        listed_session one;
-        one.session_id = db::get<base::uuid>(r, "session_id");
-        one.signed_in_by = db::get<std::string>(r, "signed_in_by");
-        one.created_at = db::get<base::time_point>(r, "created_at");
-        one.last_seen_at = db::get<base::time_point>(r, "last_seen_at");
-        one.expires_at = db::get<base::time_point>(r, "expires_at");
-        one.user_agent = db::get<std::string>(r, "user_agent");
-        one.address = db::get<std::string>(r, "address");
-        out.push_back(std::move(one));
-    }
-    return out;
+    return db::read_all<listed_session>(rows);
 }
 
 } // namespace

@@ -3,13 +3,16 @@
 #include "domain/telegram_widget.hpp"
 #include "storage/audit_log.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/events/sign_in_link_given.hpp"
 #include "coursegate/outbox/outbox.hpp"
 
 #include <nlohmann/json.hpp>
 
 namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(sign_in_attempt, (), (session_id, replaces, next, is_late))
+
 namespace {
 
 // The session is held until the end of the transaction: one that ends at this moment takes the attempt along.
@@ -65,13 +68,9 @@ std::optional<sign_in_attempt> take_attempt(
     const auto gone = tx.exec(delete_attempt, db::bytes(cookie_hash), std::string(name_of(w)));
     if (gone.empty())
         return std::nullopt;
-    sign_in_attempt out;
+    auto out = db::read<sign_in_attempt>(gone[0]);
     out.cookie_hash = cookie_hash;
     out.provider = w;
-    out.session_id = db::get_optional<base::uuid>(gone[0], "session_id");
-    out.next = db::get<std::string>(gone[0], "next");
-    out.replaces = db::get<bool>(gone[0], "replaces");
-    out.is_late = db::get<bool>(gone[0], "is_late");
     return out;
 }
 

@@ -11,7 +11,7 @@
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/text.hpp"
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -86,18 +86,15 @@ struct found_account
     bool is_authors_note = false; // the number
     bool may_be_claimed = false;
 };
+BOOST_DESCRIBE_STRUCT(found_account, (), (id, email, has_its_email, is_authors_note))
 
 std::optional<found_account> account_of(db::transaction& tx, const stepik_account& who)
 {
     const auto rows = tx.exec(select_account, who.id, lowered_emails(who));
     if (rows.empty())
         return std::nullopt;
-    found_account out;
-    out.id = db::get<base::uuid>(rows[0], "id");
-    out.email = db::get<std::string>(rows[0], "email");
+    auto out = db::read<found_account>(rows[0]);
     out.is_proved = db::get_optional<bool>(rows[0], "is_proved").value_or(false);
-    out.has_its_email = db::get<bool>(rows[0], "has_its_email");
-    out.is_authors_note = db::get<bool>(rows[0], "is_authors_note");
     out.may_be_claimed = !db::get<bool>(rows[0], "has_come_in") && !db::get<bool>(rows[0], "has_role");
     return out;
 }

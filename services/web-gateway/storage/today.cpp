@@ -1,8 +1,12 @@
 #include "storage/today.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(
+    latest_pass, (), (event_id, stepik_user_id, user_id, email, name, lesson_title, course_title))
+
 namespace {
 
 constexpr db::statement count_studied{"learning.studied_since", R"(
@@ -64,14 +68,7 @@ std::vector<latest_pass> latest_passes(
 {
     std::vector<latest_pass> out;
     for (const auto& r : tx.exec(select_latest, courses, limit)) {
-        latest_pass p;
-        p.event_id = db::get<base::uuid>(r, "event_id");
-        p.stepik_user_id = db::get<std::int64_t>(r, "stepik_user_id");
-        p.user_id = db::get_optional<base::uuid>(r, "user_id");
-        p.email = db::get<std::string>(r, "email");
-        p.name = db::get<std::string>(r, "name");
-        p.lesson_title = db::get<std::string>(r, "lesson_title");
-        p.course_title = db::get<std::string>(r, "course_title");
+        auto p = db::read<latest_pass>(r);
         p.at = db::get<base::time_point>(r, "recorded_at");
         p.video = db::get<std::string>(r, "video");
         out.push_back(std::move(p));

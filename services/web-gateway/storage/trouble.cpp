@@ -1,8 +1,11 @@
 #include "storage/trouble.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(failed_grant, (), (user_id, email, name, lesson_id, lesson_title, next_try_at))
+
 namespace {
 
 constexpr db::statement select_groups{"access.failures_by_cause", R"(
@@ -47,15 +50,9 @@ std::vector<failed_grant> failures_of(db::transaction& tx, const failure_cause& 
 {
     std::vector<failed_grant> out;
     for (const auto& r : tx.exec(select_failed, cause.course_id, cause.reason, cause.for_person, most)) {
-        failed_grant g;
-        g.user_id = db::get<base::uuid>(r, "user_id");
-        g.email = db::get<std::string>(r, "email");
-        g.name = db::get<std::string>(r, "name");
-        g.lesson_id = db::get<std::int64_t>(r, "lesson_id");
-        g.lesson_title = db::get<std::string>(r, "lesson_title");
+        auto g = db::read<failed_grant>(r);
         g.attempts = db::get_optional<int>(r, "attempts").value_or(0);
         g.since = db::get<base::time_point>(r, "changed_at");
-        g.next_try_at = db::get_optional<base::time_point>(r, "next_try_at");
         out.push_back(std::move(g));
     }
     return out;

@@ -10,7 +10,7 @@
 #include "storage/way_in_notices.hpp"
 
 #include "coursegate/base/encoding.hpp"
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/events/boom_code_rotated.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/site/input.hpp"
@@ -22,6 +22,11 @@
 #include <stdexcept>
 
 namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(user, (),
+    (id, email, first_name, last_name, stepik_user_id, telegram_id, phone, role, locale, has_code,
+        code_version, created_at))
+
 namespace {
 
 #define USER_COLUMNS                                                                                         \
@@ -113,29 +118,11 @@ base::secret new_code()
             return base::secret(digits);
 }
 
-user read_user(const pqxx::row& r)
-{
-    user out;
-    out.id = db::get<base::uuid>(r, "id");
-    out.email = db::get<std::string>(r, "email");
-    out.first_name = db::get<std::string>(r, "first_name");
-    out.last_name = db::get<std::string>(r, "last_name");
-    out.stepik_user_id = db::get_optional<std::int64_t>(r, "stepik_user_id");
-    out.telegram_id = db::get_optional<std::int64_t>(r, "telegram_id");
-    out.phone = db::get_optional<std::string>(r, "phone");
-    out.role = db::get<std::string>(r, "role");
-    out.locale = db::get<std::string>(r, "locale");
-    out.has_code = db::get<bool>(r, "has_code");
-    out.code_version = db::get<int>(r, "code_version");
-    out.created_at = db::get<base::time_point>(r, "created_at");
-    return out;
-}
-
 std::optional<user> only(const pqxx::result& rows)
 {
     if (rows.empty())
         return std::nullopt;
-    return read_user(rows[0]);
+    return db::read<user>(rows[0]);
 }
 
 nlohmann::json audit_view(const user& u)
@@ -225,7 +212,7 @@ created_user create_user(db::transaction& tx, const base::keyring& keys, const a
     if (inserted.empty())
         explain_taken(tx, wish);
     created_user out;
-    out.user = read_user(inserted[0]);
+    out.user = db::read<user>(inserted[0]);
     if (!wish.first_code)
         out.generated_code = code;
     write_audit(tx, by, "user.create", name_in_log(id), nullptr, audit_view(out.user));
@@ -272,7 +259,7 @@ user change_user(db::transaction& tx, const act& by, const base::uuid& id, const
         by.who != name_in_log(id)) // who does it themselves gets a letter of its own
         tell_of_way_in(tx, id, way_in::added, texts::say("Your account was given another e-mail: {email}"),
             {{"email", wish.email}});
-    const auto after = read_user(tx.exec(update_user, id, wish.email, wish.first_name, wish.last_name,
+    const auto after = db::read<user>(tx.exec(update_user, id, wish.email, wish.first_name, wish.last_name,
         wish.stepik_user_id, wish.locale, wish.telegram_id, wish.phone, by.actor())[0]);
     write_audit(tx, by, "user.change", name_in_log(id), audit_view(*before), audit_view(after));
     // Whoever came in by what is not theirs any more is out.
@@ -314,7 +301,7 @@ created_user rotate_code(db::transaction& tx, const base::keyring& keys, const a
     created_user out;
     if (!has_lasting_way(tx, id))
         out.generated_code = new_code();
-    out.user = read_user(tx.exec(update_code, id, kept_code(keys, id, out.generated_code))[0]);
+    out.user = db::read<user>(tx.exec(update_code, id, kept_code(keys, id, out.generated_code))[0]);
     const auto ended = static_cast<int>(tx.exec(end_sessions_by_code, id).affected_rows());
     write_audit(tx, by, "user.rotate_code", name_in_log(id), {{"code_version", before->code_version}},
         {{"code_version", out.user.code_version}, {"sessions_ended", ended}});

@@ -2,7 +2,7 @@
 
 #include "domain/refused.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/events/notice_wanted.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/site/audit.hpp"
@@ -13,6 +13,13 @@
 #include <algorithm>
 
 namespace coursegate::webhook_sender {
+
+BOOST_DESCRIBE_STRUCT(
+    due_delivery, (), (delivery_id, event_id, course_id, about, body, tries, first_tried_at))
+BOOST_DESCRIBE_STRUCT(webhook_delivery, (),
+    (delivery_id, event_id, type, body, state, tries, created_at, tried_at, next_try_at, status, answer,
+        problem, took_ms))
+
 namespace {
 
 constexpr db::statement select_place{
@@ -184,9 +191,7 @@ void tell_owner(db::transaction& tx, const act& by, const due_webhook& w, const 
 
 int arrange_again(db::transaction& tx, const base::uuid& webhook_id, const pqxx::result& sent_again)
 {
-    std::vector<std::string> about;
-    for (const auto& r : sent_again)
-        about.push_back(db::get<std::string>(r, "about"));
+    const auto about = db::column<std::string>(sent_again, "about");
     arrange_about(tx, std::vector<base::uuid>(about.size(), webhook_id), about);
     tx.notify(due_channel);
     return static_cast<int>(about.size());
@@ -259,17 +264,8 @@ std::optional<due_webhook> take_due_deliveries(db::transaction& tx, const base::
                 out.secrets.push_back(std::move(secret));
     out.owner = rights_in(r);
     const int most = db::get<bool>(r, "fails") ? 1 : most_under_way;
-    for (const auto& row : tx.exec(take_due, out.webhook_id, most)) {
-        due_delivery d;
-        d.delivery_id = db::get<std::int64_t>(row, "delivery_id");
-        d.event_id = db::get<base::uuid>(row, "event_id");
-        d.course_id = db::get_optional<std::int64_t>(row, "course_id");
-        d.about = db::get<std::string>(row, "about");
-        d.body = db::get<std::string>(row, "body");
-        d.tries = db::get<int>(row, "tries");
-        d.first_tried_at = db::get<base::time_point>(row, "first_tried_at");
-        out.deliveries.push_back(std::move(d));
-    }
+    for (const auto& row : tx.exec(take_due, out.webhook_id, most))
+        out.deliveries.push_back(db::read<due_delivery>(row));
     return out;
 }
 
@@ -313,25 +309,7 @@ std::chrono::seconds longest_wait(db::transaction& tx)
 std::vector<webhook_delivery> deliveries_of(db::transaction& tx, const base::uuid& webhook_id,
     const std::optional<std::string>& state, const std::optional<std::int64_t>& before, int limit)
 {
-    std::vector<webhook_delivery> out;
-    for (const auto& r : tx.exec(select_deliveries, webhook_id, state, before, limit)) {
-        webhook_delivery d;
-        d.delivery_id = db::get<std::int64_t>(r, "delivery_id");
-        d.event_id = db::get<base::uuid>(r, "event_id");
-        d.type = db::get<std::string>(r, "type");
-        d.body = db::get<std::string>(r, "body");
-        d.state = db::get<std::string>(r, "state");
-        d.tries = db::get<int>(r, "tries");
-        d.created_at = db::get<base::time_point>(r, "created_at");
-        d.tried_at = db::get_optional<base::time_point>(r, "tried_at");
-        d.next_try_at = db::get_optional<base::time_point>(r, "next_try_at");
-        d.status = db::get_optional<int>(r, "status");
-        d.answer = db::get<std::string>(r, "answer");
-        d.problem = db::get<std::string>(r, "problem");
-        d.took_ms = db::get_optional<int>(r, "took_ms");
-        out.push_back(std::move(d));
-    }
-    return out;
+    return db::read_all<webhook_delivery>(tx.exec(select_deliveries, webhook_id, state, before, limit));
 }
 
 base::uuid send_test_event(db::transaction& tx, const act& by, const webhook& w)

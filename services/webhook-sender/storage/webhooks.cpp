@@ -2,7 +2,7 @@
 
 #include "domain/refused.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/log/log.hpp"
 #include "coursegate/site/audit.hpp"
 #include "coursegate/texts/catalogue.hpp"
@@ -12,6 +12,10 @@
 #include <stdexcept>
 
 namespace coursegate::webhook_sender {
+
+BOOST_DESCRIBE_STRUCT(
+    webhook, (), (webhook_id, owner, state, off_because, failing_since, old_secret_until, created_at))
+
 namespace {
 
 // Of two at the same moment the second counts what the first has made.
@@ -97,18 +101,11 @@ std::vector<std::string> list_of(const std::set<std::string>& types)
 
 webhook read_webhook(const pqxx::row& r)
 {
-    webhook out;
-    out.webhook_id = db::get<base::uuid>(r, "webhook_id");
+    auto out = db::read<webhook>(r);
     out.settings.url = db::get<std::string>(r, "url");
     const auto types = db::get<std::vector<std::string>>(r, "types");
     out.settings.types = {types.begin(), types.end()};
     out.settings.course_id = db::get_optional<std::int64_t>(r, "course_id");
-    out.owner = db::get<std::string>(r, "owner");
-    out.state = db::get<std::string>(r, "state");
-    out.off_because = db::get_optional<std::string>(r, "off_because");
-    out.failing_since = db::get_optional<base::time_point>(r, "failing_since");
-    out.old_secret_until = db::get_optional<base::time_point>(r, "old_secret_until");
-    out.created_at = db::get<base::time_point>(r, "created_at");
     return out;
 }
 
