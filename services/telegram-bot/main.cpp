@@ -89,6 +89,27 @@ std::vector<place> places_in_app()
     return out;
 }
 
+// `with` and `paying_telegram` live as long as the daemon runs.
+void subscribe_and_schedule(runtime::slice_daemon& daemon, tools& with, telegram_client& paying_telegram)
+{
+    subscribe_checks(daemon.subscriptions(), with);
+    subscribe_notices(daemon.subscriptions(), with);
+    daemon.subscriptions().on<events::account_linked>(
+        "telegram-bot.accounts", "telegram_bot.on_account_linked", on_account_linked{with});
+    daemon.subscriptions().on<events::stars_invoice_wanted>("telegram-bot.stars",
+        "telegram_bot.on_stars_invoice_wanted", on_stars_invoice_wanted{with, paying_telegram});
+    daemon.subscriptions().on<events::stars_refund_wanted>("telegram-bot.stars",
+        "telegram_bot.on_stars_refund_wanted", on_stars_refund_wanted{with, paying_telegram});
+
+    using namespace std::chrono_literals;
+    daemon.every(5s, "tell_ways_in", [&with] { return tell_ways_in(with); });
+    daemon.every(1min, "read_star_lists", [&] { return read_star_lists(with, paying_telegram); });
+    daemon.every(15s, "watch_incidents", [&with] { return watch_incidents(with); });
+    daemon.every(15s, "count_what_waits", [&with] { return count_what_waits(with); });
+    daemon.every(10min, "look_after_bots", [&with] { return look_after_bots(with); });
+    daemon.every(1h, "put_away", [&with] { return put_away(with); });
+}
+
 } // namespace
 
 int main(int argc, char** argv)
@@ -155,22 +176,7 @@ try {
 
     broadcaster broadcasts{daemon.executor(), with};
     notice_sender notices{daemon.executor(), with, cfg.mail};
-    subscribe_checks(daemon.subscriptions(), with);
-    subscribe_notices(daemon.subscriptions(), with);
-    daemon.subscriptions().on<events::account_linked>(
-        "telegram-bot.accounts", "telegram_bot.on_account_linked", on_account_linked{with});
-    daemon.subscriptions().on<events::stars_invoice_wanted>("telegram-bot.stars",
-        "telegram_bot.on_stars_invoice_wanted", on_stars_invoice_wanted{with, paying_telegram});
-    daemon.subscriptions().on<events::stars_refund_wanted>("telegram-bot.stars",
-        "telegram_bot.on_stars_refund_wanted", on_stars_refund_wanted{with, paying_telegram});
-
-    using namespace std::chrono_literals;
-    daemon.every(5s, "tell_ways_in", [&with] { return tell_ways_in(with); });
-    daemon.every(1min, "read_star_lists", [&] { return read_star_lists(with, paying_telegram); });
-    daemon.every(15s, "watch_incidents", [&with] { return watch_incidents(with); });
-    daemon.every(15s, "count_what_waits", [&with] { return count_what_waits(with); });
-    daemon.every(10min, "look_after_bots", [&with] { return look_after_bots(with); });
-    daemon.every(1h, "put_away", [&with] { return put_away(with); });
+    subscribe_and_schedule(daemon, with, paying_telegram);
 
     // What sends stops last, so that the last answers still go out; the webhook's listener opens once its
     // bots are known here, and before Telegram is told of it.

@@ -42,6 +42,10 @@ private:
     };
 
     async::task<bool> read(exchange& x); // false: nothing to answer, close. A refusal is x.refusal.
+    static bool give_up(exchange& x, int status, std::string slug, std::string message); // true, for read()
+    static bool give_up_on_header(exchange& x);
+    void begin_waiting();                // for the next request
+    void notice_first_byte(exchange& x); // begins the request's deadline once a byte of it is there
     bool examine_head(exchange& x, bool is_complete); // false: refused
     bool split_target(exchange& x);
     std::string caller_address(const http::headers& h) const;

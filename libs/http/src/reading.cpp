@@ -35,6 +35,41 @@ response too_much(std::size_t limit)
 
 } // namespace
 
+bool connection::give_up(exchange& x, int status, std::string slug, std::string message)
+{
+    x.keep_alive = false;
+    x.refusal = response::error(status, std::move(slug), std::move(message));
+    if (x.request.request_id.empty())
+        x.request.request_id = base::to_string(base::new_uuid());
+    return true;
+}
+
+bool connection::give_up_on_header(exchange& x)
+{
+    return give_up(x, 431, "header_too_large", "The header of this request is too large.");
+}
+
+void connection::begin_waiting()
+{
+    phase_ = phase::idle;
+    timed_out_ = false;
+    watchdog_->set(first_ ? core_->settings.read_deadline : core_->settings.idle_deadline);
+    first_ = false;
+}
+
+void connection::notice_first_byte(exchange& x)
+{
+    // Old clients send an empty line after a body.
+    while (buffer_.size() > 0 && (*static_cast<const char*>(buffer_.data().data()) == '\r' ||
+                                     *static_cast<const char*>(buffer_.data().data()) == '\n'))
+        buffer_.consume(1);
+    if (buffer_.size() > 0) {
+        phase_ = phase::reading;
+        x.began = steady_clock::now();
+        watchdog_->set(core_->settings.read_deadline);
+    }
+}
+
 async::task<bool> connection::read(exchange& x)
 {
     const auto& limits = core_->settings;
@@ -48,30 +83,10 @@ async::task<bool> connection::read(exchange& x)
     std::size_t total = 0;
     bool head_seen = false;
 
-    const auto refuse = [&x](int status, std::string slug, std::string message) {
-        x.keep_alive = false;
-        x.refusal = response::error(status, std::move(slug), std::move(message));
-        if (x.request.request_id.empty())
-            x.request.request_id = base::to_string(base::new_uuid());
-    };
-
-    phase_ = phase::idle;
-    timed_out_ = false;
-    watchdog_->set(first_ ? limits.read_deadline : limits.idle_deadline);
-    first_ = false;
-
+    begin_waiting();
     for (;;) {
-        if (phase_ == phase::idle) {
-            // Old clients send an empty line after a body.
-            while (buffer_.size() > 0 && (*static_cast<const char*>(buffer_.data().data()) == '\r' ||
-                                             *static_cast<const char*>(buffer_.data().data()) == '\n'))
-                buffer_.consume(1);
-            if (buffer_.size() > 0) {
-                phase_ = phase::reading;
-                x.began = steady_clock::now();
-                watchdog_->set(limits.read_deadline);
-            }
-        }
+        if (phase_ == phase::idle)
+            notice_first_byte(x);
         bool need_more = true;
         if (buffer_.size() > 0) {
             error_code ec;
@@ -81,25 +96,19 @@ async::task<bool> connection::read(exchange& x)
             need_more = ec == beast_http::error::need_more || buffer_.size() == 0;
             if (ec == beast_http::error::need_more)
                 ec = {};
-            if (ec == beast_http::error::header_limit) {
-                refuse(431, "header_too_large", "The header of this request is too large.");
-                co_return true;
-            }
+            if (ec == beast_http::error::header_limit)
+                co_return give_up_on_header(x);
             if (ec == beast_http::error::body_limit || total > most()) {
                 x.keep_alive = false;
                 x.refusal = too_much(most_body);
                 co_return true;
             }
-            if (ec) {
-                refuse(400, "malformed_request", "This is not a well-formed HTTP request.");
-                co_return true;
-            }
+            if (ec)
+                co_return give_up(x, 400, "malformed_request", "This is not a well-formed HTTP request.");
             if (!head_seen && parser.is_header_done()) {
                 head_seen = true;
-                if (total > limits.header_limit) {
-                    refuse(431, "header_too_large", "The header of this request is too large.");
-                    co_return true;
-                }
+                if (total > limits.header_limit)
+                    co_return give_up_on_header(x);
                 if (!examine_head(x, parser.is_done()))
                     co_return true;
                 const auto* wanted = x.where.found;
@@ -125,22 +134,17 @@ async::task<bool> connection::read(exchange& x)
             continue;
 
         const auto room = buffer_.max_size() - buffer_.size();
-        if (room == 0) {
-            if (head_seen)
-                refuse(400, "malformed_request", "A chunk head or trailer of this request is too long.");
-            else
-                refuse(431, "header_too_large", "The header of this request is too large.");
-            co_return true;
-        }
+        if (room == 0)
+            co_return head_seen
+                ? give_up(x, 400, "malformed_request", "A chunk head or trailer of this request is too long.")
+                : give_up_on_header(x);
         const auto space = buffer_.prepare(std::min<std::size_t>(room, head_seen ? 16 * 1024 : 4 * 1024));
         error_code ec;
         const auto count =
             co_await socket_.async_read_some(space, asio::redirect_error(asio::use_awaitable, ec));
         buffer_.commit(count);
-        if (timed_out_ && phase_ == phase::reading) {
-            refuse(408, "request_timeout", "The request took too long to arrive.");
-            co_return true;
-        }
+        if (timed_out_ && phase_ == phase::reading)
+            co_return give_up(x, 408, "request_timeout", "The request took too long to arrive.");
         if (ec || (last_ && phase_ == phase::idle && buffer_.size() == 0))
             co_return false;
     }

@@ -24,6 +24,45 @@ struct claim_is_lost : std::runtime_error
     claim_is_lost() : std::runtime_error("the audit's claim ran out, another instance has it") {}
 };
 
+// One subscription at Boomstream against our rows.
+struct compared
+{
+    std::vector<finding> findings;
+    std::vector<bool> repaired;
+    int repairs = 0;
+};
+
+// Repairs what can be repaired, `budget` findings at most. Throws claim_is_lost.
+void repair_within(db::transaction& tx, const audit_start& a, int budget, compared& c)
+{
+    c.repaired.assign(c.findings.size(), false);
+    std::vector<finding> chosen;
+    for (std::size_t i = 0; i < c.findings.size() && static_cast<int>(chosen.size()) < budget; ++i)
+        if (c.findings[i].can_repair) {
+            chosen.push_back(c.findings[i]);
+            c.repaired[i] = true;
+        }
+    if (!chosen.empty()) {
+        c.repairs = repair(tx, chosen, a.course);
+        const bool mine = count_repairs(tx, a.request, c.repairs);
+        if (!mine)
+            throw claim_is_lost(); // and the repairs with it
+    }
+}
+
+nlohmann::json finding_json(const finding& f, const std::string& subscription, bool is_repaired)
+{
+    nlohmann::json j = {{"kind", to_string(f.kind)}, {"subscription", subscription}, {"detail", f.detail},
+        {"repaired", is_repaired}};
+    if (f.user_id)
+        j["user_id"] = base::to_string(*f.user_id);
+    if (f.buyer_id)
+        j["buyer_ref"] = base::to_string(*f.buyer_id);
+    if (!f.email.empty())
+        j["email"] = f.email;
+    return j;
+}
+
 } // namespace
 
 async::task<std::chrono::microseconds> workers::next_audit()
@@ -121,29 +160,11 @@ async::task<void> workers::audit(audit_start a)
             end.failed = "The list of subscription " + subscription + " could not be read: " + why.message;
             break;
         }
-        struct compared
-        {
-            std::vector<finding> findings;
-            std::vector<bool> repaired;
-            int repairs = 0;
-        };
         auto work = [&](db::transaction& tx) {
             compared c;
             note_subscription(tx, a.request.course_id, subscription, "");
             c.findings = compare_list(tx, keys_, a.course, subscription, *listed, asked_at);
-            c.repaired.assign(c.findings.size(), false);
-            std::vector<finding> chosen;
-            for (std::size_t i = 0; i < c.findings.size() && static_cast<int>(chosen.size()) < budget; ++i)
-                if (c.findings[i].can_repair) {
-                    chosen.push_back(c.findings[i]);
-                    c.repaired[i] = true;
-                }
-            if (!chosen.empty()) {
-                c.repairs = repair(tx, chosen, a.course);
-                const bool mine = count_repairs(tx, a.request, c.repairs);
-                if (!mine)
-                    throw claim_is_lost(); // and the repairs with it
-            }
+            repair_within(tx, a, budget, c);
             return c;
         };
         const auto c = co_await db_.transact(work);
@@ -159,15 +180,7 @@ async::task<void> workers::audit(audit_start a)
                 ++left_out;
                 continue;
             }
-            nlohmann::json j = {{"kind", to_string(f.kind)}, {"subscription", subscription},
-                {"detail", f.detail}, {"repaired", static_cast<bool>(c.repaired[i])}};
-            if (f.user_id)
-                j["user_id"] = base::to_string(*f.user_id);
-            if (f.buyer_id)
-                j["buyer_ref"] = base::to_string(*f.buyer_id);
-            if (!f.email.empty())
-                j["email"] = f.email;
-            kept.push_back(std::move(j));
+            kept.push_back(finding_json(f, subscription, c.repaired[i]));
         }
         if (c.repairs > 0) {
             backfill_.calls_may_wait = true;

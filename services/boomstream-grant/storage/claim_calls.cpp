@@ -106,6 +106,66 @@ std::string made_up_address(const base::uuid& buyer_id)
     return "student-" + base::to_string(buyer_id) + "@coursegate.invalid";
 }
 
+namespace {
+
+// By the time at which each call was due.
+std::multimap<base::time_point, call> read_due_calls(const pqxx::result& rows, lane way)
+{
+    std::multimap<base::time_point, call> all;
+    for (const auto& row : rows) {
+        call c;
+        c.buyer_id = get<base::uuid>(row, "buyer_id");
+        c.user_id = get<base::uuid>(row, "user_id");
+        c.course_id = get<std::int64_t>(row, "course_id");
+        c.flight = get<int>(row, "flight");
+        c.way = way;
+        c.what.subscription = get<std::string>(row, "subscription_code");
+        c.what.media = get<std::string>(row, "boom_media");
+        const auto state = parse_buyer_state(get<std::string>(row, "state"));
+        c.kind = state == buyer_state::closing ? call_kind::revoke
+                 : state == buyer_state::live  ? call_kind::extend
+                                               : call_kind::grant;
+        all.emplace(get<base::time_point>(row, "due_at"), std::move(c));
+    }
+    return all;
+}
+
+void read_call_parts(const pqxx::row& row, call& c)
+{
+    c.replaces = get<bool>(row, "replaces");
+    c.moves = c.kind == call_kind::grant && get<bool>(row, "moves");
+    c.what.ends_at = get<base::time_point>(row, "ends_at");
+    c.what.has_alias = get<bool>(row, "alias");
+    c.what.email =
+        c.what.has_alias ? made_up_address(c.buyer_id) : get_optional<std::string>(row, "email").value_or("");
+    if (const auto n = get_optional<int>(row, "activations"); n && c.kind == call_kind::extend)
+        c.what.activations = *n > 0 ? *n : usual_activations;
+}
+
+// Claims the calls for `asked_for`. A call whose buyer has changed meanwhile is left out.
+std::vector<call> start_calls(db::transaction& tx, const flights& f, std::map<base::uuid, call>& chosen,
+    std::chrono::milliseconds asked_for)
+{
+    const std::int64_t claim_ms = asked_for.count();
+    std::vector<std::string> codes;
+    std::vector<base::uuid> users;
+    std::vector<call> out;
+    for (const auto& row : tx.exec(start_flights, f.ids, f.numbers, claim_ms)) {
+        auto& c = chosen.at(get<base::uuid>(row, "buyer_id"));
+        c.flight = get<int>(row, "flight");
+        if (c.kind == call_kind::grant) {
+            users.push_back(c.user_id);
+            codes.push_back(c.what.subscription);
+        }
+        out.push_back(std::move(c));
+    }
+    if (!users.empty())
+        tx.exec(ask_waiting_grants, users, codes, claim_ms);
+    return out;
+}
+
+} // namespace
+
 claimed claim_calls(db::transaction& tx, const base::keyring& keys, const std::vector<course_row>& courses,
     lane way, int limit, std::chrono::milliseconds asked_for)
 {
@@ -129,38 +189,16 @@ claimed claim_calls(db::transaction& tx, const base::keyring& keys, const std::v
     if (ids.empty())
         return out;
 
-    std::vector<call> all;
-    std::vector<base::time_point> due;
-    for (const auto& row : tx.exec(select_due, ids, connected, to_string(way), limit)) {
-        call c;
-        c.buyer_id = get<base::uuid>(row, "buyer_id");
-        c.user_id = get<base::uuid>(row, "user_id");
-        c.course_id = get<std::int64_t>(row, "course_id");
-        c.flight = get<int>(row, "flight");
-        c.way = way;
-        c.what.subscription = get<std::string>(row, "subscription_code");
-        c.what.media = get<std::string>(row, "boom_media");
-        const auto state = parse_buyer_state(get<std::string>(row, "state"));
-        c.kind = state == buyer_state::closing ? call_kind::revoke
-                 : state == buyer_state::live  ? call_kind::extend
-                                               : call_kind::grant;
-        all.push_back(std::move(c));
-        due.push_back(get<base::time_point>(row, "due_at"));
-    }
+    auto all = read_due_calls(tx.exec(select_due, ids, connected, to_string(way), limit), way);
     if (all.empty())
         return out;
     out.more = static_cast<int>(all.size()) >= limit;
 
     // Longest waiting first over all courses, and one call per (student, subscription).
-    std::vector<std::size_t> turn(all.size());
-    for (std::size_t i = 0; i < turn.size(); ++i)
-        turn[i] = i;
-    std::stable_sort(turn.begin(), turn.end(), [&](auto a, auto b) { return due[a] < due[b]; });
     std::set<std::pair<base::uuid, std::string>> taken;
     std::vector<base::uuid> users, buyer_ids;
     std::map<base::uuid, call> chosen;
-    for (const auto i : turn) {
-        auto& c = all[i];
+    for (auto& [due_at, c] : all) {
         if (static_cast<int>(chosen.size()) == limit || !taken.emplace(c.user_id, c.what.subscription).second)
             continue;
         users.push_back(c.user_id);
@@ -177,15 +215,8 @@ claimed claim_calls(db::transaction& tx, const base::keyring& keys, const std::v
         auto& c = chosen.at(get<base::uuid>(row, "buyer_id"));
         if (!locked.contains(c.user_id))
             continue;
-        c.replaces = get<bool>(row, "replaces");
-        c.moves = c.kind == call_kind::grant && get<bool>(row, "moves");
+        read_call_parts(row, c);
         c.what.api_key = key_of.at(c.course_id);
-        c.what.ends_at = get<base::time_point>(row, "ends_at");
-        c.what.has_alias = get<bool>(row, "alias");
-        c.what.email = c.what.has_alias ? made_up_address(c.buyer_id)
-                                        : get_optional<std::string>(row, "email").value_or("");
-        if (const auto n = get_optional<int>(row, "activations"); n && c.kind == call_kind::extend)
-            c.what.activations = *n > 0 ? *n : usual_activations;
         base::result<base::secret> hash = base::secret();
         if (!row["hash_box"].is_null())
             hash = open_hash(keys, c.buyer_id, db::get_bytes(row, "hash_box"));
@@ -210,20 +241,7 @@ claimed claim_calls(db::transaction& tx, const base::keyring& keys, const std::v
     if (f.empty())
         return out;
 
-    const std::int64_t claim_ms = asked_for.count();
-    std::vector<std::string> codes;
-    users.clear();
-    for (const auto& row : tx.exec(start_flights, f.ids, f.numbers, claim_ms)) {
-        auto& c = chosen.at(get<base::uuid>(row, "buyer_id"));
-        c.flight = get<int>(row, "flight");
-        if (c.kind == call_kind::grant) {
-            users.push_back(c.user_id);
-            codes.push_back(c.what.subscription);
-        }
-        out.calls.push_back(std::move(c));
-    }
-    if (!users.empty())
-        tx.exec(ask_waiting_grants, users, codes, claim_ms);
+    out.calls = start_calls(tx, f, chosen, asked_for);
     return out;
 }
 

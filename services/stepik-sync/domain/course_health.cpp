@@ -63,44 +63,34 @@ std::chrono::seconds overdue(const connection_facts& f, base::time_point now)
     return std::max(std::chrono::seconds(0), std::chrono::duration_cast<std::chrono::seconds>(now - since));
 }
 
-std::vector<problem> problems(const connection_facts& f, base::time_point now)
+namespace {
+
+void add_problems_of_access(const connection_facts& f, std::vector<problem>& out)
 {
-    std::vector<problem> out;
-    const auto add = [&out](const char* name, std::string sentence, bool blocking) {
-        out.push_back({name, std::move(sentence), blocking});
-    };
-
-    if (f.is_paused) {
-        add("paused",
-            "The course is paused: progress is not read until it is resumed in the course's settings.",
-            false);
-        return out;
-    }
-
     switch (f.token) {
     case token_state::unreadable_key:
-        add("unreadable_key",
+        out.push_back({"unreadable_key",
             "The stored secret of the Stepik application can't be opened with this installation's key: enter "
             "the "
             "application's secret again in the course's settings.",
-            true);
+            true});
         break;
     case token_state::wrong_secret:
-        add("wrong_secret",
+        out.push_back({"wrong_secret",
             "Stepik does not accept the application's id or secret: look them up at "
             "stepik.org/oauth2/applications "
             "(client type “confidential”, grant type “client credentials”) and enter both again in the "
             "course's "
             "settings.",
-            true);
+            true});
         break;
     case token_state::refused:
-        add("token_refused",
+        out.push_back({"token_refused",
             "Stepik issued an access token and then refused it: open the application at "
             "stepik.org/oauth2/applications and check that it still exists, or make a new one and enter its "
             "id and "
             "secret.",
-            true);
+            true});
         break;
     case token_state::ok:
     case token_state::unknown:
@@ -108,71 +98,77 @@ std::vector<problem> problems(const connection_facts& f, base::time_point now)
     }
 
     if (!f.course_found)
-        add("course_not_found",
+        out.push_back({"course_not_found",
             "Stepik does not know this course, or does not show it to the application's owner: check the "
             "course's "
             "number (it stands in its address, stepik.org/course/<number>).",
-            true);
+            true});
     if (f.can_view_grades == false)
-        add("grade_book_not_visible",
+        out.push_back({"grade_book_not_visible",
             "The owner of the Stepik application may not see this course's grade book: create the "
             "application from "
             "the account of the course's author, or make its owner a teacher or assistant of the course.",
-            true);
+            true});
     if (f.has_learners_group == false)
-        add("learners_not_visible",
+        out.push_back({"learners_not_visible",
             "Stepik does not show the list of this course's learners to the owner of the Stepik application, "
             "so "
             "students can't be found by e-mail: make the owner a member of the course's staff.",
-            false);
+            false});
+}
 
+void add_problems_of_reading(const connection_facts& f, base::time_point now, std::vector<problem>& out)
+{
     if (f.failed_calls >= failures_worth_telling)
-        add("stepik_unreachable",
+        out.push_back({"stepik_unreachable",
             "Stepik has not given a usable answer" +
                 (f.failing_since ? " since " + clock_text(*f.failing_since) : std::string{}) +
                 (f.last_error.empty() ? std::string{} : " (" + f.last_error + ")") +
                 ": it is asked again by itself, and nothing is lost meanwhile.",
-            true);
+            true});
     if (f.rate_limited_until && *f.rate_limited_until > now)
-        add("rate_limited",
+        out.push_back({"rate_limited",
             "Stepik asked for fewer requests: reading goes on at " + clock_text(*f.rate_limited_until) + ".",
-            false);
+            false});
 
     if (f.last_structure_at && f.lessons == 0)
-        add("structure_empty",
+        out.push_back({"structure_empty",
             "Stepik shows no lessons in this course: check that the course has lessons and that the owner of "
             "the "
             "Stepik application may see them.",
-            true);
+            true});
 
     // Three intervals, or what a big course needs if that is longer: a sweep that runs and gets on is no
     // fault.
     const auto patience = 3 * f.sweep_every + std::chrono::minutes(1);
     const auto since = f.last_good_sweep_at.value_or(f.connected_at);
     if (!f.sweep_running && now - since > patience)
-        add("sweep_too_old",
+        out.push_back({"sweep_too_old",
             f.last_good_sweep_at
                 ? "The progress of all students was last read at " + clock_text(*f.last_good_sweep_at) +
                       ", although it should be read every " + minutes_text(f.sweep_every) + "."
                 : "The progress of all students has not been read yet, although the course was connected "
                   "at " +
                       clock_text(f.connected_at) + ".",
-            true);
+            true});
+}
 
+void add_problems_of_content(const connection_facts& f, std::vector<problem>& out)
+{
     if (f.doubted_absences > 0)
-        add("students_missing",
+        out.push_back({"students_missing",
             "Stepik's grade book no longer shows " +
                 count_text(static_cast<std::size_t>(f.doubted_absences), "student", "students") +
                 " of this course, while the course itself still counts its learners: nobody is taken for "
                 "having left, and nobody's progress is lost. Check on Stepik that the owner of the "
                 "application is still an author or a teacher of the course.",
-            true);
+            true});
     if (f.unreadable_lessons > 0)
-        add("lessons_not_visible",
+        out.push_back({"lessons_not_visible",
             "Stepik does not show the steps of " +
                 count_text(static_cast<std::size_t>(f.unreadable_lessons), "lesson", "lessons") +
                 " to the owner of the Stepik application: whether they have tasks is not known.",
-            false);
+            false});
     if (!f.absent_steps.empty()) {
         std::string names;
         const std::size_t shown = std::min<std::size_t>(f.absent_steps.size(), 5);
@@ -180,18 +176,32 @@ std::vector<problem> problems(const connection_facts& f, base::time_point now)
             names += (i == 0 ? "" : "; ") + f.absent_steps[i];
         if (shown < f.absent_steps.size())
             names += "; and " + std::to_string(f.absent_steps.size() - shown) + " more";
-        add("steps_without_grades",
+        out.push_back({"steps_without_grades",
             count_text(f.absent_steps.size(), "task of the course is", "tasks of the course are") +
                 " in no student's grades, and lessons do not wait for " +
                 (f.absent_steps.size() == 1 ? "it" : "them") + ": " + names + ".",
-            false);
+            false});
     }
     if (f.skipped_rows > 0)
-        add("rows_skipped",
+        out.push_back({"rows_skipped",
             count_text(static_cast<std::size_t>(f.skipped_rows), "row", "rows") +
                 " of Stepik's grade book could not be understood in the last reading; the other students are "
                 "up to date.",
-            false);
+            false});
+}
+
+} // namespace
+
+std::vector<problem> problems(const connection_facts& f, base::time_point now)
+{
+    std::vector<problem> out;
+    if (f.is_paused)
+        return {{"paused",
+            "The course is paused: progress is not read until it is resumed in the course's settings.",
+            false}};
+    add_problems_of_access(f, out);
+    add_problems_of_reading(f, now, out);
+    add_problems_of_content(f, out);
     return out;
 }
 

@@ -18,6 +18,52 @@ int course_lesson::gradable_steps() const
         std::count_if(steps.begin(), steps.end(), [](const course_step& s) { return s.gradable; }));
 }
 
+namespace {
+
+// Notes in `out` what has changed about modules. Returns the position of each module that is there now.
+std::map<std::int64_t, int> compare_modules(const known_structure& known, const structure_reading& reading,
+    const std::map<std::int64_t, const course_module*>& modules_before, structure_change& out)
+{
+    std::map<std::int64_t, int> module_position;
+    for (const auto& m : out.now.modules) {
+        module_position[m.id] = m.position;
+        const auto before = modules_before.find(m.id);
+        out.differs |= before == modules_before.end() || before->second->position != m.position ||
+                       before->second->title != m.title;
+    }
+    for (const auto& m : known.modules) {
+        if (module_position.contains(m.id) || reading.skipped_modules.contains(m.id))
+            continue;
+        out.vanished_modules.push_back(m.id);
+        out.differs = true;
+    }
+    return module_position;
+}
+
+void compare_steps(const known_structure& known, const std::map<std::int64_t, const known_step*>& known_steps,
+    const std::set<std::int64_t>& present_lessons, structure_change& out)
+{
+    std::set<std::int64_t> present_steps;
+    for (const auto& l : out.now.lessons)
+        for (const auto& s : l.steps) {
+            present_steps.insert(s.id);
+            const auto before = known_steps.find(s.id);
+            out.differs |= before == known_steps.end() || before->second->vanished ||
+                           std::tie(before->second->lesson_id, before->second->position,
+                               before->second->block) != std::tie(l.id, s.position, s.block) ||
+                           before->second->gradable != s.gradable;
+        }
+    for (const auto& s : known.steps) {
+        // Steps of lessons that were not looked into (skipped module, unreadable unit) stay what they are.
+        if (s.vanished || present_steps.contains(s.id) || !present_lessons.contains(s.lesson_id))
+            continue;
+        out.vanished_steps.push_back(s.id);
+        out.differs = true;
+    }
+}
+
+} // namespace
+
 structure_change difference(const known_structure& known, const structure_reading& reading,
     const std::set<std::int64_t>& seen_in_grades)
 {
@@ -35,28 +81,13 @@ structure_change difference(const known_structure& known, const structure_readin
         if (!s.vanished)
             steps_before[s.lesson_id].push_back(&s);
 
-    // Modules
-    std::map<std::int64_t, int> module_position;
-    for (const auto& m : out.now.modules) {
-        module_position[m.id] = m.position;
-        const auto before = modules_before.find(m.id);
-        out.differs |= before == modules_before.end() || before->second->position != m.position ||
-                       before->second->title != m.title;
-    }
-    for (const auto& m : known.modules) {
-        if (module_position.contains(m.id) || reading.skipped_modules.contains(m.id))
-            continue;
-        out.vanished_modules.push_back(m.id);
-        out.differs = true;
-    }
-
+    auto module_position = compare_modules(known, reading, modules_before, out);
     std::map<std::int64_t, const known_step*> known_steps;
     for (const auto& s : known.steps)
         known_steps[s.id] = &s;
 
     // Lessons that are there
     std::set<std::int64_t> present;
-    std::set<std::int64_t> present_steps;
     for (auto& l : out.now.lessons) {
         present.insert(l.id);
         const auto found = lessons_before.find(l.id);
@@ -75,7 +106,6 @@ structure_change difference(const known_structure& known, const structure_readin
                 s.block = was == known_steps.end() ? "unknown" : was->second->block;
             }
             s.gradable = !is_theory(s.block) || seen_in_grades.contains(s.id);
-            present_steps.insert(s.id);
         }
         out.steps += static_cast<int>(l.steps.size());
 
@@ -99,23 +129,7 @@ structure_change difference(const known_structure& known, const structure_readin
         out.vanished.push_back(l.id);
     }
 
-    // Steps
-    for (const auto& l : out.now.lessons)
-        for (const auto& s : l.steps) {
-            const auto before = known_steps.find(s.id);
-            out.differs |= before == known_steps.end() || before->second->vanished ||
-                           std::tie(before->second->lesson_id, before->second->position,
-                               before->second->block) != std::tie(l.id, s.position, s.block) ||
-                           before->second->gradable != s.gradable;
-        }
-    for (const auto& s : known.steps) {
-        // Steps of lessons that were not looked into (skipped module, unreadable unit) stay what they are.
-        if (s.vanished || present_steps.contains(s.id) || !present.contains(s.lesson_id))
-            continue;
-        out.vanished_steps.push_back(s.id);
-        out.differs = true;
-    }
-
+    compare_steps(known, known_steps, present, out);
     for (const auto& l : out.now.lessons)
         if (l.gradable_steps() == 0)
             out.lessons_without_tasks.push_back(l.id);

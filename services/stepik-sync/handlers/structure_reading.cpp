@@ -15,6 +15,37 @@ std::map<std::int64_t, const T*> by_id(const std::vector<T>& items)
     return out;
 }
 
+// Gives each lesson its title and its steps. Returns the ids of all steps.
+std::vector<std::int64_t> fill_lessons(
+    std::vector<course_lesson>& lessons, const std::vector<lesson_answer>& answers)
+{
+    const auto lessons_by_id = by_id(answers);
+    std::vector<std::int64_t> step_ids;
+    std::set<std::int64_t> taken;
+    for (auto& l : lessons) {
+        const auto found = lessons_by_id.find(l.id);
+        if (found == lessons_by_id.end()) {
+            l.opaque = true;
+            continue;
+        }
+        const lesson_answer& answer = *found->second;
+        l.title = answer.title;
+        l.opaque = answer.steps.empty() && !answer.is_blank;
+        int place = 0;
+        for (const auto step_id : answer.steps) {
+            ++place;
+            if (!taken.insert(step_id).second)
+                continue;
+            course_step s;
+            s.id = step_id;
+            s.position = place;
+            l.steps.push_back(std::move(s));
+            step_ids.push_back(step_id);
+        }
+    }
+    return step_ids;
+}
+
 } // namespace
 
 async::task<base::result<structure_facts>> read_structure(
@@ -75,30 +106,7 @@ async::task<base::result<structure_facts>> read_structure(
     const auto details = co_await stepik.lessons(app, lesson_ids);
     if (!details.has_value())
         co_return details.error();
-    const auto lessons_by_id = by_id(details->items);
-    std::vector<std::int64_t> step_ids;
-    std::set<std::int64_t> taken;
-    for (auto& l : lessons) {
-        const auto found = lessons_by_id.find(l.id);
-        if (found == lessons_by_id.end()) {
-            l.opaque = true;
-            continue;
-        }
-        const lesson_answer& answer = *found->second;
-        l.title = answer.title;
-        l.opaque = answer.steps.empty() && !answer.is_blank;
-        int place = 0;
-        for (const auto step_id : answer.steps) {
-            ++place;
-            if (!taken.insert(step_id).second)
-                continue;
-            course_step s;
-            s.id = step_id;
-            s.position = place;
-            l.steps.push_back(std::move(s));
-            step_ids.push_back(step_id);
-        }
-    }
+    const auto step_ids = fill_lessons(lessons, details->items);
 
     const auto steps = co_await stepik.steps(app, step_ids);
     if (!steps.has_value())

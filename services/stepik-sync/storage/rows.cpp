@@ -268,15 +268,9 @@ events::envelope enrolled(const rows_to_save& in, const grade_row& row)
     return events::wrap("stepik-sync", e, in.because);
 }
 
-} // namespace
-
-rows_saved save_rows(db::transaction& tx, const rows_to_save& in)
+std::map<std::int64_t, stored_row> lock_stored(
+    db::transaction& tx, const rows_to_save& in, const std::vector<const grade_row*>& rows)
 {
-    rows_saved out;
-    const auto rows = in_order(*in.rows);
-    if (rows.empty())
-        return out;
-
     std::vector<std::int64_t> ids;
     for (const auto* row : rows)
         ids.push_back(row->user);
@@ -291,7 +285,104 @@ rows_saved save_rows(db::transaction& tx, const rows_to_save& in)
         s.layout = read_digest(row, "layout");
         stored.emplace(db::get<std::int64_t>(row, "stepik_user_id"), s);
     }
+    return stored;
+}
 
+// Fills the decision of each row. `with_history`: the students who have a stored row.
+void decide_lessons(db::transaction& tx, const rows_to_save& in,
+    const std::map<std::int64_t, stored_row>& stored, const std::vector<std::int64_t>& with_history,
+    std::vector<parsed_row>& parsed)
+{
+    std::vector<step_result> open;
+    for (const auto& p : parsed)
+        for (const auto& s : open_steps(p.results.steps))
+            open.push_back(s);
+    const auto layouts = new_layouts(parsed, stored);
+    std::vector<db::query> questions{
+        {read_lesson_states, {in.course_id, with_history}}, course_steps_query(in.course_id, open)};
+    for (const auto& [layout, steps] : layouts)
+        questions.push_back({remember_layout, {in.course_id, db::bytes(as_bytes(layout)), steps}});
+    const auto answers = tx.exec_together("learning.read_progress", questions);
+    const auto states = states_in(answers[0]);
+    const auto now = course_steps_in(answers[1]);
+    auto remembered = answers.begin() + 2;
+    for (const auto& [layout, steps] : layouts)
+        if (!(remembered++)->empty())
+            tx.exec(hint_structure, in.course_id, steps);
+    static const std::map<std::int64_t, lesson_state> none;
+    for (auto& p : parsed) {
+        reading r;
+        r.read_at = in.read_at;
+        if (p.before != nullptr)
+            r.previous = p.before->known.last_read_at;
+        r.last_viewed = p.row->last_viewed;
+        r.backfill = in.first_sweep;
+        const auto known = states.find(p.row->user);
+        const bool lists_the_same = p.before != nullptr && p.before->layout == p.results.layout;
+        const auto newer =
+            newer_than(p.results.steps, lists_the_same ? r.previous : std::nullopt, now.lessons);
+        p.decision =
+            decide(p.results.steps, known == states.end() ? none : known->second, now.young, r, newer);
+    }
+}
+
+// Writes rows and lessons, and adds their events to `out`.
+void write_progress(db::transaction& tx, const rows_to_save& in, const std::vector<parsed_row>& parsed,
+    bool all_were_there, rows_saved& out)
+{
+    const base::uuid mark = base::new_uuid(); // of this try of this transaction
+    lesson_columns lessons;
+    // A row that was there is ours until the end, and written for certain: then its lessons need not wait to hear that.
+    std::vector<db::query> writes{write_rows(in, parsed, mark)};
+    if (all_were_there)
+        for (const auto& p : parsed)
+            for (const auto& c : p.decision.changes)
+                lessons.add(p.row->user, c);
+    if (!lessons.students.empty())
+        writes.push_back(lessons.write(in.course_id, mark));
+    auto results = tx.exec_together("learning.write_progress", writes);
+    const auto written = written_in(results[0]);
+    for (const auto& p : parsed) {
+        const auto row = written.find(p.row->user);
+        if (row == written.end())
+            continue;
+        if (!all_were_there)
+            for (const auto& c : p.decision.changes)
+                lessons.add(p.row->user, c);
+        if (p.before == nullptr ? row->second : p.is_news()) {
+            out.events.push_back(enrolled(in, *p.row));
+            out.appeared += p.row->is_teacher ? 0 : 1;
+        }
+    }
+    if (!all_were_there && !lessons.students.empty()) {
+        const auto late = lessons.write(in.course_id, mark);
+        results.push_back(tx.exec_list(late.what, late.params));
+    }
+    if (results.size() > 1)
+        for (const auto& row : results[1]) {
+            events::lesson_passed e;
+            e.course_id = in.course_id;
+            e.stepik_user_id = db::get<std::int64_t>(row, "stepik_user_id");
+            e.lesson_id = db::get<std::int64_t>(row, "lesson_id");
+            e.passed_after = db::get_optional<base::time_point>(row, "passed_after");
+            e.passed_before = db::get<base::time_point>(row, "passed_before");
+            e.seen_at = db::get<base::time_point>(row, "seen_at");
+            e.backfill = db::get<bool>(row, "backfill");
+            out.passes.emplace_back(e.stepik_user_id, e.lesson_id);
+            out.events.push_back(events::wrap("stepik-sync", e, in.because));
+        }
+}
+
+} // namespace
+
+rows_saved save_rows(db::transaction& tx, const rows_to_save& in)
+{
+    rows_saved out;
+    const auto rows = in_order(*in.rows);
+    if (rows.empty())
+        return out;
+
+    const auto stored = lock_stored(tx, in, rows);
     std::vector<std::int64_t> unchanged;
     std::vector<std::int64_t> looked;
     std::vector<std::optional<base::time_point>> looked_at;
@@ -343,80 +434,8 @@ rows_saved save_rows(db::transaction& tx, const rows_to_save& in)
     out.changed = static_cast<int>(parsed.size());
 
     if (!parsed.empty()) {
-        std::vector<step_result> open;
-        for (const auto& p : parsed)
-            for (const auto& s : open_steps(p.results.steps))
-                open.push_back(s);
-        const auto layouts = new_layouts(parsed, stored);
-        std::vector<db::query> questions{
-            {read_lesson_states, {in.course_id, with_history}}, course_steps_query(in.course_id, open)};
-        for (const auto& [layout, steps] : layouts)
-            questions.push_back({remember_layout, {in.course_id, db::bytes(as_bytes(layout)), steps}});
-        const auto answers = tx.exec_together("learning.read_progress", questions);
-        const auto states = states_in(answers[0]);
-        const auto now = course_steps_in(answers[1]);
-        auto remembered = answers.begin() + 2;
-        for (const auto& [layout, steps] : layouts)
-            if (!(remembered++)->empty())
-                tx.exec(hint_structure, in.course_id, steps);
-        const base::uuid mark = base::new_uuid(); // of this try of this transaction
-        lesson_columns lessons;
-        static const std::map<std::int64_t, lesson_state> none;
-        for (auto& p : parsed) {
-            reading r;
-            r.read_at = in.read_at;
-            if (p.before != nullptr)
-                r.previous = p.before->known.last_read_at;
-            r.last_viewed = p.row->last_viewed;
-            r.backfill = in.first_sweep;
-            const auto known = states.find(p.row->user);
-            const bool lists_the_same = p.before != nullptr && p.before->layout == p.results.layout;
-            const auto newer =
-                newer_than(p.results.steps, lists_the_same ? r.previous : std::nullopt, now.lessons);
-            p.decision =
-                decide(p.results.steps, known == states.end() ? none : known->second, now.young, r, newer);
-        }
-
-        // A row that was there is ours until the end, and written for certain: then its lessons need not wait to hear that.
-        std::vector<db::query> writes{write_rows(in, parsed, mark)};
-        const bool all_were_there = with_history.size() == parsed.size();
-        if (all_were_there)
-            for (const auto& p : parsed)
-                for (const auto& c : p.decision.changes)
-                    lessons.add(p.row->user, c);
-        if (!lessons.students.empty())
-            writes.push_back(lessons.write(in.course_id, mark));
-        auto results = tx.exec_together("learning.write_progress", writes);
-        const auto written = written_in(results[0]);
-        for (const auto& p : parsed) {
-            const auto row = written.find(p.row->user);
-            if (row == written.end())
-                continue;
-            if (!all_were_there)
-                for (const auto& c : p.decision.changes)
-                    lessons.add(p.row->user, c);
-            if (p.before == nullptr ? row->second : p.is_news()) {
-                out.events.push_back(enrolled(in, *p.row));
-                out.appeared += p.row->is_teacher ? 0 : 1;
-            }
-        }
-        if (!all_were_there && !lessons.students.empty()) {
-            const auto late = lessons.write(in.course_id, mark);
-            results.push_back(tx.exec_list(late.what, late.params));
-        }
-        if (results.size() > 1)
-            for (const auto& row : results[1]) {
-                events::lesson_passed e;
-                e.course_id = in.course_id;
-                e.stepik_user_id = db::get<std::int64_t>(row, "stepik_user_id");
-                e.lesson_id = db::get<std::int64_t>(row, "lesson_id");
-                e.passed_after = db::get_optional<base::time_point>(row, "passed_after");
-                e.passed_before = db::get<base::time_point>(row, "passed_before");
-                e.seen_at = db::get<base::time_point>(row, "seen_at");
-                e.backfill = db::get<bool>(row, "backfill");
-                out.passes.emplace_back(e.stepik_user_id, e.lesson_id);
-                out.events.push_back(events::wrap("stepik-sync", e, in.because));
-            }
+        decide_lessons(tx, in, stored, with_history, parsed);
+        write_progress(tx, in, parsed, with_history.size() == parsed.size(), out);
     }
     if (!unchanged.empty())
         tx.exec(touch_rows, in.course_id, unchanged, in.read_at);

@@ -288,6 +288,95 @@ void mark_done(db::transaction& tx, const page_claim& claim, const page_facts& f
                                   db::get<std::int64_t>(row, "term"), scheduled + 1, wanted, because));
 }
 
+// One transaction of the schedule's leader: a function for each kind of find_due.
+struct schedule_run
+{
+    db::transaction& tx;
+    const sweep_store::settings& settings;
+    std::int64_t term;
+    schedule_report out{};
+    std::vector<events::envelope> news{};
+    std::optional<int> outstanding{}; // pages of all sweeps; counted when first needed
+
+    void ask_for_structure(std::int64_t course_id)
+    {
+        tx.exec(ask_structure, course_id);
+        events::structure_sync_due e;
+        e.course_id = course_id;
+        e.term = term;
+        news.push_back(events::wrap(service, e));
+        ++out.structures_due;
+    }
+
+    void start_sweep(std::int64_t course_id)
+    {
+        const auto begun =
+            tx.exec(begin_sweep, course_id, static_cast<std::int64_t>(settings.sweep_every.count()));
+        if (begun.empty())
+            return;
+        const auto course = begun[0];
+        const int expected = expected_pages(db::get_optional<int>(course, "last_page"),
+            db::get_optional<int>(course, "learners_count"), db::get<int>(course, "page_rows"));
+        const int pages = pages_at_start(expected, db::get<bool>(course, "last_sweep_good"));
+        const auto sweep_id = base::new_uuid();
+        if (db::get<bool>(course, "lacks_steps"))
+            tx.exec(judge_anew, course_id);
+        tx.exec(drop_old_pages, course_id);
+        tx.exec(insert_sweep, sweep_id, course_id, term, db::get<bool>(course, "is_first"), expected, pages);
+        tx.exec(insert_pages, sweep_id, 1, pages);
+        auto due = page_events(sweep_id, course_id, term, 1, pages, {});
+        std::move(due.begin(), due.end(), std::back_inserter(news));
+        ++out.sweeps_begun;
+    }
+
+    void ask_again(const base::uuid& sweep_id, std::int64_t course_id, int page)
+    {
+        news.push_back(page_events(sweep_id, course_id, term, page, page, {}).front());
+        ++out.pages_again;
+    }
+
+    void rescue_sweep(const pqxx::row& row, std::int64_t course_id)
+    {
+        if (!outstanding)
+            outstanding = db::get<int>(tx.exec(count_outstanding)[0], "pages");
+        const auto patience = stuck_after(*outstanding, settings.requests_per_second);
+        if (std::chrono::seconds(db::get<int>(row, "page")) < patience)
+            return;
+        const auto sweep_id = db::get<base::uuid>(row, "id");
+        bool failed = false;
+        std::vector<int> pages;
+        for (const auto& stuck : tx.exec(stuck_pages, sweep_id)) {
+            failed |= !rest_after_failure(db::get<int>(stuck, "failures"));
+            pages.push_back(db::get<int>(stuck, "page"));
+        }
+        tx.exec(adopt_sweep, sweep_id,
+            term); // messages of an earlier leader are void from here on
+        if (failed) {
+            end(tx, sweep_id, "failed", nullptr);
+            return;
+        }
+        for (const int page : pages)
+            ask_again(sweep_id, course_id, page);
+    }
+
+    void fail_request(const pqxx::row& row, std::int64_t course_id)
+    {
+        const auto request_id = db::get<base::uuid>(row, "id");
+        const std::string detail = "nobody answered the request within a quarter of an hour";
+        for (const auto& request : tx.exec(give_up_request, request_id, detail)) {
+            events::sync_completed e;
+            e.request_id = request_id;
+            e.course_id = course_id;
+            e.stepik_user_id = db::get<std::int64_t>(request, "stepik_user_id");
+            e.outcome = "failed";
+            e.detail = detail;
+            e.checked_at = db::get<base::time_point>(request, "finished_at");
+            news.push_back(events::wrap(service, e));
+            ++out.requests_given_up;
+        }
+    }
+};
+
 } // namespace
 
 sweep_store::sweep_store(db::pool& pool, settings s) : pool_(pool), settings_(std::move(s)) {}
@@ -295,97 +384,32 @@ sweep_store::sweep_store(db::pool& pool, settings s) : pool_(pool), settings_(st
 async::task<schedule_report> sweep_store::schedule()
 {
     const auto body = [this](db::transaction& tx) {
-        schedule_report out;
         const auto lease = db::take_lease(tx, lease_name, settings_.instance, settings_.lease);
         if (!lease)
-            return out;
-        out.leads = true;
-        out.term = lease->term;
-        std::vector<events::envelope> events;
-        std::optional<int> outstanding;
+            return schedule_report{};
+        schedule_run run{tx, settings_, lease->term};
         for (const auto& row : tx.exec(find_due)) {
             const auto kind = db::get<std::string>(row, "kind");
             const auto course_id = db::get<std::int64_t>(row, "course_id");
-            if (kind == "structure") {
-                tx.exec(ask_structure, course_id);
-                events::structure_sync_due e;
-                e.course_id = course_id;
-                e.term = lease->term;
-                events.push_back(events::wrap(service, e));
-                ++out.structures_due;
-            }
-            else if (kind == "sweep") {
-                const auto begun =
-                    tx.exec(begin_sweep, course_id, static_cast<std::int64_t>(settings_.sweep_every.count()));
-                if (begun.empty())
-                    continue;
-                const auto course = begun[0];
-                const int expected = expected_pages(db::get_optional<int>(course, "last_page"),
-                    db::get_optional<int>(course, "learners_count"), db::get<int>(course, "page_rows"));
-                const int pages = pages_at_start(expected, db::get<bool>(course, "last_sweep_good"));
-                const auto sweep_id = base::new_uuid();
-                if (db::get<bool>(course, "lacks_steps"))
-                    tx.exec(judge_anew, course_id);
-                tx.exec(drop_old_pages, course_id);
-                tx.exec(insert_sweep, sweep_id, course_id, lease->term, db::get<bool>(course, "is_first"),
-                    expected, pages);
-                tx.exec(insert_pages, sweep_id, 1, pages);
-                auto due = page_events(sweep_id, course_id, lease->term, 1, pages, {});
-                std::move(due.begin(), due.end(), std::back_inserter(events));
-                ++out.sweeps_begun;
-            }
+            if (kind == "structure")
+                run.ask_for_structure(course_id);
+            else if (kind == "sweep")
+                run.start_sweep(course_id);
             else if (kind == "page") {
                 const auto sweep_id = db::get<base::uuid>(row, "id");
-                const int page = db::get<int>(row, "page");
-                tx.exec(wake_page, sweep_id, page);
-                auto due = page_events(sweep_id, course_id, lease->term, page, page, {});
-                events.push_back(std::move(due.front()));
-                ++out.pages_again;
+                tx.exec(wake_page, sweep_id, db::get<int>(row, "page"));
+                run.ask_again(sweep_id, course_id, db::get<int>(row, "page"));
             }
-            else if (kind == "stuck") {
-                if (!outstanding)
-                    outstanding = db::get<int>(tx.exec(count_outstanding)[0], "pages");
-                const auto patience = stuck_after(*outstanding, settings_.requests_per_second);
-                if (std::chrono::seconds(db::get<int>(row, "page")) < patience)
-                    continue;
-                const auto sweep_id = db::get<base::uuid>(row, "id");
-                bool failed = false;
-                std::vector<int> pages;
-                for (const auto& stuck : tx.exec(stuck_pages, sweep_id)) {
-                    failed |= !rest_after_failure(db::get<int>(stuck, "failures"));
-                    pages.push_back(db::get<int>(stuck, "page"));
-                }
-                tx.exec(adopt_sweep, sweep_id,
-                    lease->term); // messages of an earlier leader are void from here on
-                if (failed) {
-                    end(tx, sweep_id, "failed", nullptr);
-                    continue;
-                }
-                for (const int page : pages) {
-                    auto due = page_events(sweep_id, course_id, lease->term, page, page, {});
-                    events.push_back(std::move(due.front()));
-                    ++out.pages_again;
-                }
-            }
-            else {
-                const auto request_id = db::get<base::uuid>(row, "id");
-                const std::string detail = "nobody answered the request within a quarter of an hour";
-                for (const auto& request : tx.exec(give_up_request, request_id, detail)) {
-                    events::sync_completed e;
-                    e.request_id = request_id;
-                    e.course_id = course_id;
-                    e.stepik_user_id = db::get<std::int64_t>(request, "stepik_user_id");
-                    e.outcome = "failed";
-                    e.detail = detail;
-                    e.checked_at = db::get<base::time_point>(request, "finished_at");
-                    events.push_back(events::wrap(service, e));
-                    ++out.requests_given_up;
-                }
-            }
+            else if (kind == "stuck")
+                run.rescue_sweep(row, course_id);
+            else
+                run.fail_request(row, course_id);
         }
-        if (!events.empty())
-            outbox::add_envelopes(tx, events);
-        return out;
+        if (!run.news.empty())
+            outbox::add_envelopes(tx, run.news);
+        run.out.leads = true;
+        run.out.term = lease->term;
+        return run.out;
     };
     co_return co_await pool_.transact(body);
 }

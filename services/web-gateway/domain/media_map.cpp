@@ -26,6 +26,35 @@ bool is_single(const media_world& world, const std::string& code)
     return kind != world.kinds.end() && kind->second == "single";
 }
 
+media_row_plan refuse(refusal kind, std::string_view s, std::string message, std::string field)
+{
+    media_row_plan out;
+    out.outcome = media_outcome::refused;
+    out.reason.emplace(kind, s, std::move(message), std::move(field));
+    return out;
+}
+
+void note_changes(
+    const std::map<place, media_part>& before, const std::map<place, media_part>& after, media_plan& plan)
+{
+    std::set<std::int64_t> changed;
+    for (const auto& [p, m] : before) {
+        const auto now = after.find(p);
+        if (now != after.end() && now->second == m)
+            continue;
+        plan.to_remove.push_back(m);
+        changed.insert(m.lesson_id);
+    }
+    for (const auto& [p, m] : after) {
+        const auto then = before.find(p);
+        if (then != before.end() && then->second == m)
+            continue;
+        plan.to_write.push_back(m);
+        changed.insert(m.lesson_id);
+    }
+    plan.changed_lessons.assign(changed.begin(), changed.end());
+}
+
 } // namespace
 
 std::string_view to_string(media_outcome o)
@@ -71,19 +100,11 @@ media_plan plan_media(const media_world& world, const std::vector<media_part>& r
     };
     for (const auto& m : world.existing) {
         before.emplace(place{m.lesson_id, m.part}, m);
-        const bool replaced =
-            whole_course || named.contains({m.lesson_id, m.part}) || whole_lesson == m.lesson_id;
-        if (!replaced)
-            take_in(m);
+        if (!whole_course && !named.contains({m.lesson_id, m.part}) && whole_lesson != m.lesson_id)
+            take_in(m); // no row replaces it
     }
 
     media_plan plan;
-    const auto refuse = [](refusal kind, std::string_view s, std::string message, std::string field) {
-        media_row_plan out;
-        out.outcome = media_outcome::refused;
-        out.reason.emplace(kind, s, std::move(message), std::move(field));
-        return out;
-    };
     for (const auto& r : rows) {
         const place p{r.lesson_id, r.part};
         const auto known = lessons.find(r.lesson_id);
@@ -96,14 +117,11 @@ media_plan plan_media(const media_world& world, const std::vector<media_part>& r
             plan.rows.emplace_back();
             continue;
         }
-        if (known == lessons.end()) {
+        if (known == lessons.end() || known->second->vanished) {
+            const auto id = std::to_string(r.lesson_id);
             plan.rows.push_back(refuse(refusal::not_found, slug::lesson_not_found,
-                "The course has no lesson " + std::to_string(r.lesson_id) + ".", "lesson_id"));
-            continue;
-        }
-        if (known->second->vanished) {
-            plan.rows.push_back(refuse(refusal::not_found, slug::lesson_not_found,
-                "Lesson " + std::to_string(r.lesson_id) + " is no longer in the course on Stepik.",
+                known == lessons.end() ? "The course has no lesson " + id + "."
+                                       : "Lesson " + id + " is no longer in the course on Stepik.",
                 "lesson_id"));
             continue;
         }
@@ -121,8 +139,7 @@ media_plan plan_media(const media_world& world, const std::vector<media_part>& r
             continue;
         }
         if (const auto code = effective(world, r); code && is_single(world, *code)) {
-            auto& holding = holders[*code];
-            if (!holding.empty() && !holding.contains(r.lesson_id)) {
+            if (const auto& holding = holders[*code]; !holding.empty() && !holding.contains(r.lesson_id)) {
                 plan.rows.push_back(refuse(refusal::conflict, slug::single_subscription,
                     "Subscription " + *code + " is marked as single and already holds lesson " +
                         std::to_string(*holding.begin()) + ".",
@@ -131,30 +148,12 @@ media_plan plan_media(const media_world& world, const std::vector<media_part>& r
             }
         }
         take_in(r);
-        media_row_plan row;
-        if (const auto old = before.find(p); old == before.end())
-            row.outcome = media_outcome::added;
-        else
-            row.outcome = old->second == r ? media_outcome::unchanged : media_outcome::changed;
-        plan.rows.push_back(std::move(row));
+        plan.rows.emplace_back().outcome = stays == before.end() ? media_outcome::added
+                                           : stays->second == r  ? media_outcome::unchanged
+                                                                 : media_outcome::changed;
     }
 
-    std::set<std::int64_t> changed;
-    for (const auto& [p, m] : before) {
-        const auto now = after.find(p);
-        if (now != after.end() && now->second == m)
-            continue;
-        plan.to_remove.push_back(m);
-        changed.insert(m.lesson_id);
-    }
-    for (const auto& [p, m] : after) {
-        const auto then = before.find(p);
-        if (then != before.end() && then->second == m)
-            continue;
-        plan.to_write.push_back(m);
-        changed.insert(m.lesson_id);
-    }
-    plan.changed_lessons.assign(changed.begin(), changed.end());
+    note_changes(before, after, plan);
     return plan;
 }
 

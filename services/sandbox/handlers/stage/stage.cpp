@@ -185,6 +185,60 @@ async::task<http::response> stage::play(target t, http::request& r, handler a)
         [a = std::move(a)](response_notes& about) -> async::task<http::response> { co_return a(about); });
 }
 
+namespace {
+
+// Makes of an answer what the fault leaves of it.
+void spoil(target t, const fault_rule& f, http::response& out, response_notes& about)
+{
+    switch (f.kind) {
+    case fault_kind::latency:
+        break; // decide() adds latency up apart
+    case fault_kind::status_401:
+        out = refusal(t, 401, 0);
+        break;
+    case fault_kind::status_403:
+        out = refusal(t, 403, 0);
+        break;
+    case fault_kind::status_404:
+        out = refusal(t, 404, 0);
+        break;
+    case fault_kind::status_429:
+        out = refusal(t, 429, f.retry_after);
+        break;
+    case fault_kind::status_500:
+        out = refusal(t, 500, 0);
+        break;
+    case fault_kind::bad_gateway_html:
+        out = proxy_page(502, "502 Bad Gateway");
+        break;
+    case fault_kind::timeout_before:
+    case fault_kind::timeout_after:
+    case fault_kind::drop:
+    case fault_kind::drop_after:
+        out = cut(http::abort_kind::before_head);
+        break;
+    case fault_kind::truncated:
+        out.abort = http::abort_kind::truncated;
+        break;
+    case fault_kind::failed_200:
+        about.failed = true;
+        out = failed_200(f.message.value_or("Temporary error"));
+        break;
+    case fault_kind::empty_body:
+        out = json_text(200, "");
+        break;
+    case fault_kind::notice_doubled: // of notices, which pass elsewhere
+    case fault_kind::notice_delayed:
+    case fault_kind::notice_lost:
+    case fault_kind::notice_forged:
+    case fault_kind::notice_truncated:
+    case fault_kind::notice_reordered:
+        break;
+    }
+}
+
+} // namespace
+
 async::task<http::response> stage::play_slowly(target t, http::request& r, slow_handler a)
 {
     const auto self = impl_; // the server may end calls after we are gone
@@ -226,57 +280,12 @@ async::task<http::response> stage::play_slowly(target t, http::request& r, slow_
 
     if (fault && !stopped) {
         entry.fault = to_string(fault->kind);
-        switch (fault->kind) {
-        case fault_kind::latency:
-            break; // decide() adds latency up apart
-        case fault_kind::status_401:
-            out = refusal(t, 401, 0);
-            break;
-        case fault_kind::status_403:
-            out = refusal(t, 403, 0);
-            break;
-        case fault_kind::status_404:
-            out = refusal(t, 404, 0);
-            break;
-        case fault_kind::status_429:
-            out = refusal(t, 429, fault->retry_after);
-            break;
-        case fault_kind::status_500:
-            out = refusal(t, 500, 0);
-            break;
-        case fault_kind::bad_gateway_html:
-            out = proxy_page(502, "502 Bad Gateway");
-            break;
-        case fault_kind::timeout_before:
-        case fault_kind::timeout_after: {
+        if (fault->kind == fault_kind::timeout_before || fault->kind == fault_kind::timeout_after) {
             const auto silence = std::chrono::milliseconds(fault->millis.value_or(default_timeout_ms));
             const auto ended = co_await self->waiting.wait(silence);
             static_cast<void>(ended); // there is no answer either way
-            out = cut(http::abort_kind::before_head);
-            break;
         }
-        case fault_kind::drop:
-        case fault_kind::drop_after:
-            out = cut(http::abort_kind::before_head);
-            break;
-        case fault_kind::truncated:
-            out.abort = http::abort_kind::truncated;
-            break;
-        case fault_kind::failed_200:
-            about.failed = true;
-            out = failed_200(fault->message.value_or("Temporary error"));
-            break;
-        case fault_kind::empty_body:
-            out = json_text(200, "");
-            break;
-        case fault_kind::notice_doubled: // of notices, which pass elsewhere
-        case fault_kind::notice_delayed:
-        case fault_kind::notice_lost:
-        case fault_kind::notice_forged:
-        case fault_kind::notice_truncated:
-        case fault_kind::notice_reordered:
-            break;
-        }
+        spoil(t, *fault, out, about);
     }
     else if (!stopped) {
         entry.detail = about.detail;

@@ -107,6 +107,19 @@ std::string in_words(const media_world& world, const media_part& m)
     return out;
 }
 
+nlohmann::json warnings_of_exposure(const page_words& words, const media_view& v, const planned& p)
+{
+    auto out = nlohmann::json::array();
+    for (const auto& u : exposed_by(v.world, p.plan))
+        out.push_back({{"sentence",
+            words.plural(say("{n} lesson will share the subscription {code}: whoever has passed "
+                             "one opens the others at Boomstream, too."),
+                say("{n} lessons will share the subscription {code}: whoever has passed one "
+                    "opens the others at Boomstream, too."),
+                u.exposed_lessons, {{"code", u.code}})}});
+    return out;
+}
+
 http::response show_difference(gateway& g, const visitor& who, const media_view& v, const std::string& text,
     const media_table& table, const planned& p, const looked_into& at_boomstream)
 {
@@ -169,14 +182,7 @@ http::response show_difference(gateway& g, const visitor& who, const media_view&
         say("The table does not name {n} videos that the map has."), gone);
     data["may_add"] = p.may_add && gone > 0;
     data["not_added"] = p.not_added.empty() ? std::string() : said_in(g.pages, who.language, p.not_added);
-    data["exposing"] = nlohmann::json::array();
-    for (const auto& u : exposed_by(v.world, p.plan))
-        data["exposing"].push_back({{"sentence",
-            words.plural(say("{n} lesson will share the subscription {code}: whoever has passed "
-                             "one opens the others at Boomstream, too."),
-                say("{n} lessons will share the subscription {code}: whoever has passed one "
-                    "opens the others at Boomstream, too."),
-                u.exposed_lessons, {{"code", u.code}})}});
+    data["exposing"] = warnings_of_exposure(words, v, p);
     std::string unused;
     for (const auto& column : table.unused)
         unused += (unused.empty() ? "" : ", ") + column;
