@@ -3,9 +3,9 @@
 #include "clients/stars.hpp"
 #include "clients/transfer.hpp"
 #include "clients/yookassa.hpp"
-#include "handlers/desk.hpp"
-#include "handlers/keeping.hpp"
+#include "handlers/context.hpp"
 #include "handlers/on_stars.hpp"
+#include "handlers/timers.hpp"
 
 #include "coursegate/runtime/slice_daemon.hpp"
 #include "coursegate/site/inner_server.hpp"
@@ -31,7 +31,7 @@ try {
         }};
     auto& db = daemon.database();
     const auto ex = daemon.executor();
-    keep_orders(daemon, years);
+    start_timers(daemon, years);
 
     http::client web{ex};
     providers all;
@@ -39,19 +39,19 @@ try {
     all.push_back(std::make_unique<crypto_pay>(web, crypto_pay_at));
     all.push_back(std::make_unique<stars>(db));
     all.push_back(std::make_unique<transfer>());
-    cashier money{ex, db, daemon.keys(), std::move(all), site_url};
+    payment_worker money{ex, db, daemon.keys(), std::move(all), site_url};
 
     auto& heard = daemon.subscriptions();
     heard.on<events::stars_paid>("billing.stars", "billing.on_stars_paid", on_stars_paid{db});
     heard.on<events::stars_answered>("billing.stars", "billing.on_stars_answered", on_stars_answered{db});
 
-    const site::pages words;
-    const desk d{db, daemon.keys(), words, money, site_url};
+    const site::pages pages;
+    const context d{db, daemon.keys(), pages, money, site_url};
     std::vector<site::inner_route> routes;
     for (auto* const table : {buyer_pages, seller_pages, billing_api, provider_notices})
         for (auto& route : table(d))
             routes.push_back(std::move(route));
-    site::inner_server server{daemon, inner, words, std::move(routes)};
+    site::inner_server server{daemon, inner, pages, std::move(routes)};
     return daemon.run({money}, {server});
 }
 catch (const std::exception& e) {

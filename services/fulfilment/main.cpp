@@ -1,5 +1,5 @@
 // fulfilment: packages that contain work. Keeps the quota, and hands tasks out. Wiring only.
-#include "handlers/desk.hpp"
+#include "handlers/context.hpp"
 #include "handlers/on_account_linked.hpp"
 #include "storage/lease_ends.hpp"
 
@@ -24,13 +24,13 @@ try {
     daemon.subscriptions().on<events::account_linked>(
         "fulfilment.accounts", "fulfilment.on_account_linked", on_account_linked{db});
 
-    foreman work{daemon.executor(), db};
+    task_queue work{daemon.executor(), db};
     db::listener calls{daemon.executor(), daemon.configuration().database};
     calls.on(std::string(work_channel), [&work] { work.wake(); });
 
-    const site::pages words;
-    const desk d{db, daemon.keys(), words, work, site_url};
-    site::inner_server server{daemon, inner, words, routes(d)};
+    const site::pages pages;
+    const context d{db, daemon.keys(), pages, work, site_url};
+    site::inner_server server{daemon, inner, pages, routes(d)};
     daemon.every(std::chrono::hours(1), "joined",
         [&db]() -> async::task<void> { co_await db.transact(follow_joined); });
     daemon.every(std::chrono::hours(1), "old-files",

@@ -20,13 +20,13 @@ try {
     daemon.subscriptions().on<events::account_linked>(
         "guest-list.accounts", "guest_list.on_account_linked", on_account_linked{db});
 
-    const site::pages words;
-    auto routes = guest_pages(db, words);
-    for (auto& route : invitation_pages(db, words))
+    const site::pages pages;
+    auto routes = guest_pages(db, pages);
+    for (auto& route : invitation_pages(db, pages))
         routes.push_back(std::move(route));
     for (auto& route : guests_api(db, daemon.keys()))
         routes.push_back(std::move(route));
-    site::inner_server server{daemon, inner, words, std::move(routes)};
+    site::inner_server server{daemon, inner, pages, std::move(routes)};
 
     daemon.every(std::chrono::hours(1), "forget", [&db]() -> async::task<void> {
         auto body = [](db::transaction& tx) { forget_who_left(tx); };

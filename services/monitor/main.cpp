@@ -14,20 +14,21 @@ try {
     using namespace std::chrono_literals;
 
     site::inner_settings inner;
-    canary_settings bird;
+    canary_settings canary_config;
     std::chrono::seconds target{0};
     collector traces;
     runtime::slice_daemon daemon{argc, argv, "monitor",
         "Watches whether anything gets lost, a student's way works, and videos open in time.",
         [&](runtime::environment& env) {
             inner = site::read_inner_settings(env);
-            bird.gateway_url = env.url("GATEWAY_URL", "where web-gateway's API is", "http://127.0.0.1:8080");
-            bird.student = env.text("CANARY_STUDENT",
+            canary_config.gateway_url =
+                env.url("GATEWAY_URL", "where web-gateway's API is", "http://127.0.0.1:8080");
+            canary_config.student = env.text("CANARY_STUDENT",
                 "e-mail of a reserved account that tries the way from Stepik to an open video; empty: none",
                 "");
-            bird.every =
+            canary_config.every =
                 std::chrono::seconds(env.integer("CANARY_SECONDS", "how often it does", 1, 3600, 120));
-            bird.between_videos = std::chrono::seconds(env.integer("CANARY_VIDEO_SECONDS",
+            canary_config.between_videos = std::chrono::seconds(env.integer("CANARY_VIDEO_SECONDS",
                 "how often a video really opens to it: each time Boomstream gets a buyer, and loses it", 1,
                 86'400, 3600));
             target = std::chrono::seconds(env.integer("ACCESS_TARGET_SECONDS",
@@ -37,19 +38,19 @@ try {
             traces.headers = env.secret(
                 "OTEL_EXPORTER_OTLP_HEADERS", "headers that it wants: name=value, comma separated", false);
         }};
-    bird.token = inner.token;
+    canary_config.token = inner.token;
     auto& db = daemon.database();
     http::client web{daemon.executor()};
     async::workers threads{{"broker", 1, 4}};
 
-    part_watch judge{db, web, bird.gateway_url, target};
+    part_watch parts{db, web, canary_config.gateway_url, target};
     queue_watch queues{db, threads, daemon.configuration().broker};
-    canary student{db, web, bird};
-    daemon.every(2s, "event-log", [&] { return judge.follow(); });
+    canary student{db, web, canary_config};
+    daemon.every(2s, "event-log", [&] { return parts.follow(); });
     daemon.every(2s, "queues", [&] { return queues.look(); });
-    daemon.every(10s, "parts", [&] { return judge.look(); });
-    daemon.every(30s, "pace", [&] { return judge.measure(); });
-    daemon.every(bird.every, "canary", [&] { return student.walk(); });
+    daemon.every(10s, "parts", [&] { return parts.look(); });
+    daemon.every(30s, "pace", [&] { return parts.measure(); });
+    daemon.every(canary_config.every, "canary", [&] { return student.walk(); });
     daemon.every(1h, "forget", [&db]() -> async::task<void> { co_await db.transact(forget_old); });
     if (!traces.url.empty())
         daemon.every(5s, "traces", [&]() -> async::task<void> {
@@ -57,9 +58,9 @@ try {
                 more = co_await export_traces(db, web, traces);
         });
 
-    const site::pages words;
-    const desk d{db, words, queues, target, !bird.student.empty()};
-    site::inner_server server{daemon, inner, words, monitor_pages(d)};
+    const site::pages pages;
+    const context d{db, pages, queues, target, !canary_config.student.empty()};
+    site::inner_server server{daemon, inner, pages, monitor_pages(d)};
     return daemon.run({threads}, {server});
 }
 catch (const std::exception& e) {

@@ -6,7 +6,7 @@
 #include "handlers/on_structure_sync_due.hpp"
 #include "handlers/on_sweep_page_due.hpp"
 #include "handlers/on_sync_requested.hpp"
-#include "handlers/read_lookers.hpp"
+#include "handlers/read_active_students.hpp"
 #include "handlers/timers.hpp"
 #include "handlers/work.hpp"
 
@@ -56,8 +56,8 @@ try {
     work_brake brake{budget, sweeps};
     const timed ticks{sweeps, watch, people, students, emails};
     start_timers(daemon, ticks, cfg.sweep_every);
-    looker_store lookers{database};
-    read_lookers between_sweeps{stepik, budget, lookers, keys};
+    active_student_store active_students{database};
+    read_active_students between_sweeps{stepik, budget, active_students, keys};
     // Beside the timer: a slow answer of Stepik's is no reason for not being ready.
     daemon.every(std::chrono::seconds(1), "lookers", [&]() -> async::task<void> {
         daemon.background().spawn("stepik-sync.read_lookers", [&] { return between_sweeps(); });

@@ -2,7 +2,7 @@
 // event log. Wiring only.
 #include "config.hpp"
 #include "domain/rate_limiter.hpp"
-#include "handlers/boundary/crowd.hpp"
+#include "handlers/boundary/person_limits.hpp"
 #include "handlers/boundary/session_batch.hpp"
 #include "handlers/boundary/site.hpp"
 #include "handlers/catalog/course_checks.hpp"
@@ -15,8 +15,8 @@
 #include "handlers/operations/dead_letters.hpp"
 #include "handlers/operations/on_audit_noted.hpp"
 #include "handlers/operations/school.hpp"
-#include "handlers/people/found_people.hpp"
 #include "handlers/people/imports.hpp"
+#include "handlers/people/stepik_matches.hpp"
 #include "handlers/people/students.hpp"
 #include "handlers/sign_in/letters.hpp"
 #include "handlers/sign_in/own_passwords.hpp"
@@ -71,7 +71,7 @@ try {
     dead_letters letters{common.broker, looks};
     course_checks checks{web, cfg.stepik_url, cfg.boomstream_url};
     rate_limiter api_limits{cfg.api_requests_per_minute};
-    crowd people;
+    person_limits people;
     session_batch visitors{daemon.executor(), db};
     page_news news{daemon.executor(), db, feed, visitors.live, common.instance};
     listener.on(std::string(session_channel), [&news] { news.look_at_sessions(); });

@@ -27,14 +27,14 @@ try {
     auto& db = daemon.database();
     daemon.subscriptions().on<events::account_linked>(
         "webhook-sender.accounts", "webhook_sender.on_account_linked", on_account_linked{db});
-    const site::pages words;
-    const desk d{db, daemon.keys(), words, private_too};
+    const site::pages pages;
+    const context d{db, daemon.keys(), pages, private_too};
 
     sender sending{daemon.executor(), db, daemon.keys(), private_too};
     db::listener listener{daemon.executor(), daemon.configuration().database};
     listener.on(std::string(log_channel), [&sending] { sending.wake(); });
     listener.on(std::string(due_channel), [&sending] { sending.wake(); });
-    site::inner_server server{daemon, inner, words, routes(d)};
+    site::inner_server server{daemon, inner, pages, routes(d)};
 
     daemon.every(std::chrono::hours(1), "purge", [&db] { return purge(db); });
     return daemon.run({listener, sending}, {server});

@@ -5,9 +5,9 @@
 
 namespace coursegate::webhook_sender {
 
-std::vector<site::inner_route> routes(const desk& d)
+std::vector<site::inner_route> routes(const context& d)
 {
-    using use = async::task<http::response> (*)(const desk&, http::request&, const visitor&);
+    using use = async::task<http::response> (*)(const context&, http::request&, const visitor&);
     const auto to = [&d](use u) {
         return [&d, u](http::request& request, const visitor& who) { return u(d, request, who); };
     };

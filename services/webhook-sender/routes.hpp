@@ -1,7 +1,7 @@
 // Start here: what people and programs reach through web-gateway, a line for each route of slice.json.
 #pragma once
 
-#include "handlers/desk.hpp"
+#include "handlers/context.hpp"
 
 #include "coursegate/site/inner_server.hpp"
 
@@ -9,6 +9,6 @@
 
 namespace coursegate::webhook_sender {
 
-std::vector<site::inner_route> routes(const desk& d); // `d` outlives them
+std::vector<site::inner_route> routes(const context& d); // `d` outlives them
 
 } // namespace coursegate::webhook_sender

@@ -229,7 +229,7 @@ constexpr db::statement look_inside{"bench.look_inside", "select exists (select 
 async::task<bool> outbox_is_empty(db::pool& pool)
 {
     const auto look = [](db::transaction& tx) { return !db::get<bool>(tx.exec(look_inside)[0], "any"); };
-    co_return co_await pool.glance(look);
+    co_return co_await pool.read_once(look);
 }
 
 // What PostgreSQL did beside the work since the server began: a slow round may be its.
@@ -277,7 +277,7 @@ our_figures run_relay(const amqp::settings& s, const amqp::topology& t, const db
                 co_await pool.transact([&](db::transaction& tx) { outbox::add_envelopes(tx, slice); });
             }
             outbox::relay relay{loop.get_executor(), pool, noting};
-            const auto before = co_await pool.glance(chores);
+            const auto before = co_await pool.read_once(chores);
             const auto start = clock_type::now();
             co_await relay.start();
             // Nobody looks into the table while it is worked on: counting it 50 times a second costs what the relay lacks.
@@ -290,7 +290,7 @@ our_figures run_relay(const amqp::settings& s, const amqp::topology& t, const db
             }
             const auto took = seconds_since(start);
             out.relay_rate = static_cast<double>(envelopes.size()) / took;
-            const auto after = co_await pool.glance(chores);
+            const auto after = co_await pool.read_once(chores);
             out.relay_trace = fmt::format(
                 "relay {:.2f} s, {:.2f} of them with something at the broker (a batch at most {:.2f}); checkpoints {}, vacuums {}",
                 took, noting.busy, noting.longest, after.first - before.first, after.second - before.second);

@@ -1,7 +1,7 @@
 // A shop without pages, for what a purchase costs:  bench_purchases PORT PRODUCT CODE
 // GET /buy: somebody new orders the product by the promo code, by a provider that has the money at once. DATABASE_URL: billing's own.
 #include "clients/provider.hpp"
-#include "handlers/cashier.hpp"
+#include "handlers/payment_worker.hpp"
 #include "storage/orders.hpp"
 
 #include "coursegate/base/encoding.hpp"
@@ -59,7 +59,7 @@ public:
 struct open_shop
 {
     db::pool& database;
-    cashier& money;
+    payment_worker& money;
     const base::uuid product;
     const std::string code;
 
@@ -95,7 +95,7 @@ int main(int argc, char** argv)
     const base::keyring keys(base::secret(base::to_base64(std::string(32, 'k'))));
     providers all;
     all.push_back(std::make_unique<paid_at_once>());
-    cashier money(loop.get_executor(), db, keys, std::move(all), "");
+    payment_worker money(loop.get_executor(), db, keys, std::move(all), "");
 
     http::server_settings settings;
     settings.port = std::atoi(argv[1]);

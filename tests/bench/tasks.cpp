@@ -1,6 +1,6 @@
 // Work without pages, for what a task costs:  bench_tasks PORT PACKAGE BUYERS
 // GET /unit: the next of BUYERS uses a unit. GET /work: a worker leases a task and reports its result. DATABASE_URL: fulfilment's own.
-#include "handlers/foreman.hpp"
+#include "handlers/task_queue.hpp"
 #include "storage/units.hpp"
 
 #include "coursegate/http/server.hpp"
@@ -35,7 +35,7 @@ struct counter_of_units
         unit_wish wish;
         wish.task_id = base::new_uuid();
         wish.package_id = package;
-        site::act by;
+        site::actor by;
         by.who = "user/bench";
         auto body = [&](db::transaction& tx) { return use_unit(tx, by, who, wish); };
         const auto used = co_await db.transact(body);
@@ -47,7 +47,7 @@ struct counter_of_units
 
 struct bench_of_workers
 {
-    foreman& work;
+    task_queue& work;
     std::vector<base::uuid> workers;
     std::size_t next = 0;
 
@@ -83,7 +83,7 @@ int main(int argc, char** argv)
     there.url = base::secret(std::getenv("DATABASE_URL"));
     there.search_path = "fulfilment";
     db::pool db(loop.get_executor(), there);
-    foreman work(loop.get_executor(), db);
+    task_queue work(loop.get_executor(), db);
     counter_of_units units{db, base::parse_uuid(argv[2]).value(), std::atoi(argv[3])};
     bench_of_workers workers{work, {}};
     for (int i = 0; i < 20; ++i)

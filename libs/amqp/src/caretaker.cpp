@@ -1,10 +1,10 @@
 #include "coursegate/amqp/caretaker.hpp"
 
-#include "copies.hpp"
 #include "coursegate/amqp/inspect.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "declare.hpp"
 #include "names.hpp"
+#include "retry_copies.hpp"
 
 #include <algorithm>
 #include <set>

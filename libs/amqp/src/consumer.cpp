@@ -1,9 +1,9 @@
 #include "coursegate/amqp/consumer.hpp"
 
-#include "copies.hpp"
 #include "intake.hpp"
 #include "names.hpp"
 #include "pause.hpp"
+#include "retry_copies.hpp"
 
 #include "coursegate/amqp/dead_letters.hpp"
 #include "coursegate/async/gate.hpp"

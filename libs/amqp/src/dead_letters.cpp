@@ -1,8 +1,8 @@
 #include "coursegate/amqp/dead_letters.hpp"
 
-#include "copies.hpp"
 #include "names.hpp"
-#include "sorting.hpp"
+#include "queue_scan.hpp"
+#include "retry_copies.hpp"
 
 #include <thread>
 #include <utility>

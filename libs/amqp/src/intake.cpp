@@ -1,8 +1,8 @@
 #include "intake.hpp"
 
-#include "copies.hpp"
 #include "declare.hpp"
 #include "names.hpp"
+#include "retry_copies.hpp"
 
 #include "coursegate/events/envelope.hpp"
 #include "coursegate/log/log.hpp"

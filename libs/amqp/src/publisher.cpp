@@ -1,8 +1,8 @@
 #include "coursegate/amqp/publisher.hpp"
 
-#include "copies.hpp"
 #include "declare.hpp"
 #include "names.hpp"
+#include "retry_copies.hpp"
 #include "window.hpp"
 #include "worker.hpp"
 

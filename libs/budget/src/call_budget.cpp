@@ -297,7 +297,7 @@ async::task<bool> call_budget::is_spare() const
         const auto rows = tx.exec(look_for_spare, self->options.provider, self->options.per_second);
         return db::get<bool>(rows[0], "spare");
     };
-    co_return co_await self->pool.glance(body);
+    co_return co_await self->pool.read_once(body);
 }
 
 void call_budget::refuse(std::chrono::milliseconds grace)

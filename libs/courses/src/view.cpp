@@ -74,7 +74,7 @@ student_view read_view(db::transaction& tx, const base::uuid& user_id)
 async::task<student_view> look_at_courses(db::pool& db, const base::uuid& user_id)
 {
     auto at_once = [&](db::transaction& tx) { return facts_of_student(tx, user_id, true); };
-    auto seen = co_await db.glance(at_once);
+    auto seen = co_await db.read_once(at_once);
     if (seen)
         co_return view_of(user_id, std::move(*seen));
     // A check that is over and results from before it would not fit together.
@@ -96,7 +96,7 @@ shared_look::shared_look(async::executor ex, db::pool& db, std::size_t in_a_stat
                        for (const auto& one : all)
                            ids.push_back(one->user_id);
                        auto look = [&ids](db::transaction& tx) { return facts_of_students(tx, ids); };
-                       auto seen = co_await db_.glance(look);
+                       auto seen = co_await db_.read_once(look);
                        // Who asked twice at once, by two chats, looks alone the second time.
                        for (const auto& one : all)
                            one->seen = std::exchange(seen[one->user_id], std::nullopt);

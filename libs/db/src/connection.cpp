@@ -361,7 +361,7 @@ afterwards connection::transact(
         std::string what;
         try {
             afterwards then;
-            if (mode == commit_mode::by_itself || mode == commit_mode::glance)
+            if (mode == commit_mode::by_itself || mode == commit_mode::read_once)
                 alone(body, mode, then);
             else
                 once(body, mode, then);

@@ -373,7 +373,7 @@ TEST_CASE("a connection lost under a statement alone is in doubt; one that had d
     stop(f.loop, pool);
 }
 
-TEST_CASE("a glance looks again when its connection is gone; what it keeps stays with the pool")
+TEST_CASE("read_once reads again when its connection is gone; what it keeps stays with the pool")
 {
     fixture f(1);
     testkit::tcp_proxy between(f.empty.url());
@@ -383,10 +383,10 @@ TEST_CASE("a glance looks again when its connection is gone; what it keeps stays
         ++tx.kept<std::atomic<int>>();
         return db::get<int>(tx.exec(count_items)[0], "n");
     };
-    const auto glance = [&] { return testkit::run(f.loop, [&] { return pool.glance(look); }); };
-    CHECK(glance() == 0);
+    const auto read_once = [&] { return testkit::run(f.loop, [&] { return pool.read_once(look); }); };
+    CHECK(read_once() == 0);
     between.cut();
-    CHECK(glance() == 0);
+    CHECK(read_once() == 0);
     const auto looks = [](db::transaction& tx) { return tx.kept<std::atomic<int>>().load(); };
     CHECK(testkit::run(f.loop, [&] { return pool.transact(looks); }) >= 2); // the same one for all
     stop(f.loop, pool);

@@ -390,7 +390,7 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
                 const auto row = tx.exec(look)[0];
                 return std::pair(db::get<double>(row, "oldest"), db::get<std::int64_t>(row, "waiting"));
             };
-            const auto [oldest, rows] = co_await pool.glance(look_inside);
+            const auto [oldest, rows] = co_await pool.read_once(look_inside);
             oldest_seconds.set(oldest);
             waiting.set(static_cast<double>(rows));
             const std::lock_guard lock(mutex);

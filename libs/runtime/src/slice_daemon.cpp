@@ -2,7 +2,7 @@
 
 #include "coursegate/amqp/consumer.hpp"
 #include "coursegate/amqp/publisher.hpp"
-#include "coursegate/async/together.hpp"
+#include "coursegate/async/batcher.hpp"
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/outbox/relay.hpp"
@@ -87,7 +87,7 @@ struct slice_daemon::parts
     amqp::publisher publisher;
     outbox::relay relay;
     events::subscriptions subscriptions;
-    async::together<handled_message> notes;
+    async::batcher<handled_message> notes;
     std::optional<amqp::consumer> consumer;
 };
 

@@ -22,7 +22,7 @@ std::optional<std::string> unless_empty(const std::string& text)
 
 } // namespace
 
-void write_audit(db::transaction& tx, std::string_view service, const act& by, std::string_view what,
+void write_audit(db::transaction& tx, std::string_view service, const actor& by, std::string_view what,
     const std::string& target, const nlohmann::json& before, const nlohmann::json& after)
 {
     events::audit_noted e;
@@ -41,7 +41,7 @@ void write_audit(db::transaction& tx, std::string_view service, const act& by, s
     outbox::add(tx, service, e, cause_of(by));
 }
 
-events::cause cause_of(const act& by)
+events::cause cause_of(const actor& by)
 {
     events::cause out;
     out.correlation_id = by.request_id;

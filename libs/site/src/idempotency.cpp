@@ -79,7 +79,7 @@ kept_response once(db::transaction& tx, const base::keyring& keys, const std::op
     return out;
 }
 
-std::optional<idempotent_call> idempotent_call_of(const http::request& request, const act& by)
+std::optional<idempotent_call> idempotent_call_of(const http::request& request, const actor& by)
 {
     const auto key = request.headers.get("Idempotency-Key");
     if (!key || request.method == "GET" || request.method == "HEAD")
@@ -113,7 +113,7 @@ http::response answer_of(const kept_response& r)
 }
 
 async::task<http::response> write(db::pool& db, const base::keyring& keys, const http::request& request,
-    const act& by, std::function<kept_response(db::transaction&)> work)
+    const actor& by, std::function<kept_response(db::transaction&)> work)
 {
     const auto once_only = idempotent_call_of(request, by);
     auto body = [&](db::transaction& tx) {

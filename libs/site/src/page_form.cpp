@@ -45,7 +45,7 @@ form sent_form(const http::request& request, const form::limits& most)
     return out;
 }
 
-act explained_act(const visitor& who, const http::request& request, form& f)
+actor explained_actor(const visitor& who, const http::request& request, form& f)
 {
     auto out = who.acting(request);
     out.why = checked_line(f.text("reason"), "reason", 500, 1);

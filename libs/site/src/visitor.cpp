@@ -23,9 +23,9 @@ std::string visitor::name() const
     return program.empty() ? "user/" + base::to_string(user_id) : program;
 }
 
-act visitor::acting(const http::request& request) const
+actor visitor::acting(const http::request& request) const
 {
-    act out;
+    actor out;
     out.who = name();
     out.request_id = request.request_id;
     out.traceparent = request.traceparent;

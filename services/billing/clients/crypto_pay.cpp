@@ -2,7 +2,7 @@
 
 #include "clients/fields.hpp"
 #include "clients/receipts.hpp"
-#include "domain/written.hpp"
+#include "domain/input_checks.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/error.hpp"

@@ -3,7 +3,7 @@
 
 #include "clients/fields.hpp"
 #include "clients/provider.hpp"
-#include "domain/written.hpp"
+#include "domain/input_checks.hpp"
 
 #include "coursegate/texts/catalogue.hpp"
 

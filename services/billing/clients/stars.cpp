@@ -1,7 +1,7 @@
 #include "clients/stars.hpp"
 
 #include "clients/receipts.hpp"
-#include "domain/written.hpp"
+#include "domain/input_checks.hpp"
 #include "storage/star_charges.hpp"
 
 #include "coursegate/async/task.hpp"
@@ -67,7 +67,7 @@ async::task<void> stars::check(const provider_account& a)
     using texts::say;
     must_say_who_issues_receipts(a);
     const auto body = [&](db::transaction& tx) { return own_bot(tx, a.seller_id); };
-    const auto bot = co_await db_.glance(body);
+    const auto bot = co_await db_.read_once(body);
     if (!bot)
         throw wrong("provider",
             say("Stars need a bot of your own: one that speaks of your courses, and of no other seller's."));
@@ -134,7 +134,7 @@ async::task<listed_page> stars::list(
     const auto body = [&](db::transaction& tx) {
         return star_charges(tx, a.account_id, since, skip, charges_in_a_page);
     };
-    const auto charges = co_await db_.glance(body);
+    const auto charges = co_await db_.read_once(body);
     listed_page out;
     for (const auto& c : charges) {
         const money amount{c.stars, currency::stars};

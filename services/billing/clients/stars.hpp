@@ -8,7 +8,7 @@
 
 namespace coursegate::billing {
 
-// A crash before the event is committed: nothing was wanted yet, and the cashier asks again. After it: the bot does it, once.
+// A crash before the event is committed: nothing was wanted yet, and the payment worker asks again. After it: the bot does it, once.
 class stars final : public provider
 {
 public:

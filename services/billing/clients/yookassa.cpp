@@ -1,7 +1,7 @@
 #include "clients/yookassa.hpp"
 
 #include "clients/fields.hpp"
-#include "domain/written.hpp"
+#include "domain/input_checks.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/error.hpp"

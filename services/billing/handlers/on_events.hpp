@@ -2,9 +2,9 @@
 #pragma once
 
 #include "events/order_paid.hpp"
+#include "storage/order_cleanup.hpp"
 #include "storage/rights.hpp"
 #include "storage/sale_notices.hpp"
-#include "storage/upkeep.hpp"
 
 #include "coursegate/events/account_linked.hpp"
 #include "coursegate/events/course_structure_synced.hpp"

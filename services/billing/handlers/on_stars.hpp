@@ -1,4 +1,4 @@
-// What telegram-bot tells of Stars. Each is a hint: the payment is read again by the cashier, as after any provider's notice.
+// What telegram-bot tells of Stars. Each is a hint: the payment is read again by the payment worker, as after any provider's notice.
 #pragma once
 
 #include "storage/star_charges.hpp"

@@ -1,6 +1,6 @@
-// What providers tell of payments, at POST /billing/notices/{provider}/{token}. It is a hint, whoever sends it: the cashier reads the
+// What providers tell of payments, at POST /billing/notices/{provider}/{token}. It is a hint, whoever sends it: the payment worker reads the
 // payment itself before anything is credited.
-#include "handlers/desk.hpp"
+#include "handlers/context.hpp"
 #include "storage/payments.hpp"
 #include "storage/provider_accounts.hpp"
 
@@ -12,7 +12,7 @@ namespace coursegate::billing {
 namespace {
 
 // Answered once the hint is stored: a crash before that has the provider send it again. One that comes twice has the payment read twice.
-async::task<http::response> take_notice(const desk& d, http::request& request)
+async::task<http::response> take_notice(const context& d, http::request& request)
 {
     const auto name = request.path_parameters.at("provider");
     const auto token = request.path_parameters.at("secret_token");
@@ -36,7 +36,7 @@ async::task<http::response> take_notice(const desk& d, http::request& request)
 
 } // namespace
 
-std::vector<site::inner_route> provider_notices(const desk& d)
+std::vector<site::inner_route> provider_notices(const context& d)
 {
     return {{"POST", "/billing/notices/{provider}/{secret_token}",
         [&d](http::request& request, const visitor&) { return take_notice(d, request); }}};

@@ -1,5 +1,5 @@
+#include "domain/input_checks.hpp"
 #include "domain/price.hpp"
-#include "domain/written.hpp"
 #include "storage/account_rows.hpp"
 #include "storage/products.hpp"
 
@@ -117,7 +117,7 @@ std::optional<promo_code> find_code(db::transaction& tx, const base::uuid& selle
     return found.empty() ? std::nullopt : std::optional(read_code(found[0]));
 }
 
-void save_code(db::transaction& tx, const site::act& by, const promo_code& wish)
+void save_code(db::transaction& tx, const site::actor& by, const promo_code& wish)
 {
     tx.exec(lock_seller, wish.seller_id);
     const auto found = tx.exec(select_code, wish.code_id);

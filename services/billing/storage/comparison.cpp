@@ -146,10 +146,10 @@ void look_into_refund(db::transaction& tx, const provider_account& a, const list
 
 } // namespace
 
-void want_comparison(db::transaction& tx, const site::act& by, const base::uuid& seller_id)
+void want_comparison(db::transaction& tx, const site::actor& by, const base::uuid& seller_id)
 {
     tx.exec(hurry_comparison, seller_id);
-    tx.wake_after_commit(std::string(cashier_topic));
+    tx.wake_after_commit(std::string(payments_topic));
     site::write_audit(
         tx, service, by, "payment_account.compare", shown_at(tx, seller_id, "account"), nullptr, nullptr);
 }

@@ -95,13 +95,14 @@ void credit_as_there(db::transaction& tx, const pqxx::row& r, const difference& 
 }
 
 // It was sent back at the provider's own pages. What was bought stays open as long as a part of it is paid.
-void note_refund_made_there(db::transaction& tx, const site::act& by, const pqxx::row& r, const difference& d)
+void note_refund_made_there(
+    db::transaction& tx, const site::actor& by, const pqxx::row& r, const difference& d)
 {
     const auto o = locked_order(tx, d.order_id.value());
     const auto& back = d.theirs.value();
     const auto id = base::new_uuid();
     tx.exec(
-        insert_foreign_refund, id, db::get<base::uuid>(r, "payment_id"), back.parts, by.actor(), d.object_id);
+        insert_foreign_refund, id, db::get<base::uuid>(r, "payment_id"), back.parts, by.name(), d.object_id);
     const booked_order of{o.order_id, o.seller_id};
     if (o.state == order_state::paid || o.state == order_state::refunded)
         book(tx, of, d.provider, owed_again(id, back));
@@ -110,7 +111,7 @@ void note_refund_made_there(db::transaction& tx, const site::act& by, const pqxx
         take_back(tx, o.order_id, site::cause_of(by));
 }
 
-void apply(db::transaction& tx, const site::act& by, const pqxx::row& r, const difference& d, remedy how)
+void apply(db::transaction& tx, const site::actor& by, const pqxx::row& r, const difference& d, remedy how)
 {
     if (how == remedy::fine)
         return;
@@ -151,7 +152,8 @@ std::vector<difference> differences_of(db::transaction& tx, const base::uuid& se
     return out;
 }
 
-void settle_difference(db::transaction& tx, const site::act& by, const base::uuid& difference_id, remedy how)
+void settle_difference(
+    db::transaction& tx, const site::actor& by, const base::uuid& difference_id, remedy how)
 {
     const auto found = tx.exec(lock_difference, difference_id);
     if (found.empty())
@@ -161,7 +163,7 @@ void settle_difference(db::transaction& tx, const site::act& by, const base::uui
     if (std::find(d.remedies.begin(), d.remedies.end(), how) == d.remedies.end())
         throw site::refused(
             site::refusal::conflict, site::slug::invalid_value, "This can't be done about it.", "remedy");
-    tx.exec(update_settled, difference_id, by.actor(), to_string(how));
+    tx.exec(update_settled, difference_id, by.name(), to_string(how));
     apply(tx, by, found[0], d, how);
     const auto what = d.order_number ? "order/" + std::to_string(*d.order_number) : "account/" + d.provider;
     site::write_audit(tx, service, by, "difference.settle",

@@ -51,7 +51,8 @@ struct difference
 std::vector<difference> differences_of(db::transaction& tx, const base::uuid& seller_id); // the oldest first
 
 // Throws `refused`: not_found, conflict where it is settled or this can't be done.
-void settle_difference(db::transaction& tx, const site::act& by, const base::uuid& difference_id, remedy how);
+void settle_difference(
+    db::transaction& tx, const site::actor& by, const base::uuid& difference_id, remedy how);
 
 // Each once, however often it is found.
 struct found_difference
@@ -69,7 +70,7 @@ void add_difference(db::transaction& tx, const found_difference& f);
 // ---- The comparison ----
 
 // Compares all of a seller's accounts with the providers' lists now, and not only at night.
-void want_comparison(db::transaction& tx, const site::act& by, const base::uuid& seller_id);
+void want_comparison(db::transaction& tx, const site::actor& by, const base::uuid& seller_id);
 
 struct due_comparison
 {

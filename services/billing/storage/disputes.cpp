@@ -1,6 +1,6 @@
 #include "storage/disputes.hpp"
 
-#include "domain/written.hpp"
+#include "domain/input_checks.hpp"
 #include "storage/account_rows.hpp"
 #include "storage/ledger.hpp"
 #include "storage/order_rows.hpp"
@@ -51,7 +51,7 @@ dispute read_dispute(const pqxx::row& r)
 }
 
 void audit_dispute(
-    db::transaction& tx, const site::act& by, const char* what, const order& o, const dispute& d)
+    db::transaction& tx, const site::actor& by, const char* what, const order& o, const dispute& d)
 {
     site::write_audit(tx, service, by, what, shown_at(tx, o.seller_id, "order/" + std::to_string(o.number)),
         nullptr,
@@ -68,7 +68,7 @@ std::vector<dispute> disputes_of(db::transaction& tx, const base::uuid& order_id
     return out;
 }
 
-dispute open_dispute(db::transaction& tx, const site::act& by, const base::uuid& payment_id,
+dispute open_dispute(db::transaction& tx, const site::actor& by, const base::uuid& payment_id,
     const money& amount, const std::string& note)
 {
     using texts::say;
@@ -87,7 +87,7 @@ dispute open_dispute(db::transaction& tx, const site::act& by, const base::uuid&
     return out;
 }
 
-void close_dispute(db::transaction& tx, const site::act& by, const base::uuid& dispute_id, dispute_news how)
+void close_dispute(db::transaction& tx, const site::actor& by, const base::uuid& dispute_id, dispute_news how)
 {
     const auto found = tx.exec(select_dispute, dispute_id);
     if (found.empty())

@@ -29,10 +29,11 @@ struct dispute
 std::vector<dispute> disputes_of(db::transaction& tx, const base::uuid& order_id); // the newest first
 
 // Throws `refused` naming "amount" where that is more than is left of the payment; not_found.
-dispute open_dispute(db::transaction& tx, const site::act& by, const base::uuid& payment_id,
+dispute open_dispute(db::transaction& tx, const site::actor& by, const base::uuid& payment_id,
     const money& amount, const std::string& note);
 
 // Lost: the money is gone, and what was bought closes. Throws `refused`: not_found, conflict for one that is closed.
-void close_dispute(db::transaction& tx, const site::act& by, const base::uuid& dispute_id, dispute_news how);
+void close_dispute(
+    db::transaction& tx, const site::actor& by, const base::uuid& dispute_id, dispute_news how);
 
 } // namespace coursegate::billing

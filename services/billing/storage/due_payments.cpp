@@ -182,7 +182,7 @@ void note_answer(db::transaction& tx, const due_payment& p, const payment_answer
 void look_soon(db::transaction& tx, const base::uuid& payment_id)
 {
     tx.exec(hurry_payment, payment_id);
-    tx.wake_after_commit(std::string(cashier_topic));
+    tx.wake_after_commit(std::string(payments_topic));
 }
 
 void look_soon(db::transaction& tx, const base::uuid& account_id, const notice& n)
@@ -193,7 +193,7 @@ void look_soon(db::transaction& tx, const base::uuid& account_id, const notice& 
         tx.exec(hurry_object, account_id, n.object_id, payment_in(n.reference));
     else
         tx.exec(hurry_refunds, account_id, n.object_id);
-    tx.wake_after_commit(std::string(cashier_topic));
+    tx.wake_after_commit(std::string(payments_topic));
 }
 
 void credit_found(db::transaction& tx, const found_payment& f, const events::cause& because)

@@ -117,9 +117,9 @@ void take_back(db::transaction& tx, const base::uuid& order_id, const events::ca
 void tell_of_refund(db::transaction& tx, const base::uuid& refund_id, const events::cause& because = {});
 
 // Opens a product to somebody without money; `wish` needs no currency, code or price. Throws `refused` naming "product" or "user".
-order give(db::transaction& tx, const site::act& by, const order_wish& wish);
+order give(db::transaction& tx, const site::actor& by, const order_wish& wish);
 
 // One that is not paid yet: what had arrived for it goes back. Throws `refused` (not_found, conflict).
-void cancel(db::transaction& tx, const site::act& by, const base::uuid& order_id);
+void cancel(db::transaction& tx, const site::actor& by, const base::uuid& order_id);
 
 } // namespace coursegate::billing

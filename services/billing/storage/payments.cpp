@@ -1,6 +1,6 @@
 #include "storage/payments.hpp"
 
-#include "domain/written.hpp"
+#include "domain/input_checks.hpp"
 #include "storage/account_rows.hpp"
 #include "storage/ledger.hpp"
 #include "storage/order_rows.hpp"
@@ -145,7 +145,7 @@ std::vector<awaited_payment> awaited_by_hand(db::transaction& tx, const base::uu
 }
 
 void confirm_by_hand(
-    db::transaction& tx, const site::act& by, const base::uuid& payment_id, const money& arrived)
+    db::transaction& tx, const site::actor& by, const base::uuid& payment_id, const money& arrived)
 {
     const auto found = tx.exec(select_payment, payment_id);
     if (found.empty())

@@ -62,12 +62,12 @@ struct awaited_payment
 std::vector<awaited_payment> awaited_by_hand(db::transaction& tx, const base::uuid& seller_id);
 // So much has arrived, which may be less or more than was asked for. Throws `refused` naming "amount", or not_found.
 void confirm_by_hand(
-    db::transaction& tx, const site::act& by, const base::uuid& payment_id, const money& arrived);
+    db::transaction& tx, const site::actor& by, const base::uuid& payment_id, const money& arrived);
 
-// ---- What the cashier does ----
+// ---- What the payment worker does ----
 
 // Payments and refunds that are due are named in this topic (db::pool::on_commit).
-inline constexpr std::string_view cashier_topic = "billing.cashier";
+inline constexpr std::string_view payments_topic = "billing.payments";
 
 struct due_payment
 {

@@ -1,6 +1,6 @@
 // place_order, quoted and give: how an order comes to be.
+#include "domain/input_checks.hpp"
 #include "domain/price.hpp"
-#include "domain/written.hpp"
 #include "storage/account_rows.hpp"
 #include "storage/order_rows.hpp"
 #include "storage/orders.hpp"
@@ -193,7 +193,7 @@ quote quoted(db::transaction& tx, const order_wish& wish)
     return price_of(tx, wish, read_offer(tx, wish));
 }
 
-order give(db::transaction& tx, const site::act& by, const order_wish& wish)
+order give(db::transaction& tx, const site::actor& by, const order_wish& wish)
 {
     const auto person = tx.exec(select_person_to_give, wish.user_id, wish.email);
     if (person.empty())
@@ -212,7 +212,7 @@ order give(db::transaction& tx, const site::act& by, const order_wish& wish)
         throw site::refused(
             site::refusal::conflict, site::slug::duplicate, "This person has it already.", "email");
 
-    insert(tx, w, offer, {}, by.actor(), site::cause_of(by));
+    insert(tx, w, offer, {}, by.name(), site::cause_of(by));
     auto out = locked_order(tx, w.order_id);
     site::write_audit(tx, service, by, "order.give",
         shown_at(tx, out.seller_id, "order/" + std::to_string(out.number)), nullptr,

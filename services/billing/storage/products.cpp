@@ -1,6 +1,6 @@
 #include "storage/products.hpp"
 
-#include "domain/written.hpp"
+#include "domain/input_checks.hpp"
 #include "storage/account_rows.hpp"
 
 #include "coursegate/base/words.hpp"
@@ -261,7 +261,7 @@ std::vector<product> on_sale(db::transaction& tx, std::int64_t course_id)
     return products_in(tx.exec(select_on_sale, course_id));
 }
 
-void save_product(db::transaction& tx, const site::act& by, const product& wish)
+void save_product(db::transaction& tx, const site::actor& by, const product& wish)
 {
     tx.exec(lock_product, wish.product_id);
     const auto before = find_product(tx, wish.product_id);

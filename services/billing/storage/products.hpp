@@ -61,7 +61,7 @@ std::vector<product> on_sale(db::transaction& tx, std::int64_t course_id);
 
 // Adds or changes it, whole, by its id. Throws `refused`: naming "title", "about", "days", "until", "contents" or "prices" where they are wrong
 // (contents are of the seller's courses, and what is on sale has contents and a price); not_found for another seller's.
-void save_product(db::transaction& tx, const site::act& by, const product& p);
+void save_product(db::transaction& tx, const site::actor& by, const product& p);
 
 struct promo_code
 {
@@ -81,7 +81,7 @@ std::vector<promo_code> codes_of(db::transaction& tx, const base::uuid& seller_i
 std::optional<promo_code> find_code(db::transaction& tx, const base::uuid& seller_id, std::string_view typed);
 // Adds or changes it by its id; `taken` stays what it is. Throws `refused` naming "code", "percent", "less.amount", "product_id", "most_uses", "most_per_person" or
 // "until"; not_found for another seller's.
-void save_code(db::transaction& tx, const site::act& by, const promo_code& c);
+void save_code(db::transaction& tx, const site::actor& by, const promo_code& c);
 
 // What somebody pays with the code. An amount of another currency changes nothing.
 money reduced(const money& price, const promo_code& c);

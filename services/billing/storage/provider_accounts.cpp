@@ -115,7 +115,8 @@ provider_account account_to_try(db::transaction& tx, const base::keyring& keys, 
     return out;
 }
 
-void save_account(db::transaction& tx, const base::keyring& keys, const site::act& by, const tried_account& t)
+void save_account(
+    db::transaction& tx, const base::keyring& keys, const site::actor& by, const tried_account& t)
 {
     const auto& a = t.account;
     std::vector<std::string> currencies;
@@ -129,7 +130,7 @@ void save_account(db::transaction& tx, const base::keyring& keys, const site::ac
         nullptr, {{"settings", a.settings}, {"currencies", currencies}, {"is_on", t.is_on}});
 }
 
-void switch_account(db::transaction& tx, const site::act& by, const base::uuid& account_id, bool on)
+void switch_account(db::transaction& tx, const site::actor& by, const base::uuid& account_id, bool on)
 {
     const auto found = tx.exec(update_is_on, account_id, on);
     if (found.empty())

@@ -1,5 +1,5 @@
 // billing.provider_accounts: where a seller's money arrives. Secrets are sealed, and no page ever shows them again.
-// handlers/cashier.hpp tries an account and saves it.
+// handlers/payment_worker.hpp tries an account and saves it.
 #pragma once
 
 #include "clients/provider.hpp"
@@ -60,10 +60,10 @@ struct tried_account
     bool is_on = true;
 };
 void save_account(
-    db::transaction& tx, const base::keyring& keys, const site::act& by, const tried_account& t);
+    db::transaction& tx, const base::keyring& keys, const site::actor& by, const tried_account& t);
 
 // On or off, without trying it. What was begun goes on. Throws `refused` (not_found).
-void switch_account(db::transaction& tx, const site::act& by, const base::uuid& account_id, bool on);
+void switch_account(db::transaction& tx, const site::actor& by, const base::uuid& account_id, bool on);
 
 // By the address that a notice came to.
 std::optional<provider_account> find_account(

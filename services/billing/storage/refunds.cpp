@@ -1,6 +1,6 @@
 #include "storage/refunds.hpp"
 
-#include "domain/written.hpp"
+#include "domain/input_checks.hpp"
 #include "storage/account_rows.hpp"
 #include "storage/ledger.hpp"
 #include "storage/order_rows.hpp"
@@ -114,7 +114,7 @@ std::vector<begun_refund> begin_refunds(db::transaction& tx, const std::vector<p
         amount.parts -= part;
         out.push_back({id, p.provider, {part, amount.currency}});
     }
-    tx.wake_after_commit(std::string(cashier_topic));
+    tx.wake_after_commit(std::string(payments_topic));
     return out;
 }
 
@@ -148,7 +148,7 @@ std::string order_target(db::transaction& tx, const base::uuid& seller_id, std::
 
 } // namespace
 
-std::vector<refund> decide_refund(db::transaction& tx, const site::act& by, const refund_decision& d)
+std::vector<refund> decide_refund(db::transaction& tx, const site::actor& by, const refund_decision& d)
 {
     const auto o = locked_order(tx, d.order_id);
     const auto there = what_is_left(tx, o.order_id, d.amount.currency);
@@ -158,7 +158,7 @@ std::vector<refund> decide_refund(db::transaction& tx, const site::act& by, cons
         throw wrong("amount", say("At most {amount} can go back."), {{"amount", in_a_text(left)}});
     }
     const bool was_earned = o.state == order_state::paid || o.state == order_state::refunded;
-    for (const auto& r : begin_refunds(tx, there, d.amount, by.actor(), d.reason))
+    for (const auto& r : begin_refunds(tx, there, d.amount, by.name(), d.reason))
         if (was_earned)
             book(tx, {o.order_id, o.seller_id}, r.provider, owed_again(r.refund_id, r.amount));
     const bool closes = d.closes || d.amount.parts == most;
@@ -194,7 +194,7 @@ std::vector<stuck_refund> stuck_refunds(db::transaction& tx, const base::uuid& s
 }
 
 void returned_by_hand(
-    db::transaction& tx, const site::act& by, const base::uuid& refund_id, const std::string& proof)
+    db::transaction& tx, const site::actor& by, const base::uuid& refund_id, const std::string& proof)
 {
     if (proof.empty())
         throw wrong("proof", say("Write down how the money went back: a number, a date, a link."));
@@ -207,11 +207,11 @@ void returned_by_hand(
 }
 
 // It was refused, so nothing of it can still happen: a new key is a new try.
-void try_again(db::transaction& tx, const site::act& by, const base::uuid& refund_id)
+void try_again(db::transaction& tx, const site::actor& by, const base::uuid& refund_id)
 {
     const auto held = stuck_one(tx, refund_id);
     tx.exec(update_again, refund_id, base::new_uuid(), change_by(refund_news::again).to);
-    tx.wake_after_commit(std::string(cashier_topic));
+    tx.wake_after_commit(std::string(payments_topic));
     site::write_audit(tx, service, by, "refund.again", order_target(tx, held.of.seller_id, held.order_number),
         nullptr, nullptr);
 }

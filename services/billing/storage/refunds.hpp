@@ -37,7 +37,7 @@ struct refund_decision
     std::string reason;
 };
 // One refund for each payment that it takes, the newest first. Throws `refused` naming "amount" where that is more than what was paid and is not on its way back.
-std::vector<refund> decide_refund(db::transaction& tx, const site::act& by, const refund_decision& d);
+std::vector<refund> decide_refund(db::transaction& tx, const site::actor& by, const refund_decision& d);
 
 // What came too much goes back by itself. storage/orders.cpp calls it in settle().
 void return_surplus(
@@ -58,10 +58,10 @@ std::vector<stuck_refund> stuck_refunds(db::transaction& tx, const base::uuid& s
 // A person has sent the money by other means, or wants the provider asked again. Throw `refused`: not_found, conflict for one that is not
 // stuck; "proof" may not be empty.
 void returned_by_hand(
-    db::transaction& tx, const site::act& by, const base::uuid& refund_id, const std::string& proof);
-void try_again(db::transaction& tx, const site::act& by, const base::uuid& refund_id);
+    db::transaction& tx, const site::actor& by, const base::uuid& refund_id, const std::string& proof);
+void try_again(db::transaction& tx, const site::actor& by, const base::uuid& refund_id);
 
-// ---- What the cashier does ----
+// ---- What the payment worker does ----
 
 struct due_refund
 {

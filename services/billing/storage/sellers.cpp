@@ -1,6 +1,6 @@
 #include "storage/sellers.hpp"
 
-#include "domain/written.hpp"
+#include "domain/input_checks.hpp"
 #include "storage/account_rows.hpp"
 
 #include "coursegate/db/transaction.hpp"
@@ -144,7 +144,7 @@ std::vector<sold_course> courses_to_sell(db::transaction& tx, const site::staff_
 }
 
 seller add_seller(
-    db::transaction& tx, const site::act& by, const site::staff_rights& may, const seller_wish& wish)
+    db::transaction& tx, const site::actor& by, const site::staff_rights& may, const seller_wish& wish)
 {
     if (wish.courses.empty())
         throw wrong("courses", say("Choose the courses that you sell."));
@@ -154,7 +154,7 @@ seller add_seller(
     return out;
 }
 
-seller change_seller(db::transaction& tx, const site::act& by, const site::staff_rights& may,
+seller change_seller(db::transaction& tx, const site::actor& by, const site::staff_rights& may,
     const base::uuid& seller_id, const seller_wish& wish)
 {
     const auto before = seller_to_run(tx, may, seller_id);
@@ -164,7 +164,7 @@ seller change_seller(db::transaction& tx, const site::act& by, const site::staff
     return out;
 }
 
-void set_for_buyers(db::transaction& tx, const site::act& by, const site::staff_rights& may,
+void set_for_buyers(db::transaction& tx, const site::actor& by, const site::staff_rights& may,
     std::int64_t course_id, bool yes, const std::vector<std::int64_t>& free_lessons)
 {
     site::must_change(may, course_id);

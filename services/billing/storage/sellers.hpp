@@ -50,14 +50,14 @@ struct seller_wish
 };
 // Throws `refused` naming "name", "contact" or "courses".
 seller add_seller(
-    db::transaction& tx, const site::act& by, const site::staff_rights& may, const seller_wish& wish);
+    db::transaction& tx, const site::actor& by, const site::staff_rights& may, const seller_wish& wish);
 // Another name or contact; `courses` come to those that are the seller's already.
-seller change_seller(db::transaction& tx, const site::act& by, const site::staff_rights& may,
+seller change_seller(db::transaction& tx, const site::actor& by, const site::staff_rights& may,
     const base::uuid& seller_id, const seller_wish& wish);
 
 // Who joins from now on needs to have bought, but for the free lessons; or nobody does any more. Who is inside stays inside. Publishes
 // access_rule_changed.
-void set_for_buyers(db::transaction& tx, const site::act& by, const site::staff_rights& may,
+void set_for_buyers(db::transaction& tx, const site::actor& by, const site::staff_rights& may,
     std::int64_t course_id, bool yes, const std::vector<std::int64_t>& free_lessons);
 
 } // namespace coursegate::billing

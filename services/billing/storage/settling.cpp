@@ -212,7 +212,7 @@ void take_back(db::transaction& tx, const base::uuid& order_id, const events::ca
     outbox::add_envelopes(tx, news);
 }
 
-void cancel(db::transaction& tx, const site::act& by, const base::uuid& order_id)
+void cancel(db::transaction& tx, const site::actor& by, const base::uuid& order_id)
 {
     const auto o = locked_order(tx, order_id);
     const auto next = after(o.state, order_news::cancelled);

@@ -68,7 +68,7 @@ public:
 
     site::visitor anna;
     site::inner_server front{
-        loop.get_executor(), pages_alone(), gateway.settings(), words, buyer_pages(shared)};
+        loop.get_executor(), pages_alone(), gateway.settings(), pages, buyer_pages(shared)};
 
 private:
     static const slices::slice& pages_alone()

@@ -3,9 +3,9 @@
 
 #include "storage/disputes.hpp"
 #include "storage/ledger.hpp"
+#include "storage/order_cleanup.hpp"
 #include "storage/refunds.hpp"
 #include "storage/rights.hpp"
-#include "storage/upkeep.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/keyring.hpp"

@@ -2,9 +2,9 @@
 
 #include "storage/code_tries.hpp"
 #include "storage/ledger.hpp"
+#include "storage/order_cleanup.hpp"
 #include "storage/refunds.hpp"
 #include "storage/rights.hpp"
-#include "storage/upkeep.hpp"
 
 #include "coursegate/async/gate.hpp"
 #include "coursegate/site/refused.hpp"

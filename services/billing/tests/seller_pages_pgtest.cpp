@@ -71,7 +71,7 @@ public:
 
     site::visitor author, egor;
     testkit::played_gateway::answer last;
-    site::inner_server office{loop.get_executor(), office_alone(), gateway.settings(), words, tables()};
+    site::inner_server office{loop.get_executor(), office_alone(), gateway.settings(), pages, tables()};
 
 private:
     std::vector<site::inner_route> tables()

@@ -15,9 +15,9 @@
 namespace coursegate::billing::tests {
 
 // Somebody of the staff.
-inline site::act clara()
+inline site::actor clara()
 {
-    site::act out;
+    site::actor out;
     out.who = "user/clara";
     return out;
 }

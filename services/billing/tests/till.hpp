@@ -1,4 +1,4 @@
-// A shop that sells one thing for roubles and USDT, its cashier, and providers over a socket: a database of its own, logged in as the
+// A shop that sells one thing for roubles and USDT, its payment worker, and providers over a socket: a database of its own, logged in as the
 // daemon's own role.
 #pragma once
 
@@ -6,8 +6,8 @@
 #include "clients/stars.hpp"
 #include "clients/transfer.hpp"
 #include "clients/yookassa.hpp"
-#include "handlers/cashier.hpp"
-#include "handlers/desk.hpp"
+#include "handlers/context.hpp"
+#include "handlers/payment_worker.hpp"
 #include "storage/ledger.hpp"
 #include "storage/orders.hpp"
 #include "tests/played_providers.hpp"
@@ -139,7 +139,7 @@ public:
         testkit::run(
             loop,
             [&]() -> async::task<void> {
-                cashier at_work{loop.get_executor(), pool, keys, all(), "https://site.test"};
+                payment_worker at_work{loop.get_executor(), pool, keys, all(), "https://site.test"};
                 co_await at_work.start();
                 const bool in_time = co_await testkit::eventually_async(60s, done);
                 co_await at_work.stop();
@@ -174,14 +174,14 @@ public:
     db::pool pool{loop.get_executor(), settings_as("billing")};
     base::keyring keys{base::secret(base::to_base64(std::string(32, 'k')))};
     http::client web{loop.get_executor()};
-    cashier money{loop.get_executor(), pool, keys, all(), "https://site.test"};
-    site::pages words;
-    desk shared{pool, keys, words, money, "https://site.test"};
+    payment_worker money{loop.get_executor(), pool, keys, all(), "https://site.test"};
+    site::pages pages;
+    context shared{pool, keys, pages, money, "https://site.test"};
     testkit::played_gateway gateway{loop};
     site::inner_server server{
-        loop.get_executor(), notices_alone(), gateway.settings(), words, provider_notices(shared)};
+        loop.get_executor(), notices_alone(), gateway.settings(), pages, provider_notices(shared)};
     base::uuid seller{}, product{};
-    site::act clara;
+    site::actor clara;
 
 private:
     providers all()

@@ -1,6 +1,6 @@
 #include "handlers/on_events.hpp"
 
-#include "coursegate/async/together.hpp"
+#include "coursegate/async/batcher.hpp"
 #include "coursegate/events/access_ended.hpp"
 #include "coursegate/events/access_rule_changed.hpp"
 #include "coursegate/events/account_linked.hpp"
@@ -30,7 +30,7 @@ constexpr auto changes = "boomstream-grant.changes";
 // Longer than the lane needs to open a lesson. Its own commit waits for the disk, and with it goes everything before it.
 constexpr std::chrono::milliseconds lane_goes_first{20};
 
-using dirty_passes = async::together<dirty_pass>;
+using dirty_passes = async::batcher<dirty_pass>;
 
 // Passes come in crowds: those that arrive while a commit runs share the next one.
 struct on_lesson_passed
@@ -48,7 +48,7 @@ struct on_lesson_passed
 };
 
 // Accounts and enrolments come in crowds too: an import links thousands.
-using dirty_students = async::together<dirty_student>;
+using dirty_students = async::batcher<dirty_student>;
 
 // Somebody came into a course, came back, or left it.
 template <class E>

@@ -16,7 +16,7 @@ namespace coursegate::boomstream_grant {
 async::task<std::chrono::microseconds> workers::look_at_unclear()
 {
     auto body = [](db::transaction& tx) { return what_is_unclear(tx); };
-    const auto what = co_await db_.glance(body);
+    const auto what = co_await db_.read_once(body);
     if (what.calls)
         co_await read_back_all();
     if (what.courses)

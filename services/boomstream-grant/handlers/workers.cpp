@@ -116,7 +116,7 @@ async::task<std::chrono::microseconds> workers::look_at(side& s)
 async::task<bool> workers::anything_waits(lane way)
 {
     auto body = [way](db::transaction& tx) { return boomstream_grant::anything_waits(tx, way); };
-    co_return co_await db_.glance(body);
+    co_return co_await db_.read_once(body);
 }
 
 // True: come again at once.

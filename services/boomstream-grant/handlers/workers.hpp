@@ -7,10 +7,10 @@
 #pragma once
 
 #include "clients/video_provider.hpp"
+#include "coursegate/async/batcher.hpp"
 #include "coursegate/async/component.hpp"
 #include "coursegate/async/gate.hpp"
 #include "coursegate/async/loop.hpp"
-#include "coursegate/async/together.hpp"
 #include "coursegate/async/workers.hpp"
 #include "coursegate/base/keyring.hpp"
 #include "coursegate/budget/call_budget.hpp"
@@ -134,7 +134,7 @@ private:
     side fresh_, backfill_;
     async::loop& unclear_;
     coursegate::budget::call_budget budget_;
-    async::together<call_result> answers_;
+    async::batcher<call_result> answers_;
     async::gate calls_;
     std::set<std::pair<std::string, lane>>
         reading_;                       // subscriptions whose list is being read, or waits for its turn

@@ -1,6 +1,6 @@
 #include "domain/package.hpp"
 
-#include "domain/written.hpp"
+#include "domain/text_lines.hpp"
 
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/refused.hpp"

@@ -1,10 +1,10 @@
-#include "handlers/desk.hpp"
+#include "handlers/context.hpp"
 
 #include <iterator>
 
 namespace coursegate::fulfilment {
 
-std::vector<site::inner_route> routes(const desk& d)
+std::vector<site::inner_route> routes(const context& d)
 {
     std::vector<site::inner_route> out;
     for (auto* const table : {buyer_pages, staff_pages, task_api, buyer_api, older_api}) {

@@ -1,7 +1,7 @@
 #include "storage/lease_ends.hpp"
 
 #include "domain/paths.hpp"
-#include "domain/written.hpp"
+#include "domain/text_lines.hpp"
 #include "events/task_done.hpp"
 #include "storage/packages.hpp"
 #include "storage/task_rows.hpp"
@@ -126,7 +126,7 @@ void end_lease(db::transaction& tx, const locked_task& t, const lease_end& e)
         call_workers(tx);
 }
 
-bool cancel(db::transaction& tx, const site::act& by, const base::uuid& task_id, const std::string& reason)
+bool cancel(db::transaction& tx, const site::actor& by, const base::uuid& task_id, const std::string& reason)
 {
     const auto t = lock_task(tx, task_id);
     if (!t || !after(t->state, task_news::cancelled))
@@ -137,7 +137,7 @@ bool cancel(db::transaction& tx, const site::act& by, const base::uuid& task_id,
     return true;
 }
 
-bool cancel_waiting(db::transaction& tx, const site::act& by, const base::uuid& task_id)
+bool cancel_waiting(db::transaction& tx, const site::actor& by, const base::uuid& task_id)
 {
     const auto t = lock_task(tx, task_id);
     return t && t->state == task_state::waiting && cancel(tx, by, task_id, "");

@@ -46,7 +46,7 @@ struct lease_end
     task_news news = task_news::done; // done, tried, given_up or cancelled, that after() allows
     std::string outcome;              // "done", "failed", "expired", "cancelled"
     std::string said;
-    site::act by{};
+    site::actor by{};
 };
 // Writes the task, what became of its lease, the event, and the notice to the buyer.
 void end_lease(db::transaction& tx, const locked_task& t, const lease_end& e);
@@ -56,8 +56,8 @@ task_news after_failure(const locked_task& t);
 task_news after_expiry(const locked_task& t);
 
 // False where after() does not allow it. The second one is for the buyer: nobody has it, and nobody is told.
-bool cancel(db::transaction& tx, const site::act& by, const base::uuid& task_id, const std::string& reason);
-bool cancel_waiting(db::transaction& tx, const site::act& by, const base::uuid& task_id);
+bool cancel(db::transaction& tx, const site::actor& by, const base::uuid& task_id, const std::string& reason);
+bool cancel_waiting(db::transaction& tx, const site::actor& by, const base::uuid& task_id);
 
 // Once this is committed, workers that wait for a task look again.
 void call_workers(db::transaction& tx);

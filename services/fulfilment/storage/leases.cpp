@@ -158,7 +158,7 @@ report_answer report(db::transaction& tx, const lease_report& r)
 
 int return_expired(db::transaction& tx, int most)
 {
-    site::act by;
+    site::actor by;
     by.who = service;
     const auto expired = tx.exec(select_expired, most);
     for (const auto& r : expired) {

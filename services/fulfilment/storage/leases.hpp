@@ -77,7 +77,7 @@ struct lease_report
     std::optional<std::vector<std::int64_t>> courses{}; // that the worker may change; nothing: all
     lease_word word = lease_word::done;
     std::string said; // the result, or the reason
-    site::act by{};
+    site::actor by{};
 };
 struct report_answer
 {

@@ -115,7 +115,8 @@ std::optional<package> find_package(db::transaction& tx, const base::uuid& packa
     return found.empty() ? std::nullopt : std::optional(read_package(found[0]));
 }
 
-package save_package(db::transaction& tx, const site::act& by, const site::staff_rights& may, package wanted)
+package save_package(
+    db::transaction& tx, const site::actor& by, const site::staff_rights& may, package wanted)
 {
     auto p = checked(std::move(wanted));
     site::must_change(may, p.course_id, "course_id");

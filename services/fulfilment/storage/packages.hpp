@@ -21,6 +21,6 @@ std::optional<package> find_package(db::transaction& tx, const base::uuid& packa
 
 // A new one, or changes to one that is there; the same again changes nothing. Throws `refused`: what checked() finds, a course that is
 // not theirs or not connected, another course than before, and fewer units a day than somebody has bought ("units_a_day").
-package save_package(db::transaction& tx, const site::act& by, const site::staff_rights& may, package p);
+package save_package(db::transaction& tx, const site::actor& by, const site::staff_rights& may, package p);
 
 } // namespace coursegate::fulfilment

@@ -143,7 +143,7 @@ std::optional<task> own_task(db::transaction& tx, const base::uuid& user_id, con
 }
 
 void cancel_own(
-    db::transaction& tx, const site::act& by, const base::uuid& user_id, const base::uuid& task_id)
+    db::transaction& tx, const site::actor& by, const base::uuid& user_id, const base::uuid& task_id)
 {
     if (!own_task(tx, user_id, task_id))
         throw no_such_task();
@@ -173,7 +173,7 @@ std::vector<past_lease> past_leases(db::transaction& tx, const base::uuid& task_
 }
 
 void send_back(
-    db::transaction& tx, const site::act& by, const site::staff_rights& may, const base::uuid& task_id)
+    db::transaction& tx, const site::actor& by, const site::staff_rights& may, const base::uuid& task_id)
 {
     task_to_change(tx, may, task_id);
     const auto t = lock_task(tx, task_id).value();
@@ -185,7 +185,7 @@ void send_back(
         {{"state", to_string(t.state)}}, {{"state", "waiting"}});
 }
 
-void cancel_task(db::transaction& tx, const site::act& by, const site::staff_rights& may,
+void cancel_task(db::transaction& tx, const site::actor& by, const site::staff_rights& may,
     const base::uuid& task_id, const std::string& reason)
 {
     task_to_change(tx, may, task_id);
@@ -236,7 +236,7 @@ void forget_who_left(db::transaction& tx, const base::uuid& user_id)
         follow_account(tx, user_id, to);
         return forget_who_left(tx, to); // may have left since
     }
-    site::act by;
+    site::actor by;
     by.who = "user/" + base::to_string(user_id);
     for (const auto& r : tx.exec(select_open_of_buyer, user_id))
         cancel(tx, by, db::get<base::uuid>(r, "task_id"), "");

@@ -65,7 +65,7 @@ std::optional<task> own_task(db::transaction& tx, const base::uuid& user_id, con
 
 // The buyer does not want it any more, and has the unit back for that day. Throws `refused`: not_found; conflict once a worker has it.
 void cancel_own(
-    db::transaction& tx, const site::act& by, const base::uuid& user_id, const base::uuid& task_id);
+    db::transaction& tx, const site::actor& by, const base::uuid& user_id, const base::uuid& task_id);
 
 // ---- The staff's ----
 
@@ -99,8 +99,8 @@ std::vector<past_lease> past_leases(db::transaction& tx, const base::uuid& task_
 // Both throw `refused`: as task_seen_by(), forbidden where they may only look, conflict where it can't happen now; the second, too,
 // without a reason. The buyer is told of a cancelled one, and has the unit back for that day.
 void send_back(
-    db::transaction& tx, const site::act& by, const site::staff_rights& may, const base::uuid& task_id);
-void cancel_task(db::transaction& tx, const site::act& by, const site::staff_rights& may,
+    db::transaction& tx, const site::actor& by, const site::staff_rights& may, const base::uuid& task_id);
+void cancel_task(db::transaction& tx, const site::actor& by, const site::staff_rights& may,
     const base::uuid& task_id, const std::string& reason);
 
 // ---- Files that buyers sent along ----

@@ -79,7 +79,7 @@ site::refused not_theirs()
         site::refusal::not_found, site::slug::not_found, "You have no such package.", "package_id");
 }
 
-void tell_of_unit(db::transaction& tx, const site::act& by, const task& t)
+void tell_of_unit(db::transaction& tx, const site::actor& by, const task& t)
 {
     unit_used e;
     e.task_id = t.task_id;
@@ -121,7 +121,7 @@ std::vector<holding> holdings_of(db::transaction& tx, const buyer& who, base::ti
 }
 
 used_unit use_unit(
-    db::transaction& tx, const site::act& by, const buyer& who, const unit_wish& wish, base::time_point now)
+    db::transaction& tx, const site::actor& by, const buyer& who, const unit_wish& wish, base::time_point now)
 {
     const auto p = find_package(tx, wish.package_id);
     if (!p)

@@ -55,7 +55,7 @@ struct used_unit
 // One transaction with the event that tells of it. Those who use units of one package for one person wait for each other, nobody else
 // does. Throws `refused`: what checked() finds, not_found for a package that they don't have, conflict for a task_id that is taken. A
 // crash before COMMIT leaves nothing; after it the same wish finds its task.
-used_unit use_unit(db::transaction& tx, const site::act& by, const buyer& who, const unit_wish& wish,
+used_unit use_unit(db::transaction& tx, const site::actor& by, const buyer& who, const unit_wish& wish,
     base::time_point now = base::now());
 
 } // namespace coursegate::fulfilment

@@ -1,7 +1,7 @@
 // The API as web-gateway calls it: workers old and new, buyers' programs, and openapi.yaml held against all answers.
 #include "workshop.hpp"
 
-#include "handlers/desk.hpp"
+#include "handlers/context.hpp"
 
 #include "coursegate/async/gate.hpp"
 #include "coursegate/slices/slices.hpp"
@@ -72,12 +72,12 @@ public:
     boost::asio::io_context loop;
     db::pool pool{loop.get_executor(), settings_as("fulfilment")};
     base::keyring keys{base::secret(base::to_base64(std::string(32, 'k')))};
-    site::pages words;
-    foreman work{loop.get_executor(), pool};
-    desk d{pool, keys, words, work};
+    site::pages pages;
+    task_queue work{loop.get_executor(), pool};
+    context d{pool, keys, pages, work};
     testkit::played_gateway gateway{loop};
     site::inner_server server{
-        loop.get_executor(), slices::find("fulfilment"), gateway.settings(), words, routes(d)};
+        loop.get_executor(), slices::find("fulfilment"), gateway.settings(), pages, routes(d)};
     site::visitor clara;
 };
 

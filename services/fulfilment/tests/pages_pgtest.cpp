@@ -1,5 +1,5 @@
 // What a buyer and an author do on their pages, as web-gateway passes it on.
-#include "handlers/desk.hpp"
+#include "handlers/context.hpp"
 #include "workshop.hpp"
 
 #include "coursegate/slices/slices.hpp"
@@ -66,12 +66,12 @@ public:
     boost::asio::io_context loop;
     db::pool pool{loop.get_executor(), settings_as("fulfilment")};
     base::keyring keys{base::secret(base::to_base64(std::string(32, 'k')))};
-    site::pages words;
-    foreman work{loop.get_executor(), pool};
-    const desk all{pool, keys, words, work, "https://school.example"};
+    site::pages pages;
+    task_queue work{loop.get_executor(), pool};
+    const context all{pool, keys, pages, work, "https://school.example"};
     testkit::played_gateway gateway{loop};
     site::inner_server server{
-        loop.get_executor(), slices::find("fulfilment"), gateway.settings(), words, routes(all)};
+        loop.get_executor(), slices::find("fulfilment"), gateway.settings(), pages, routes(all)};
     site::visitor anna, clara;
 };
 

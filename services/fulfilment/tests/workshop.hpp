@@ -12,9 +12,9 @@
 
 namespace coursegate::fulfilment::tests {
 
-inline site::act somebody()
+inline site::actor somebody()
 {
-    site::act out;
+    site::actor out;
     out.who = "user/clara";
     return out;
 }

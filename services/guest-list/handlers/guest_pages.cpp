@@ -25,7 +25,7 @@ struct typed_invitation
 };
 
 async::task<http::response> show(
-    db::pool& db, const site::pages& words, const visitor& who, typed_invitation typed, std::string error)
+    db::pool& db, const site::pages& pages, const visitor& who, typed_invitation typed, std::string error)
 {
     const auto may = rights_of(who);
     std::vector<site::course_title> known;
@@ -35,7 +35,7 @@ async::task<http::response> show(
     };
     const auto found = co_await db.transact(body);
 
-    const site::page_words say_it(words, who);
+    const site::page_words say_it(pages, who);
     nlohmann::json data{{"error", error}, {"email", typed.email}, {"until", typed.until},
         {"none", found.empty()}, {"no_course", known.empty()},
         {"form_first", found.empty() || !error.empty()}};
@@ -49,7 +49,7 @@ async::task<http::response> show(
             {"course_title", site::title_in(known, g.course_id)}, {"waits", !g.has_account},
             {"until", g.until ? say_it.day(last_day(*g.until)) : std::string()},
             {"over", g.until && *g.until <= base::now()}});
-    auto part = words.draw("guests", data, reader_of(who));
+    auto part = pages.draw("guests", data, reader_of(who));
     part.is_wide = true;
     co_return answer_of(part, error.empty() ? 200 : 422);
 }
@@ -67,7 +67,7 @@ std::optional<base::time_point> end_of(const std::string& day, const visitor& wh
 
 // Crash before COMMIT: nobody was invited. After it, and for a form that is sent twice: inviting again changes nothing.
 async::task<http::response> invite_form(
-    db::pool& db, const site::pages& words, http::request& request, const visitor& who)
+    db::pool& db, const site::pages& pages, http::request& request, const visitor& who)
 {
     auto f = site::sent_form(request);
     const typed_invitation typed{f.text("course"), f.text("email"), f.text_or("until", "")};
@@ -82,9 +82,9 @@ async::task<http::response> invite_form(
         auto body = [&](db::transaction& tx) { invite(tx, by, i); };
         co_await db.transact(body);
     };
-    const auto error = co_await fault_in(words, who, work());
+    const auto error = co_await fault_in(pages, who, work());
     if (!error.empty())
-        co_return co_await show(db, words, who, typed, error);
+        co_return co_await show(db, pages, who, typed, error);
     co_return http::response::redirect(path);
 }
 
@@ -100,16 +100,16 @@ async::task<http::response> end_form(db::pool& db, http::request& request, const
 
 } // namespace
 
-std::vector<site::inner_route> guest_pages(db::pool& db, const site::pages& words)
+std::vector<site::inner_route> guest_pages(db::pool& db, const site::pages& pages)
 {
     return {
         {"GET", path,
             [&](http::request&, const visitor& who) {
                 typed_invitation nothing;
-                return show(db, words, who, nothing, "");
+                return show(db, pages, who, nothing, "");
             }},
         {"POST", path,
-            [&](http::request& request, const visitor& who) { return invite_form(db, words, request, who); }},
+            [&](http::request& request, const visitor& who) { return invite_form(db, pages, request, who); }},
         {"POST", "/admin/guests/{id}/end",
             [&](http::request& request, const visitor& who) { return end_form(db, request, who); }},
     };

@@ -15,17 +15,17 @@ using site::visitor;
 
 constexpr const char* own_path = "/invitations";
 
-async::task<http::response> show_own(db::pool& db, const site::pages& words, const visitor& who)
+async::task<http::response> show_own(db::pool& db, const site::pages& pages, const visitor& who)
 {
     auto body = [&](db::transaction& tx) { return invitations_of(tx, who.user_id); };
     const auto found = co_await db.transact(body);
-    const site::page_words say_it(words, who);
+    const site::page_words say_it(pages, who);
     nlohmann::json data{{"none", found.empty()}, {"invitations", nlohmann::json::array()}};
     for (const auto& one : found)
         data["invitations"].push_back({{"course_title", one.course},
             {"until", one.until ? say_it.day(last_day(*one.until)) : std::string()},
             {"path", own_path + ("/" + base::to_string(one.guest_id))}});
-    co_return answer_of(words.draw("invitations", data, reader_of(who)));
+    co_return answer_of(pages.draw("invitations", data, reader_of(who)));
 }
 
 // A crash before COMMIT changes nothing. After it, and sent again: there is no such invitation any more.
@@ -41,10 +41,10 @@ async::task<http::response> decline_form(db::pool& db, http::request& request, c
 
 } // namespace
 
-std::vector<site::inner_route> invitation_pages(db::pool& db, const site::pages& words)
+std::vector<site::inner_route> invitation_pages(db::pool& db, const site::pages& pages)
 {
     return {
-        {"GET", own_path, [&](http::request&, const visitor& who) { return show_own(db, words, who); }},
+        {"GET", own_path, [&](http::request&, const visitor& who) { return show_own(db, pages, who); }},
         {"POST", "/invitations/{id}/decline",
             [&](http::request& request, const visitor& who) { return decline_form(db, request, who); }},
     };

@@ -9,6 +9,6 @@
 namespace coursegate::guest_list {
 
 // Both live as long as the routes.
-std::vector<site::inner_route> invitation_pages(db::pool& db, const site::pages& words);
+std::vector<site::inner_route> invitation_pages(db::pool& db, const site::pages& pages);
 
 } // namespace coursegate::guest_list

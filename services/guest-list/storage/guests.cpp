@@ -117,7 +117,7 @@ std::vector<guest> guests(db::transaction& tx, const site::staff_rights& may)
     return db::read_all<guest>(tx.exec(select_guests, may.seen_courses()));
 }
 
-guest invite(db::transaction& tx, const site::act& by, const invitation& i)
+guest invite(db::transaction& tx, const site::actor& by, const invitation& i)
 {
     if (tx.exec(select_title, i.course_id).empty())
         throw site::refused(site::refusal::not_found, site::slug::course_not_found,
@@ -140,7 +140,7 @@ guest invite(db::transaction& tx, const site::act& by, const invitation& i)
 }
 
 void remove_guest(
-    db::transaction& tx, const site::act& by, const site::staff_rights& may, const base::uuid& guest_id)
+    db::transaction& tx, const site::actor& by, const site::staff_rights& may, const base::uuid& guest_id)
 {
     const auto found = tx.exec(select_guest, guest_id);
     if (found.empty() || !may.sees(db::get<std::int64_t>(found[0], "course_id")))
@@ -164,7 +164,8 @@ std::vector<own_invitation> invitations_of(db::transaction& tx, const base::uuid
     return out;
 }
 
-void decline(db::transaction& tx, const site::act& by, const base::uuid& user_id, const base::uuid& guest_id)
+void decline(
+    db::transaction& tx, const site::actor& by, const base::uuid& user_id, const base::uuid& guest_id)
 {
     const auto gone = tx.exec(delete_own, guest_id, user_id);
     if (gone.empty())

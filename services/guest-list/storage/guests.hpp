@@ -45,11 +45,11 @@ struct invitation
     std::optional<base::time_point> until{};
 };
 // Who is there already gets the new end. Throws `refused` (course_not_found) naming "course".
-guest invite(db::transaction& tx, const site::act& by, const invitation& i);
+guest invite(db::transaction& tx, const site::actor& by, const invitation& i);
 
 // Throws `refused`: not_found for a guest of a course out of sight, too; forbidden for one that may only be looked at.
 void remove_guest(
-    db::transaction& tx, const site::act& by, const site::staff_rights& may, const base::uuid& guest_id);
+    db::transaction& tx, const site::actor& by, const site::staff_rights& may, const base::uuid& guest_id);
 
 struct own_invitation
 {
@@ -61,7 +61,8 @@ struct own_invitation
 std::vector<own_invitation> invitations_of(db::transaction& tx, const base::uuid& user_id);
 
 // The guest wants to be none. Throws `refused` (not_found) where the invitation is somebody else's.
-void decline(db::transaction& tx, const site::act& by, const base::uuid& user_id, const base::uuid& guest_id);
+void decline(
+    db::transaction& tx, const site::actor& by, const base::uuid& user_id, const base::uuid& guest_id);
 
 // Somebody has an account, or another e-mail: are they a guest? Not by an e-mail that an author of other courses wrote down. Doing
 // it again changes nothing. True: they have become one.

@@ -75,17 +75,17 @@ public:
     boost::asio::io_context loop;
     db::pool pool{loop.get_executor(), settings_as("guest-list")};
     base::keyring keys{base::secret(base::to_base64(std::string(32, 'k')))};
-    site::pages words;
+    site::pages pages;
     testkit::played_gateway gateway{loop};
     site::inner_server server{
-        loop.get_executor(), slices::find("guest-list"), gateway.settings(), words, routes()};
+        loop.get_executor(), slices::find("guest-list"), gateway.settings(), pages, routes()};
     site::visitor clara;
 
 private:
     std::vector<site::inner_route> routes()
     {
-        auto out = guest_pages(pool, words);
-        for (auto& route : invitation_pages(pool, words))
+        auto out = guest_pages(pool, pages);
+        for (auto& route : invitation_pages(pool, pages))
             out.push_back(std::move(route));
         for (auto& route : guests_api(pool, keys))
             out.push_back(std::move(route));

@@ -31,10 +31,10 @@ constexpr std::array<part_words, parts.size()> words_of_parts{{
         say("New videos open later, and open ones may not play. Please try again in a few minutes.")},
 }};
 
-std::string how_long(double seconds, const desk& d, const site::page_words& say_it)
+std::string how_long(double seconds, const context& d, const site::page_words& say_it)
 {
     return site::how_long(std::chrono::duration_cast<base::duration>(std::chrono::duration<double>(seconds)),
-        d.words, say_it.seen_by);
+        d.pages, say_it.seen_by);
 }
 
 // What works, and what doesn't since when.
@@ -61,10 +61,10 @@ nlohmann::json parts_json(const part_history& h, const site::page_words& say_it)
     return out;
 }
 
-async::task<http::response> status_page(const desk& d, http::request&, const visitor& who)
+async::task<http::response> status_page(const context& d, http::request&, const visitor& who)
 {
     const auto h = co_await d.db.snapshot(read_parts);
-    const site::page_words say_it(d.words, who);
+    const site::page_words say_it(d.pages, who);
     auto data = parts_json(h, say_it);
     data["promise"] = say_it.text(
         say("After you pass a lesson on Stepik its video opens by itself, as a rule within {target}."),
@@ -79,13 +79,13 @@ async::task<http::response> status_page(const desk& d, http::request&, const vis
                 past.push_back({{"name", say_it.text(w.name)}, {"when", say_it.moment(o.began_at)},
                     {"lasted", site::how_long(std::max<base::duration>(
                                                   *o.ended_at - o.began_at, std::chrono::minutes(1)),
-                                   d.words, say_it.seen_by)}});
+                                   d.pages, say_it.seen_by)}});
     data["any_past"] = !past.empty();
     data["past"] = std::move(past);
-    co_return answer_of(d.words.draw("status", data, say_it.seen_by));
+    co_return answer_of(d.pages.draw("status", data, say_it.seen_by));
 }
 
-async::task<http::response> light(const desk& d, http::request&, const visitor&)
+async::task<http::response> light(const context& d, http::request&, const visitor&)
 {
     const auto h = co_await d.db.snapshot(read_parts);
     std::string broken;
@@ -96,7 +96,7 @@ async::task<http::response> light(const desk& d, http::request&, const visitor&)
 }
 
 nlohmann::json canary_json(
-    const desk& d, const site::page_words& say_it, const std::optional<last_round>& last)
+    const context& d, const site::page_words& say_it, const std::optional<last_round>& last)
 {
     nlohmann::json out{{"look", "moving"}, {"when", ""}, {"state", say_it.text(say("not tried yet"))}};
     if (!d.has_canary)
@@ -123,7 +123,7 @@ nlohmann::json queue_json(const site::page_words& say_it, const watched_queue& q
         {"lost", q.is_counted ? say_it.number(q.lost) : std::string("–")}, {"is_lost", q.lost > 0}};
 }
 
-async::task<http::response> health_page(const desk& d, http::request&, const visitor& who)
+async::task<http::response> health_page(const context& d, http::request&, const visitor& who)
 {
     std::optional<last_round> last;
     part_history h;
@@ -134,7 +134,7 @@ async::task<http::response> health_page(const desk& d, http::request&, const vis
     };
     const auto pace = co_await d.db.snapshot(body);
     const auto may = site::rights_of(who);
-    const site::page_words say_it(d.words, who);
+    const site::page_words say_it(d.pages, who);
     const auto seconds = [&](double s) { return how_long(s, d, say_it); };
     auto data = parts_json(h, say_it);
     data["courses"] = data["queues"] = nlohmann::json::array();
@@ -157,16 +157,16 @@ async::task<http::response> health_page(const desk& d, http::request&, const vis
             }
         }
     }
-    auto part = d.words.draw("health", data, say_it.seen_by);
+    auto part = d.pages.draw("health", data, say_it.seen_by);
     part.is_wide = true;
     co_return answer_of(part);
 }
 
 } // namespace
 
-std::vector<site::inner_route> monitor_pages(const desk& d)
+std::vector<site::inner_route> monitor_pages(const context& d)
 {
-    using use = async::task<http::response> (*)(const desk&, http::request&, const visitor&);
+    using use = async::task<http::response> (*)(const context&, http::request&, const visitor&);
     const auto to = [&d](use u) {
         return [&d, u](http::request& request, const visitor& who) { return u(d, request, who); };
     };

@@ -11,14 +11,14 @@
 namespace coursegate::monitor {
 
 // All of it lives as long as the routes.
-struct desk
+struct context
 {
     db::pool& db;
-    const site::pages& words;
+    const site::pages& pages;
     const queue_watch& queues;
     std::chrono::seconds target; // so long a video may take
     bool has_canary = false;
 };
-std::vector<site::inner_route> monitor_pages(const desk& d);
+std::vector<site::inner_route> monitor_pages(const context& d);
 
 } // namespace coursegate::monitor

@@ -103,7 +103,7 @@ void add_headers(http::headers& to, std::string_view list)
 async::task<bool> export_traces(db::pool& db, http::client& web, const collector& to)
 {
     auto take = [](db::transaction& tx) { return take_finished(tx, most_traces); };
-    const auto all = co_await db.glance(take);
+    const auto all = co_await db.read_once(take);
     if (all.empty())
         co_return false;
     http::client_request sent;

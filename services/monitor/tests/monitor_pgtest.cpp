@@ -81,13 +81,13 @@ public:
     const std::string anna = base::to_string(base::new_uuid());
     boost::asio::io_context loop;
     db::pool pool{loop.get_executor(), settings_as("monitor")};
-    site::pages words;
+    site::pages pages;
     async::workers threads{{"broker", 1, 4}};
     queue_watch queues{pool, threads, {}};
-    const desk d{pool, words, queues, std::chrono::seconds(60), true};
+    const context d{pool, pages, queues, std::chrono::seconds(60), true};
     testkit::played_gateway gateway{loop};
     site::inner_server server{
-        loop.get_executor(), slices::find("monitor"), gateway.settings(), words, monitor_pages(d)};
+        loop.get_executor(), slices::find("monitor"), gateway.settings(), pages, monitor_pages(d)};
     site::visitor stranger, admin;
 };
 

@@ -62,7 +62,8 @@ struct selling : playing
     answer crypto(const std::string& method, const json& arguments = json::object())
     {
         return send("POST", "/crypto-pay/api/" + method, arguments.dump(),
-            {{"Crypto-Pay-API-Token", crypto_pay::till::first_token}, {"Content-Type", "application/json"}});
+            {{"Crypto-Pay-API-Token", crypto_pay::crypto_pay_app::first_token},
+                {"Content-Type", "application/json"}});
     }
 
     struct letter
@@ -173,7 +174,7 @@ TEST_CASE("Crypto Pay takes a call in any form, and names what is wrong")
 {
     selling p;
     const std::vector<std::pair<std::string, std::string>> token{
-        {"Crypto-Pay-API-Token", crypto_pay::till::first_token}};
+        {"Crypto-Pay-API-Token", crypto_pay::crypto_pay_app::first_token}};
     auto form = token;
     form.emplace_back("Content-Type", "application/x-www-form-urlencoded");
     const auto first =
@@ -244,7 +245,7 @@ TEST_CASE("Crypto Pay signs what it says with its app's token")
     p.hear(2);
     const auto& said = p.heard[0];
     CHECK(said.value["payload"]["payload"] == "order 7");
-    const auto key = base::sha256(crypto_pay::till::first_token);
+    const auto key = base::sha256(crypto_pay::crypto_pay_app::first_token);
     CHECK(said.signature == base::to_hex(base::hmac_sha256(key, said.body)));
     p.control("POST", "payments/1/forge");
     p.hear(3);

@@ -171,7 +171,7 @@ std::optional<broadcast> only(const pqxx::result& rows)
 void note(db::transaction& tx, const broadcast& b, const base::uuid& who, std::string_view what,
     const nlohmann::json& after)
 {
-    site::act by;
+    site::actor by;
     by.who = "user/" + base::to_string(who);
     by.through = "telegram-bot";
     const auto target = "course/" + std::to_string(b.course_id) + "/broadcast/" + base::to_string(b.id);

@@ -38,7 +38,7 @@ std::optional<courses::student_view> read(db::transaction& tx, bool at_once)
 async::task<courses::student_view> look_at_public_courses(db::pool& db)
 {
     auto at_once = [](db::transaction& tx) { return read(tx, true); };
-    auto seen = co_await db.glance(at_once);
+    auto seen = co_await db.read_once(at_once);
     if (seen)
         co_return std::move(*seen);
     auto in_steps = [](db::transaction& tx) { return *read(tx, false); };

@@ -34,7 +34,7 @@ nlohmann::json audit_view(const access_rule& r)
 }
 
 void tell_rule_changed(
-    db::transaction& tx, const act& by, const course& c, const std::string& scope, std::int64_t id)
+    db::transaction& tx, const actor& by, const course& c, const std::string& scope, std::int64_t id)
 {
     events::access_rule_changed changed;
     changed.course_id = c.id;
@@ -51,7 +51,7 @@ std::string target_of_rule(const course& c, const std::string& scope, std::int64
 
 } // namespace
 
-void put_rule(db::transaction& tx, const act& by, const course& c, const access_rule& rule)
+void put_rule(db::transaction& tx, const actor& by, const course& c, const access_rule& rule)
 {
     lock_course(tx, c.id);
     if (rule.scope != "course") {
@@ -77,7 +77,7 @@ void put_rule(db::transaction& tx, const act& by, const course& c, const access_
 }
 
 void remove_rule(
-    db::transaction& tx, const act& by, const course& c, const std::string& scope, std::int64_t scope_id)
+    db::transaction& tx, const actor& by, const course& c, const std::string& scope, std::int64_t scope_id)
 {
     lock_course(tx, c.id);
     const auto rules = rules_of(tx, c.id);

@@ -76,7 +76,7 @@ refused too_many()
 
 } // namespace
 
-void create_api_key(db::transaction& tx, const act& by, const new_api_key& k)
+void create_api_key(db::transaction& tx, const actor& by, const new_api_key& k)
 {
     tx.exec(lock_owner, k.user_id);
     if (db::get<int>(tx.exec(count_keys, k.user_id)[0], "keys") >= most_api_keys)
@@ -101,7 +101,7 @@ std::vector<listed_api_key> api_keys_of(db::transaction& tx, const base::uuid& u
     return out;
 }
 
-bool revoke_api_key(db::transaction& tx, const act& by, const base::uuid& user_id, const base::uuid& key_id)
+bool revoke_api_key(db::transaction& tx, const actor& by, const base::uuid& user_id, const base::uuid& key_id)
 {
     const auto gone = tx.exec(delete_key, key_id, user_id);
     if (gone.empty())

@@ -30,7 +30,7 @@ struct new_api_key
     std::optional<int> days{};                 // it is good for; nothing: until it is revoked
 };
 // Throws `refused` (conflict, naming "name") when the person has most_api_keys already.
-void create_api_key(db::transaction& tx, const act& by, const new_api_key& k);
+void create_api_key(db::transaction& tx, const actor& by, const new_api_key& k);
 
 struct listed_api_key
 {
@@ -46,7 +46,8 @@ struct listed_api_key
 std::vector<listed_api_key> api_keys_of(db::transaction& tx, const base::uuid& user_id); // newest first
 
 // False when the user has no such key.
-bool revoke_api_key(db::transaction& tx, const act& by, const base::uuid& user_id, const base::uuid& key_id);
+bool revoke_api_key(
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const base::uuid& key_id);
 
 // All of them, at the end of what they opened.
 void drop_api_keys(db::transaction& tx, const base::uuid& user_id);

@@ -43,7 +43,7 @@ std::string name_in_log(const base::uuid& user_id)
     return "user/" + base::to_string(user_id);
 }
 
-void write_audit(db::transaction& tx, const act& by, std::string_view what, const std::string& target,
+void write_audit(db::transaction& tx, const actor& by, std::string_view what, const std::string& target,
     const nlohmann::json& before, const nlohmann::json& after)
 {
     tx.exec(insert_audit, by.who, by.on_behalf_of, what, target, text_of(before), text_of(after), by.why,
@@ -60,7 +60,7 @@ nlohmann::json audited_since(db::transaction& tx, std::int64_t last, const std::
     return nlohmann::json::parse(db::get<std::string>(tx.exec(select_since, last, request_id)[0], "changes"));
 }
 
-void write_download(db::transaction& tx, const act& by, std::string_view what, const std::string& target,
+void write_download(db::transaction& tx, const actor& by, std::string_view what, const std::string& target,
     const nlohmann::json& after)
 {
     if (tx.exec(select_download, by.who, what, target, after.dump()).empty())

@@ -23,7 +23,7 @@ inline constexpr std::string_view service_name = "web-gateway";
 // A person, who acts or who is concerned: "user/<id>".
 std::string name_in_log(const base::uuid& user_id);
 
-void write_audit(db::transaction& tx, const act& by, std::string_view what, const std::string& target,
+void write_audit(db::transaction& tx, const actor& by, std::string_view what, const std::string& target,
     const nlohmann::json& before, const nlohmann::json& after);
 
 // What one request has written since then: a list of {what, target, before, after}.
@@ -32,7 +32,7 @@ nlohmann::json audited_since(db::transaction& tx, std::int64_t last, const std::
 
 // Somebody takes along much at once: a table as a file, the log itself, all that is known of them. Written before the
 // first byte leaves. The same again within ten minutes is the same row, so that nobody fills the log by reading.
-void write_download(db::transaction& tx, const act& by, std::string_view what, const std::string& target,
+void write_download(db::transaction& tx, const actor& by, std::string_view what, const std::string& target,
     const nlohmann::json& after);
 
 // What another daemon notes of a person's change there, with the time of the change. A message that comes twice is one row.

@@ -203,7 +203,7 @@ refused not_told_for_how_many(int people)
             " with it to say that you know; \"dry_run\": true tells the number and changes nothing.");
 }
 
-void tell_connected(db::transaction& tx, const act& by, const course& c)
+void tell_connected(db::transaction& tx, const actor& by, const course& c)
 {
     events::course_connected connected;
     connected.course_id = c.id;
@@ -213,7 +213,7 @@ void tell_connected(db::transaction& tx, const act& by, const course& c)
 
 } // namespace
 
-put_course_result put_course(db::transaction& tx, const base::keyring& keys, const act& by,
+put_course_result put_course(db::transaction& tx, const base::keyring& keys, const actor& by,
     const course_settings& wish, const std::string& source, bool dry_run)
 {
     auto before = read_for_change(tx, wish.id);
@@ -290,7 +290,7 @@ put_course_result put_course(db::transaction& tx, const base::keyring& keys, con
     return out;
 }
 
-void request_sweep(db::transaction& tx, const act& by, std::int64_t course_id)
+void request_sweep(db::transaction& tx, const actor& by, std::int64_t course_id)
 {
     const auto c = course_named(tx, course_id, "course_id");
     write_audit(tx, by, "course.sweep", target_of(c), nullptr, nullptr);

@@ -28,11 +28,11 @@ struct put_course_result
 // missing_field for a new course without Stepik's keys, or for a new client id without its secret; invalid_value of
 // closes_earlier_for where an earlier end concerns more people than the wish knows. `dry_run`: what would be, and nothing is
 // written.
-put_course_result put_course(db::transaction& tx, const base::keyring& keys, const act& by,
+put_course_result put_course(db::transaction& tx, const base::keyring& keys, const actor& by,
     const course_settings& wish, const std::string& source, bool dry_run = false);
 
 // stepik-sync reads structure and students anew, as of a course that was just connected. Throws `refused`: course_not_found.
-void request_sweep(db::transaction& tx, const act& by, std::int64_t course_id);
+void request_sweep(db::transaction& tx, const actor& by, std::int64_t course_id);
 
 // Says of each course whose access has ended that it has: once for each end, whoever looks.
 void tell_ended_access(db::transaction& tx);

@@ -38,7 +38,7 @@ std::vector<first_steps> first_steps_in(
     return db::read_all<first_steps>(tx.exec(select_steps, courses, who_looks, most_students_counted));
 }
 
-void put_first_steps_away(db::transaction& tx, const act& by, std::int64_t course_id)
+void put_first_steps_away(db::transaction& tx, const actor& by, std::int64_t course_id)
 {
     if (tx.exec(put_away, course_id).affected_rows() == 1)
         write_audit(

@@ -29,6 +29,6 @@ std::vector<first_steps> first_steps_in(
     db::transaction& tx, const std::vector<std::int64_t>& courses, const base::uuid& who_looks);
 
 // For good. A second time it changes nothing.
-void put_first_steps_away(db::transaction& tx, const act& by, std::int64_t course_id);
+void put_first_steps_away(db::transaction& tx, const actor& by, std::int64_t course_id);
 
 } // namespace coursegate::web_gateway

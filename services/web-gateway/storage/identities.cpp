@@ -130,7 +130,7 @@ nlohmann::json audit_view(identity_provider w, const std::string& subject)
 }
 
 void forget_note(
-    db::transaction& tx, const act& by, const identity& who, const std::optional<base::uuid>& keeps)
+    db::transaction& tx, const actor& by, const identity& who, const std::optional<base::uuid>& keeps)
 {
     if (who.provider == identity_provider::google)
         return; // nobody writes that down
@@ -160,7 +160,7 @@ std::optional<base::uuid> owner_of(db::transaction& tx, const identity& who)
     return db::get_first<base::uuid>(tx.exec(query, who.subject), "id");
 }
 
-void tell_linked(db::transaction& tx, const act& by, const base::uuid& user_id,
+void tell_linked(db::transaction& tx, const actor& by, const base::uuid& user_id,
     const std::optional<std::int64_t>& stepik_user_id, const std::optional<base::uuid>& joined_to)
 {
     events::account_linked linked;
@@ -171,7 +171,7 @@ void tell_linked(db::transaction& tx, const act& by, const base::uuid& user_id,
 }
 
 void forget_stepik_note(
-    db::transaction& tx, const act& by, std::int64_t stepik_user_id, const std::optional<base::uuid>& keeps)
+    db::transaction& tx, const actor& by, std::int64_t stepik_user_id, const std::optional<base::uuid>& keeps)
 {
     identity who;
     who.provider = identity_provider::stepik;
@@ -179,7 +179,7 @@ void forget_stepik_note(
     forget_note(tx, by, who, keeps);
 }
 
-linking link_identity(db::transaction& tx, const act& by, const base::uuid& user_id, const identity& who,
+linking link_identity(db::transaction& tx, const actor& by, const base::uuid& user_id, const identity& who,
     const std::optional<base::uuid>& replaces_but_keeps)
 {
     const bool is_stepik = who.provider == identity_provider::stepik;
@@ -218,8 +218,8 @@ linking link_identity(db::transaction& tx, const act& by, const base::uuid& user
     return linking::linked;
 }
 
-unlinking unlink_identity(db::transaction& tx, const act& by, const base::uuid& user_id, identity_provider w,
-    const std::set<identity_provider>& on, const base::uuid& keeps)
+unlinking unlink_identity(db::transaction& tx, const actor& by, const base::uuid& user_id,
+    identity_provider w, const std::set<identity_provider>& on, const base::uuid& keeps)
 {
     const auto before = held(tx, user_id);
     const auto at = before.subjects.find(w);
@@ -265,7 +265,7 @@ std::map<identity_provider, std::string> proved_identities_of(db::transaction& t
     return out.shown;
 }
 
-void drop_identity(db::transaction& tx, const act& by, const base::uuid& user_id, identity_provider w)
+void drop_identity(db::transaction& tx, const actor& by, const base::uuid& user_id, identity_provider w)
 {
     const auto before = held(tx, user_id);
     const auto at = before.subjects.find(w);

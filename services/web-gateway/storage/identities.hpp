@@ -32,15 +32,15 @@ enum class linking
 // A number that somebody only wrote down, wherever that was, gives way to who has proved it. With
 // `replaces_but_keeps` another account of the way gives way, too, and the sessions that it began, but for this
 // one.
-linking link_identity(db::transaction& tx, const act& by, const base::uuid& user_id, const identity& who,
+linking link_identity(db::transaction& tx, const actor& by, const base::uuid& user_id, const identity& who,
     const std::optional<base::uuid>& replaces_but_keeps = {});
 
 // Takes a number that nobody has proved from the account where it was written down, but from `keeps`.
-void forget_stepik_note(db::transaction& tx, const act& by, std::int64_t stepik_user_id,
+void forget_stepik_note(db::transaction& tx, const actor& by, std::int64_t stepik_user_id,
     const std::optional<base::uuid>& keeps = {});
 
 // Grants may have waited for it. `joined_to`: the account that has what was this one's.
-void tell_linked(db::transaction& tx, const act& by, const base::uuid& user_id,
+void tell_linked(db::transaction& tx, const actor& by, const base::uuid& user_id,
     const std::optional<std::int64_t>& stepik_user_id, const std::optional<base::uuid>& joined_to = {});
 
 enum class unlinking
@@ -51,8 +51,8 @@ enum class unlinking
 };
 // `on` are the ways that are set up here: others let nobody in. Sessions that began by this way end, but for
 // `keeps`.
-unlinking unlink_identity(db::transaction& tx, const act& by, const base::uuid& user_id, identity_provider w,
-    const std::set<identity_provider>& on, const base::uuid& keeps);
+unlinking unlink_identity(db::transaction& tx, const actor& by, const base::uuid& user_id,
+    identity_provider w, const std::set<identity_provider>& on, const base::uuid& keeps);
 
 // Whether the user could sign in without an own password, by one of the ways that are `on`.
 bool has_way_in(db::transaction& tx, const base::uuid& user_id, const std::set<identity_provider>& on);
@@ -64,7 +64,7 @@ std::map<identity_provider, std::string> identities_of(db::transaction& tx, cons
 std::map<identity_provider, std::string> proved_identities_of(db::transaction& tx, const base::uuid& user_id);
 // For whom it is decided, whatever else lets them in. A Stepik number stays, as one that somebody wrote down: its results
 // go on counting.
-void drop_identity(db::transaction& tx, const act& by, const base::uuid& user_id, identity_provider w);
+void drop_identity(db::transaction& tx, const actor& by, const base::uuid& user_id, identity_provider w);
 
 std::optional<base::uuid> user_of_telegram(db::transaction& tx, std::int64_t telegram_id);
 

@@ -265,7 +265,7 @@ new_user wish_of(const base::keyring& keys, const base::uuid& import_id, const p
 }
 
 // What an account lacks by now; nothing where somebody else was faster, or the account is gone.
-std::string fill(db::transaction& tx, const act& by, const staff_member& importer, const new_user& wish)
+std::string fill(db::transaction& tx, const actor& by, const staff_member& importer, const new_user& wish)
 {
     const auto found = accounts_with(tx, importer, {wish.email});
     if (found.empty())
@@ -278,7 +278,7 @@ std::string fill(db::transaction& tx, const act& by, const staff_member& importe
 }
 
 // Creates the account or fills it, or says why not: whatever others did since it was looked at counts.
-void settle(db::transaction& tx, const base::keyring& keys, const act& by, const staff_member& importer,
+void settle(db::transaction& tx, const base::keyring& keys, const actor& by, const staff_member& importer,
     const base::uuid& import_id, const pqxx::row& r)
 {
     const auto line = db::get<int>(r, "line");
@@ -306,7 +306,7 @@ void settle(db::transaction& tx, const base::keyring& keys, const act& by, const
 
 } // namespace
 
-void keep_import(db::transaction& tx, const base::keyring& keys, const act& by, const new_import& i)
+void keep_import(db::transaction& tx, const base::keyring& keys, const actor& by, const new_import& i)
 {
     const auto others = look_up(tx, importer_of(tx, i.user_id), i.table);
     std::vector<std::int64_t> lines;
@@ -381,7 +381,8 @@ std::set<int> lines_of_staff(db::transaction& tx, const base::uuid& import_id)
     return out;
 }
 
-bool start_import(db::transaction& tx, const act& by, const base::uuid& user_id, const base::uuid& import_id)
+bool start_import(
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const base::uuid& import_id)
 {
     const auto started = tx.exec(update_started, user_id, import_id, by.request_id, by.address);
     if (started.empty())
@@ -400,7 +401,7 @@ bool carry_out_slice(db::transaction& tx, const base::keyring& keys, int most_ro
     if (found.empty())
         return false;
     const auto import_id = db::get<base::uuid>(found[0], "import_id");
-    act by;
+    actor by;
     by.who = name_in_log(db::get<base::uuid>(found[0], "user_id"));
     by.request_id = db::get<std::string>(found[0], "request_id");
     by.address = db::get<std::string>(found[0], "address");

@@ -31,7 +31,7 @@ struct new_import
 // Looks which rows are known (the e-mail has an account), which of these have something for it that it lacks, and
 // which rows are refused (somebody else has the Stepik id), and keeps all of it. No account is touched.
 // Of what one person has looked at and never started, the newest few are kept. With its audit row.
-void keep_import(db::transaction& tx, const base::keyring& keys, const act& by, const new_import& i);
+void keep_import(db::transaction& tx, const base::keyring& keys, const actor& by, const new_import& i);
 inline constexpr int most_looked_at = 5;
 
 struct import_view
@@ -83,7 +83,8 @@ std::vector<import_row> rows_of_import(db::transaction& tx, const base::keyring&
 std::set<int> lines_of_staff(db::transaction& tx, const base::uuid& import_id);
 
 // With its audit row. False when there is none that waits for it: it was started already.
-bool start_import(db::transaction& tx, const act& by, const base::uuid& user_id, const base::uuid& import_id);
+bool start_import(
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const base::uuid& import_id);
 
 // One slice of one running import that nobody else is at. False when there is none.
 bool carry_out_slice(db::transaction& tx, const base::keyring& keys, int most_rows);

@@ -41,7 +41,7 @@ constexpr db::statement upsert_subscription{"catalog.upsert_subscription",
     " on conflict (course_id, subscription_code) do update set kind = excluded.kind, set_at = now()"};
 
 void tell_media_changed(
-    db::transaction& tx, const act& by, const course& c, const std::vector<std::int64_t>& lessons)
+    db::transaction& tx, const actor& by, const course& c, const std::vector<std::int64_t>& lessons)
 {
     if (lessons.empty())
         return;
@@ -92,8 +92,9 @@ void require_structure(
     throw refused(refusal::conflict, slug::structure_unknown, sentence, field);
 }
 
-media_plan put_media(db::transaction& tx, const act& by, const course& c, const std::vector<media_part>& rows,
-    std::optional<std::int64_t> whole_lesson, bool dry_run, bool whole_course)
+media_plan put_media(db::transaction& tx, const actor& by, const course& c,
+    const std::vector<media_part>& rows, std::optional<std::int64_t> whole_lesson, bool dry_run,
+    bool whole_course)
 {
     lock_course(tx, c.id);
     const auto world = read_media_world(tx, c);
@@ -142,7 +143,7 @@ media_plan put_media(db::transaction& tx, const act& by, const course& c, const 
 }
 
 bool put_subscription(
-    db::transaction& tx, const act& by, const course& c, const std::string& code, const std::string& kind)
+    db::transaction& tx, const actor& by, const course& c, const std::string& code, const std::string& kind)
 {
     lock_course(tx, c.id);
     auto world = read_media_world(tx, c);

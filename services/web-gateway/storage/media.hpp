@@ -28,13 +28,14 @@ void require_structure(
 
 // Plans and, unless a row is refused or it is a dry run, carries out a change of the media map: one writer of
 // a course at a time (its row is locked). Emits lesson_media_changed with the lessons that changed.
-media_plan put_media(db::transaction& tx, const act& by, const course& c, const std::vector<media_part>& rows,
-    std::optional<std::int64_t> whole_lesson, bool dry_run, bool whole_course = false);
+media_plan put_media(db::transaction& tx, const actor& by, const course& c,
+    const std::vector<media_part>& rows, std::optional<std::int64_t> whole_lesson, bool dry_run,
+    bool whole_course = false);
 
 // Returns true when the subscription is new. Throws `refused` (single_subscription, naming kind) when a
 // subscription that holds several lessons is to be single. Emits lesson_media_changed for its lessons when
 // the kind changed.
 bool put_subscription(
-    db::transaction& tx, const act& by, const course& c, const std::string& code, const std::string& kind);
+    db::transaction& tx, const actor& by, const course& c, const std::string& code, const std::string& kind);
 
 } // namespace coursegate::web_gateway

@@ -236,7 +236,7 @@ merge_plan plan_merge(db::transaction& tx, const base::uuid& stays, const base::
 }
 
 merge_plan merge_accounts(
-    db::transaction& tx, const act& by, const base::uuid& stays, const base::uuid& leaves, bool by_admin)
+    db::transaction& tx, const actor& by, const base::uuid& stays, const base::uuid& leaves, bool by_admin)
 {
     belongings theirs;
     auto out = planned(tx, stays, leaves, by_admin, theirs);

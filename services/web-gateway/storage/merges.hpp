@@ -39,6 +39,6 @@ merge_plan plan_merge(db::transaction& tx, const base::uuid& stays, const base::
 
 // Returns what was done. `by.why` says why.
 merge_plan merge_accounts(
-    db::transaction& tx, const act& by, const base::uuid& stays, const base::uuid& leaves, bool by_admin);
+    db::transaction& tx, const actor& by, const base::uuid& stays, const base::uuid& leaves, bool by_admin);
 
 } // namespace coursegate::web_gateway

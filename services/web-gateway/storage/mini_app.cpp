@@ -30,7 +30,7 @@ constexpr db::statement purge_old{"accounts.purge_app_sign_ins",
 } // namespace
 
 app_start start_app_session(
-    db::transaction& tx, const act& by, const new_session& s, const std::string& proof_hash)
+    db::transaction& tx, const actor& by, const new_session& s, const std::string& proof_hash)
 {
     const auto known = tx.exec(select_launch, db::bytes(proof_hash), s.user_id);
     if (!known.empty())

@@ -19,7 +19,7 @@ enum class app_start
 // `proof_hash` names the launch, 32 raw bytes; `s` has its user. Of the same launch several times at the same
 // moment one begins a session: the caller holds the person's turn (storage/identities, user_of_telegram).
 app_start start_app_session(
-    db::transaction& tx, const act& by, const new_session& s, const std::string& proof_hash);
+    db::transaction& tx, const actor& by, const new_session& s, const std::string& proof_hash);
 
 // The session that a launch began, by the hash of its token, and where that was.
 struct app_device

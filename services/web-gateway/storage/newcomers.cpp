@@ -25,7 +25,7 @@ std::string free_email(db::transaction& tx, const newcomer& n)
 } // namespace
 
 base::uuid create_newcomer(
-    db::transaction& tx, const base::keyring& keys, const act& by, new_user wish, const newcomer& n)
+    db::transaction& tx, const base::keyring& keys, const actor& by, new_user wish, const newcomer& n)
 {
     wish.email = free_email(tx, n);
     wish.is_code_given = false;

@@ -23,6 +23,6 @@ struct newcomer
 
 // `wish` without e-mail.
 base::uuid create_newcomer(
-    db::transaction& tx, const base::keyring& keys, const act& by, new_user wish, const newcomer& n);
+    db::transaction& tx, const base::keyring& keys, const actor& by, new_user wish, const newcomer& n);
 
 } // namespace coursegate::web_gateway

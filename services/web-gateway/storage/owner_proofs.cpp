@@ -52,7 +52,7 @@ constexpr db::statement end_links{"accounts.end_others_links", R"(
 } // namespace
 
 void end_ways_of_others(
-    db::transaction& tx, const act& by, const base::uuid& user_id, const base::uuid& session_id)
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const base::uuid& session_id)
 {
     const auto owner = tx.exec(select_owner, user_id, session_id);
     if (owner.empty())

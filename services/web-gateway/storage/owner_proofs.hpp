@@ -15,6 +15,6 @@ namespace coursegate::web_gateway {
 // In the transaction that proves the number, by the session `session_id`. Changes nothing where nobody but the author who made
 // the account has courses here.
 void end_ways_of_others(
-    db::transaction& tx, const act& by, const base::uuid& user_id, const base::uuid& session_id);
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const base::uuid& session_id);
 
 } // namespace coursegate::web_gateway

@@ -99,7 +99,7 @@ void forget_password_links(db::transaction& tx, const base::uuid& user_id)
     tx.exec(delete_links, user_id);
 }
 
-void set_password(db::transaction& tx, const act& by, const base::uuid& user_id, const std::string& hash)
+void set_password(db::transaction& tx, const actor& by, const base::uuid& user_id, const std::string& hash)
 {
     const bool changes = password_hash_of(tx, user_id).has_value();
     tell_of_way_in(tx, user_id, changes ? way_in::changed : way_in::added,
@@ -111,7 +111,7 @@ void set_password(db::transaction& tx, const act& by, const base::uuid& user_id,
 }
 
 removing remove_password(
-    db::transaction& tx, const act& by, const base::uuid& user_id, const std::function<bool()>& others)
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const std::function<bool()>& others)
 {
     // Of two ways that are taken away at once, the second sees that it is the last.
     tx.exec(lock_user, user_id);

@@ -36,7 +36,7 @@ std::optional<base::uuid> take_password_link(db::transaction& tx, const std::str
 void forget_password_links(db::transaction& tx, const base::uuid& user_id);
 
 // Every session of the person ends, this one included: whoever knew the old one is out.
-void set_password(db::transaction& tx, const act& by, const base::uuid& user_id, const std::string& hash);
+void set_password(db::transaction& tx, const actor& by, const base::uuid& user_id, const std::string& hash);
 
 enum class removing
 {
@@ -46,7 +46,7 @@ enum class removing
 };
 // `others` says whether there is another way in; asked with the user's row held.
 removing remove_password(
-    db::transaction& tx, const act& by, const base::uuid& user_id, const std::function<bool()>& others);
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const std::function<bool()>& others);
 
 // For whom nothing is asked: they leave, or get other ways in.
 void drop_password(db::transaction& tx, const base::uuid& user_id);

@@ -61,7 +61,7 @@ std::optional<play_link> only(const pqxx::result& rows)
 
 } // namespace
 
-void add_play_link(db::transaction& tx, const act& by, const play_link& link, const std::string& id_hash)
+void add_play_link(db::transaction& tx, const actor& by, const play_link& link, const std::string& id_hash)
 {
     tx.exec(delete_waiting, link.session_id, link.course_id, link.lesson_id);
     tx.exec(insert_link, link.link_id, db::bytes(id_hash), link.session_id, link.user_id, link.course_id,

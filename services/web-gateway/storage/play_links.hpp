@@ -27,7 +27,7 @@ struct play_link
 };
 
 // With its audit row. What this session asked for before in the same lesson and has not used is forgotten.
-void add_play_link(db::transaction& tx, const act& by, const play_link& link, const std::string& id_hash);
+void add_play_link(db::transaction& tx, const actor& by, const play_link& link, const std::string& id_hash);
 
 // What this session asked to watch of the lesson and has neither used nor let grow old.
 std::optional<play_link> waiting_play_link(

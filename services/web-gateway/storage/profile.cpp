@@ -220,7 +220,7 @@ notice_settings notices_of(db::transaction& tx, const base::uuid& user_id)
     return out;
 }
 
-void change_profile(db::transaction& tx, const act& by, const base::uuid& user_id, const own_profile& wish)
+void change_profile(db::transaction& tx, const actor& by, const base::uuid& user_id, const own_profile& wish)
 {
     lock_person(tx, user_id); // of two changes at once, the second sees what the first has left
     const auto before = profile_of(tx, user_id);
@@ -231,7 +231,7 @@ void change_profile(db::transaction& tx, const act& by, const base::uuid& user_i
 }
 
 void change_language(
-    db::transaction& tx, const act& by, const base::uuid& user_id, const std::string& language)
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const std::string& language)
 {
     const auto rows = tx.exec(select_language, user_id);
     if (rows.empty())
@@ -244,7 +244,7 @@ void change_language(
 }
 
 void change_notices(
-    db::transaction& tx, const act& by, const base::uuid& user_id, const notice_settings& wish)
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const notice_settings& wish)
 {
     lock_person(tx, user_id);
     const auto before = notices_of(tx, user_id);
@@ -259,7 +259,7 @@ std::string all_about(db::transaction& tx, const base::uuid& user_id)
     return db::get<std::string>(tx.exec(select_all, user_id, slices::personal_data_parts())[0], "all_about");
 }
 
-void delete_account(db::transaction& tx, act by, const base::uuid& user_id)
+void delete_account(db::transaction& tx, actor by, const base::uuid& user_id)
 {
     if (tx.exec(select_for_deletion, user_id).empty())
         return;         // by another tab a moment ago
@@ -289,7 +289,7 @@ bool is_named_in(db::transaction& tx, const base::uuid& user_id, const std::stri
     return !tx.exec(select_named_in, user_id, text).empty();
 }
 
-emptied empty_account(db::transaction& tx, const act& by, const base::uuid& user_id)
+emptied empty_account(db::transaction& tx, const actor& by, const base::uuid& user_id)
 {
     emptied out;
     tx.exec(forget_reasons, user_id);

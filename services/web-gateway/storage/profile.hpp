@@ -39,11 +39,11 @@ std::optional<own_profile> profile_of(db::transaction& tx, const base::uuid& use
 notice_settings notices_of(db::transaction& tx, const base::uuid& user_id);
 
 // Nothing different: no audit row.
-void change_profile(db::transaction& tx, const act& by, const base::uuid& user_id, const own_profile& wish);
+void change_profile(db::transaction& tx, const actor& by, const base::uuid& user_id, const own_profile& wish);
 void change_language(
-    db::transaction& tx, const act& by, const base::uuid& user_id, const std::string& language);
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const std::string& language);
 void change_notices(
-    db::transaction& tx, const act& by, const base::uuid& user_id, const notice_settings& wish);
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const notice_settings& wish);
 
 // Everything about the person here, as JSON text; no secret of theirs or ours.
 std::string all_about(db::transaction& tx, const base::uuid& user_id);
@@ -58,12 +58,12 @@ struct emptied
     std::size_t lessons = 0;
     int sessions = 0;
 };
-emptied empty_account(db::transaction& tx, const act& by, const base::uuid& user_id);
+emptied empty_account(db::transaction& tx, const actor& by, const base::uuid& user_id);
 
 // The person leaves: nothing stays in accounts but an empty row under the id, which the audit log and the
 // other slices point to. Sessions and roles end, the code and links to other services go, and closing is
 // requested for what was open (boomstream-grant takes the buyer out of Boomstream). Without a reason in `by` it was the owner.
-void delete_account(db::transaction& tx, act by, const base::uuid& user_id);
+void delete_account(db::transaction& tx, actor by, const base::uuid& user_id);
 
 // The bot has forgotten these by now; returns how many.
 int purge_left_chats(db::transaction& tx, int most);

@@ -48,7 +48,7 @@ constexpr db::statement undo_requests{"accounts.undo_batch", R"(
     returning request_id, kind, course_id, user_id, lesson_id)"};
 
 // One line for each student: it stands in their timeline.
-void write_lines(db::transaction& tx, const act& by, const std::string& what, const base::uuid& batch_id,
+void write_lines(db::transaction& tx, const actor& by, const std::string& what, const base::uuid& batch_id,
     std::int64_t course_id, const std::vector<persons_lesson>& lessons)
 {
     std::map<base::uuid, std::vector<std::int64_t>> by_person;
@@ -69,14 +69,14 @@ void write_lines(db::transaction& tx, const act& by, const std::string& what, co
 
 template <class Event>
 events::envelope request_of(
-    const act& by, const base::uuid& request_id, std::int64_t course_id, const persons_lesson& what)
+    const actor& by, const base::uuid& request_id, std::int64_t course_id, const persons_lesson& what)
 {
     Event e;
     e.request_id = request_id;
     e.user_id = what.user_id;
     e.course_id = course_id;
     e.lesson_id = what.lesson_id;
-    e.actor = by.actor();
+    e.actor = by.name();
     e.reason = by.why.value_or("");
     e.for_student = by.for_student;
     return events::wrap(service_name, e, cause_of(by));
@@ -89,7 +89,7 @@ std::vector<undoable_batch> read_batches(const pqxx::result& rows)
 
 } // namespace
 
-made_batch request_batch(db::transaction& tx, const act& by, bool opens, std::int64_t course_id,
+made_batch request_batch(db::transaction& tx, const actor& by, bool opens, std::int64_t course_id,
     const std::vector<persons_lesson>& what)
 {
     made_batch out;
@@ -105,7 +105,7 @@ made_batch request_batch(db::transaction& tx, const act& by, bool opens, std::in
                                   : request_of<events::grant_revoke_requested>(by, id, course_id, one));
     }
     const std::string kind = opens ? "grant" : "revoke";
-    tx.exec(insert_batch, kind, course_id, by.actor(), out.batch_id, out.requests, people, lessons,
+    tx.exec(insert_batch, kind, course_id, by.name(), out.batch_id, out.requests, people, lessons,
         by.why.value_or(""), by.for_student);
     write_lines(tx, by, "grant." + kind, out.batch_id, course_id, what);
     outbox::add_envelopes(tx, envelopes);
@@ -122,12 +122,12 @@ std::vector<undoable_batch> undoable_in(db::transaction& tx, std::int64_t course
     return read_batches(tx.exec(select_in_course, course_id));
 }
 
-int undo_batch(db::transaction& tx, const act& by, const staff_rights& may, const base::uuid& batch_id)
+int undo_batch(db::transaction& tx, const actor& by, const staff_rights& may, const base::uuid& batch_id)
 {
     std::vector<persons_lesson> lessons;
     std::vector<events::envelope> envelopes;
     events::undo_requested e;
-    e.actor = by.actor();
+    e.actor = by.name();
     for (const auto& r : tx.exec(undo_requests, batch_id)) {
         e.request_id = db::get<base::uuid>(r, "request_id");
         e.kind = db::get<std::string>(r, "kind");

@@ -29,7 +29,7 @@ struct made_batch
 };
 
 // Asks boomstream-grant to open or close all of them; `by.why` is the reason.
-made_batch request_batch(db::transaction& tx, const act& by, bool opens, std::int64_t course_id,
+made_batch request_batch(db::transaction& tx, const actor& by, bool opens, std::int64_t course_id,
     const std::vector<persons_lesson>& what);
 
 // One that can still be taken back: for an hour.
@@ -49,6 +49,6 @@ std::vector<undoable_batch> undoable_in(db::transaction& tx, std::int64_t course
 
 // Everything is as it was before the batch; returns how many lessons it was about. Throws `refused`: not_found naming
 // "id" when there is no such batch, it was taken back already, or an hour has passed; forbidden.
-int undo_batch(db::transaction& tx, const act& by, const staff_rights& may, const base::uuid& batch_id);
+int undo_batch(db::transaction& tx, const actor& by, const staff_rights& may, const base::uuid& batch_id);
 
 } // namespace coursegate::web_gateway

@@ -36,13 +36,13 @@ constexpr db::statement select_look{"accounts.last_look_at_devices", R"(
     select request_id from accounts.requests where kind = 'devices' and user_id = $1 and course_id = $2
       and lesson_id = $3 and requested_at > now() - interval '10 minutes' order by requested_at desc limit 1)"};
 
-work_request new_request(const act& by, const char* kind, std::int64_t course_id)
+work_request new_request(const actor& by, const char* kind, std::int64_t course_id)
 {
     work_request out;
     out.request_id = base::new_uuid();
     out.kind = kind;
     out.course_id = course_id;
-    out.actor = by.actor();
+    out.actor = by.name();
     return out;
 }
 
@@ -65,7 +65,7 @@ std::string lesson_target(const base::uuid& user_id, std::int64_t course_id, std
 
 // grant_requested and grant_revoke_requested have the same fields.
 template <class Event>
-base::uuid request_about_lesson(db::transaction& tx, const act& by, const char* kind,
+base::uuid request_about_lesson(db::transaction& tx, const actor& by, const char* kind,
     const base::uuid& user_id, std::int64_t course_id, std::int64_t lesson_id)
 {
     auto o = new_request(by, kind, course_id);
@@ -92,20 +92,20 @@ base::uuid request_about_lesson(db::transaction& tx, const act& by, const char* 
 
 } // namespace
 
-base::uuid request_grant(db::transaction& tx, const act& by, const base::uuid& user_id,
+base::uuid request_grant(db::transaction& tx, const actor& by, const base::uuid& user_id,
     std::int64_t course_id, std::int64_t lesson_id)
 {
     return request_about_lesson<events::grant_requested>(tx, by, "grant", user_id, course_id, lesson_id);
 }
 
-base::uuid request_revoke(db::transaction& tx, const act& by, const base::uuid& user_id,
+base::uuid request_revoke(db::transaction& tx, const actor& by, const base::uuid& user_id,
     std::int64_t course_id, std::int64_t lesson_id)
 {
     return request_about_lesson<events::grant_revoke_requested>(
         tx, by, "revoke", user_id, course_id, lesson_id);
 }
 
-base::uuid request_sync(db::transaction& tx, const act& by, std::int64_t course_id,
+base::uuid request_sync(db::transaction& tx, const actor& by, std::int64_t course_id,
     std::int64_t stepik_user_id, const std::optional<base::uuid>& user_id)
 {
     auto o = new_request(by, "sync", course_id);
@@ -124,7 +124,8 @@ base::uuid request_sync(db::transaction& tx, const act& by, std::int64_t course_
     return o.request_id;
 }
 
-base::uuid request_audit(db::transaction& tx, const act& by, std::int64_t course_id, bool dry_run, int budget)
+base::uuid request_audit(
+    db::transaction& tx, const actor& by, std::int64_t course_id, bool dry_run, int budget)
 {
     const auto o = new_request(by, "audit", course_id);
     write_request(tx, o);
@@ -141,7 +142,7 @@ base::uuid request_audit(db::transaction& tx, const act& by, std::int64_t course
     return o.request_id;
 }
 
-base::uuid request_devices(db::transaction& tx, const act& by, const base::uuid& user_id,
+base::uuid request_devices(db::transaction& tx, const actor& by, const base::uuid& user_id,
     std::int64_t course_id, std::optional<std::int64_t> lesson_to_look_at)
 {
     if (lesson_to_look_at)
@@ -164,7 +165,7 @@ base::uuid request_devices(db::transaction& tx, const act& by, const base::uuid&
     return o.request_id;
 }
 
-base::uuid request_takeover(db::transaction& tx, const act& by, std::int64_t course_id,
+base::uuid request_takeover(db::transaction& tx, const actor& by, std::int64_t course_id,
     const base::uuid& buyer_id, const base::uuid& user_id, bool keeps_what_is_open)
 {
     auto o = new_request(by, "takeover", course_id);
@@ -184,7 +185,7 @@ base::uuid request_takeover(db::transaction& tx, const act& by, std::int64_t cou
     return o.request_id;
 }
 
-base::uuid request_leaving_alone(db::transaction& tx, const act& by, std::int64_t course_id)
+base::uuid request_leaving_alone(db::transaction& tx, const actor& by, std::int64_t course_id)
 {
     const auto o = new_request(by, "takeover", course_id);
     write_request(tx, o);

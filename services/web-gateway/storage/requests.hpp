@@ -29,25 +29,25 @@ struct work_request
 };
 
 // Each returns the new request's id. `by.why` is the reason of grant and revoke. Many at once: request_batches.hpp.
-base::uuid request_grant(db::transaction& tx, const act& by, const base::uuid& user_id,
+base::uuid request_grant(db::transaction& tx, const actor& by, const base::uuid& user_id,
     std::int64_t course_id, std::int64_t lesson_id);
-base::uuid request_revoke(db::transaction& tx, const act& by, const base::uuid& user_id,
+base::uuid request_revoke(db::transaction& tx, const actor& by, const base::uuid& user_id,
     std::int64_t course_id, std::int64_t lesson_id);
-base::uuid request_sync(db::transaction& tx, const act& by, std::int64_t course_id,
+base::uuid request_sync(db::transaction& tx, const actor& by, std::int64_t course_id,
     std::int64_t stepik_user_id, const std::optional<base::uuid>& user_id);
 base::uuid request_audit(
-    db::transaction& tx, const act& by, std::int64_t course_id, bool dry_run, int budget);
+    db::transaction& tx, const actor& by, std::int64_t course_id, bool dry_run, int budget);
 
 // New devices for all that is used up in the course; with a lesson only a look at how many are left, because its
 // player did not start: then the request of the last ten minutes is enough, and nothing is audited.
-base::uuid request_devices(db::transaction& tx, const act& by, const base::uuid& user_id,
+base::uuid request_devices(db::transaction& tx, const actor& by, const base::uuid& user_id,
     std::int64_t course_id, std::optional<std::int64_t> lesson_to_look_at = {});
 
 // What becomes of a buyer that nobody made here: it is the student's from now on.
-base::uuid request_takeover(db::transaction& tx, const act& by, std::int64_t course_id,
+base::uuid request_takeover(db::transaction& tx, const actor& by, std::int64_t course_id,
     const base::uuid& buyer_id, const base::uuid& user_id, bool keeps_what_is_open);
 // All of the course are left alone.
-base::uuid request_leaving_alone(db::transaction& tx, const act& by, std::int64_t course_id);
+base::uuid request_leaving_alone(db::transaction& tx, const actor& by, std::int64_t course_id);
 
 std::optional<work_request> find_request(db::transaction& tx, const base::uuid& request_id);
 

@@ -41,7 +41,7 @@ constexpr db::statement empty_google{
     "accounts.unlink_google", "update accounts.users set google_sub = null, google_email = '' where id = $1"};
 
 // The author was given the code for it, and may have come in by it and linked accounts of their own.
-void close_ways_in(db::transaction& tx, const base::keyring& keys, const act& by, const base::uuid& user_id)
+void close_ways_in(db::transaction& tx, const base::keyring& keys, const actor& by, const base::uuid& user_id)
 {
     user_changes none;
     none.stepik_user_id.emplace();
@@ -80,7 +80,7 @@ constexpr db::statement end_links_made_by{"accounts.end_links_made_by", R"(
 
 } // namespace
 
-std::vector<given_role> give_role(db::transaction& tx, const base::keyring& keys, const act& by,
+std::vector<given_role> give_role(db::transaction& tx, const base::keyring& keys, const actor& by,
     const base::uuid& user_id, const given_role& role)
 {
     must_be_there(tx, user_id);
@@ -96,7 +96,7 @@ std::vector<given_role> give_role(db::transaction& tx, const base::keyring& keys
 }
 
 std::vector<given_role> take_role(
-    db::transaction& tx, const act& by, const base::uuid& user_id, const given_role& role)
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const given_role& role)
 {
     must_be_there(tx, user_id);
     if (tx.exec(delete_role, user_id, role.role, role.course_id).affected_rows() > 0) {

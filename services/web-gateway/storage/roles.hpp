@@ -20,10 +20,10 @@ namespace coursegate::web_gateway {
 // `refused`: user_not_found (id). The course of an author need not be connected yet: authors connect it. With
 // the first role of an account that an author made, all ways into it end but its e-mail: the author knows
 // them.
-std::vector<given_role> give_role(db::transaction& tx, const base::keyring& keys, const act& by,
+std::vector<given_role> give_role(db::transaction& tx, const base::keyring& keys, const actor& by,
     const base::uuid& user_id, const given_role& role);
 std::vector<given_role> take_role(
-    db::transaction& tx, const act& by, const base::uuid& user_id, const given_role& role);
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const given_role& role);
 
 // A list of {email, role, course_id, given_at, user_id}.
 nlohmann::json everybody_with_role(db::transaction& tx);

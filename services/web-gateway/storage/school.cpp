@@ -56,7 +56,7 @@ std::optional<std::string> mark_of_school(db::transaction& tx, const base::uuid&
     return rows.empty() ? std::nullopt : std::optional(db::get_bytes(rows[0], "mark"));
 }
 
-void change_school(db::transaction& tx, const act& by, const school_change& wish)
+void change_school(db::transaction& tx, const actor& by, const school_change& wish)
 {
     const auto before = audit_view(school_of(tx));
     tx.exec(upsert_school, wish.name, wish.accent);

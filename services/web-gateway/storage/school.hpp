@@ -33,6 +33,6 @@ struct school_change
     std::optional<std::string> mark{}; // PNG; empty: none from now on; nothing: as it was
 };
 // With its audit row.
-void change_school(db::transaction& tx, const act& by, const school_change& wish);
+void change_school(db::transaction& tx, const actor& by, const school_change& wish);
 
 } // namespace coursegate::web_gateway

@@ -82,14 +82,14 @@ base::secret offered_secret(
     return second_factor_of(tx, keys, user_id)->secret;
 }
 
-void turn_on_factor(db::transaction& tx, const act& by, const base::uuid& user_id, std::int64_t step)
+void turn_on_factor(db::transaction& tx, const actor& by, const base::uuid& user_id, std::int64_t step)
 {
     tx.exec(confirm_factor, user_id, step);
     write_audit(tx, by, "second_factor.on", name_in_log(user_id), nullptr, nullptr);
 }
 
 void set_recovery_codes(
-    db::transaction& tx, const act& by, const base::uuid& user_id, const std::vector<std::string>& hmacs)
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const std::vector<std::string>& hmacs)
 {
     tx.exec(delete_codes, user_id);
     tx.exec(insert_codes, user_id, db::byte_arrays(hmacs));
@@ -102,7 +102,7 @@ bool take_step(db::transaction& tx, const base::uuid& user_id, std::int64_t step
 }
 
 bool take_recovery_code(
-    db::transaction& tx, const act& by, const base::uuid& user_id, const std::string& hmac)
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const std::string& hmac)
 {
     if (tx.exec(use_code, user_id, db::bytes(hmac)).affected_rows() == 0)
         return false;
@@ -110,7 +110,7 @@ bool take_recovery_code(
     return true;
 }
 
-bool drop_factor(db::transaction& tx, const act& by, const base::uuid& user_id, std::string_view what)
+bool drop_factor(db::transaction& tx, const actor& by, const base::uuid& user_id, std::string_view what)
 {
     const auto gone = tx.exec(delete_factor, user_id);
     tx.exec(delete_codes, user_id);
@@ -130,7 +130,7 @@ bool has_just_shown_factor(db::transaction& tx, const base::uuid& session_id)
     return !tx.exec(select_session, session_id).empty();
 }
 
-void open_bots_staff_commands(db::transaction& tx, const act& by, const base::uuid& user_id)
+void open_bots_staff_commands(db::transaction& tx, const actor& by, const base::uuid& user_id)
 {
     tx.exec(open_bot, user_id, second_factor_lasts.count());
     write_audit(tx, by, "second_factor.bot", name_in_log(user_id), nullptr, nullptr);

@@ -32,18 +32,18 @@ std::optional<second_factor> second_factor_of(
 base::secret offered_secret(
     db::transaction& tx, const base::keyring& keys, const base::uuid& user_id, const base::secret& otherwise);
 
-void turn_on_factor(db::transaction& tx, const act& by, const base::uuid& user_id, std::int64_t step);
+void turn_on_factor(db::transaction& tx, const actor& by, const base::uuid& user_id, std::int64_t step);
 // In the place of the earlier ones.
 void set_recovery_codes(
-    db::transaction& tx, const act& by, const base::uuid& user_id, const std::vector<std::string>& hmacs);
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const std::vector<std::string>& hmacs);
 
 // A code's half minute, and a recovery code, count once. False: it was used.
 bool take_step(db::transaction& tx, const base::uuid& user_id, std::int64_t step);
 bool take_recovery_code(
-    db::transaction& tx, const act& by, const base::uuid& user_id, const std::string& hmac);
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const std::string& hmac);
 
 // False where there was none. `what`: "second_factor.off" by the person, "second_factor.reset" by an operator.
-bool drop_factor(db::transaction& tx, const act& by, const base::uuid& user_id, std::string_view what);
+bool drop_factor(db::transaction& tx, const actor& by, const base::uuid& user_id, std::string_view what);
 
 // In this session from now on.
 void note_factor_shown(db::transaction& tx, const base::uuid& session_id);
@@ -51,6 +51,6 @@ void note_factor_shown(db::transaction& tx, const base::uuid& session_id);
 bool has_just_shown_factor(db::transaction& tx, const base::uuid& session_id);
 
 // For domain/proof's second_factor_lasts.
-void open_bots_staff_commands(db::transaction& tx, const act& by, const base::uuid& user_id);
+void open_bots_staff_commands(db::transaction& tx, const actor& by, const base::uuid& user_id);
 
 } // namespace coursegate::web_gateway

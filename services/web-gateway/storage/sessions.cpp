@@ -109,7 +109,7 @@ std::vector<listed_session> listed(const pqxx::result& rows)
 
 } // namespace
 
-void start_session(db::transaction& tx, const act& by, const new_session& s)
+void start_session(db::transaction& tx, const actor& by, const new_session& s)
 {
     nlohmann::json after{{"session_id", base::to_string(s.session_id)}, {"signed_in_by", s.signed_in_by}};
     if (s.replaces) {
@@ -172,7 +172,8 @@ std::vector<listed_session> sessions_of(
     return listed(tx.exec(select_own_page, user_id, before, limit));
 }
 
-bool end_session(db::transaction& tx, const act& by, const base::uuid& user_id, const base::uuid& session_id)
+bool end_session(
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const base::uuid& session_id)
 {
     const auto gone = tx.exec(delete_one, session_id, user_id);
     if (gone.empty())
@@ -184,7 +185,7 @@ bool end_session(db::transaction& tx, const act& by, const base::uuid& user_id, 
     return true;
 }
 
-int end_all_sessions(db::transaction& tx, const act& by, const base::uuid& user_id)
+int end_all_sessions(db::transaction& tx, const actor& by, const base::uuid& user_id)
 {
     // One of those who are out now may have made the links. They go first: a session that one of them begins
     // at this moment is ended, too.

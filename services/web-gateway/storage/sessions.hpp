@@ -39,7 +39,7 @@ struct new_session
     // In the session that this one goes on from.
     std::optional<base::time_point> factor_at{};
 };
-void start_session(db::transaction& tx, const act& by, const new_session& s);
+void start_session(db::transaction& tx, const actor& by, const new_session& s);
 
 // Whoever a token belongs to.
 struct live_session : known_person
@@ -81,9 +81,10 @@ std::vector<listed_session> sessions_of(
     db::transaction& tx, const base::uuid& user_id, const std::optional<base::uuid>& before, int limit);
 
 // False when the user has no such session: it is over already, or somebody else's.
-bool end_session(db::transaction& tx, const act& by, const base::uuid& user_id, const base::uuid& session_id);
+bool end_session(
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const base::uuid& session_id);
 // With them go the links that would still sign in or link a Telegram account.
-int end_all_sessions(db::transaction& tx, const act& by, const base::uuid& user_id);
+int end_all_sessions(db::transaction& tx, const actor& by, const base::uuid& user_id);
 
 // When an account elsewhere is no more the user's: ends what began by it, but for the session `keeps`;
 // returns how many. With Telegram go the Mini App's sessions and those of the bot's links, used or not. No

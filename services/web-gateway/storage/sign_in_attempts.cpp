@@ -74,7 +74,7 @@ std::optional<sign_in_attempt> take_attempt(
     return out;
 }
 
-std::optional<base::time_point> remember_link(db::transaction& tx, const act& by, const sign_in_link& l)
+std::optional<base::time_point> remember_link(db::transaction& tx, const actor& by, const sign_in_link& l)
 {
     const auto made = tx.exec(
         insert_link, db::bytes(l.token_hash), l.user_id, l.signed_in_by, static_cast<int>(l.lasts.count()));
@@ -85,7 +85,7 @@ std::optional<base::time_point> remember_link(db::transaction& tx, const act& by
     return db::get<base::time_point>(made[0], "expires_at");
 }
 
-void tell_link_given(db::transaction& tx, const act& by, const base::uuid& user_id)
+void tell_link_given(db::transaction& tx, const actor& by, const base::uuid& user_id)
 {
     events::sign_in_link_given given;
     given.user_id = user_id;

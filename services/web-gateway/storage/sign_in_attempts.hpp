@@ -45,10 +45,10 @@ struct sign_in_link
     std::chrono::minutes lasts = link_lasts;
 };
 // With its audit row. Returns when it expires; nothing when the user has left.
-std::optional<base::time_point> remember_link(db::transaction& tx, const act& by, const sign_in_link& l);
+std::optional<base::time_point> remember_link(db::transaction& tx, const actor& by, const sign_in_link& l);
 
 // Says to the other daemons that staff made one: the bot tells the person.
-void tell_link_given(db::transaction& tx, const act& by, const base::uuid& user_id);
+void tell_link_given(db::transaction& tx, const actor& by, const base::uuid& user_id);
 
 // The same for an hour, to be mailed; the same statements whether there is such a person or not.
 void remember_mailed_link(db::transaction& tx, const base::uuid& user_id, const std::string& token_hash);

@@ -112,7 +112,7 @@ stepik_arrival arrival_at(const found_account& a)
 
 // Codes, links and invitations that others were given for it open nothing any more, nor does a Telegram account that
 // others wrote down.
-void claim(db::transaction& tx, const act& by, const base::uuid& id, const stepik_account& who)
+void claim(db::transaction& tx, const actor& by, const base::uuid& id, const stepik_account& who)
 {
     forget_stepik_note(tx, by, who.id, id);
     tx.exec(claim_account, id, who.id, who.first_name, who.last_name);
@@ -122,7 +122,7 @@ void claim(db::transaction& tx, const act& by, const base::uuid& id, const stepi
     tell_linked(tx, by, id, who.id);
 }
 
-base::uuid create(db::transaction& tx, const base::keyring& keys, const act& by, const stepik_account& who,
+base::uuid create(db::transaction& tx, const base::keyring& keys, const actor& by, const stepik_account& who,
     const stepik_newcomer& n)
 {
     forget_stepik_note(tx, by, who.id);
@@ -139,7 +139,7 @@ base::uuid create(db::transaction& tx, const base::keyring& keys, const act& by,
 
 // Somebody who has just enrolled is read at once, and not with the next sweep.
 void read_new_enrolments(
-    db::transaction& tx, const act& by, const stepik_account& who, const base::uuid& user_id)
+    db::transaction& tx, const actor& by, const stepik_account& who, const base::uuid& user_id)
 {
     for (const auto& r : tx.exec(select_unread, who.id, who.courses))
         request_sync(tx, by, db::get<std::int64_t>(r, "course_id"), who.id, user_id);
@@ -191,7 +191,7 @@ stepik_arrival look_at_stepik_arrival(db::transaction& tx, const stepik_account&
     return out;
 }
 
-stepik_arrival arrive_by_stepik(db::transaction& tx, const base::keyring& keys, const act& by,
+stepik_arrival arrive_by_stepik(db::transaction& tx, const base::keyring& keys, const actor& by,
     const stepik_account& who, const stepik_newcomer& n)
 {
     owner_of(tx, identity_of(who)); // from here on nobody else comes as this one
@@ -230,7 +230,7 @@ bool is_proved_owner(db::transaction& tx, const base::uuid& user_id, const std::
 }
 
 void link_proved_stepik(
-    db::transaction& tx, const act& by, const base::uuid& user_id, const std::string& cookie_hash)
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const std::string& cookie_hash)
 {
     const auto proof = proof_in(tx.exec(take_proof, db::bytes(cookie_hash)));
     if (!proof)

@@ -51,7 +51,7 @@ identity identity_of(const stepik_account& who);
 bool is_proved_stepik_account(db::transaction& tx, std::int64_t stepik_user_id);
 
 // Claims or creates what has to be. Two at the same moment get the same account.
-stepik_arrival arrive_by_stepik(db::transaction& tx, const base::keyring& keys, const act& by,
+stepik_arrival arrive_by_stepik(db::transaction& tx, const base::keyring& keys, const actor& by,
     const stepik_account& who, const stepik_newcomer& n);
 
 // The same without changing anything.
@@ -75,7 +75,7 @@ bool is_proved_owner(db::transaction& tx, const base::uuid& user_id, const std::
 // Somebody signs in as `user_id` in that browser. Links the Stepik account where this is the account that was
 // asked for; another person at the same computer gets nothing.
 void link_proved_stepik(
-    db::transaction& tx, const act& by, const base::uuid& user_id, const std::string& cookie_hash);
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const std::string& cookie_hash);
 
 // Whether a course here lists this number among its students.
 bool is_listed(db::transaction& tx, std::int64_t stepik_user_id);

@@ -75,7 +75,7 @@ std::optional<telegram_account> account_in(const pqxx::result& rows)
 
 } // namespace
 
-void invite_to_telegram(db::transaction& tx, const act& by, const telegram_invitation& i)
+void invite_to_telegram(db::transaction& tx, const actor& by, const telegram_invitation& i)
 {
     tx.exec(delete_invitations, i.user_id);
     tx.exec(insert_invitation, db::bytes(i.token_hash), i.user_id, i.only_newcomer, i.lasts.count());

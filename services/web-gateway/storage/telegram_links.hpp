@@ -32,7 +32,7 @@ struct telegram_invitation
     bool only_newcomer = false; // it ends when the person comes in without it
 };
 // In the place of the person's earlier ones.
-void invite_to_telegram(db::transaction& tx, const act& by, const telegram_invitation& i);
+void invite_to_telegram(db::transaction& tx, const actor& by, const telegram_invitation& i);
 // Whose it was; once.
 std::optional<base::uuid> take_telegram_invitation(db::transaction& tx, const std::string& token_hash);
 

@@ -173,18 +173,18 @@ refused duplicate(const std::string& field)
 
 // An admin who writes down what an author has written before says that it is right.
 void confirm_stepik_note(
-    db::transaction& tx, const act& by, const base::uuid& id, std::int64_t stepik_user_id)
+    db::transaction& tx, const actor& by, const base::uuid& id, std::int64_t stepik_user_id)
 {
-    if (tx.exec(confirm_note, id, by.actor()).affected_rows() == 0)
+    if (tx.exec(confirm_note, id, by.name()).affected_rows() == 0)
         return;
     write_audit(tx, by, "user.change", name_in_log(id), nullptr, {{"stepik_user_id", stepik_user_id}});
     tell_linked(tx, by, id, stepik_user_id);
 }
 
 void must_be_own_student(
-    db::transaction& tx, const act& by, const std::optional<std::int64_t>& stepik_user_id)
+    db::transaction& tx, const actor& by, const std::optional<std::int64_t>& stepik_user_id)
 {
-    if (stepik_user_id && !others_students(tx, by.actor(), {*stepik_user_id}).empty())
+    if (stepik_user_id && !others_students(tx, by.name(), {*stepik_user_id}).empty())
         throw others_student();
 }
 
@@ -199,7 +199,8 @@ std::set<std::int64_t> others_students(
     return out;
 }
 
-created_user create_user(db::transaction& tx, const base::keyring& keys, const act& by, const new_user& wish)
+created_user create_user(
+    db::transaction& tx, const base::keyring& keys, const actor& by, const new_user& wish)
 {
     must_be_own_student(tx, by, wish.stepik_user_id);
     const auto id = base::new_uuid();
@@ -207,7 +208,7 @@ created_user create_user(db::transaction& tx, const base::keyring& keys, const a
     const auto days = wish.first_code ? std::optional(known_codes_last.count()) : std::nullopt;
     // Insert first, explain afterwards: whoever else writes the same at this moment is waited for here.
     const auto inserted = tx.exec(insert_user, id, wish.email, wish.first_name, wish.last_name,
-        wish.stepik_user_id, wish.locale, by.actor(), wish.phone,
+        wish.stepik_user_id, wish.locale, by.name(), wish.phone,
         wish.is_locale_given || wish.locale != new_user().locale, kept_code(keys, id, code), days);
     if (inserted.empty())
         explain_taken(tx, wish);
@@ -220,7 +221,7 @@ created_user create_user(db::transaction& tx, const base::keyring& keys, const a
     return out;
 }
 
-user change_user(db::transaction& tx, const act& by, const base::uuid& id, const user_changes& changes)
+user change_user(db::transaction& tx, const actor& by, const base::uuid& id, const user_changes& changes)
 {
     const auto before = only(tx.exec(select_user_for_change, id));
     if (!before)
@@ -260,7 +261,7 @@ user change_user(db::transaction& tx, const act& by, const base::uuid& id, const
         tell_of_way_in(tx, id, way_in::added, texts::say("Your account was given another e-mail: {email}"),
             {{"email", wish.email}});
     const auto after = db::read<user>(tx.exec(update_user, id, wish.email, wish.first_name, wish.last_name,
-        wish.stepik_user_id, wish.locale, wish.telegram_id, wish.phone, by.actor())[0]);
+        wish.stepik_user_id, wish.locale, wish.telegram_id, wish.phone, by.name())[0]);
     write_audit(tx, by, "user.change", name_in_log(id), audit_view(*before), audit_view(after));
     // Whoever came in by what is not theirs any more is out.
     if (after.email != before->email) {
@@ -286,14 +287,16 @@ bool stepik_counts_in(db::transaction& tx, const base::uuid& id, std::int64_t co
     return !tx.exec(select_counts, id, course_id).empty();
 }
 
-void widen_stepik_notes(db::transaction& tx, const act& by, const base::uuid& author, std::int64_t course_id)
+void widen_stepik_notes(
+    db::transaction& tx, const actor& by, const base::uuid& author, std::int64_t course_id)
 {
     for (const auto& r : tx.exec(widen_notes, author, course_id))
         tell_linked(
             tx, by, db::get<base::uuid>(r, "id"), db::get_optional<std::int64_t>(r, "stepik_user_id"));
 }
 
-created_user rotate_code(db::transaction& tx, const base::keyring& keys, const act& by, const base::uuid& id)
+created_user rotate_code(
+    db::transaction& tx, const base::keyring& keys, const actor& by, const base::uuid& id)
 {
     const auto before = only(tx.exec(select_user_for_change, id));
     if (!before)

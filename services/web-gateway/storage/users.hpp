@@ -24,7 +24,8 @@ struct created_user
 };
 
 // Throws `refused`: duplicate naming email, stepik_user_id or phone; others_student naming stepik_user_id.
-created_user create_user(db::transaction& tx, const base::keyring& keys, const act& by, const new_user& wish);
+created_user create_user(
+    db::transaction& tx, const base::keyring& keys, const actor& by, const new_user& wish);
 
 // Those of them whom `actor`, an author, may not write to an account: they learn in courses of others.
 std::set<std::int64_t> others_students(
@@ -33,7 +34,7 @@ std::set<std::int64_t> others_students(
 // What somebody could sign in by until now (links in letters, sessions by an account elsewhere) ends with
 // what it came from. Throws `refused`: user_not_found (id); duplicate naming the field. Nothing different: no
 // audit row, no event.
-user change_user(db::transaction& tx, const act& by, const base::uuid& id, const user_changes& changes);
+user change_user(db::transaction& tx, const actor& by, const base::uuid& id, const user_changes& changes);
 
 // ---- Stepik numbers that an author wrote down: they count in that author's courses only ----
 
@@ -41,14 +42,16 @@ user change_user(db::transaction& tx, const act& by, const base::uuid& id, const
 void confine_stepik_note(db::transaction& tx, const base::uuid& id);
 bool stepik_counts_in(db::transaction& tx, const base::uuid& id, std::int64_t course_id);
 // The author has one course more.
-void widen_stepik_notes(db::transaction& tx, const act& by, const base::uuid& author, std::int64_t course_id);
+void widen_stepik_notes(
+    db::transaction& tx, const actor& by, const base::uuid& author, std::int64_t course_id);
 
 // ----
 
 // New codes: the one that opens videos at Boomstream, where boomstream-grant moves the student's buyers, and a first code to
 // sign in with, for whom has no other way in. Whoever signed in with the old one is signed out. Throws `refused`:
 // user_not_found (id).
-created_user rotate_code(db::transaction& tx, const base::keyring& keys, const act& by, const base::uuid& id);
+created_user rotate_code(
+    db::transaction& tx, const base::keyring& keys, const actor& by, const base::uuid& id);
 
 std::optional<user> find_user(db::transaction& tx, const base::uuid& id);
 std::optional<user> find_user_by_email(db::transaction& tx, const std::string& email);

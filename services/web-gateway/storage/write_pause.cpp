@@ -39,13 +39,13 @@ std::optional<write_pause> find_write_pause(db::transaction& tx)
     return out;
 }
 
-void pause_writes(db::transaction& tx, const act& by)
+void pause_writes(db::transaction& tx, const actor& by)
 {
-    if (tx.exec(insert_pause, by.actor(), by.why.value_or("")).affected_rows() == 1)
+    if (tx.exec(insert_pause, by.name(), by.why.value_or("")).affected_rows() == 1)
         write_audit(tx, by, "boomstream.pause", std::string(target), nullptr, {{"paused", true}});
 }
 
-void resume_writes(db::transaction& tx, const act& by)
+void resume_writes(db::transaction& tx, const actor& by)
 {
     if (tx.exec(delete_pause).affected_rows() == 1)
         write_audit(

@@ -26,8 +26,8 @@ struct write_pause
 std::optional<write_pause> find_write_pause(db::transaction& tx);
 
 // Each with its audit row; doing it twice changes nothing. `by.why` is the reason.
-void pause_writes(db::transaction& tx, const act& by);
-void resume_writes(db::transaction& tx, const act& by);
+void pause_writes(db::transaction& tx, const actor& by);
+void resume_writes(db::transaction& tx, const actor& by);
 
 // Calls that are still to be made.
 struct waiting_writes

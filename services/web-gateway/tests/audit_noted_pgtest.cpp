@@ -15,7 +15,7 @@ using namespace coursegate::web_gateway;
 namespace {
 
 // In another daemon: the change, and what is noted of it, which the broker would bring.
-events::envelope noted(testkit::database& database, const site::act& by)
+events::envelope noted(testkit::database& database, const site::actor& by)
 {
     db::session elsewhere(database.settings_as("telegram-bot"));
     elsewhere.transact([&](db::transaction& tx) {
@@ -30,7 +30,7 @@ events::envelope noted(testkit::database& database, const site::act& by)
 TEST_CASE("what a person changes in another daemon is in the audit log once, with the time when it was done")
 {
     testkit::database database;
-    site::act by;
+    site::actor by;
     by.who = "user/00000000-0000-0000-0000-00000000000a";
     by.why = "it rains";
     by.request_id = "r-1";

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "domain/rate_limiter.hpp"
-#include "handlers/boundary/crowd.hpp"
+#include "handlers/boundary/person_limits.hpp"
 #include "handlers/boundary/session_batch.hpp"
 #include "handlers/catalog/course_checks.hpp"
 #include "handlers/forward/inner_daemons.hpp"
@@ -66,7 +66,7 @@ struct gateway_parts
     dead_letters parked{no_broker(), looks};
     course_checks checks{web, "http://127.0.0.1:1", "http://127.0.0.1:1"};
     rate_limiter api_limits{0};
-    crowd people;
+    person_limits people;
     gateway shared;
 };
 

@@ -1,7 +1,7 @@
 // Who guesses codes, and who is kept out by it.
 #include "browser.hpp"
 
-#include "handlers/boundary/crowd.hpp"
+#include "handlers/boundary/person_limits.hpp"
 #include "purge.hpp"
 
 using namespace coursegate;
@@ -105,7 +105,7 @@ TEST_CASE("behind a proxy each person is an address, and a whole IPv6 network is
     for (int i = 0; i < 55; ++i)
         CHECK(attempt("2001:db8:0:7::" + std::to_string(i), "nobody" + std::to_string(i) + "@example.org") ==
               422);
-    auto& pace = behind_proxy.wiring().crowd.pace;
+    auto& pace = behind_proxy.wiring().person_limits.pace;
     const auto wait_at = [&](const std::string& network) {
         const std::vector<sign_in_pace::network> from{{network}};
         pace.take(from, "fresh", sign_in_pace::clock::now());

@@ -3,7 +3,7 @@
 #include "classroom.hpp"
 #include "sse_client.hpp"
 
-#include "handlers/boundary/crowd.hpp"
+#include "handlers/boundary/person_limits.hpp"
 #include "routes.hpp"
 #include "storage/person_search.hpp"
 

@@ -53,7 +53,7 @@ webhook_settings typed_in(form& f)
     return out;
 }
 
-webhook_settings checked(const desk& d, webhook_settings typed)
+webhook_settings checked(const context& d, webhook_settings typed)
 {
     typed.url = checked_webhook_url(typed.url, "url", d.private_too);
     typed.types = checked_webhook_types(std::move(typed.types), "types");
@@ -86,15 +86,15 @@ std::string course_of(const page_words& words, const std::vector<course_title>& 
 }
 
 http::response show(
-    const desk& d, const visitor& who, std::string_view page, const nlohmann::json& data, int status = 200)
+    const context& d, const visitor& who, std::string_view page, const nlohmann::json& data, int status = 200)
 {
-    auto part = d.words.draw(page, data, reader_of(who));
+    auto part = d.pages.draw(page, data, reader_of(who));
     part.is_wide = true;
     return answer_of(part, status);
 }
 
 async::task<http::response> show_list(
-    const desk& d, const visitor& who, webhook_settings typed, std::string done, std::string error)
+    const context& d, const visitor& who, webhook_settings typed, std::string done, std::string error)
 {
     std::vector<course_title> courses;
     auto body = [&](db::transaction& tx) {
@@ -102,7 +102,7 @@ async::task<http::response> show_list(
         return webhooks_of(tx, who, std::nullopt, most_shown);
     };
     const auto found = co_await d.db.snapshot(body);
-    const page_words words(d.words, who);
+    const page_words words(d.pages, who);
     auto data = form_data(words, rights_of(who), courses, typed);
     data["webhooks"] = nlohmann::json::array();
     for (const auto& w : found) {
@@ -120,7 +120,7 @@ async::task<http::response> show_list(
     co_return show(d, who, "webhooks", data, error.empty() ? 200 : 422);
 }
 
-http::response show_secret(const desk& d, const visitor& who, const kept_response& made)
+http::response show_secret(const context& d, const visitor& who, const kept_response& made)
 {
     return show(d, who, "webhook_secret", nlohmann::json::parse(made.body));
 }
@@ -185,7 +185,7 @@ std::string sentence_of_done(const page_words& words, const std::string& what)
     return words.text(say("Ordered again. What becomes of it shows here within seconds."));
 }
 
-async::task<http::response> show_one(const desk& d, http::request& request, const visitor& who,
+async::task<http::response> show_one(const context& d, http::request& request, const visitor& who,
     std::optional<webhook_settings> typed, std::string error)
 {
     const auto id = path_uuid(request, "id");
@@ -206,7 +206,7 @@ async::task<http::response> show_one(const desk& d, http::request& request, cons
     if (more)
         found.pop_back();
 
-    const page_words words(d.words, who);
+    const page_words words(d.pages, who);
     auto data = form_data(words, rights_of(who), courses, typed ? *typed : w.settings);
     data["path"] = path_of(id);
     data["address"] = w.settings.url;
@@ -248,20 +248,20 @@ http::response back_to(const base::uuid& id, const std::string& done)
 
 } // namespace
 
-async::task<http::response> webhooks_page(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> webhooks_page(const context& d, http::request& request, const visitor& who)
 {
     must_be_allowed(who);
     webhook_settings usual;
     usual.types = {"lesson_passed", "grant_issued"};
     std::string done;
     if (request.query.get("deleted"))
-        done = d.words.text(who.language, say("The webhook was deleted."));
+        done = d.pages.text(who.language, say("The webhook was deleted."));
     co_return co_await show_list(d, who, usual, done, "");
 }
 
 // The webhook, its audit row and the sealed answer are one transaction. A crash before COMMIT leaves none;
 // after it the form sent again shows the same secret.
-async::task<http::response> create_webhook_form(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> create_webhook_form(const context& d, http::request& request, const visitor& who)
 {
     must_be_allowed(who);
     auto f = sent_form(request);
@@ -283,20 +283,20 @@ async::task<http::response> create_webhook_form(const desk& d, http::request& re
         };
         made = co_await d.db.transact(body);
     };
-    const auto error = co_await fault_in(d.words, who, work());
+    const auto error = co_await fault_in(d.pages, who, work());
     if (!error.empty())
         co_return co_await show_list(d, who, typed, "", error);
     co_return show_secret(d, who, made);
 }
 
-async::task<http::response> webhook_page(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> webhook_page(const context& d, http::request& request, const visitor& who)
 {
     must_be_allowed(who);
     co_return co_await show_one(d, request, who, std::nullopt, "");
 }
 
 // A crash before COMMIT changes nothing; sent again, the form saves the same.
-async::task<http::response> change_webhook_form(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> change_webhook_form(const context& d, http::request& request, const visitor& who)
 {
     must_be_allowed(who);
     const auto id = path_uuid(request, "id");
@@ -313,14 +313,14 @@ async::task<http::response> change_webhook_form(const desk& d, http::request& re
         auto body = [&](db::transaction& tx) { change_webhook(tx, by, who, id, changes); };
         co_await d.db.transact(body);
     };
-    const auto error = co_await fault_in(d.words, who, work());
+    const auto error = co_await fault_in(d.pages, who, work());
     if (!error.empty())
         co_return co_await show_one(d, request, who, typed, error);
     co_return back_to(id, "saved");
 }
 
 // As above; a test that is asked for twice is sent twice.
-async::task<http::response> webhook_command_form(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> webhook_command_form(const context& d, http::request& request, const visitor& who)
 {
     must_be_allowed(who);
     const auto id = path_uuid(request, "id");
@@ -348,7 +348,7 @@ async::task<http::response> webhook_command_form(const desk& d, http::request& r
 }
 
 // As create_webhook_form.
-async::task<http::response> webhook_secret_form(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> webhook_secret_form(const context& d, http::request& request, const visitor& who)
 {
     must_be_allowed(who);
     const auto id = path_uuid(request, "id");
@@ -368,7 +368,7 @@ async::task<http::response> webhook_secret_form(const desk& d, http::request& re
 }
 
 // A crash before COMMIT sends nothing again. What is asked for twice and not sent yet is sent once.
-async::task<http::response> resend_form(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> resend_form(const context& d, http::request& request, const visitor& who)
 {
     must_be_allowed(who);
     const auto id = path_uuid(request, "id");

@@ -63,7 +63,7 @@ base::uuid id_in(const http::request& request)
 
 } // namespace
 
-async::task<http::response> create_webhook_route(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> create_webhook_route(const context& d, http::request& request, const visitor& who)
 {
     body_reader body(request);
     new_webhook wish;
@@ -83,7 +83,7 @@ async::task<http::response> create_webhook_route(const desk& d, http::request& r
     co_return co_await write(d.db, d.keys, request, by, work);
 }
 
-async::task<http::response> list_webhooks_route(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> list_webhooks_route(const context& d, http::request& request, const visitor& who)
 {
     query_reader query(request);
     const auto after = query.cursor();
@@ -96,7 +96,7 @@ async::task<http::response> list_webhooks_route(const desk& d, http::request& re
     co_return http::response::json(200, list_answer("webhooks", found, limit, shape, cursor));
 }
 
-async::task<http::response> get_webhook_route(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> get_webhook_route(const context& d, http::request& request, const visitor& who)
 {
     const auto id = id_in(request);
     auto body = [&](db::transaction& tx) { return webhook_named(tx, who, id); };
@@ -104,7 +104,7 @@ async::task<http::response> get_webhook_route(const desk& d, http::request& requ
     co_return http::response::json(200, json_of(found));
 }
 
-async::task<http::response> change_webhook_route(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> change_webhook_route(const context& d, http::request& request, const visitor& who)
 {
     const auto id = id_in(request);
     body_reader body(request);
@@ -127,7 +127,7 @@ async::task<http::response> change_webhook_route(const desk& d, http::request& r
     co_return co_await write(d.db, d.keys, request, by, work);
 }
 
-async::task<http::response> delete_webhook_route(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> delete_webhook_route(const context& d, http::request& request, const visitor& who)
 {
     const auto id = id_in(request);
     const auto by = who.acting(request);
@@ -141,7 +141,7 @@ async::task<http::response> delete_webhook_route(const desk& d, http::request& r
 }
 
 async::task<http::response> replace_webhook_secret_route(
-    const desk& d, http::request& request, const visitor& who)
+    const context& d, http::request& request, const visitor& who)
 {
     const auto id = id_in(request);
     body_reader(request).finish();
@@ -154,7 +154,7 @@ async::task<http::response> replace_webhook_secret_route(
     co_return co_await write(d.db, d.keys, request, by, work);
 }
 
-async::task<http::response> test_webhook_route(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> test_webhook_route(const context& d, http::request& request, const visitor& who)
 {
     const auto id = id_in(request);
     body_reader(request).finish();
@@ -166,7 +166,8 @@ async::task<http::response> test_webhook_route(const desk& d, http::request& req
     co_return co_await write(d.db, d.keys, request, by, work);
 }
 
-async::task<http::response> list_deliveries_route(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> list_deliveries_route(
+    const context& d, http::request& request, const visitor& who)
 {
     const auto id = id_in(request);
     query_reader query(request);
@@ -189,7 +190,7 @@ async::task<http::response> list_deliveries_route(const desk& d, http::request& 
     co_return http::response::json(200, list_answer("deliveries", found, limit, shape, cursor));
 }
 
-async::task<http::response> resend_route(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> resend_route(const context& d, http::request& request, const visitor& who)
 {
     const auto id = id_in(request);
     body_reader body(request);

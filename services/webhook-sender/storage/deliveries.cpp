@@ -165,7 +165,7 @@ void arrange_about(
 }
 
 // `found`: the webhook's row, as it was before this try.
-void tell_owner(db::transaction& tx, const act& by, const due_webhook& w, const due_delivery& d,
+void tell_owner(db::transaction& tx, const actor& by, const due_webhook& w, const due_delivery& d,
     const webhook_try& t, const pqxx::row& found)
 {
     using texts::say;
@@ -292,7 +292,7 @@ void settle_delivery(db::transaction& tx, const due_webhook& w, const due_delive
         return;
     const std::string because = t.is_gone ? "gone" : "failing";
     tx.exec(switch_off, w.webhook_id, because);
-    act by;
+    actor by;
     by.who = service;
     write_audit(tx, service, by, "webhook.off",
         webhook_target(w.webhook_id, db::get_optional<std::int64_t>(found[0], "course_id")), nullptr,
@@ -312,7 +312,7 @@ std::vector<webhook_delivery> deliveries_of(db::transaction& tx, const base::uui
     return db::read_all<webhook_delivery>(tx.exec(select_deliveries, webhook_id, state, before, limit));
 }
 
-base::uuid send_test_event(db::transaction& tx, const act& by, const webhook& w)
+base::uuid send_test_event(db::transaction& tx, const actor& by, const webhook& w)
 {
     new_delivery d;
     d.webhook_id = w.webhook_id;
@@ -328,7 +328,7 @@ base::uuid send_test_event(db::transaction& tx, const act& by, const webhook& w)
     return d.event_id;
 }
 
-void resend_delivery(db::transaction& tx, const act& by, const webhook& w, const base::uuid& event_id)
+void resend_delivery(db::transaction& tx, const actor& by, const webhook& w, const base::uuid& event_id)
 {
     tx.exec(lock_webhooks, std::vector{w.webhook_id});
     if (tx.exec(select_one, w.webhook_id, event_id).empty())
@@ -339,7 +339,7 @@ void resend_delivery(db::transaction& tx, const act& by, const webhook& w, const
         tx, service, by, "webhook.resend", target_of(w), nullptr, {{"event_id", base::to_string(event_id)}});
 }
 
-int resend_failed(db::transaction& tx, const act& by, const webhook& w, base::time_point since)
+int resend_failed(db::transaction& tx, const actor& by, const webhook& w, base::time_point since)
 {
     tx.exec(lock_webhooks, std::vector{w.webhook_id});
     const int n = arrange_again(tx, w.webhook_id, tx.exec(resend_many, w.webhook_id, since, most_resent));

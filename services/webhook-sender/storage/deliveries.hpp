@@ -115,12 +115,12 @@ std::vector<webhook_delivery> deliveries_of(db::transaction& tx, const base::uui
     const std::optional<std::string>& state, const std::optional<std::int64_t>& before, int limit);
 
 // All three leave an audit row. An event that says nothing but that the webhook works; its id.
-base::uuid send_test_event(db::transaction& tx, const act& by, const webhook& w);
+base::uuid send_test_event(db::transaction& tx, const actor& by, const webhook& w);
 // At once, whatever became of it; one that is under way goes on. Throws `refused` (event_not_found) naming
 // "event_id".
-void resend_delivery(db::transaction& tx, const act& by, const webhook& w, const base::uuid& event_id);
+void resend_delivery(db::transaction& tx, const actor& by, const webhook& w, const base::uuid& event_id);
 // What was to be told since then and has failed so far, the oldest first, at most most_resent; how many.
-int resend_failed(db::transaction& tx, const act& by, const webhook& w, base::time_point since);
+int resend_failed(db::transaction& tx, const actor& by, const webhook& w, base::time_point since);
 
 inline constexpr int most_resent = 10'000; // at a time
 

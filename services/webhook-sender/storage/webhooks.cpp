@@ -187,7 +187,7 @@ base::secret open_webhook_secret(
 }
 
 webhook create_webhook(
-    db::transaction& tx, const base::keyring& keys, const act& by, const visitor& who, const new_webhook& w)
+    db::transaction& tx, const base::keyring& keys, const actor& by, const visitor& who, const new_webhook& w)
 {
     must_change_course(tx, who, w.settings.course_id);
     const auto there = count(tx, who, w.webhook_id, w.settings.course_id);
@@ -216,7 +216,7 @@ webhook webhook_named(db::transaction& tx, const visitor& who, const base::uuid&
     return only_one(tx.exec(select_one, rights_of(who).changes_all, person_of(who), webhook_id));
 }
 
-webhook change_webhook(db::transaction& tx, const act& by, const visitor& who, const base::uuid& webhook_id,
+webhook change_webhook(db::transaction& tx, const actor& by, const visitor& who, const base::uuid& webhook_id,
     const webhook_changes& changes)
 {
     if (changes.course_id)
@@ -240,7 +240,7 @@ webhook change_webhook(db::transaction& tx, const act& by, const visitor& who, c
     return webhook_named(tx, who, webhook_id);
 }
 
-webhook replace_webhook_secret(db::transaction& tx, const base::keyring& keys, const act& by,
+webhook replace_webhook_secret(db::transaction& tx, const base::keyring& keys, const actor& by,
     const visitor& who, const base::uuid& webhook_id, const base::secret& secret)
 {
     const auto w = locked(tx, who, webhook_id);
@@ -250,7 +250,7 @@ webhook replace_webhook_secret(db::transaction& tx, const base::keyring& keys, c
     return webhook_named(tx, who, webhook_id);
 }
 
-void delete_webhook(db::transaction& tx, const act& by, const visitor& who, const base::uuid& webhook_id)
+void delete_webhook(db::transaction& tx, const actor& by, const visitor& who, const base::uuid& webhook_id)
 {
     const auto w = locked(tx, who, webhook_id);
     tx.exec(delete_one, webhook_id);

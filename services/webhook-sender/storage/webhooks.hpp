@@ -46,8 +46,8 @@ struct new_webhook
 };
 // Throws `refused`: course_not_found, forbidden, too_many_webhooks. The field is "course_id" where the course
 // is to blame.
-webhook create_webhook(
-    db::transaction& tx, const base::keyring& keys, const act& by, const visitor& who, const new_webhook& w);
+webhook create_webhook(db::transaction& tx, const base::keyring& keys, const actor& by, const visitor& who,
+    const new_webhook& w);
 
 // In the order of creation, behind `after`.
 std::vector<webhook> webhooks_of(
@@ -65,15 +65,15 @@ struct webhook_changes // what is left out stays
 };
 // What waits while it is paused or off is sent when it is active again. Changing nothing leaves no audit row.
 // Another course is refused as above.
-webhook change_webhook(db::transaction& tx, const act& by, const visitor& who, const base::uuid& webhook_id,
+webhook change_webhook(db::transaction& tx, const actor& by, const visitor& who, const base::uuid& webhook_id,
     const webhook_changes& changes);
 
 // The one it had signs beside the new one for old_secret_lasts.
-webhook replace_webhook_secret(db::transaction& tx, const base::keyring& keys, const act& by,
+webhook replace_webhook_secret(db::transaction& tx, const base::keyring& keys, const actor& by,
     const visitor& who, const base::uuid& webhook_id, const base::secret& secret);
 
 // With its deliveries.
-void delete_webhook(db::transaction& tx, const act& by, const visitor& who, const base::uuid& webhook_id);
+void delete_webhook(db::transaction& tx, const actor& by, const visitor& who, const base::uuid& webhook_id);
 
 // Forgets those of people who have left; returns how many.
 int purge_webhooks(db::transaction& tx, int most);

@@ -183,11 +183,11 @@ public:
     boost::asio::io_context loop;
     db::pool pool{loop.get_executor(), settings_as("webhook-sender")};
     base::keyring keys{base::secret(base::to_base64(std::string(32, 'k')))};
-    site::pages words;
-    desk shared{pool, keys, words, true}; // programs of tests are on loopback
+    site::pages pages;
+    context shared{pool, keys, pages, true}; // programs of tests are on loopback
     testkit::played_gateway gateway{loop};
     site::inner_server server{
-        loop.get_executor(), slices::find("webhook-sender"), gateway.settings(), words, routes(shared)};
+        loop.get_executor(), slices::find("webhook-sender"), gateway.settings(), pages, routes(shared)};
     visitor clara;
     program there{loop};
 };

@@ -1,6 +1,6 @@
 #include "handlers/api/orders_api.hpp"
 
-#include "domain/written.hpp"
+#include "domain/input_checks.hpp"
 #include "handlers/api/shapes.hpp"
 #include "storage/payments.hpp"
 #include "storage/refunds.hpp"
@@ -63,7 +63,7 @@ std::optional<std::int64_t> number_before(site::query_reader& query)
 
 } // namespace
 
-async::task<http::response> list_orders_route(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> list_orders_route(const context& d, http::request& request, const visitor& who)
 {
     site::query_reader query(request);
     const auto asked = query.text("seller_id");
@@ -89,7 +89,7 @@ async::task<http::response> list_orders_route(const desk& d, http::request& requ
     co_return http::response::json(200, site::list_answer("orders", found, limit, shape, cursor));
 }
 
-async::task<http::response> get_order_route(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> get_order_route(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "order_id");
     site::query_reader(request).finish();
@@ -98,7 +98,7 @@ async::task<http::response> get_order_route(const desk& d, http::request& reques
     co_return http::response::json(200, found);
 }
 
-async::task<http::response> give_route(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> give_route(const context& d, http::request& request, const visitor& who)
 {
     site::body_reader body(request);
     order_wish gift;
@@ -119,7 +119,7 @@ async::task<http::response> give_route(const desk& d, http::request& request, co
 }
 
 // The decision closes what was bought in this transaction; the money follows by itself.
-async::task<http::response> refund_route(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> refund_route(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "order_id");
     site::body_reader body(request);
@@ -145,7 +145,7 @@ async::task<http::response> refund_route(const desk& d, http::request& request, 
     co_return co_await site::write(d.db, d.keys, request, by, work);
 }
 
-async::task<http::response> list_ledger_route(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> list_ledger_route(const context& d, http::request& request, const visitor& who)
 {
     site::query_reader query(request);
     const auto asked = query.text("seller_id");

@@ -80,18 +80,18 @@ promo_code code_in(site::body_reader& body)
 
 } // namespace
 
-async::task<http::response> list_sellers_route(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> list_sellers_route(const context& d, http::request& request, const visitor& who)
 {
     site::query_reader(request).finish();
     auto body = [&](db::transaction& tx) { return sellers(tx, site::rights_of(who)); };
-    const auto found = co_await d.db.glance(body);
+    const auto found = co_await d.db.read_once(body);
     auto rows = nlohmann::json::array();
     for (const auto& s : found)
         rows.push_back(json_of(s));
     co_return http::response::json(200, {{"sellers", rows}});
 }
 
-async::task<http::response> list_products_route(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> list_products_route(const context& d, http::request& request, const visitor& who)
 {
     const auto asked = seller_in(request);
     auto body = [&](db::transaction& tx) { return products_of(tx, seller_asked(tx, who, asked).seller_id); };
@@ -102,7 +102,7 @@ async::task<http::response> list_products_route(const desk& d, http::request& re
     co_return http::response::json(200, {{"products", rows}});
 }
 
-async::task<http::response> put_product_route(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> put_product_route(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "product_id");
     site::body_reader body(request);
@@ -121,7 +121,7 @@ async::task<http::response> put_product_route(const desk& d, http::request& requ
     co_return co_await site::write(d.db, d.keys, request, by, work);
 }
 
-async::task<http::response> list_codes_route(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> list_codes_route(const context& d, http::request& request, const visitor& who)
 {
     const auto asked = seller_in(request);
     auto body = [&](db::transaction& tx) { return codes_of(tx, seller_asked(tx, who, asked).seller_id); };
@@ -132,7 +132,7 @@ async::task<http::response> list_codes_route(const desk& d, http::request& reque
     co_return http::response::json(200, {{"codes", rows}});
 }
 
-async::task<http::response> put_code_route(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> put_code_route(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "code_id");
     site::body_reader body(request);

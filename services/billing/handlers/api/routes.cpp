@@ -1,10 +1,10 @@
 #include "handlers/api/orders_api.hpp"
 #include "handlers/api/products_api.hpp"
-#include "handlers/desk.hpp"
+#include "handlers/context.hpp"
 
 namespace coursegate::billing {
 
-std::vector<site::inner_route> billing_api(const desk& d)
+std::vector<site::inner_route> billing_api(const context& d)
 {
     const auto by = [&d](auto* route) {
         return [&d, route](http::request& request, const visitor& who) { return route(d, request, who); };

@@ -2,13 +2,13 @@
 #include "handlers/buyer_pages/purchase.hpp"
 #include "handlers/buyer_pages/receipt.hpp"
 #include "handlers/buyer_pages/shop.hpp"
-#include "handlers/desk.hpp"
+#include "handlers/context.hpp"
 
 namespace coursegate::billing {
 
-std::vector<site::inner_route> buyer_pages(const desk& d)
+std::vector<site::inner_route> buyer_pages(const context& d)
 {
-    using page = async::task<http::response> (*)(const desk&, http::request&, const visitor&);
+    using page = async::task<http::response> (*)(const context&, http::request&, const visitor&);
     const auto by = [&d](page p) {
         return [&d, p](http::request& request, const visitor& who) { return p(d, request, who); };
     };

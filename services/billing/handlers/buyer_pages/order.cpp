@@ -32,7 +32,7 @@ base::uuid order_named_by(const visitor& who, const std::string& once, const std
     return out;
 }
 
-async::task<void> ask_for_money(const desk& d, base::uuid order_id, std::string way)
+async::task<void> ask_for_money(const context& d, base::uuid order_id, std::string way)
 {
     auto want = [&](db::transaction& tx) { return want_payment(tx, order_id, way); };
     const auto wanted = co_await d.db.transact(want);
@@ -40,7 +40,7 @@ async::task<void> ask_for_money(const desk& d, base::uuid order_id, std::string 
 }
 
 // Leads to the order's page, which leads on to the provider's: a form's answer may not leave the site.
-async::task<http::response> lead_to_payment(const desk& d, base::uuid order_id, std::string way)
+async::task<http::response> lead_to_payment(const context& d, base::uuid order_id, std::string way)
 {
     co_await ask_for_money(d, order_id, std::move(way));
     co_return http::response::redirect(path_of_purchase(order_id) + "?pay=1");
@@ -63,7 +63,7 @@ std::string_view slug_of(order_refusal r)
 
 // A crash before the order is committed: the form can be sent again. After it: the same form finds the same order, whose page
 // offers to pay. After the payment is wanted: it is asked for by itself, and the page shows where to pay.
-async::task<http::response> order_form(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> order_form(const context& d, http::request& request, const visitor& who)
 {
     const auto product_id = site::path_uuid(request, "product");
     auto f = site::sent_form(request);
@@ -90,7 +90,7 @@ async::task<http::response> order_form(const desk& d, http::request& request, co
             wish.email = site::checked_email(*typed.email, "email");
         co_return;
     };
-    typed.error = co_await site::fault_in(d.words, who, check());
+    typed.error = co_await site::fault_in(d.pages, who, check());
     if (!typed.error.empty())
         co_return co_await show_product(d, who, product_id, typed);
 
@@ -112,13 +112,13 @@ async::task<http::response> order_form(const desk& d, http::request& request, co
     co_return http::response::redirect(path_of_purchase(placed.order.order_id) + "?pay=1");
 }
 
-async::task<http::response> lead_back_to_product(const desk&, http::request& request, const visitor&)
+async::task<http::response> lead_back_to_product(const context&, http::request& request, const visitor&)
 {
     co_return http::response::redirect(path_of_product(site::path_uuid(request, "product")));
 }
 
 // A crash leaves at most a payment that is wanted: the page shows it.
-async::task<http::response> pay_form(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> pay_form(const context& d, http::request& request, const visitor& who)
 {
     const auto order_id = site::path_uuid(request, "order");
     auto f = site::sent_form(request);
@@ -137,7 +137,7 @@ async::task<http::response> pay_form(const desk& d, http::request& request, cons
 }
 
 // A crash at any point: under the same Idempotency-Key it is the same order, whose payment is found or wanted again.
-async::task<http::response> buy_route(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> buy_route(const context& d, http::request& request, const visitor& who)
 {
     site::body_reader body(request);
     order_wish wish;
@@ -168,7 +168,7 @@ async::task<http::response> buy_route(const desk& d, http::request& request, con
     if (placed.order.state == order_state::open)
         co_await ask_for_money(d, order_id, way);
     auto look = [&](db::transaction& tx) { return payments_of(tx, order_id); };
-    const auto payments = co_await d.db.glance(look);
+    const auto payments = co_await d.db.read_once(look);
     const nlohmann::json out{{"order_id", base::to_string(order_id)}, {"number", placed.order.number},
         {"title", placed.order.title}, {"path", path_of_purchase(order_id)},
         {"pay_url", payments.empty() ? std::string() : payments.front().pay_url}};

@@ -336,7 +336,7 @@ order own_order(db::transaction& tx, const visitor& who, const base::uuid& order
 
 // Somebody who comes back from the provider wants to know at once: then it is asked. The page itself looks again every few seconds
 // (?again), and only reads what is known here.
-async::task<http::response> purchase_page(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> purchase_page(const context& d, http::request& request, const visitor& who)
 {
     const auto order_id = site::path_uuid(request, "order");
     auto body = [&](db::transaction& tx) { return read_purchase(tx, who, order_id); };
@@ -350,7 +350,7 @@ async::task<http::response> purchase_page(const desk& d, http::request& request,
         co_await d.money.ask_now(view.payments.front().payment_id);
         view = co_await d.db.snapshot(body);
     }
-    const site::page_words words(d.words, who);
+    const site::page_words words(d.pages, who);
     auto data = purchase_data(words, view, leads_on);
     data["in_app"] = is_in_app(who);
     if (is_in_app(who) && view.order.total.currency != currency::stars && view.left.parts > 0) {
@@ -358,10 +358,10 @@ async::task<http::response> purchase_page(const desk& d, http::request& request,
         for (const auto* way : {"pay_url", "first", "has_others"})
             data.erase(way);
     }
-    co_return answer_of(d.words.draw("purchase", data, reader_of(who)));
+    co_return answer_of(d.pages.draw("purchase", data, reader_of(who)));
 }
 
-async::task<http::response> purchases_page(const desk& d, http::request&, const visitor& who)
+async::task<http::response> purchases_page(const context& d, http::request&, const visitor& who)
 {
     std::set<base::uuid> to_renew;
     auto body = [&](db::transaction& tx) {
@@ -369,7 +369,7 @@ async::task<http::response> purchases_page(const desk& d, http::request&, const 
         return orders_of(tx, who.user_id);
     };
     const auto all = co_await d.db.snapshot(body);
-    const site::page_words words(d.words, who);
+    const site::page_words words(d.pages, who);
     nlohmann::json data{
         {"none", all.empty()}, {"purchases", nlohmann::json::array()}, {"unpaid", nlohmann::json::array()}};
     bool is_first = true; // of those to be paid
@@ -382,7 +382,7 @@ async::task<http::response> purchases_page(const desk& d, http::request&, const 
         data[is_unpaid ? "unpaid" : "purchases"].push_back(std::move(row));
     }
     data["has_unpaid"] = !data["unpaid"].empty();
-    co_return answer_of(d.words.draw("purchases", data, reader_of(who)));
+    co_return answer_of(d.pages.draw("purchases", data, reader_of(who)));
 }
 
 } // namespace coursegate::billing

@@ -1,7 +1,7 @@
 #include "handlers/buyer_pages/receipt.hpp"
 
 #include "handlers/buyer_pages/offer.hpp"
-#include "handlers/buyer_pages/paper.hpp"
+#include "handlers/buyer_pages/pdf_sheet.hpp"
 #include "handlers/buyer_pages/purchase.hpp"
 #include "storage/payments.hpp"
 #include "storage/refunds.hpp"
@@ -129,12 +129,12 @@ sheet written_receipt(const site::page_words& words, const receipt_facts& f, con
 
 } // namespace
 
-async::task<http::response> receipt_file(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> receipt_file(const context& d, http::request& request, const visitor& who)
 {
     const auto order_id = site::path_uuid(request, "order");
     auto body = [&](db::transaction& tx) { return read_receipt(tx, who, order_id); };
     const auto facts = co_await d.db.snapshot(body);
-    const site::page_words words(d.words, who);
+    const site::page_words words(d.pages, who);
     auto out = http::response::text(200, pdf_of(written_receipt(words, facts, who)), "application/pdf");
     out.headers.set(
         "Content-Disposition", "inline; filename=\"receipt-" + std::to_string(facts.order.number) + ".pdf\"");

@@ -1,10 +1,10 @@
 // A receipt to keep: a page of PDF with seller, buyer, what was bought, when, and the amount in figures and words.
 #pragma once
 
-#include "handlers/desk.hpp"
+#include "handlers/context.hpp"
 
 namespace coursegate::billing {
 
-async::task<http::response> receipt_file(const desk& d, http::request& request, const visitor& who);
+async::task<http::response> receipt_file(const context& d, http::request& request, const visitor& who);
 
 } // namespace coursegate::billing

@@ -163,7 +163,7 @@ nlohmann::json ways_for_page(const site::page_words& words, const std::vector<of
     return out;
 }
 
-nlohmann::json product_data(const desk& d, const site::page_words& words, const product_view& v,
+nlohmann::json product_data(const context& d, const site::page_words& words, const product_view& v,
     const typed_order& typed, const visitor& who)
 {
     nlohmann::json data{{"title", v.what.title}, {"about", lines_of(v.what.about)},
@@ -226,7 +226,7 @@ nlohmann::json product_data(const desk& d, const site::page_words& words, const 
 
 // The seller sees how many came, and how many of them bought.
 async::task<http::response> visited_product(
-    const desk& d, const visitor& who, base::uuid product_id, typed_order typed)
+    const context& d, const visitor& who, base::uuid product_id, typed_order typed)
 {
     auto out = co_await show_product(d, who, product_id, std::move(typed));
     auto count = [&](db::transaction& tx) { note_seen(tx, product_id); };
@@ -242,7 +242,7 @@ bool is_try(const visitor& who, const std::string& code)
 
 } // namespace
 
-async::task<std::optional<order_refusal>> begin_try(const desk& d, const visitor& who, std::string code)
+async::task<std::optional<order_refusal>> begin_try(const context& d, const visitor& who, std::string code)
 {
     if (!is_try(who, code))
         co_return std::nullopt;
@@ -252,7 +252,7 @@ async::task<std::optional<order_refusal>> begin_try(const desk& d, const visitor
 }
 
 async::task<void> end_try(
-    const desk& d, const visitor& who, std::string code, std::optional<order_refusal> refusal)
+    const context& d, const visitor& who, std::string code, std::optional<order_refusal> refusal)
 {
     if (!is_try(who, code) || refusal == order_refusal::no_such_code)
         co_return;
@@ -261,7 +261,7 @@ async::task<void> end_try(
 }
 
 async::task<http::response> show_product(
-    const desk& d, const visitor& who, base::uuid product_id, typed_order typed)
+    const context& d, const visitor& who, base::uuid product_id, typed_order typed)
 {
     const bool tries_code = !typed.refusal; // else it was tried with the order
     if (tries_code)
@@ -271,15 +271,15 @@ async::task<http::response> show_product(
     const auto view = co_await d.db.snapshot(body);
     if (may_try)
         co_await end_try(d, who, typed.code, view.refusal);
-    const site::page_words words(d.words, who);
-    const auto part = d.words.draw("product", product_data(d, words, view, typed, who), reader_of(who));
+    const site::page_words words(d.pages, who);
+    const auto part = d.pages.draw("product", product_data(d, words, view, typed, who), reader_of(who));
     const bool is_refused = view.refusal.has_value() || !typed.error.empty();
     const bool is_too_much =
         view.refusal == order_refusal::too_many_codes || view.refusal == order_refusal::too_many_orders;
     co_return answer_of(part, is_too_much ? 429 : is_refused ? 422 : 200);
 }
 
-async::task<http::response> product_page(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> product_page(const context& d, http::request& request, const visitor& who)
 {
     typed_order typed;
     typed.code = request.query.get("code").value_or("");
@@ -287,7 +287,7 @@ async::task<http::response> product_page(const desk& d, http::request& request, 
     co_return co_await visited_product(d, who, id, typed);
 }
 
-async::task<http::response> shop_page(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> shop_page(const context& d, http::request& request, const visitor& who)
 {
     site::query_reader query(request);
     const auto course_id = query.id("course").value_or(0);
@@ -299,14 +299,14 @@ async::task<http::response> shop_page(const desk& d, http::request& request, con
         const typed_order nothing;
         co_return co_await visited_product(d, who, shelf.products.front().product_id, nothing);
     }
-    const site::page_words words(d.words, who);
+    const site::page_words words(d.pages, who);
     nlohmann::json data{{"none", shelf.products.empty()}, {"products", nlohmann::json::array()}};
     for (const auto& p : shelf.products) {
         auto card = card_of(words, p, shelf.parts, who);
         card["is_had"] = shelf.had.contains(p.product_id);
         data["products"].push_back(std::move(card));
     }
-    co_return answer_of(d.words.draw("shop", data, reader_of(who)));
+    co_return answer_of(d.pages.draw("shop", data, reader_of(who)));
 }
 
 } // namespace coursegate::billing

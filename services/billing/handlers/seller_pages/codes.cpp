@@ -1,4 +1,4 @@
-#include "domain/written.hpp"
+#include "domain/input_checks.hpp"
 #include "handlers/seller_pages/pages.hpp"
 #include "handlers/seller_pages/shop.hpp"
 #include "storage/products.hpp"
@@ -96,7 +96,7 @@ std::string said_uses(const shop_words& words, const promo_code& c)
                        : words.text(say("used {taken}"), {{"taken", words.number(c.taken)}});
 }
 
-async::task<http::response> show_codes(const desk& d, const visitor& who, std::optional<std::string> asked,
+async::task<http::response> show_codes(const context& d, const visitor& who, std::optional<std::string> asked,
     std::optional<base::uuid> changes, std::optional<typed_code> sent, site::fault fault)
 {
     run_shops shops;
@@ -112,7 +112,7 @@ async::task<http::response> show_codes(const desk& d, const visitor& who, std::o
     if (shops.none())
         co_return http::response::redirect(std::string(sales_path));
 
-    const shop_words words(d.words, who);
+    const shop_words words(d.pages, who);
     typed_code typed;
     const auto changed = std::ranges::find(found, changes.value_or(base::uuid{}), &promo_code::code_id);
     if (sent)
@@ -164,7 +164,7 @@ async::task<http::response> show_codes(const desk& d, const visitor& who, std::o
 
 } // namespace
 
-async::task<http::response> codes_page(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> codes_page(const context& d, http::request& request, const visitor& who)
 {
     site::query_reader query(request);
     const auto asked = query.text("seller");
@@ -177,7 +177,7 @@ async::task<http::response> codes_page(const desk& d, http::request& request, co
 }
 
 // Sent again, it saves the same.
-async::task<http::response> save_code_form(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> save_code_form(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
     auto f = site::sent_form(request);
@@ -201,13 +201,13 @@ async::task<http::response> save_code_form(const desk& d, http::request& request
         };
         path = co_await d.db.transact(body);
     };
-    const auto fault = co_await site::find_fault(d.words, who, work());
+    const auto fault = co_await site::find_fault(d.pages, who, work());
     if (!fault.empty())
         co_return co_await show_codes(d, who, seller, id, typed, fault);
     co_return http::response::redirect(path);
 }
 
-async::task<http::response> switch_code_form(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> switch_code_form(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
     auto f = site::sent_form(request);

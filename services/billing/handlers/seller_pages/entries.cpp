@@ -108,9 +108,9 @@ entries_wish read_entries_wish(const http::request& request, const site::reader&
 
 } // namespace
 
-async::task<http::response> ledger_entries(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> ledger_entries(const context& d, http::request& request, const visitor& who)
 {
-    const shop_words words(d.words, who);
+    const shop_words words(d.pages, who);
     auto wish = read_entries_wish(request, words.seen_by);
     run_shops shops;
     std::vector<money> totals;
@@ -154,12 +154,12 @@ async::task<http::response> ledger_entries(const desk& d, http::request& request
 }
 
 // What came to the seller's providers and left them, a line each: their sum is what changed on those accounts.
-async::task<http::response> ledger_csv(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> ledger_csv(const context& d, http::request& request, const visitor& who)
 {
-    const shop_words words(d.words, who);
+    const shop_words words(d.pages, who);
     auto wish = std::make_shared<entries_wish>(read_entries_wish(request, words.seen_by));
     auto body = [&](db::transaction& tx) { return shops_of(tx, who, wish->seller); };
-    const auto shops = co_await d.db.glance(body);
+    const auto shops = co_await d.db.read_once(body);
     if (shops.none())
         throw site::refused(site::refusal::not_found, site::slug::not_found, "There is no such seller.");
     wish->filter.seller_id = shops.now().seller_id;
@@ -173,7 +173,7 @@ async::task<http::response> ledger_csv(const desk& d, http::request& request, co
         auto piece = [&](db::transaction& tx) {
             return entries(tx, wish->filter, wish->below, entries_of_piece);
         };
-        const auto rows = co_await d.db.glance(piece);
+        const auto rows = co_await d.db.read_once(piece);
         site::csv_piece out;
         for (const auto& r : rows) {
             const bool is_in = r.amount.parts > 0; // a minus would be a formula

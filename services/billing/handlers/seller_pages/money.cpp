@@ -63,7 +63,7 @@ std::string said_account_state(const shop_words& words, const seller_account* a)
 
 } // namespace
 
-async::task<http::response> money_page(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> money_page(const context& d, http::request& request, const visitor& who)
 {
     site::query_reader query(request);
     const auto asked = query.text("seller");
@@ -81,7 +81,7 @@ async::task<http::response> money_page(const desk& d, http::request& request, co
     if (shops.none())
         co_return http::response::redirect(std::string(sales_path));
 
-    const shop_words words(d.words, who);
+    const shop_words words(d.pages, who);
     nlohmann::json data{{"none", accounts.empty()}, {"any_differences", !differences.empty()}};
     data = with_tabs(std::move(data), words, shops, "/money");
     std::optional<base::time_point> compared_at;
@@ -116,7 +116,7 @@ async::task<http::response> money_page(const desk& d, http::request& request, co
 }
 
 // Settled once: whoever comes second is told so.
-async::task<http::response> difference_form(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> difference_form(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
     auto f = site::sent_form(request);
@@ -137,7 +137,7 @@ async::task<http::response> difference_form(const desk& d, http::request& reques
     co_return http::response::redirect(path + "#differences");
 }
 
-async::task<http::response> compare_form(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> compare_form(const context& d, http::request& request, const visitor& who)
 {
     auto f = site::sent_form(request);
     const auto seller = f.text("seller");

@@ -150,12 +150,12 @@ order order_to_run(db::transaction& tx, const visitor& who, const base::uuid& or
 }
 
 async::task<http::response> show_order(
-    const desk& d, const visitor& who, base::uuid order_id, std::string error, typed_refund typed)
+    const context& d, const visitor& who, base::uuid order_id, std::string error, typed_refund typed)
 {
     auto body = [&](db::transaction& tx) { return read_whole_order(tx, who, order_id); };
     const auto w = co_await d.db.snapshot(body);
     const auto& o = w.order;
-    const order_writer words(d.words, who);
+    const order_writer words(d.pages, who);
     const auto seller = "?seller=" + base::to_string(o.seller_id);
 
     nlohmann::json data{{"error", error}, {"path", path_of_order(order_id)},
@@ -195,7 +195,7 @@ async::task<http::response> show_order(
     co_return show_part(d, who, "sales_order", data);
 }
 
-async::task<http::response> order_page(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> order_page(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
     site::query_reader(request).finish();

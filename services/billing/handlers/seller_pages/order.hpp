@@ -1,7 +1,7 @@
 // One order as its seller sees it.
 #pragma once
 
-#include "handlers/desk.hpp"
+#include "handlers/context.hpp"
 #include "storage/orders.hpp"
 
 #include <string>
@@ -21,6 +21,6 @@ struct typed_refund
     std::string amount{}, reason{};
 };
 async::task<http::response> show_order(
-    const desk& d, const visitor& who, base::uuid order_id, std::string error, typed_refund typed);
+    const context& d, const visitor& who, base::uuid order_id, std::string error, typed_refund typed);
 
 } // namespace coursegate::billing

@@ -1,5 +1,5 @@
 // What a seller's people do with an order. Each is one transaction, and is done once however often its form is sent.
-#include "domain/written.hpp"
+#include "domain/input_checks.hpp"
 #include "handlers/seller_pages/order.hpp"
 #include "handlers/seller_pages/pages.hpp"
 #include "handlers/seller_pages/shop.hpp"
@@ -32,14 +32,14 @@ money typed_amount(const std::string& typed, currency c)
 }
 
 // `change` gets the order when it is one that they may change; then its page, with what was wrong.
-async::task<http::response> change_order(const desk& d, http::request& request, const visitor& who,
+async::task<http::response> change_order(const context& d, http::request& request, const visitor& who,
     site::idempotent_call call, order_change change, typed_refund typed)
 {
     const auto id = site::path_uuid(request, "id");
     const std::function<void(db::transaction&)> work = [&](db::transaction& tx) {
         change(tx, order_to_run(tx, who, id));
     };
-    const auto error = co_await site::fault_in(d.words, who, change_once(d, call, work));
+    const auto error = co_await site::fault_in(d.pages, who, change_once(d, call, work));
     if (!error.empty())
         co_return co_await show_order(d, who, id, error, typed);
     co_return http::response::redirect(path_of_order(id));
@@ -59,7 +59,7 @@ void must_be_of_order(bool is_there)
 
 } // namespace
 
-async::task<http::response> refund_form(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> refund_form(const context& d, http::request& request, const visitor& who)
 {
     auto f = site::sent_form(request);
     const auto call = site::once_per_form(who, request, f);
@@ -82,7 +82,7 @@ async::task<http::response> refund_form(const desk& d, http::request& request, c
     co_return co_await change_order(d, request, who, call, change, typed);
 }
 
-async::task<http::response> cancel_form(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> cancel_form(const context& d, http::request& request, const visitor& who)
 {
     auto f = site::sent_form(request);
     const auto call = site::once_per_form(who, request, f);
@@ -93,7 +93,7 @@ async::task<http::response> cancel_form(const desk& d, http::request& request, c
 }
 
 // A bank transfer has arrived.
-async::task<http::response> arrived_form(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> arrived_form(const context& d, http::request& request, const visitor& who)
 {
     auto f = site::sent_form(request);
     const auto call = site::once_per_form(who, request, f);
@@ -109,7 +109,7 @@ async::task<http::response> arrived_form(const desk& d, http::request& request, 
 }
 
 // A refund that does not go back by itself: somebody has sent it, or wants the provider asked again.
-async::task<http::response> returned_form(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> returned_form(const context& d, http::request& request, const visitor& who)
 {
     auto f = site::sent_form(request);
     const auto call = site::once_per_form(who, request, f);
@@ -129,7 +129,7 @@ async::task<http::response> returned_form(const desk& d, http::request& request,
 }
 
 // A buyer's bank wants the money back, or has decided.
-async::task<http::response> dispute_form(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> dispute_form(const context& d, http::request& request, const visitor& who)
 {
     auto f = site::sent_form(request);
     const auto call = site::once_per_form(who, request, f);

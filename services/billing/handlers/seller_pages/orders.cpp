@@ -1,5 +1,5 @@
 #include "storage/orders.hpp"
-#include "domain/written.hpp"
+#include "domain/input_checks.hpp"
 #include "handlers/seller_pages/order.hpp"
 #include "handlers/seller_pages/pages.hpp"
 #include "handlers/seller_pages/shop.hpp"
@@ -40,7 +40,7 @@ struct orders_wish
     site::fault fault{};
 };
 
-async::task<http::response> show_orders(const desk& d, const visitor& who, orders_wish wish)
+async::task<http::response> show_orders(const context& d, const visitor& who, orders_wish wish)
 {
     run_shops shops;
     std::vector<product> products;
@@ -65,7 +65,7 @@ async::task<http::response> show_orders(const desk& d, const visitor& who, order
     if (more)
         found.pop_back();
 
-    const shop_words words(d.words, who);
+    const shop_words words(d.pages, who);
     auto data = with_tabs({{"none", found.empty()}, {"words", wish.text}, {"state", wish.state},
                               {"given_to", wish.given_to}, {"once", base::to_string(base::new_uuid())}},
         words, shops, "/orders");
@@ -100,7 +100,7 @@ async::task<http::response> show_orders(const desk& d, const visitor& who, order
 
 } // namespace
 
-async::task<http::response> orders_page(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> orders_page(const context& d, http::request& request, const visitor& who)
 {
     site::query_reader query(request);
     orders_wish wish;
@@ -116,7 +116,7 @@ async::task<http::response> orders_page(const desk& d, http::request& request, c
 }
 
 // The order's id comes with the form: sent again, it is the same gift.
-async::task<http::response> give_form(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> give_form(const context& d, http::request& request, const visitor& who)
 {
     auto f = site::sent_form(request);
     orders_wish typed;
@@ -141,7 +141,7 @@ async::task<http::response> give_form(const desk& d, http::request& request, con
         };
         co_await d.db.transact(body);
     };
-    typed.fault = co_await site::find_fault(d.words, who, work());
+    typed.fault = co_await site::find_fault(d.pages, who, work());
     if (!typed.fault.empty())
         co_return co_await show_orders(d, who, typed);
     co_return http::response::redirect(path_of_order(order_id));

@@ -228,7 +228,7 @@ struct overview_writer : shop_words
 } // namespace
 
 async::task<http::response> show_overview(
-    const desk& d, const visitor& who, std::optional<std::string> asked, std::string in, site::fault fault)
+    const context& d, const visitor& who, std::optional<std::string> asked, std::string in, site::fault fault)
 {
     const auto days = site::last_days(base::now(), days_of_overview, site::reader_of(who));
     auto body = [&](db::transaction& tx) { return read_overview(tx, who, asked, in, days); };
@@ -236,7 +236,7 @@ async::task<http::response> show_overview(
     if (o.shops.none())
         co_return co_await first_visit(d, who, std::nullopt, fault);
 
-    const overview_writer words(d.words, who, o);
+    const overview_writer words(d.pages, who, o);
     auto data = with_tabs(nlohmann::json::object(), words, o.shops, "");
     point_out(data, fault, {"name", "contact", "courses"});
     data["headline"] = words.headline();
@@ -270,7 +270,7 @@ async::task<http::response> show_overview(
     co_return show_part(d, who, "sales", data);
 }
 
-async::task<http::response> sales_overview(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> sales_overview(const context& d, http::request& request, const visitor& who)
 {
     site::query_reader query(request);
     const auto asked = query.text("seller");

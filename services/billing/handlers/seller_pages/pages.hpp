@@ -1,11 +1,11 @@
 // The pages below /admin/sales, by what they are about; routes.cpp has their addresses.
 #pragma once
 
-#include "handlers/desk.hpp"
+#include "handlers/context.hpp"
 
 namespace coursegate::billing {
 
-using sales_page = async::task<http::response>(const desk& d, http::request& request, const visitor& who);
+using sales_page = async::task<http::response>(const context& d, http::request& request, const visitor& who);
 
 // The shop: how it goes, who sells, who hears of orders
 sales_page sales_overview, start_selling, change_shop, change_notices;

@@ -1,4 +1,4 @@
-#include "domain/written.hpp"
+#include "domain/input_checks.hpp"
 #include "handlers/buyer_pages/offer.hpp"
 #include "handlers/seller_pages/pages.hpp"
 #include "handlers/seller_pages/shop.hpp"
@@ -179,7 +179,7 @@ nlohmann::json contents_json(const product_form& f, const typed_product& typed)
     return out;
 }
 
-async::task<http::response> show_form(const desk& d, const visitor& who, std::optional<std::string> seller,
+async::task<http::response> show_form(const context& d, const visitor& who, std::optional<std::string> seller,
     base::uuid product_id, std::optional<typed_product> sent, site::fault fault)
 {
     auto body = [&](db::transaction& tx) {
@@ -201,7 +201,7 @@ async::task<http::response> show_form(const desk& d, const visitor& who, std::op
         return out;
     };
     const auto f = co_await d.db.snapshot(body);
-    const shop_words words(d.words, who);
+    const shop_words words(d.pages, who);
     typed_product typed;
     if (sent)
         typed = *sent;
@@ -242,7 +242,7 @@ async::task<http::response> show_form(const desk& d, const visitor& who, std::op
 
 } // namespace
 
-async::task<http::response> new_product_page(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> new_product_page(const context& d, http::request& request, const visitor& who)
 {
     site::query_reader query(request);
     const auto seller = query.text("seller");
@@ -252,7 +252,7 @@ async::task<http::response> new_product_page(const desk& d, http::request& reque
     co_return co_await show_form(d, who, seller, id, std::nullopt, nothing);
 }
 
-async::task<http::response> product_form_page(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> product_form_page(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
     site::query_reader(request).finish();
@@ -261,7 +261,7 @@ async::task<http::response> product_form_page(const desk& d, http::request& requ
 }
 
 // Sent again, it saves the same.
-async::task<http::response> save_product_form(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> save_product_form(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
     auto f = site::sent_form(request, site::form::of_known);
@@ -279,14 +279,14 @@ async::task<http::response> save_product_form(const desk& d, http::request& requ
         };
         co_await d.db.transact(body);
     };
-    const auto fault = co_await site::find_fault(d.words, who, work());
+    const auto fault = co_await site::find_fault(d.pages, who, work());
     if (!fault.empty())
         co_return co_await show_form(d, who, seller, id, typed, fault);
     co_return http::response::redirect(path_of_offer(id));
 }
 
 // On sale, or not any more. Sent again, it changes nothing.
-async::task<http::response> product_state_form(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> product_state_form(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
     auto f = site::sent_form(request);
@@ -303,7 +303,7 @@ async::task<http::response> product_state_form(const desk& d, http::request& req
         };
         co_await d.db.transact(body);
     };
-    const auto fault = co_await site::find_fault(d.words, who, work());
+    const auto fault = co_await site::find_fault(d.pages, who, work());
     if (!fault.empty())
         co_return co_await show_form(d, who, std::nullopt, id, std::nullopt, fault);
     co_return http::response::redirect(path_of_offer(id));

@@ -49,7 +49,7 @@ nlohmann::json lessons_to_leave_free(const sold_course& c, const std::vector<out
 
 } // namespace
 
-async::task<http::response> products_page(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> products_page(const context& d, http::request& request, const visitor& who)
 {
     site::query_reader query(request);
     const auto asked = query.text("seller");
@@ -75,7 +75,7 @@ async::task<http::response> products_page(const desk& d, http::request& request,
     if (shops.none())
         co_return http::response::redirect(std::string(sales_path));
 
-    const shop_words words(d.words, who);
+    const shop_words words(d.pages, who);
     auto data = with_tabs(
         {{"none", found.empty()}, {"new_path", shops.path("/new-product")}}, words, shops, "/products");
     data["products"] = data["withdrawn"] = nlohmann::json::array();
@@ -110,7 +110,7 @@ async::task<http::response> products_page(const desk& d, http::request& request,
 }
 
 // Sent again, it changes nothing.
-async::task<http::response> for_buyers_form(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> for_buyers_form(const context& d, http::request& request, const visitor& who)
 {
     const auto course_id = site::path_id(request, "id");
     auto f = site::sent_form(request, site::form::of_known);

@@ -1,4 +1,4 @@
-#include "domain/written.hpp"
+#include "domain/input_checks.hpp"
 #include "handlers/seller_pages/pages.hpp"
 #include "handlers/seller_pages/shop.hpp"
 #include "storage/provider_accounts.hpp"
@@ -72,7 +72,7 @@ struct typed_account
     std::vector<std::string> currencies{};
 };
 
-async::task<http::response> show_provider(const desk& d, const visitor& who, std::string name,
+async::task<http::response> show_provider(const context& d, const visitor& who, std::string name,
     std::optional<std::string> asked, std::optional<typed_account> sent, site::fault fault)
 {
     const auto* p = d.money.find(name);
@@ -87,7 +87,7 @@ async::task<http::response> show_provider(const desk& d, const visitor& who, std
         return found == all.end() ? std::nullopt : std::optional(*found);
     };
     const auto a = co_await d.db.snapshot(body);
-    const shop_words words(d.words, who);
+    const shop_words words(d.pages, who);
     const auto form = form_of(name);
     nlohmann::json data{{"provider_name", words.provider(name)}, {"money_path", shops.path("/money")},
         {"action", std::string(sales_path) + "/money/" + name},
@@ -136,7 +136,7 @@ async::task<http::response> show_provider(const desk& d, const visitor& who, std
 
 } // namespace
 
-async::task<http::response> provider_page(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> provider_page(const context& d, http::request& request, const visitor& who)
 {
     site::query_reader query(request);
     const auto seller = query.text("seller");
@@ -147,7 +147,7 @@ async::task<http::response> provider_page(const desk& d, http::request& request,
 }
 
 // The account is tried at the provider, and kept if it is good. Sent again, it is tried and saved again.
-async::task<http::response> save_provider_form(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> save_provider_form(const context& d, http::request& request, const visitor& who)
 {
     const auto name = request.path_parameters.at("provider");
     auto f = site::sent_form(request);
@@ -167,7 +167,7 @@ async::task<http::response> save_provider_form(const desk& d, http::request& req
     const auto by = who.acting(request);
     auto work = [&]() -> async::task<void> {
         auto body = [&](db::transaction& tx) { return shops_of(tx, who, seller).now().seller_id; };
-        wish.seller_id = co_await d.db.glance(body);
+        wish.seller_id = co_await d.db.read_once(body);
         bool is_away = false;
         try {
             co_await d.money.save(by, wish);
@@ -179,14 +179,14 @@ async::task<http::response> save_provider_form(const desk& d, http::request& req
             throw wrong("secret",
                 say("The provider does not answer right now. Nothing was saved: try again in a minute."));
     };
-    const auto fault = co_await site::find_fault(d.words, who, work());
+    const auto fault = co_await site::find_fault(d.pages, who, work());
     if (!fault.empty())
         co_return co_await show_provider(d, who, name, seller, typed, fault);
     co_return http::response::redirect(std::string(sales_path) + "/money/" + name + "?seller=" + seller);
 }
 
 // On or off. Sent again, it changes nothing.
-async::task<http::response> switch_provider_form(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> switch_provider_form(const context& d, http::request& request, const visitor& who)
 {
     const auto name = request.path_parameters.at("provider");
     auto f = site::sent_form(request);

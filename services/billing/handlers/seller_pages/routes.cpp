@@ -1,9 +1,9 @@
-#include "handlers/desk.hpp"
+#include "handlers/context.hpp"
 #include "handlers/seller_pages/pages.hpp"
 
 namespace coursegate::billing {
 
-std::vector<site::inner_route> seller_pages(const desk& d)
+std::vector<site::inner_route> seller_pages(const context& d)
 {
     const auto by = [&d](sales_page* page) {
         return [&d, page](http::request& request, const visitor& who) { return page(d, request, who); };

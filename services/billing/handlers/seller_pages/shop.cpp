@@ -118,15 +118,16 @@ void point_out(nlohmann::json& data, const site::fault& f, std::initializer_list
         data["wrong"][f.field] = f.sentence;
 }
 
-http::response show_part(const desk& d, const visitor& who, std::string_view page, const nlohmann::json& data)
+http::response show_part(
+    const context& d, const visitor& who, std::string_view page, const nlohmann::json& data)
 {
-    auto part = d.words.draw(page, data, site::reader_of(who));
+    auto part = d.pages.draw(page, data, site::reader_of(who));
     part.is_wide = true;
     return site::answer_of(part, data.contains("wrong") || !data.value("error", "").empty() ? 422 : 200);
 }
 
 async::task<void> change_once(
-    const desk& d, site::idempotent_call call, std::function<void(db::transaction&)> change)
+    const context& d, site::idempotent_call call, std::function<void(db::transaction&)> change)
 {
     auto body = [&](db::transaction& tx) {
         auto work = [&] {

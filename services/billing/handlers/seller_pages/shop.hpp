@@ -2,7 +2,7 @@
 #pragma once
 
 #include "domain/money.hpp"
-#include "handlers/desk.hpp"
+#include "handlers/context.hpp"
 #include "storage/sellers.hpp"
 
 #include "coursegate/site/idempotency.hpp"
@@ -61,10 +61,10 @@ nlohmann::json with_tabs(
 void point_out(nlohmann::json& data, const site::fault& f, std::initializer_list<std::string_view> fields);
 
 http::response show_part(
-    const desk& d, const visitor& who, std::string_view page, const nlohmann::json& data);
+    const context& d, const visitor& who, std::string_view page, const nlohmann::json& data);
 
 // A form that must not happen twice. A crash before COMMIT changes nothing; after it, the form sent again finds that it is done.
 async::task<void> change_once(
-    const desk& d, site::idempotent_call call, std::function<void(db::transaction&)> change);
+    const context& d, site::idempotent_call call, std::function<void(db::transaction&)> change);
 
 } // namespace coursegate::billing

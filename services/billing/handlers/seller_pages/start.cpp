@@ -31,10 +31,10 @@ seller_wish sent_wish(site::form& f)
 } // namespace
 
 async::task<http::response> first_visit(
-    const desk& d, const visitor& who, std::optional<seller_wish> typed, site::fault fault)
+    const context& d, const visitor& who, std::optional<seller_wish> typed, site::fault fault)
 {
     auto body = [&](db::transaction& tx) { return courses_to_sell(tx, site::rights_of(who)); };
-    const auto courses = co_await d.db.glance(body);
+    const auto courses = co_await d.db.read_once(body);
     seller_wish usual;
     usual.name = who.first_name + (who.last_name.empty() ? "" : " " + who.last_name);
     usual.contact = who.email;
@@ -49,7 +49,7 @@ async::task<http::response> first_visit(
     co_return show_part(d, who, "sales_start", data);
 }
 
-async::task<http::response> start_selling(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> start_selling(const context& d, http::request& request, const visitor& who)
 {
     auto f = site::sent_form(request);
     const auto call = site::once_per_form(who, request, f);
@@ -61,14 +61,14 @@ async::task<http::response> start_selling(const desk& d, http::request& request,
         if (!who.user_id.is_nil())
             want_notices(tx, made.seller_id, who.user_id, "each");
     };
-    const auto fault = co_await site::find_fault(d.words, who, change_once(d, call, change));
+    const auto fault = co_await site::find_fault(d.pages, who, change_once(d, call, change));
     if (!fault.empty())
         co_return co_await first_visit(d, who, wish, fault);
     co_return http::response::redirect(std::string(sales_path));
 }
 
 // Sent again, it saves the same.
-async::task<http::response> change_shop(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> change_shop(const context& d, http::request& request, const visitor& who)
 {
     auto f = site::sent_form(request);
     const auto asked = f.text("seller");
@@ -84,13 +84,13 @@ async::task<http::response> change_shop(const desk& d, http::request& request, c
         };
         path = co_await d.db.transact(body);
     };
-    const auto fault = co_await site::find_fault(d.words, who, work());
+    const auto fault = co_await site::find_fault(d.pages, who, work());
     if (!fault.empty())
         co_return co_await show_overview(d, who, asked, "", fault);
     co_return http::response::redirect(path);
 }
 
-async::task<http::response> change_notices(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> change_notices(const context& d, http::request& request, const visitor& who)
 {
     auto f = site::sent_form(request);
     const auto asked = f.text("seller");

@@ -1,6 +1,6 @@
 // What buyers do on the site, for programs of theirs, and for the bot that speaks for them.
 #include "handlers/api/shapes.hpp"
-#include "handlers/desk.hpp"
+#include "handlers/context.hpp"
 #include "storage/lease_ends.hpp"
 #include "storage/units.hpp"
 
@@ -51,7 +51,7 @@ std::map<std::string, std::string> filled_in(site::body_reader fields, const pac
     return out;
 }
 
-async::task<http::response> own_packages_route(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> own_packages_route(const context& d, http::request& request, const visitor& who)
 {
     site::query_reader(request).finish();
     auto body = [&](db::transaction& tx) { return holdings_of(tx, buyer_of(who)); };
@@ -66,7 +66,7 @@ async::task<http::response> own_packages_route(const desk& d, http::request& req
     co_return http::response::json(200, {{"packages", rows}});
 }
 
-async::task<http::response> use_unit_route(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> use_unit_route(const context& d, http::request& request, const visitor& who)
 {
     site::body_reader body(request);
     const auto wish = wish_in(body);
@@ -90,7 +90,7 @@ async::task<http::response> use_unit_route(const desk& d, http::request& request
     co_return co_await site::write(d.db, d.keys, request, by, work);
 }
 
-async::task<http::response> own_units_route(const desk& d, http::request& request, const visitor& who)
+async::task<http::response> own_units_route(const context& d, http::request& request, const visitor& who)
 {
     site::query_reader query(request);
     std::optional<std::int64_t> before;
@@ -99,14 +99,14 @@ async::task<http::response> own_units_route(const desk& d, http::request& reques
     const auto limit = query.limit(50, 500);
     query.finish();
     auto body = [&](db::transaction& tx) { return tasks_of(tx, who.user_id, limit + 1, {}, before); };
-    const auto found = co_await d.db.glance(body);
+    const auto found = co_await d.db.read_once(body);
     const auto cursor = [](const task& t) { return std::to_string(t.number); };
     co_return http::response::json(200, site::list_answer("tasks", found, limit, own_json, cursor));
 }
 
 } // namespace
 
-std::vector<site::inner_route> buyer_api(const desk& d)
+std::vector<site::inner_route> buyer_api(const context& d)
 {
     return {
         {"GET", "/v1/me/packages",

@@ -1,8 +1,8 @@
 // What the workers of an older system know: they ask for a list, and write a status. They know of no lease; one is kept for them, by
 // their key. Whoever asks for the list has what stands in it for as long as a lease is; the others get other tasks.
-#include "domain/written.hpp"
+#include "domain/text_lines.hpp"
 #include "handlers/api/shapes.hpp"
-#include "handlers/desk.hpp"
+#include "handlers/context.hpp"
 
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/refused.hpp"
@@ -36,7 +36,7 @@ nlohmann::json older_json(const task& t)
         {"created_at", base::to_iso8601(t.created_at)}};
 }
 
-older_outcome pending_route(const desk& d, http::request& request, const visitor& who)
+older_outcome pending_route(const context& d, http::request& request, const visitor& who)
 {
     site::query_reader query(request);
     const auto limit = query.limit(10, 50);
@@ -47,7 +47,7 @@ older_outcome pending_route(const desk& d, http::request& request, const visitor
     had.state = task_state::leased;
     had.worker_id = worker_of(who).worker_id;
     auto body = [&](db::transaction& tx) { return tasks(tx, site::rights_of(who), had, limit); };
-    const auto leased = co_await d.db.glance(body);
+    const auto leased = co_await d.db.read_once(body);
     auto rows = nlohmann::json::array();
     for (auto t = leased.rbegin(); t != leased.rend(); ++t)
         if (!t->begun) // it stood in the last answer, which may have got lost
@@ -61,7 +61,7 @@ older_outcome pending_route(const desk& d, http::request& request, const visitor
     co_return http::response::json(200, {{"tasks", rows}});
 }
 
-older_outcome status_route(const desk& d, http::request& request, const visitor& who)
+older_outcome status_route(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
     site::body_reader body(request);
@@ -83,7 +83,7 @@ older_outcome status_route(const desk& d, http::request& request, const visitor&
 
     const auto may = site::rights_of(who);
     auto look = [&](db::transaction& tx) { return task_seen_by(tx, may, id); };
-    const auto before = co_await d.db.glance(look);
+    const auto before = co_await d.db.read_once(look);
     if (status == "cancelled") {
         auto cancel = [&](db::transaction& tx) {
             cancel_task(tx, r.by, may, id, r.said.empty() ? "cancelled by a worker" : r.said);
@@ -96,15 +96,15 @@ older_outcome status_route(const desk& d, http::request& request, const visitor&
         const auto answer = co_await d.work.report(r);
         must_be_accepted(answer);
     }
-    const auto now = co_await d.db.glance(look);
+    const auto now = co_await d.db.read_once(look);
     co_return http::response::json(200, older_json(now));
 }
 
-older_outcome stats_route(const desk& d, http::request& request, const visitor& who)
+older_outcome stats_route(const context& d, http::request& request, const visitor& who)
 {
     site::query_reader(request).finish();
     auto body = [&](db::transaction& tx) { return counts(tx, site::rights_of(who), base::time_point()); };
-    const auto c = co_await d.db.glance(body);
+    const auto c = co_await d.db.read_once(body);
     co_return http::response::json(200,
         {{"total", c.all()}, {"created", c.waiting}, {"sent", c.leased - c.begun}, {"processing", c.begun},
             {"completed", c.done}, {"failed", c.failed}, {"cancelled", c.cancelled}});
@@ -112,7 +112,7 @@ older_outcome stats_route(const desk& d, http::request& request, const visitor& 
 
 } // namespace
 
-std::vector<site::inner_route> older_api(const desk& d)
+std::vector<site::inner_route> older_api(const context& d)
 {
     return {
         {"GET", "/api/tasks/pending",

@@ -1,6 +1,6 @@
-#include "domain/written.hpp"
+#include "domain/text_lines.hpp"
 #include "handlers/api/shapes.hpp"
-#include "handlers/desk.hpp"
+#include "handlers/context.hpp"
 
 #include "coursegate/site/idempotency.hpp"
 #include "coursegate/site/input.hpp"
@@ -18,7 +18,7 @@ using outcome = async::task<http::response>;
 
 // ---- Workers: what is sent twice is settled by the lease itself, so no Idempotency-Key is read ----
 
-outcome lease_route(const desk& d, http::request& request, const visitor& who)
+outcome lease_route(const context& d, http::request& request, const visitor& who)
 {
     site::body_reader body(request);
     wanted_work what;
@@ -35,7 +35,7 @@ outcome lease_route(const desk& d, http::request& request, const visitor& who)
     wish.most =
         static_cast<int>(site::checked_range(body.optional_integer("most").value_or(1), "most", 1, 50));
     const std::chrono::seconds wait(site::checked_range(
-        body.optional_integer("wait").value_or(0), "wait", 0, foreman::longest_wait.count()));
+        body.optional_integer("wait").value_or(0), "wait", 0, task_queue::longest_wait.count()));
     body.finish();
     const auto given = co_await d.work.lease(what, wish, wait);
     auto rows = nlohmann::json::array();
@@ -44,7 +44,7 @@ outcome lease_route(const desk& d, http::request& request, const visitor& who)
     co_return http::response::json(200, {{"tasks", rows}});
 }
 
-outcome reported(const desk& d, http::request& request, const visitor& who, lease_word word,
+outcome reported(const context& d, http::request& request, const visitor& who, lease_word word,
     std::int64_t token, std::string said)
 {
     auto r = report_by(who, request, site::path_uuid(request, "task_id"));
@@ -58,7 +58,7 @@ outcome reported(const desk& d, http::request& request, const visitor& who, leas
                  {"leased_until", json_of(answer.leased_until)}});
 }
 
-outcome extend_route(const desk& d, http::request& request, const visitor& who)
+outcome extend_route(const context& d, http::request& request, const visitor& who)
 {
     site::body_reader body(request);
     const auto token = body.integer("token");
@@ -66,7 +66,7 @@ outcome extend_route(const desk& d, http::request& request, const visitor& who)
     return reported(d, request, who, lease_word::extended, token, {});
 }
 
-outcome complete_route(const desk& d, http::request& request, const visitor& who)
+outcome complete_route(const context& d, http::request& request, const visitor& who)
 {
     site::body_reader body(request);
     const auto token = body.integer("token");
@@ -75,7 +75,7 @@ outcome complete_route(const desk& d, http::request& request, const visitor& who
     return reported(d, request, who, lease_word::done, token, std::move(result));
 }
 
-outcome fail_route(const desk& d, http::request& request, const visitor& who)
+outcome fail_route(const context& d, http::request& request, const visitor& who)
 {
     site::body_reader body(request);
     const auto token = body.integer("token");
@@ -88,7 +88,7 @@ outcome fail_route(const desk& d, http::request& request, const visitor& who)
 
 // ---- The staff's programs ----
 
-outcome list_route(const desk& d, http::request& request, const visitor& who)
+outcome list_route(const context& d, http::request& request, const visitor& who)
 {
     site::query_reader query(request);
     task_filter f;
@@ -103,21 +103,21 @@ outcome list_route(const desk& d, http::request& request, const visitor& who)
     const auto limit = query.limit(50, 500);
     query.finish();
     auto body = [&](db::transaction& tx) { return tasks(tx, site::rights_of(who), f, limit + 1); };
-    const auto found = co_await d.db.glance(body);
+    const auto found = co_await d.db.read_once(body);
     const auto shape = [](const task& t) { return json_of(t); };
     const auto cursor = [](const task& t) { return std::to_string(t.number); };
     co_return http::response::json(200, site::list_answer("tasks", found, limit, shape, cursor));
 }
 
-outcome get_route(const desk& d, http::request& request, const visitor& who)
+outcome get_route(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "task_id");
     auto body = [&](db::transaction& tx) { return task_seen_by(tx, site::rights_of(who), id); };
-    const auto found = co_await d.db.glance(body);
+    const auto found = co_await d.db.read_once(body);
     co_return http::response::json(200, json_of(found));
 }
 
-outcome file_route(const desk& d, http::request& request, const visitor& who)
+outcome file_route(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "task_id");
     auto body = [&](db::transaction& tx) {
@@ -133,7 +133,7 @@ outcome file_route(const desk& d, http::request& request, const visitor& who)
     co_return out;
 }
 
-outcome send_back_route(const desk& d, http::request& request, const visitor& who)
+outcome send_back_route(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "task_id");
     site::body_reader(request).finish();
@@ -146,7 +146,7 @@ outcome send_back_route(const desk& d, http::request& request, const visitor& wh
     co_return co_await site::write(d.db, d.keys, request, by, work);
 }
 
-outcome cancel_route(const desk& d, http::request& request, const visitor& who)
+outcome cancel_route(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "task_id");
     site::body_reader body(request);
@@ -161,7 +161,7 @@ outcome cancel_route(const desk& d, http::request& request, const visitor& who)
     co_return co_await site::write(d.db, d.keys, request, by, work);
 }
 
-outcome statistics_route(const desk& d, http::request& request, const visitor& who)
+outcome statistics_route(const context& d, http::request& request, const visitor& who)
 {
     site::query_reader query(request);
     const auto asked = query.text("since");
@@ -185,18 +185,18 @@ outcome statistics_route(const desk& d, http::request& request, const visitor& w
     co_return http::response::json(200, found);
 }
 
-outcome packages_route(const desk& d, http::request& request, const visitor& who)
+outcome packages_route(const context& d, http::request& request, const visitor& who)
 {
     site::query_reader(request).finish();
     auto body = [&](db::transaction& tx) { return packages(tx, site::rights_of(who)); };
-    const auto found = co_await d.db.glance(body);
+    const auto found = co_await d.db.read_once(body);
     auto rows = nlohmann::json::array();
     for (const auto& p : found)
         rows.push_back(json_of(p));
     co_return http::response::json(200, {{"packages", rows}});
 }
 
-outcome put_package_route(const desk& d, http::request& request, const visitor& who)
+outcome put_package_route(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "package_id");
     site::body_reader body(request);
@@ -212,9 +212,9 @@ outcome put_package_route(const desk& d, http::request& request, const visitor& 
 
 } // namespace
 
-std::vector<site::inner_route> task_api(const desk& d)
+std::vector<site::inner_route> task_api(const context& d)
 {
-    using use = outcome (*)(const desk&, http::request&, const visitor&);
+    using use = outcome (*)(const context&, http::request&, const visitor&);
     const auto to = [&d](use u) {
         return [&d, u](http::request& request, const visitor& who) { return u(d, request, who); };
     };

@@ -1,6 +1,6 @@
 // What buyers do with their packages, on the site and in the Mini App: one page, with a unit's own behind it.
 #include "domain/paths.hpp"
-#include "handlers/desk.hpp"
+#include "handlers/context.hpp"
 #include "handlers/pages/work_words.hpp"
 #include "storage/packages.hpp"
 #include "storage/units.hpp"
@@ -52,13 +52,13 @@ std::pair<std::string, std::string> heading_and_sentence(const site::page_words&
     return {};
 }
 
-answer show_unit(const desk& d, const visitor& who, base::uuid task_id)
+answer show_unit(const context& d, const visitor& who, base::uuid task_id)
 {
     auto body = [&](db::transaction& tx) { return own_task(tx, who.user_id, task_id); };
-    const auto t = co_await d.db.glance(body);
+    const auto t = co_await d.db.read_once(body);
     if (!t)
         throw site::refused(site::refusal::not_found, site::slug::not_found, "There is no such request.");
-    const site::page_words words(d.words, who);
+    const site::page_words words(d.pages, who);
     auto [heading, sentence] = heading_and_sentence(words, *t);
     const auto path = path_of_own_task(t->task_id);
     const nlohmann::json data{{"from", path}, {"title", t->title}, {"number", std::to_string(t->number)},
@@ -68,7 +68,7 @@ answer show_unit(const desk& d, const visitor& who, base::uuid task_id)
         {"sent", sent_json(words, *t)}, {"package_path", path_of_package(t->package_id)},
         {"can_cancel", t->state == task_state::waiting},
         {"cancel_path", path_of_packages() + "/" + base::to_string(t->task_id) + "/cancel"}};
-    co_return answer_of(d.words.draw("work_unit", data, reader_of(who)));
+    co_return answer_of(d.pages.draw("work_unit", data, reader_of(who)));
 }
 
 // ---- All of it ----
@@ -168,11 +168,11 @@ nlohmann::json unit_json(const site::page_words& words, const task& t, bool name
         {"lines", has_ended(t.state) ? text_lines(t.said) : nlohmann::json::array()}};
 }
 
-answer show_work(const desk& d, const visitor& who, wanted_page what, typed_unit typed)
+answer show_work(const context& d, const visitor& who, wanted_page what, typed_unit typed)
 {
     auto body = [&](db::transaction& tx) { return read_work(tx, who, what); };
     auto view = co_await d.db.snapshot(body);
-    const site::page_words words(d.words, who);
+    const site::page_words words(d.pages, who);
     const auto* chosen = view.chosen ? &view.all.at(*view.chosen) : nullptr;
     nlohmann::json data{{"none", view.all.empty()},
         {"is_one_of_many", chosen != nullptr && view.all.size() > 1},
@@ -197,10 +197,10 @@ answer show_work(const desk& d, const visitor& who, wanted_page what, typed_unit
     data["units"] = nlohmann::json::array();
     for (const auto& t : view.sent)
         data["units"].push_back(unit_json(words, t, !what.package_id && view.all.size() > 1));
-    co_return answer_of(d.words.draw("work", data, reader_of(who)), typed.wrong.empty() ? 200 : 422);
+    co_return answer_of(d.pages.draw("work", data, reader_of(who)), typed.wrong.empty() ? 200 : 422);
 }
 
-answer work_page(const desk& d, http::request& request, const visitor& who)
+answer work_page(const context& d, http::request& request, const visitor& who)
 {
     site::query_reader query(request);
     const auto package_id = query.text("package");
@@ -246,11 +246,11 @@ unit_wish sent_unit(const http::request& request, const package& p)
 }
 
 // The form's own id is the task's. A crash before COMMIT leaves nothing; after it, the form sent again finds its task.
-answer use_form(const desk& d, http::request& request, const visitor& who)
+answer use_form(const context& d, http::request& request, const visitor& who)
 {
     const auto package_id = site::path_uuid(request, "package");
     auto look = [&](db::transaction& tx) { return find_package(tx, package_id); };
-    const auto p = co_await d.db.glance(look);
+    const auto p = co_await d.db.read_once(look);
     if (!p)
         throw no_such_package();
     const auto wish = sent_unit(request, *p);
@@ -261,18 +261,18 @@ answer use_form(const desk& d, http::request& request, const visitor& who)
         used = co_await d.db.transact(body);
     };
     typed_unit typed{wish.said};
-    typed.wrong = co_await site::find_fault(d.words, who, work());
+    typed.wrong = co_await site::find_fault(d.pages, who, work());
     if (used.made)
         co_return http::response::redirect(path_of_own_task(used.made->task_id));
     if (typed.wrong.empty())
-        typed.wrong.sentence = d.words.text(who.language, say("Nothing is left for today."));
+        typed.wrong.sentence = d.pages.text(who.language, say("Nothing is left for today."));
     wanted_page same;
     same.package_id = package_id;
     co_return co_await show_work(d, who, same, typed);
 }
 
 // Where a worker has it already, the page says so. Sent again, it changes nothing.
-answer cancel_form(const desk& d, http::request& request, const visitor& who)
+answer cancel_form(const context& d, http::request& request, const visitor& who)
 {
     const auto task_id = site::path_uuid(request, "task");
     site::sent_form(request).finish();
@@ -281,15 +281,15 @@ answer cancel_form(const desk& d, http::request& request, const visitor& who)
         auto body = [&](db::transaction& tx) { cancel_own(tx, by, who.user_id, task_id); };
         co_await d.db.transact(body);
     };
-    co_await site::fault_in(d.words, who, work());
+    co_await site::fault_in(d.pages, who, work());
     co_return http::response::redirect(path_of_own_task(task_id));
 }
 
 } // namespace
 
-std::vector<site::inner_route> buyer_pages(const desk& d)
+std::vector<site::inner_route> buyer_pages(const context& d)
 {
-    const auto by = [&d](answer (*page)(const desk&, http::request&, const visitor&)) {
+    const auto by = [&d](answer (*page)(const context&, http::request&, const visitor&)) {
         return [&d, page](http::request& request, const visitor& who) { return page(d, request, who); };
     };
     return {

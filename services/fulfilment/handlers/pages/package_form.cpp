@@ -1,6 +1,6 @@
 // What an author sells by the day: the list, and the form beside what buyers see of it.
 #include "domain/paths.hpp"
-#include "domain/written.hpp"
+#include "domain/text_lines.hpp"
 #include "handlers/pages/staff.hpp"
 #include "handlers/pages/work_words.hpp"
 #include "storage/packages.hpp"
@@ -152,7 +152,7 @@ struct package_view
     std::optional<package> saved;
 };
 
-page_answer show_package(const desk& d, const visitor& who, base::uuid package_id,
+page_answer show_package(const context& d, const visitor& who, base::uuid package_id,
     std::optional<typed_package> sent, site::fault fault)
 {
     auto body = [&](db::transaction& tx) {
@@ -164,7 +164,7 @@ page_answer show_package(const desk& d, const visitor& who, base::uuid package_i
         return out;
     };
     const auto view = co_await d.db.snapshot(body);
-    const site::page_words words(d.words, who);
+    const site::page_words words(d.pages, who);
     package beginning;
     beginning.address_kinds = {address_kind::any};
     const auto typed = sent ? *sent : typed_again(view.saved.value_or(beginning));
@@ -197,12 +197,12 @@ page_answer show_package(const desk& d, const visitor& who, base::uuid package_i
 
 } // namespace
 
-page_answer packages_page(const desk& d, http::request& request, const visitor& who)
+page_answer packages_page(const context& d, http::request& request, const visitor& who)
 {
     site::query_reader(request).finish();
     auto body = [&](db::transaction& tx) { return packages(tx, site::rights_of(who)); };
-    const auto found = co_await d.db.glance(body);
-    const site::page_words words(d.words, who);
+    const auto found = co_await d.db.read_once(body);
+    const site::page_words words(d.pages, who);
     nlohmann::json data{{"none", found.empty()}, {"packages", nlohmann::json::array()}};
     for (const auto& p : found)
         data["packages"].push_back({{"path", path_of_form(p.package_id)}, {"package_title", p.title},
@@ -210,13 +210,13 @@ page_answer packages_page(const desk& d, http::request& request, const visitor& 
     co_return show_staff(d, who, "work_packages", packages_tab, std::move(data));
 }
 
-page_answer new_package_page(const desk& d, http::request& request, const visitor& who)
+page_answer new_package_page(const context& d, http::request& request, const visitor& who)
 {
     site::query_reader(request).finish();
     return show_package(d, who, base::new_uuid(), std::nullopt, {});
 }
 
-page_answer package_page(const desk& d, http::request& request, const visitor& who)
+page_answer package_page(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
     site::query_reader(request).finish();
@@ -224,7 +224,7 @@ page_answer package_page(const desk& d, http::request& request, const visitor& w
 }
 
 // Sent again, it saves the same.
-page_answer save_package_form(const desk& d, http::request& request, const visitor& who)
+page_answer save_package_form(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
     auto f = site::sent_form(request, site::form::of_known);
@@ -239,7 +239,7 @@ page_answer save_package_form(const desk& d, http::request& request, const visit
         };
         co_await d.db.transact(body);
     };
-    const auto fault = co_await site::find_fault(d.words, who, work());
+    const auto fault = co_await site::find_fault(d.pages, who, work());
     if (!fault.empty())
         co_return co_await show_package(d, who, id, typed, fault);
     co_return http::response::redirect(path_of_form(id));

@@ -102,20 +102,20 @@ std::vector<work_section> urgent_sections(db::transaction& tx, const visitor& wh
 
 } // namespace
 
-http::response show_staff(const desk& d, const visitor& who, std::string_view name, std::string_view path,
+http::response show_staff(const context& d, const visitor& who, std::string_view name, std::string_view path,
     nlohmann::json data, const std::string& fault)
 {
     data["fault"] = fault;
     data["tabs"] = nlohmann::json::array();
     for (const auto& [tab, title] : work_tabs)
         data["tabs"].push_back({{"path", path_of_tasks().append(tab)},
-            {"name", d.words.text(who.language, title)}, {"chosen", tab == path}});
-    auto part = d.words.draw(name, data, site::reader_of(who));
+            {"name", d.pages.text(who.language, title)}, {"chosen", tab == path}});
+    auto part = d.pages.draw(name, data, site::reader_of(who));
     part.is_wide = true;
     return site::answer_of(part, fault.empty() ? 200 : 422);
 }
 
-page_answer work_list_page(const desk& d, http::request& request, const visitor& who)
+page_answer work_list_page(const context& d, http::request& request, const visitor& who)
 {
     site::query_reader query(request);
     const auto word = query.text("show").value_or("");
@@ -150,7 +150,7 @@ page_answer work_list_page(const desk& d, http::request& request, const visitor&
     };
     const auto view = co_await d.db.snapshot(body);
 
-    const site::page_words words(d.words, who);
+    const site::page_words words(d.pages, who);
     const bool is_used = view.counted.all() > 0 || !view.sections.empty();
     nlohmann::json data{{"no_package", !view.has_packages}, {"not_sold", view.has_packages && !is_used},
         {"is_used", is_used}, {"nothing", is_used && view.sections.empty()},
@@ -176,7 +176,7 @@ page_answer work_list_page(const desk& d, http::request& request, const visitor&
 }
 
 // A crash after the lease was written: it stands below "You are at it".
-page_answer take_next_form(const desk& d, http::request& request, const visitor& who)
+page_answer take_next_form(const context& d, http::request& request, const visitor& who)
 {
     site::sent_form(request).finish();
     wanted_work what;
@@ -187,9 +187,9 @@ page_answer take_next_form(const desk& d, http::request& request, const visitor&
     co_return http::response::redirect(given.empty() ? path_of_tasks() : path_of_task(given.front().task_id));
 }
 
-std::vector<site::inner_route> staff_pages(const desk& d)
+std::vector<site::inner_route> staff_pages(const context& d)
 {
-    const auto by = [&d](page_answer (*page)(const desk&, http::request&, const visitor&)) {
+    const auto by = [&d](page_answer (*page)(const context&, http::request&, const visitor&)) {
         return [&d, page](http::request& request, const visitor& who) { return page(d, request, who); };
     };
     return {

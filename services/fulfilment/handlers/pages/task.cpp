@@ -1,6 +1,6 @@
 // One task, for whoever does it: what was sent, the result, and what else can become of it.
 #include "domain/paths.hpp"
-#include "domain/written.hpp"
+#include "domain/text_lines.hpp"
 #include "handlers/api/shapes.hpp"
 #include "handlers/pages/staff.hpp"
 #include "handlers/pages/work_words.hpp"
@@ -62,7 +62,7 @@ std::string said_outcome(const site::page_words& words, const past_lease& l)
 
 // `typed` is a result that could not be taken: it comes back into the form.
 page_answer show_task(
-    const desk& d, const visitor& who, base::uuid task_id, std::string typed, std::string fault)
+    const context& d, const visitor& who, base::uuid task_id, std::string typed, std::string fault)
 {
     auto body = [&](db::transaction& tx) {
         task_view out;
@@ -73,7 +73,7 @@ page_answer show_task(
     };
     const auto view = co_await d.db.snapshot(body);
     const auto& t = view.what;
-    const site::page_words words(d.words, who);
+    const site::page_words words(d.pages, who);
     const bool is_mine = t.state == task_state::leased && t.worker_id == worker_of(who).worker_id;
     const bool can_change = site::rights_of(who).changes(t.course_id);
     nlohmann::json data{{"title", t.title}, {"number", std::to_string(t.number)},
@@ -95,7 +95,7 @@ page_answer show_task(
     co_return show_staff(d, who, "work_task", "", std::move(data), fault);
 }
 
-async::task<std::optional<task>> take(const desk& d, const visitor& who, base::uuid task_id)
+async::task<std::optional<task>> take(const context& d, const visitor& who, base::uuid task_id)
 {
     wanted_work what;
     what.courses = courses_to_work_in(who);
@@ -107,7 +107,7 @@ async::task<std::optional<task>> take(const desk& d, const visitor& who, base::u
 }
 
 // Whose time was over while they wrote, and nobody has taken the task since, is not told to begin again.
-async::task<report_answer> report_for(const desk& d, const visitor& who, lease_report r)
+async::task<report_answer> report_for(const context& d, const visitor& who, lease_report r)
 {
     auto out = co_await d.work.report(r);
     if (out.answer == lease_answer::lost && out.state == task_state::waiting)
@@ -120,7 +120,7 @@ async::task<report_answer> report_for(const desk& d, const visitor& who, lease_r
 
 } // namespace
 
-page_answer task_page(const desk& d, http::request& request, const visitor& who)
+page_answer task_page(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
     site::query_reader(request).finish();
@@ -128,7 +128,7 @@ page_answer task_page(const desk& d, http::request& request, const visitor& who)
 }
 
 // Never shown as a page, whatever is in it.
-page_answer task_file_answer(const desk& d, http::request& request, const visitor& who)
+page_answer task_file_answer(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
     auto body = [&](db::transaction& tx) {
@@ -145,7 +145,7 @@ page_answer task_file_answer(const desk& d, http::request& request, const visito
 }
 
 // Also for more time, by whoever has it. A crash after the lease was written: it stands among what they are at.
-page_answer take_form(const desk& d, http::request& request, const visitor& who)
+page_answer take_form(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
     auto f = site::sent_form(request);
@@ -155,7 +155,7 @@ page_answer take_form(const desk& d, http::request& request, const visitor& who)
     if (token.empty()) {
         const auto taken = co_await take(d, who, id);
         if (!taken)
-            fault = d.words.text(who.language, say("Somebody else has just taken it."));
+            fault = d.pages.text(who.language, say("Somebody else has just taken it."));
     }
     else {
         auto r = report_by(who, request, id);
@@ -169,7 +169,7 @@ page_answer take_form(const desk& d, http::request& request, const visitor& who)
 }
 
 // Sent again, it is the same result.
-page_answer result_form(const desk& d, http::request& request, const visitor& who)
+page_answer result_form(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
     auto f = site::sent_form(request, site::form::of_known);
@@ -187,14 +187,14 @@ page_answer result_form(const desk& d, http::request& request, const visitor& wh
                             std::string(say("This request is not yours any more. Here is your text:")), {}});
         must_be_accepted(answer);
     };
-    const auto fault = co_await site::fault_in(d.words, who, work());
+    const auto fault = co_await site::fault_in(d.pages, who, work());
     if (!fault.empty())
         co_return co_await show_task(d, who, id, typed, fault);
     co_return http::response::redirect(r.word == lease_word::done ? path_of_tasks() : path_of_task(id));
 }
 
 // Sent again, it finds nothing to do, and the page says how things are.
-page_answer send_back_form(const desk& d, http::request& request, const visitor& who)
+page_answer send_back_form(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
     site::sent_form(request).finish();
@@ -203,11 +203,11 @@ page_answer send_back_form(const desk& d, http::request& request, const visitor&
         auto body = [&](db::transaction& tx) { send_back(tx, by, site::rights_of(who), id); };
         co_await d.db.transact(body);
     };
-    co_await site::fault_in(d.words, who, work());
+    co_await site::fault_in(d.pages, who, work());
     co_return http::response::redirect(path_of_task(id));
 }
 
-page_answer cancel_task_form(const desk& d, http::request& request, const visitor& who)
+page_answer cancel_task_form(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
     auto f = site::sent_form(request);
@@ -219,7 +219,7 @@ page_answer cancel_task_form(const desk& d, http::request& request, const visito
         auto body = [&](db::transaction& tx) { cancel_task(tx, by, site::rights_of(who), id, said); };
         co_await d.db.transact(body);
     };
-    const auto fault = co_await site::fault_in(d.words, who, work());
+    const auto fault = co_await site::fault_in(d.pages, who, work());
     if (!fault.empty())
         co_return co_await show_task(d, who, id, "", fault);
     co_return http::response::redirect(path_of_task(id));

@@ -1,6 +1,6 @@
 #include "handlers/pages/work_words.hpp"
 
-#include "domain/written.hpp"
+#include "domain/text_lines.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -19,20 +19,20 @@ constexpr std::chrono::hours scored_for{24 * 30};
 
 } // namespace
 
-page_answer workers_page(const desk& d, http::request& request, const visitor& who)
+page_answer workers_page(const context& d, http::request& request, const visitor& who)
 {
     site::query_reader(request).finish();
     auto body = [&](db::transaction& tx) {
         return scoreboard(tx, site::rights_of(who), base::now() - scored_for);
     };
     const auto found = co_await d.db.snapshot(body);
-    const site::page_words words(d.words, who);
+    const site::page_words words(d.pages, who);
     nlohmann::json data{{"none", found.empty()}, {"site", d.site_url}, {"workers", nlohmann::json::array()}};
     for (const auto& w : found)
         data["workers"].push_back({{"worker", w.name.empty() ? words.text(say("somebody")) : w.name},
             {"has", words.number(w.has)}, {"leased", words.number(w.leased)}, {"done", words.number(w.done)},
             {"failed", words.number(w.failed)},
-            {"p95", w.p95 ? site::how_long(*w.p95, d.words, words.seen_by) : "–"},
+            {"p95", w.p95 ? site::how_long(*w.p95, d.pages, words.seen_by) : "–"},
             {"seen", words.ago(w.last_seen_at)}, {"is_silent", w.silent_since.has_value()}});
     co_return show_staff(d, who, "work_workers", "/workers", std::move(data));
 }

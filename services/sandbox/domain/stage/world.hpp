@@ -5,7 +5,7 @@
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/result.hpp"
 #include "domain/boomstream/ppv.hpp"
-#include "domain/crypto_pay/till.hpp"
+#include "domain/crypto_pay/app.hpp"
 #include "domain/settings.hpp"
 #include "domain/stage/calls.hpp"
 #include "domain/stage/faults.hpp"
@@ -13,7 +13,7 @@
 #include "domain/stepik/course.hpp"
 #include "domain/stepik/gradebook.hpp"
 #include "domain/telegram/messenger.hpp"
-#include "domain/yookassa/cashier.hpp"
+#include "domain/yookassa/shop.hpp"
 
 #include <cstdint>
 #include <deque>
@@ -149,8 +149,8 @@ public:
     const telegram::account* find_telegram_account(std::int64_t id);
 
     // Payments ----------------------------------------------------------------------------------------------
-    sandbox::yookassa::cashier yookassa;
-    sandbox::crypto_pay::till crypto_pay;
+    sandbox::yookassa::yookassa_shop yookassa;
+    sandbox::crypto_pay::crypto_pay_app crypto_pay;
     std::deque<std::shared_ptr<told_notice>> notices; // the oldest first
 
     // Of the page; reset() leaves it.

@@ -1,5 +1,5 @@
 // What was paid and returned, by whom and for what; what a buyer, a bank or a forger does; where shops hear of it.
-#include "domain/payments/written.hpp"
+#include "domain/payments/provider_formats.hpp"
 #include "domain/yookassa/refusal.hpp"
 #include "handlers/control/call.hpp"
 #include "handlers/control/routes.hpp"
@@ -233,7 +233,7 @@ std::string read_address(fields& f, const std::string& was)
 http::response set_yookassa_shop(world& w, const http::request& r)
 {
     fields f(r.body);
-    const auto id = f.text("shop").value_or(yookassa::cashier::first_shop);
+    const auto id = f.text("shop").value_or(yookassa::yookassa_shop::first_shop);
     const auto known = w.yookassa.shops.find(id);
     auto s = known == w.yookassa.shops.end() ? yookassa::shop{id, "test_" + id, "", true} : known->second;
     s.secret_key = f.text("secret_key").value_or(s.secret_key);
@@ -247,7 +247,7 @@ http::response set_yookassa_shop(world& w, const http::request& r)
 http::response set_crypto_pay_app(world& w, const http::request& r)
 {
     fields f(r.body);
-    const auto token = f.text("token").value_or(crypto_pay::till::first_token);
+    const auto token = f.text("token").value_or(crypto_pay::crypto_pay_app::first_token);
     const auto number = to_integer(std::string_view(token).substr(0, token.find(':')));
     if (!number || *number < 1 || token.find(':') == std::string::npos)
         throw bad_field("token", "a number, a colon and a secret are expected");

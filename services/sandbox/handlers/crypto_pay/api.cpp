@@ -1,6 +1,6 @@
 #include "handlers/crypto_pay/api.hpp"
 
-#include "domain/payments/written.hpp"
+#include "domain/payments/provider_formats.hpp"
 #include "domain/telegram/refusal.hpp"
 #include "handlers/crypto_pay/objects.hpp"
 #include "handlers/pictures/drawn.hpp"

@@ -1,7 +1,7 @@
 // Crypto Pay's objects as its API and its notices show them: money as text, what is not there left out.
 #pragma once
 
-#include "domain/crypto_pay/till.hpp"
+#include "domain/crypto_pay/app.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,6 +1,6 @@
 #include "handlers/payments/notices.hpp"
 
-#include "domain/payments/written.hpp"
+#include "domain/payments/provider_formats.hpp"
 #include "handlers/crypto_pay/objects.hpp"
 #include "handlers/yookassa/objects.hpp"
 

@@ -1,6 +1,6 @@
 #include "handlers/yookassa/api.hpp"
 
-#include "domain/payments/written.hpp"
+#include "domain/payments/provider_formats.hpp"
 #include "domain/yookassa/refusal.hpp"
 #include "handlers/pictures/drawn.hpp"
 #include "handlers/yookassa/input.hpp"

@@ -1,7 +1,7 @@
 // What a shop sends to YooKassa, checked as YooKassa checks it: each fault is refused with the parameter's name.
 #pragma once
 
-#include "domain/yookassa/cashier.hpp"
+#include "domain/yookassa/shop.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,6 +1,6 @@
 #include "handlers/yookassa/objects.hpp"
 
-#include "domain/payments/written.hpp"
+#include "domain/payments/provider_formats.hpp"
 
 namespace coursegate::sandbox {
 

@@ -1,7 +1,7 @@
 // YooKassa's objects as its API and its notices show them.
 #pragma once
 
-#include "domain/yookassa/cashier.hpp"
+#include "domain/yookassa/shop.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -88,7 +88,7 @@ async::task<response> choose_course(tools& with, const turn& t, const callback_w
         co_return co_await choose_audience(with, t, chosen);
     const auto rights = rights_in(t);
     auto read = [&](db::transaction& tx) { return site::course_titles(tx, rights.changed_courses()); };
-    auto all = co_await with.db.glance(read);
+    auto all = co_await with.db.read_once(read);
     std::erase_if(all, [&](const site::course_title& c) { return !may_write(t, c.course_id); });
     if (all.size() == 1)
         co_return co_await choose_audience(with, t, all.front().course_id);

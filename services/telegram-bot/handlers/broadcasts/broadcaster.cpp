@@ -142,7 +142,7 @@ struct broadcaster::impl
     async::task<std::chrono::microseconds> work_once()
     {
         auto list = [](db::transaction& tx) { return broadcasts_under_way(tx); };
-        const auto ids = co_await with.db.glance(list);
+        const auto ids = co_await with.db.read_once(list);
         if (ids.empty()) {
             paces.clear();
             co_await tidy();

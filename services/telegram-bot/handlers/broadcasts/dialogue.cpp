@@ -61,7 +61,7 @@ async::task<std::optional<broadcast>> broadcast_of(tools& with, const turn& t, c
     if (!id)
         co_return std::nullopt;
     auto read = [&](db::transaction& tx) { return find_broadcast(tx, *id); };
-    auto found = co_await with.db.glance(read);
+    auto found = co_await with.db.read_once(read);
     if (found && !rights_in(t).sees(found->course_id))
         found.reset();
     co_return found;
@@ -119,7 +119,7 @@ async::task<response> show_last(tools& with, const turn& t, const callback_words
 {
     const auto rights = rights_in(t);
     auto read = [&](db::transaction& tx) { return last_broadcasts(tx, rights.seen_courses(), last_ones); };
-    const auto all = co_await with.db.glance(read);
+    const auto all = co_await with.db.read_once(read);
     const auto& v = t.voice;
     message m;
     m.html = "<b>" + v.text(say("Last broadcasts")) + "</b>";

@@ -9,10 +9,10 @@
 #include "storage/people.hpp"
 #include "storage/updates.hpp"
 
+#include "coursegate/async/batcher.hpp"
 #include "coursegate/async/component.hpp"
 #include "coursegate/async/gate.hpp"
 #include "coursegate/async/loop.hpp"
-#include "coursegate/async/together.hpp"
 
 #include <chrono>
 #include <list>
@@ -83,8 +83,8 @@ private:
     finder find_;
     dispatcher_settings settings_;
     std::vector<std::string> bots_;
-    async::together<identification*> people_;
-    async::together<pending_commit*> results_;
+    async::batcher<identification*> people_;
+    async::batcher<pending_commit*> results_;
     chat_position position_;
     std::list<const std::vector<arrived>*> in_hand_; // of each chat
     std::size_t chat_count_ = 0;

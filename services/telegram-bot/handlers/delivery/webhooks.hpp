@@ -7,7 +7,7 @@
 
 #include "handlers/delivery/update_intake.hpp"
 
-#include "coursegate/async/together.hpp"
+#include "coursegate/async/batcher.hpp"
 #include "coursegate/base/keyring.hpp"
 #include "coursegate/http/server.hpp"
 
@@ -41,7 +41,7 @@ private:
     db::pool& db_;
     update_intake& intake_;
     std::map<std::string, std::string> secrets_; // by the bot's name
-    async::together<call> calls_;
+    async::batcher<call> calls_;
 };
 
 } // namespace coursegate::telegram_bot

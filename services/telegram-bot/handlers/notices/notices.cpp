@@ -122,7 +122,7 @@ struct notice_sender::impl
     async::task<microseconds> count()
     {
         auto body = [](db::transaction& tx) { return count_waiting_notices(tx); };
-        observe(co_await with.db.glance(body));
+        observe(co_await with.db.read_once(body));
         co_return count_each;
     }
 

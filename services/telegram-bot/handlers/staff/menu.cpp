@@ -111,7 +111,7 @@ async::task<response> show_today(tools& with, const turn& t, const callback_word
     const auto& v = t.voice;
     const auto rights = rights_in(t);
     auto read = [&](db::transaction& tx) { return incidents_now(tx, rights.seen_courses()); };
-    const auto broken = open_incidents(v, co_await with.db.glance(read));
+    const auto broken = open_incidents(v, co_await with.db.read_once(read));
 
     message m;
     m.html = "<b>" + v.text(say("Today")) + "</b>\n";

@@ -61,7 +61,7 @@ async::task<std::string> checkout::find_objection(update u)
         payable order;
         if (const auto payment_id = base::parse_uuid(u.payment.payload)) {
             const auto body = [&](db::transaction& tx) { return find_payable(tx, *payment_id, u.from.id); };
-            order = co_await db_.glance(body);
+            order = co_await db_.read_once(body);
         }
         if (!order.language.empty())
             language = order.language;

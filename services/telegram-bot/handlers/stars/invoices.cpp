@@ -62,7 +62,7 @@ std::optional<listed_transaction> read_listed(const std::string& bot, const json
 async::task<bool> read_star_page(tools& with, telegram_client& telegram, std::string bot)
 {
     const auto position = [&](db::transaction& tx) { return stars_read(tx, bot); };
-    const auto from = co_await with.db.glance(position);
+    const auto from = co_await with.db.read_once(position);
     if (!from)
         co_return false;
     const json parameters{{"offset", *from}, {"limit", payments_in_a_page}};
@@ -97,7 +97,7 @@ async::task<events::verdict> on_stars_invoice_wanted::operator()(
     const events::stars_invoice_wanted& e, events::message_context&) const
 {
     const auto look = [&](db::transaction& tx) { return has_invoice(tx, e.payment_id); };
-    const bool is_there = co_await with.db.glance(look);
+    const bool is_there = co_await with.db.read_once(look);
     if (is_there)
         co_return events::verdict::ack();
     star_invoice out{e.payment_id, e.bot, "", ""};
@@ -126,7 +126,7 @@ async::task<events::verdict> on_stars_refund_wanted::operator()(
     const events::stars_refund_wanted& e, events::message_context&) const
 {
     const auto look = [&](db::transaction& tx) { return find_refundable(tx, e.charge_id); };
-    const auto known = co_await with.db.glance(look);
+    const auto known = co_await with.db.read_once(look);
     if (!known)
         co_return events::verdict::dead_letter("charge_id: no bot of ours was paid so");
     if (known->is_returned || known->answered_request == e.request_id)

@@ -47,7 +47,7 @@ async::task<void> offer_for_stars(tools& with, const turn& t, const lesson_card&
         co_return;
     const wanted_lesson wanted{c.course_id, c.module_id, c.lesson.id};
     const auto look = [&](db::transaction& tx) { return find_star_offer(tx, wanted); };
-    const auto offer = co_await with.db.glance(look);
+    const auto offer = co_await with.db.read_once(look);
     if (!offer)
         co_return;
     const auto stars = std::to_string(offer->stars);

@@ -44,7 +44,7 @@ async::task<key_caller> speaking_for(gateway& g, std::string daemon, std::option
     std::optional<known_person> person;
     if (id.has_value()) {
         auto look = [&](db::transaction& tx) { return find_person(tx, *id); };
-        person = co_await g.db.glance(look);
+        person = co_await g.db.read_once(look);
     }
     if (!person)
         throw refused(refusal::unauthorized, slug::unauthorized,

@@ -3,8 +3,8 @@
 #include "domain/refused.hpp"
 #include "handlers/boundary/api_caller.hpp"
 #include "handlers/boundary/arrival.hpp"
-#include "handlers/boundary/crowd.hpp"
-#include "handlers/boundary/traces.hpp"
+#include "handlers/boundary/person_limits.hpp"
+#include "handlers/boundary/sign_in_log.hpp"
 #include "storage/audit_log.hpp"
 
 #include "coursegate/base/encoding.hpp"
@@ -41,7 +41,7 @@ staff_member member_of(const std::optional<key_caller>& key)
     return out;
 }
 
-visitor visitor_of(const std::optional<key_caller>& key, const act& by)
+visitor visitor_of(const std::optional<key_caller>& key, const actor& by)
 {
     visitor out;
     if (!key) {
@@ -199,13 +199,13 @@ async::task<http::response> served(
     auto c = call_of(key, request);
     name_caller(request, c.by.through ? c.by.who + " by " + *c.by.through : c.by.who);
     must_be_in_reach(n, c, key);
-    const crowd::work answer = [&] { return tried(g, c, n, u); };
+    const person_limits::work answer = [&] { return tried(g, c, n, u); };
     const auto person = person_of(c);
     auto place = u.place_of(person);
     // A program that waits for work at a daemon holds up none of the person's others: each key has places of its own there.
     if (place != person && c.who.api_key_id)
         place += " " + base::to_string(*c.who.api_key_id);
-    co_return co_await g.crowd.serve(place, request, answer);
+    co_return co_await g.person_limits.serve(place, request, answer);
 }
 
 } // namespace
@@ -223,11 +223,11 @@ http::handler for_tools(gateway& g, needs n, use u)
     };
 }
 
-async::task<http::response> write(gateway& g, const http::request& request, const act& by,
+async::task<http::response> write(gateway& g, const http::request& request, const actor& by,
     std::function<kept_response(db::transaction&)> work)
 {
     auto read = [&] { return idempotent_call_of(request, by); };
-    const auto once_only = co_await g.crowd.read(request, read);
+    const auto once_only = co_await g.person_limits.read(request, read);
     auto body = [&](db::transaction& tx) {
         const std::function<kept_response()> now = [&] { return work(tx); };
         return once(tx, g.keys, once_only, now);

@@ -20,7 +20,7 @@ namespace coursegate::web_gateway {
 struct call
 {
     http::request& request;
-    act by;
+    actor by;
     staff_member staff;                        // the owner of the key; the admin token may do everything
     std::optional<std::string> api_key_hash{}; // nothing: it came with the admin token, or by a daemon
     std::optional<base::uuid> user_id{};       // the owner of the key, or whom a daemon speaks for
@@ -29,7 +29,7 @@ struct call
     bool is_dry = false;                       // write() tells what it would change, and undoes it
 };
 
-// For crowd.hpp; empty: nobody's.
+// For person_limits.hpp; empty: nobody's.
 std::string person_of(const call& c);
 
 // What a route wants of whoever calls it by a key.
@@ -62,7 +62,7 @@ http::handler for_tools(gateway& g, needs n, use u);
 // `refused`. With "dry_run": true in its body any write of the API answers what the audit log would have of it, and leaves nothing.
 async::task<http::response> write(gateway& g, call& c, std::function<kept_response(db::transaction&)> work);
 // The same for who is no caller of for_tools(); `by` and `request` live as long as the task.
-async::task<http::response> write(gateway& g, const http::request& request, const act& by,
+async::task<http::response> write(gateway& g, const http::request& request, const actor& by,
     std::function<kept_response(db::transaction&)> work);
 
 } // namespace coursegate::web_gateway

@@ -27,7 +27,7 @@ class session_batch;
 class feed_reader;
 class dead_letters;
 class rate_limiter;
-class crowd;
+class person_limits;
 struct course_checks;
 struct own_passwords;
 struct identity_providers;
@@ -40,19 +40,19 @@ struct gateway
     feed_reader& feed;
     const site::pages& pages;
     session_batch& sessions;
-    identity_providers& providers;           // Google, Telegram, Stepik: those that are set up
-    own_passwords& passwords;                // hashing and letters, where a mail server is set up
-    web_gateway::dead_letters& dead_letters; // in the broker
-    course_checks& checks;                   // asks Stepik and Boomstream about a course's keys
-    rate_limiter& api_limits;                // of API keys
-    web_gateway::crowd& crowd;               // who has how much going on
+    identity_providers& providers;             // Google, Telegram, Stepik: those that are set up
+    own_passwords& passwords;                  // hashing and letters, where a mail server is set up
+    web_gateway::dead_letters& dead_letters;   // in the broker
+    course_checks& checks;                     // asks Stepik and Boomstream about a course's keys
+    rate_limiter& api_limits;                  // of API keys
+    web_gateway::person_limits& person_limits; // who has how much going on
     site_addresses addresses;
     base::secret admin_token;                            // ADMIN_API_TOKEN
     std::vector<daemon_token> daemons{};                 // DAEMON_TOKENS
     std::optional<course_settings> environment_course{}; // the course that STEPIK_COURSE_ID and the rest give
     std::vector<slices::navigation_entry> navigation{};  // of daemons that have pages behind this one
     std::string pages_in_app{}; // theirs that the Mini App has: "/guests /guests/{id}"
-    std::shared_ptr<log::repeats> failed_sign_ins = std::make_shared<log::repeats>(30); // see traces.hpp
+    std::shared_ptr<log::repeats> failed_sign_ins = std::make_shared<log::repeats>(30); // see sign_in_log.hpp
 };
 
 } // namespace coursegate::web_gateway

@@ -4,7 +4,7 @@
 
 #include "storage/watching.hpp"
 
-#include "coursegate/async/together.hpp"
+#include "coursegate/async/batcher.hpp"
 #include "coursegate/db/pool.hpp"
 
 #include <memory>
@@ -21,7 +21,7 @@ public:
     async::task<void> note(std::shared_ptr<reported_beat> one);
 
 private:
-    async::together<std::shared_ptr<reported_beat>> all_;
+    async::batcher<std::shared_ptr<reported_beat>> all_;
 };
 
 } // namespace coursegate::web_gateway

@@ -43,7 +43,7 @@ live_pages::live_pages(async::executor ex, db::pool& db)
           for (const auto& one : all)
               readers.push_back(one->who);
           auto look = [&readers](db::transaction& tx) { return facts_of_readers(tx, readers); };
-          auto facts = co_await db.glance(look);
+          auto facts = co_await db.read_once(look);
           for (std::size_t i = 0; i < all.size(); ++i)
               all[i]->facts = std::move(facts.at(i));
       })

@@ -5,8 +5,8 @@
 
 #include "storage/live_pages.hpp"
 
+#include "coursegate/async/batcher.hpp"
 #include "coursegate/async/signal.hpp"
-#include "coursegate/async/together.hpp"
 
 #include <chrono>
 #include <deque>
@@ -67,7 +67,7 @@ private:
 
     async::executor executor_;
     async::signal first_came_;
-    async::together<std::shared_ptr<newcomer>> newcomers_;
+    async::batcher<std::shared_ptr<newcomer>> newcomers_;
     std::multimap<base::uuid, page*> by_user_; // of each the oldest first
     std::multimap<std::int64_t, page*> by_stepik_user_;
     std::set<page*> unknown_;                 // whatever happens may be about them

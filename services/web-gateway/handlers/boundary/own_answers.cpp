@@ -4,8 +4,8 @@
 #include "domain/refused.hpp"
 #include "handlers/boundary/api_caller.hpp"
 #include "handlers/boundary/arrival.hpp"
-#include "handlers/boundary/crowd.hpp"
-#include "handlers/boundary/traces.hpp"
+#include "handlers/boundary/person_limits.hpp"
+#include "handlers/boundary/sign_in_log.hpp"
 #include "storage/audit_log.hpp"
 
 namespace coursegate::web_gateway {
@@ -35,8 +35,8 @@ async::task<http::response> own_answer_by_key(
         who.api_key_id = key->owner.key_id;
     else
         who.through = std::move(key->daemon);
-    const crowd::work answer = [&] { return u(g, request, who); };
-    co_return co_await g.crowd.serve(base::to_string(who.user_id), request, answer);
+    const person_limits::work answer = [&] { return u(g, request, who); };
+    co_return co_await g.person_limits.serve(base::to_string(who.user_id), request, answer);
 }
 
 // As above; what only looks also by the session.
@@ -56,8 +56,8 @@ async::task<http::response> own_answer(
     if (for_any_page(came->who.shown) != lacking::nothing)
         throw refused(refusal::forbidden, slug::forbidden, "The second factor was not shown yet.");
     name_caller(request, name_in_log(came->who.user_id));
-    const crowd::work answer = [&] { return page_for(g, request, u, *came); };
-    co_return co_await g.crowd.serve(base::to_string(came->who.user_id), request, answer);
+    const person_limits::work answer = [&] { return page_for(g, request, u, *came); };
+    co_return co_await g.person_limits.serve(base::to_string(came->who.user_id), request, answer);
 }
 
 async::task<http::response> own_answer_in_json(gateway& g, http::request& request, const page_use& u)

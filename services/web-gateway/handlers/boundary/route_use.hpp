@@ -25,7 +25,7 @@ public:
 
     async::task<http::response> operator()(Args... args) const { return does_(std::forward<Args>(args)...); }
 
-    // For crowd::serve: somebody's requests to a daemon that is slow take none of the places that they have elsewhere.
+    // For person_limits::serve: somebody's requests to a daemon that is slow take none of the places that they have elsewhere.
     std::string place_of(const std::string& person) const
     {
         return person.empty() || by_.empty() ? person : person + " " + by_;

@@ -25,7 +25,7 @@ session_batch::session_batch(async::executor ex, db::pool& db)
               for (const auto& one : all)
                   hashes.push_back(one->token_hash);
               auto find = [&hashes](db::transaction& tx) { return find_sessions(tx, hashes); };
-              const auto found = co_await db.glance(find);
+              const auto found = co_await db.read_once(find);
               for (const auto& one : all)
                   if (const auto place = found.find(one->token_hash); place != found.end())
                       one->found = place->second; // a copy: a browser asks for several things at once

@@ -6,7 +6,7 @@
 #include "handlers/boundary/live_pages.hpp"
 #include "storage/sessions.hpp"
 
-#include "coursegate/async/together.hpp"
+#include "coursegate/async/batcher.hpp"
 #include "coursegate/courses/view.hpp"
 #include "coursegate/db/pool.hpp"
 
@@ -32,7 +32,7 @@ public:
 
 private:
     struct arrival;
-    async::together<std::shared_ptr<arrival>> arrivals_; // a request that is given up leaves its place behind
+    async::batcher<std::shared_ptr<arrival>> arrivals_; // a request that is given up leaves its place behind
 };
 
 } // namespace coursegate::web_gateway

@@ -4,9 +4,9 @@
 #include "domain/session.hpp"
 #include "domain/user.hpp"
 #include "handlers/boundary/arrival.hpp"
-#include "handlers/boundary/crowd.hpp"
 #include "handlers/boundary/more_proof.hpp"
-#include "handlers/boundary/traces.hpp"
+#include "handlers/boundary/person_limits.hpp"
+#include "handlers/boundary/sign_in_log.hpp"
 #include "storage/audit_log.hpp"
 #include "storage/sessions.hpp"
 
@@ -77,7 +77,7 @@ async::task<http::response> page_or_refusal(
     gateway& g, http::request& request, const page_use& u, const arrival& came, const audience& of)
 {
     auto look = [&] { return has_csrf(request, came.who.csrf); };
-    const bool is_ours = co_await g.crowd.read(request, look);
+    const bool is_ours = co_await g.person_limits.read(request, look);
     if (!is_ours)
         co_return g.pages.problem(403, reader_of(came.who));
     if (const auto what = of.lacks(came.who); what != lacking::nothing)
@@ -101,7 +101,7 @@ async::task<http::response> page_for_anybody(gateway& g, http::request& request,
     auto who = co_await who_is_signed_in(g, request);
     if (who) {
         auto look = [&] { return has_csrf(request, who->csrf); };
-        const bool is_ours = co_await g.crowd.read(request, look);
+        const bool is_ours = co_await g.person_limits.read(request, look);
         if (!is_ours)
             who.reset();
     }
@@ -111,8 +111,8 @@ async::task<http::response> page_for_anybody(gateway& g, http::request& request,
         co_return co_await u(g, request, stranger);
     }
     name_caller(request, who->name());
-    const crowd::work page = [&] { return u(g, request, *who); };
-    auto out = co_await g.crowd.serve(u.place_of(base::to_string(who->user_id)), request, page);
+    const person_limits::work page = [&] { return u(g, request, *who); };
+    auto out = co_await g.person_limits.serve(u.place_of(base::to_string(who->user_id)), request, page);
     out.headers.remove("Cache-Control");
     co_return out;
 }
@@ -132,8 +132,9 @@ async::task<http::response> answered(
         name_caller(request, name_in_log(came->who.user_id));
         if (!of.has(came->who))
             co_return g.pages.problem(403, seen_by);
-        const crowd::work page = [&] { return page_or_refusal(g, request, u, *came, of); };
-        co_return co_await g.crowd.serve(u.place_of(base::to_string(came->who.user_id)), request, page);
+        const person_limits::work page = [&] { return page_or_refusal(g, request, u, *came, of); };
+        co_return co_await g.person_limits.serve(
+            u.place_of(base::to_string(came->who.user_id)), request, page);
     }
     catch (const more_proof_needed& no) {
         co_return lead_to_proof(g, request, came->who, no);

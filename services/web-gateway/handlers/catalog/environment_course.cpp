@@ -16,7 +16,7 @@ async::task<void> environment_course::start()
 {
     if (!given_)
         co_return;
-    act by;
+    actor by;
     by.who = "environment";
     by.request_id = base::to_string(base::new_uuid());
     auto body = [&](db::transaction& tx) { return put_course(tx, keys_, by, *given_, "environment"); };

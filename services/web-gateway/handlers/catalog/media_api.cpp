@@ -2,7 +2,7 @@
 
 #include "domain/media_table.hpp"
 #include "domain/refused.hpp"
-#include "handlers/boundary/crowd.hpp"
+#include "handlers/boundary/person_limits.hpp"
 #include "handlers/boundary/shapes.hpp"
 #include "storage/catalog.hpp"
 #include "storage/media.hpp"
@@ -108,7 +108,7 @@ async::task<http::response> put_rows(gateway& g, call& c, bool whole_course)
 {
     const auto course_id = path_id(c.request, "course_id");
     auto read = [&] { return read_rows(c.request); };
-    const auto sent = co_await g.crowd.read(c.request, read);
+    const auto sent = co_await g.person_limits.read(c.request, read);
     const auto& rows = sent.rows;
     const auto dry_run = sent.dry_run;
     c.by.why = sent.why;

@@ -1,7 +1,7 @@
 #include "handlers/catalog/media_pages.hpp"
 
 #include "domain/media_table.hpp"
-#include "handlers/boundary/crowd.hpp"
+#include "handlers/boundary/person_limits.hpp"
 #include "handlers/boundary/staff.hpp"
 #include "handlers/catalog/at_boomstream.hpp"
 #include "handlers/catalog/course_pages.hpp"
@@ -264,10 +264,10 @@ async::task<http::response> show_changes(
         co_return show_media(g, who, v, what);
     }
     auto plan = [&] { return plan_of(v.world, table); };
-    const auto p = co_await g.crowd.apart(text.size(), plan);
+    const auto p = co_await g.person_limits.apart(text.size(), plan);
     const auto at_boomstream = co_await look_into_these(g, v, p.plan.to_write);
     auto show = [&] { return show_difference(g, who, v, text, table, p, at_boomstream); };
-    co_return co_await g.crowd.apart(text.size(), show);
+    co_return co_await g.person_limits.apart(text.size(), show);
 }
 
 // Looking only reads. Saving is one transaction under the course's lock: a crash before COMMIT changes
@@ -281,7 +281,7 @@ async::task<http::response> media_form(gateway& g, http::request& request, const
     std::string wrong;
     try {
         auto read = [&] { return read_sent(request); };
-        sent = co_await g.crowd.read(request, read);
+        sent = co_await g.person_limits.read(request, read);
     }
     catch (const input::table_fault& f) {
         wrong = said_in(g.pages, who.language, f.said());

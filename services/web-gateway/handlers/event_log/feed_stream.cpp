@@ -1,7 +1,7 @@
 #include "handlers/event_log/feed_stream.hpp"
 
 #include "domain/refused.hpp"
-#include "handlers/boundary/crowd.hpp"
+#include "handlers/boundary/person_limits.hpp"
 #include "storage/feed.hpp"
 
 #include <algorithm>
@@ -55,7 +55,7 @@ async::task<bool> send_taken(watch& w)
 // One follower after the other, so that the database has connections left for everybody else.
 async::task<feed_page> read_page(watch& w, std::optional<feed_position> up_to)
 {
-    const auto turn = co_await w.g.crowd.looks_back.take("log");
+    const auto turn = co_await w.g.person_limits.looks_back.take("log");
     auto body = [&](db::transaction& tx) { return read_feed(tx, w.from.after, page_rows, up_to); };
     co_return co_await w.g.db.transact(body);
 }
@@ -66,7 +66,7 @@ async::task<bool> send_from_table(watch& w, std::optional<feed_position> up_to)
     while (w.out.is_open()) {
         const auto page = co_await read_page(w, up_to);
         if (page.is_ahead)
-            w.from = co_await w.g.db.glance(feed_end);
+            w.from = co_await w.g.db.read_once(feed_end);
         for (const auto& row : page.rows)
             w.take(make_item(row));
         const bool there = co_await send_taken(w);

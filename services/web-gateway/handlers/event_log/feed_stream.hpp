@@ -39,7 +39,7 @@ std::optional<feed_place> last_seen_place(const http::request& request);
 // An answer whose stream is written by somebody else: headers only.
 http::response stream_answer();
 
-// Until the client goes, is too slow, or the server stops. `together`: what comes within it is told at once.
+// Until the client goes, is too slow, or the server stops. `batcher`: what comes within it is told at once.
 async::task<void> follow_feed(gateway& g, http::stream_writer& out, feed_filter filter, feed_place from,
     feed_words& words, std::chrono::milliseconds together, log::logger log);
 

@@ -1,10 +1,10 @@
 #include "handlers/operations/audit_log_pages.hpp"
 
 #include "domain/refused.hpp"
-#include "handlers/boundary/crowd.hpp"
+#include "handlers/boundary/person_limits.hpp"
 #include "handlers/boundary/shapes.hpp"
 #include "handlers/boundary/staff.hpp"
-#include "handlers/operations/deeds.hpp"
+#include "handlers/operations/audit_words.hpp"
 #include "storage/audit_log.hpp"
 #include "storage/audit_search.hpp"
 #include "storage/catalog.hpp"
@@ -151,7 +151,7 @@ async::task<http::response> audit_log_page(gateway& g, http::request& request, c
         courses = courses_seen_by(tx, may);
         return find_audit_rows(tx, asked.filter, asked.before, rows_of_page + 1);
     };
-    const auto alone = co_await g.crowd.alone(base::to_string(who.user_id));
+    const auto alone = co_await g.person_limits.alone(base::to_string(who.user_id));
     auto rows = co_await g.db.snapshot(body);
     const bool more = rows.size() > static_cast<std::size_t>(rows_of_page);
     if (more)
@@ -240,7 +240,7 @@ async::task<http::response> audit_log_route(gateway& g, call& c)
         }
         return find_audit_rows(tx, filter, before, limit + 1);
     };
-    const auto alone = co_await g.crowd.alone(person_of(c));
+    const auto alone = co_await g.person_limits.alone(person_of(c));
     const auto rows = co_await g.db.snapshot(body);
     auto note = [&](db::transaction& tx) {
         write_download(tx, c.by, "audit_log.download", "audit_log", {{"asked", "by the API"}});

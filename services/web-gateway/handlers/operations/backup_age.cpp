@@ -8,7 +8,7 @@ namespace coursegate::web_gateway {
 
 async::task<void> show_backups(db::pool& db)
 {
-    const auto all = co_await db.glance(read_backups);
+    const auto all = co_await db.read_once(read_backups);
     for (const auto& b : all) {
         metrics::get_gauge("coursegate_backup_age_seconds",
             "Since the last backup that succeeded, and since one was last restored and found whole",

@@ -46,8 +46,8 @@ struct taken_buyer
 
 // Requests, audit rows and events are one transaction: a crash before COMMIT asks for nothing, after it
 // boomstream-grant has them. Twice the same: the second finds the buyer taken over and changes nothing.
-std::vector<taken_buyer> decide_on_buyers(
-    db::transaction& tx, const act& by, const student_scope& scope, std::int64_t course_id, const decision& d)
+std::vector<taken_buyer> decide_on_buyers(db::transaction& tx, const actor& by, const student_scope& scope,
+    std::int64_t course_id, const decision& d)
 {
     std::vector<taken_buyer> out;
     if (d.wish == "leave") {
@@ -145,7 +145,7 @@ async::task<http::response> foreign_buyers_form(gateway& g, http::request& reque
     f.text_or("wish", "");
     if (what != "take" && what != "leave")
         d.buyer = checked_uuid(what, "what");
-    const auto by = explained_act(who, request, f);
+    const auto by = explained_actor(who, request, f);
     f.finish();
     must_change(who, course_id);
     const auto scope = scope_of(member_of(who));

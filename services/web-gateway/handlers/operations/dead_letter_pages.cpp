@@ -278,7 +278,7 @@ async::task<http::response> dead_letters_form(gateway& g, http::request& request
     auto f = sent_form(request);
     const auto w = read_letter_wish([&](const char* name) { return f.text_if_sent(name); });
     const bool forgets = f.text_or("do", "") == "forget";
-    const auto by = explained_act(who, request, f);
+    const auto by = explained_actor(who, request, f);
     f.finish();
     const auto which = co_await filter_of(g, who, w);
     const auto queue = wished(w, "queue");

@@ -39,7 +39,7 @@ void require_lesson(db::transaction& tx, const course& c, std::int64_t lesson_id
 }
 
 using request_about_lesson = base::uuid (*)(
-    db::transaction&, const act&, const base::uuid&, std::int64_t, std::int64_t);
+    db::transaction&, const actor&, const base::uuid&, std::int64_t, std::int64_t);
 
 async::task<http::response> request_about(gateway& g, call& c, request_about_lesson place)
 {

@@ -6,7 +6,7 @@
 
 #include "domain/refused.hpp"
 #include "domain/user.hpp"
-#include "handlers/boundary/crowd.hpp"
+#include "handlers/boundary/person_limits.hpp"
 #include "handlers/boundary/staff.hpp"
 #include "handlers/event_log/feed_stream.hpp"
 #include "handlers/operations/access_times.hpp"
@@ -345,7 +345,7 @@ async::task<http::response> live_grants_page(gateway& g, http::request& request,
     const auto may = rights_of(who);
     auto body = [&](db::transaction& tx) { return read_findings(tx, may, asked, hours); };
     const auto searcher = asked.filter.student ? base::to_string(who.user_id) : std::string();
-    const auto alone = co_await g.crowd.alone(searcher);
+    const auto alone = co_await g.person_limits.alone(searcher);
     auto found = co_await g.db.snapshot(body);
     const bool more = found.grants.size() > static_cast<std::size_t>(rows_of_page);
     if (more)

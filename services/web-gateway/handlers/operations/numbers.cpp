@@ -28,7 +28,7 @@ constexpr int days_shown = 30;
 constexpr int rows_of_page = 100;
 constexpr int rows_of_piece = 1000; // of a file
 
-async::task<void> note_table(gateway& g, const act& by, std::int64_t course_id, const std::string& table)
+async::task<void> note_table(gateway& g, const actor& by, std::int64_t course_id, const std::string& table)
 {
     auto note = [&](db::transaction& tx) {
         write_download(tx, by, "course.download", "course/" + std::to_string(course_id), {{"table", table}});

@@ -65,7 +65,7 @@ async::task<std::set<std::string>> people_named(gateway& g, student_scope scope,
     co_return out;
 }
 
-base::uuid note_redrive(db::transaction& tx, const act& by, const std::string& queue,
+base::uuid note_redrive(db::transaction& tx, const actor& by, const std::string& queue,
     const letter_filter& which, const found_letters& found)
 {
     redrive r;
@@ -93,7 +93,7 @@ async::task<void> carry_out_redrive(gateway& g, base::uuid id)
 }
 
 async::task<void> forget_letters(
-    gateway& g, const act& by, std::string queue, letter_filter which, found_letters found)
+    gateway& g, const actor& by, std::string queue, letter_filter which, found_letters found)
 {
     auto body = [&](db::transaction& tx) {
         write_audit(tx, by, "messages.drop", "queue/" + queue, nullptr, letter_choice_json(which, found));

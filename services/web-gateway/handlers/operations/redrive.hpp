@@ -22,13 +22,13 @@ async::task<std::set<std::string>> people_named(gateway& g, student_scope scope,
 // The two halves of sending `found` back: in the transaction that writes it down, and after it. A crash between them, or before the
 // queue's reader begins, leaves row and letters as they are: carried out again, what is still there goes back. A crash of the reader
 // in the middle leaves some in both queues: it goes on when it is back, and handles none of them twice.
-base::uuid note_redrive(db::transaction& tx, const act& by, const std::string& queue,
+base::uuid note_redrive(db::transaction& tx, const actor& by, const std::string& queue,
     const letter_filter& which, const found_letters& found);
 async::task<void> carry_out_redrive(gateway& g, base::uuid id);
 
 // Forgets them for good; written down first.
 async::task<void> forget_letters(
-    gateway& g, const act& by, std::string queue, letter_filter which, found_letters found);
+    gateway& g, const actor& by, std::string queue, letter_filter which, found_letters found);
 
 struct redrive_result
 {

@@ -2,7 +2,7 @@
 
 #include "domain/accent.hpp"
 #include "domain/refused.hpp"
-#include "handlers/boundary/crowd.hpp"
+#include "handlers/boundary/person_limits.hpp"
 #include "handlers/boundary/staff.hpp"
 #include "storage/school.hpp"
 
@@ -53,7 +53,7 @@ async::task<void> find_empty_places(gateway& g)
         if ((s.entitles.empty() && s.goods.empty()) || places.empty())
             continue;
         auto look = [&](db::transaction& tx) { return opens_anything(tx, s.service); };
-        const bool is_used = co_await g.db.glance(look);
+        const bool is_used = co_await g.db.read_once(look);
         if (!is_used)
             empty.insert(empty.end(), places.begin(), places.end());
     }
@@ -121,7 +121,7 @@ http::response page_of_school(
 }
 
 // A crash before COMMIT changes nothing; after it other gateways and the next start of this one show it.
-async::task<own_school> change(gateway& g, const act& by, const school_change& wish)
+async::task<own_school> change(gateway& g, const actor& by, const school_change& wish)
 {
     auto body = [&](db::transaction& tx) {
         change_school(tx, by, wish);
@@ -134,7 +134,7 @@ async::task<own_school> change(gateway& g, const act& by, const school_change& w
 
 async::task<http::response> school_page(gateway& g, http::request&, const visitor& who)
 {
-    const auto now = co_await g.db.glance(school_of);
+    const auto now = co_await g.db.read_once(school_of);
     co_return page_of_school(g, who, now);
 }
 
@@ -144,7 +144,7 @@ async::task<http::response> school_form(gateway& g, http::request& request, cons
     school_change wish;
     auto read = [&] { return sent_school(request); };
     try {
-        wish = co_await g.crowd.read(request, read);
+        wish = co_await g.person_limits.read(request, read);
     }
     catch (const refused& no) {
         if (no.field().empty())
@@ -152,7 +152,7 @@ async::task<http::response> school_form(gateway& g, http::request& request, cons
         error = fault_sentence(g.pages, who.language, no);
     }
     if (!error.empty()) {
-        const auto now = co_await g.db.glance(school_of);
+        const auto now = co_await g.db.read_once(school_of);
         co_return page_of_school(g, who, now, error);
     }
     const auto by = who.acting(request);
@@ -165,14 +165,14 @@ async::task<http::response> school_route(gateway& g, call& c)
 {
     query_reader query(c.request);
     query.finish();
-    const auto now = co_await g.db.glance(school_of);
+    const auto now = co_await g.db.read_once(school_of);
     co_return http::response::json(200, json_of_school(now));
 }
 
 async::task<http::response> put_school_route(gateway& g, call& c)
 {
     auto parse = [&] { return body_reader(c.request); };
-    auto body = co_await g.crowd.read(c.request, parse);
+    auto body = co_await g.person_limits.read(c.request, parse);
     const auto text = [&](const char* name) {
         return body.nullable_text(name).value_or(std::nullopt).value_or("");
     };
@@ -186,7 +186,7 @@ async::task<http::response> put_school_route(gateway& g, call& c)
         if (!file.has_value())
             throw invalid("mark", "This is a PNG or a JPEG in base64.");
         auto shrink = [&] { return file->empty() ? std::string() : checked_mark(*file); };
-        wish.mark = co_await g.crowd.read(c.request, shrink);
+        wish.mark = co_await g.person_limits.read(c.request, shrink);
     }
     own_school now;
     auto work = [&](db::transaction& tx) {
@@ -210,7 +210,7 @@ async::task<http::response> school_file_route(gateway& g, http::request& request
     }
     else if (const auto id = base::parse_uuid(name); ending == ".png" && id) {
         auto body = [&](db::transaction& tx) { return mark_of_school(tx, *id); };
-        if (auto png = co_await g.db.glance(body))
+        if (auto png = co_await g.db.read_once(body))
             out = http::response::text(200, std::move(*png), "image/png");
     }
     if (!out)
@@ -221,7 +221,7 @@ async::task<http::response> school_file_route(gateway& g, http::request& request
 
 async::task<void> follow_school(gateway& g)
 {
-    show_everywhere(co_await g.db.glance(school_of));
+    show_everywhere(co_await g.db.read_once(school_of));
     co_await find_empty_places(g);
 }
 

@@ -95,7 +95,7 @@ struct requested_again
 
 // Those that have waited longest, most_retried of them. A request is about a lesson; it may have failed in
 // several subscriptions.
-std::vector<requested_again> request_again(db::transaction& tx, const act& by, const failure_cause& cause)
+std::vector<requested_again> request_again(db::transaction& tx, const actor& by, const failure_cause& cause)
 {
     std::set<std::pair<base::uuid, std::int64_t>> lessons;
     for (const auto& one : failures_of(tx, cause, most_retried))
@@ -271,7 +271,7 @@ async::task<http::response> retry_form(gateway& g, http::request& request, const
     cause.course_id = f.id("course");
     cause.for_person = is_for_person(f.text("for"));
     cause.reason = f.text("cause");
-    const auto by = explained_act(who, request, f);
+    const auto by = explained_actor(who, request, f);
     f.finish();
     must_repair(who, cause.course_id);
     auto body = [&](db::transaction& tx) { return request_again(tx, by, cause); };
@@ -285,7 +285,7 @@ async::task<http::response> audit_form(gateway& g, http::request& request, const
     auto f = sent_form(request);
     const auto course_id = f.id("course");
     const bool repairs = f.text("what") == "repair";
-    const auto by = explained_act(who, request, f);
+    const auto by = explained_actor(who, request, f);
     f.finish();
     must_repair(who, course_id);
     constexpr int budget =

@@ -22,7 +22,7 @@ void must_operate(const staff_rights& may)
             refusal::forbidden, slug::forbidden, "Operators and admins pause what goes to Boomstream.", "");
 }
 
-void switch_writes(db::transaction& tx, const act& by, bool paused)
+void switch_writes(db::transaction& tx, const actor& by, bool paused)
 {
     if (paused)
         pause_writes(tx, by);
@@ -73,7 +73,7 @@ async::task<http::response> write_pause_form(gateway& g, http::request& request,
 {
     auto f = sent_form(request);
     const auto what = f.text("what");
-    const auto by = explained_act(who, request, f);
+    const auto by = explained_actor(who, request, f);
     f.finish();
     must_operate(rights_of(who));
     if (what != "pause" && what != "resume")

@@ -1,6 +1,6 @@
 #include "handlers/people/imports.hpp"
 
-#include "handlers/boundary/crowd.hpp"
+#include "handlers/boundary/person_limits.hpp"
 #include "handlers/boundary/staff.hpp"
 #include "handlers/people/import_words.hpp"
 #include "storage/audit_log.hpp"
@@ -87,7 +87,7 @@ import_view own_import(db::transaction& tx, const base::uuid& user_id, const bas
 }
 
 // The codes that were made go with it: who took them is written down.
-void note_download(db::transaction& tx, const act& by, const base::uuid& user_id, const import_view& i)
+void note_download(db::transaction& tx, const actor& by, const base::uuid& user_id, const import_view& i)
 {
     write_audit(tx, by, "import.download", name_in_log(user_id) + "/import/" + base::to_string(i.import_id),
         nullptr, {{"created", i.created}});
@@ -153,7 +153,7 @@ async::task<http::response> upload_form(gateway& g, http::request& request, cons
     upload came;
     auto read = [&] { return read_upload(request, who); };
     try {
-        came = co_await g.crowd.read(request, read);
+        came = co_await g.person_limits.read(request, read);
         wish.import_id = base::new_uuid();
         wish.user_id = who.user_id;
         wish.file_name = std::move(came.file_name);
@@ -170,7 +170,7 @@ async::task<http::response> upload_form(gateway& g, http::request& request, cons
     if (!error.empty())
         co_return co_await show_upload(g, who, error);
     const auto by = who.acting(request);
-    const auto alone = co_await g.crowd.alone(base::to_string(who.user_id));
+    const auto alone = co_await g.person_limits.alone(base::to_string(who.user_id));
     auto body = [&](db::transaction& tx) { keep_import(tx, g.keys, by, wish); };
     co_await g.db.transact(body);
     co_return http::response::redirect(path_of_import(wish.import_id));
@@ -309,7 +309,7 @@ async::task<http::response> upload_route(gateway& g, call& c)
     new_import wish;
     wish.user_id = owner_of(c);
     auto parse = [&] { return body_reader(c.request); };
-    auto body = co_await g.crowd.read(c.request, parse);
+    auto body = co_await g.person_limits.read(c.request, parse);
     const auto text = body.text("table");
     wish.file_name = checked_line(body.optional_text("file_name").value_or(""), "file_name", 200);
     body.finish();
@@ -318,8 +318,8 @@ async::task<http::response> upload_route(gateway& g, call& c)
     if (!at_home)
         throw invalid("X-Actor", "It names nobody who is here.");
     auto read = [&] { return read_table(*at_home, text); };
-    wish.table = co_await g.crowd.read(c.request, read);
-    const auto alone = co_await g.crowd.alone(person_of(c));
+    wish.table = co_await g.person_limits.read(c.request, read);
+    const auto alone = co_await g.person_limits.alone(person_of(c));
     auto work = [&](db::transaction& tx) {
         wish.import_id = base::new_uuid();
         keep_import(tx, g.keys, c.by, wish);
@@ -336,7 +336,7 @@ async::task<http::response> list_imports_route(gateway& g, call& c)
     const auto limit = query.limit(50, 500);
     query.finish();
     auto body = [&](db::transaction& tx) { return imports_of(tx, owner, before, limit + 1); };
-    const auto alone = co_await g.crowd.alone(person_of(c));
+    const auto alone = co_await g.person_limits.alone(person_of(c));
     const auto found = co_await g.db.transact(body);
     const auto cursor = [](const import_view& i) { return cursor_after(i.import_id); };
     const auto shape = [](const import_view& i) {

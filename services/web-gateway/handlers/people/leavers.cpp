@@ -98,7 +98,7 @@ async::task<http::response> close_leavers_form(gateway& g, http::request& reques
     auto f = sent_form(request, form::of_known);
     const auto call = once_per_form(who, request, f);
     const auto people = people_in(f.text("people"));
-    auto by = explained_act(who, request, f);
+    auto by = explained_actor(who, request, f);
     by.for_student = words_for_student(f);
     f.finish();
     auto body = [&](db::transaction& tx) {

@@ -50,7 +50,7 @@ std::vector<seen_state> read_meant(
 } // namespace
 
 async::task<http::response> ask_about_lessons(
-    gateway& g, const visitor& who, const base::uuid& id, const lessons_wish& wish, const act& by)
+    gateway& g, const visitor& who, const base::uuid& id, const lessons_wish& wish, const actor& by)
 {
     std::string student;
     auto body = [&](db::transaction& tx) {

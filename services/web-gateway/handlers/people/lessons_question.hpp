@@ -11,6 +11,6 @@ namespace coursegate::web_gateway {
 // The page that asks; its form sends the same wish, and that somebody is sure. Throws `refused`: user_not_found,
 // course_not_found, lesson_not_found.
 async::task<http::response> ask_about_lessons(
-    gateway& g, const visitor& who, const base::uuid& id, const lessons_wish& wish, const act& by);
+    gateway& g, const visitor& who, const base::uuid& id, const lessons_wish& wish, const actor& by);
 
 } // namespace coursegate::web_gateway

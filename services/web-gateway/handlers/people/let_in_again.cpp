@@ -42,7 +42,7 @@ async::task<http::response> sign_person_out_form(gateway& g, http::request& requ
         co_return g.pages.problem(403, reader_of(who));
     const auto id = path_uuid(request, "id");
     auto f = sent_form(request);
-    const auto by = explained_act(who, request, f);
+    const auto by = explained_actor(who, request, f);
     f.finish();
     auto body = [&](db::transaction& tx) {
         student_named(tx, scope_of(member_of(who)), id);

@@ -135,7 +135,7 @@ async::task<http::response> merge_form(gateway& g, http::request& request, const
     auto f = sent_form(request);
     const auto sent = once_per_form(who, request, f);
     const auto from = f.text("from");
-    const auto by = explained_act(who, request, f);
+    const auto by = explained_actor(who, request, f);
     f.finish();
     auto body = [&](db::transaction& tx) {
         return once(tx, g.keys, sent, [&] {

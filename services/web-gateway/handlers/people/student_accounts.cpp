@@ -72,7 +72,7 @@ void must_let_in_again(db::transaction& tx, const staff_member& who, const base:
 }
 
 requested_lessons request_lessons(
-    db::transaction& tx, const act& by, const base::uuid& user_id, const lessons_wish& wish)
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const lessons_wish& wish)
 {
     const auto course = course_named(tx, wish.course_id, "course");
     std::vector<persons_lesson> what;

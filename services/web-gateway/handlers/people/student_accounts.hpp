@@ -50,6 +50,6 @@ struct requested_lessons
 };
 // Throws `refused`: course_not_found, lesson_not_found.
 requested_lessons request_lessons(
-    db::transaction& tx, const act& by, const base::uuid& user_id, const lessons_wish& wish);
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const lessons_wish& wish);
 
 } // namespace coursegate::web_gateway

@@ -303,7 +303,7 @@ async::task<http::response> student_lessons_form(gateway& g, http::request& requ
         wish.all = f.text_or("all", "") == "on";
         for (const auto& one : f.ticked("lesson-"))
             wish.lessons.insert(checked_number(one, "lesson", 1, INT64_MAX));
-        auto by = explained_act(who, request, f);
+        auto by = explained_actor(who, request, f);
         by.for_student = words_for_student(f);
         const bool is_sure = f.text_or("sure", "") == "on";
         f.finish();
@@ -343,7 +343,7 @@ async::task<http::response> student_code_form(gateway& g, http::request& request
     auto work = [&]() -> async::task<void> {
         auto f = sent_form(request);
         const auto call = once_per_form(who, request, f);
-        const auto by = explained_act(who, request, f);
+        const auto by = explained_actor(who, request, f);
         f.finish();
         auto body = [&](db::transaction& tx) {
             must_give_code(tx, member_of(who), id);
@@ -364,7 +364,7 @@ async::task<http::response> student_account_form(gateway& g, http::request& requ
     auto work = [&]() -> async::task<void> {
         auto f = sent_form(request);
         const auto wish = changes_in(f, who);
-        const auto by = explained_act(who, request, f);
+        const auto by = explained_actor(who, request, f);
         f.finish();
         auto body = [&](db::transaction& tx) {
             must_change_account(tx, member_of(who), id, wish);
@@ -386,7 +386,7 @@ async::task<http::response> student_roles_form(gateway& g, http::request& reques
         auto f = sent_form(request);
         const bool gives = f.text("what") == "give";
         const auto role = checked_role(f.text("role"), id_in(f.text("course_id"), "course_id"));
-        const auto by = explained_act(who, request, f);
+        const auto by = explained_actor(who, request, f);
         f.finish();
         auto body = [&](db::transaction& tx) {
             named(tx, who, id);

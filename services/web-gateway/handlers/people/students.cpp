@@ -1,7 +1,7 @@
 #include "handlers/people/students.hpp"
 
-#include "handlers/boundary/crowd.hpp"
 #include "handlers/boundary/last_seen.hpp"
+#include "handlers/boundary/person_limits.hpp"
 #include "handlers/boundary/staff.hpp"
 #include "handlers/catalog/course_pages.hpp"
 #include "handlers/people/student_page.hpp"
@@ -185,7 +185,7 @@ async::task<http::response> show_list(gateway& g, const visitor& who, const aske
     filter.limit = on_a_page + 1;
     auto body = [&](db::transaction& tx) { return find_people(tx, who, filter); };
     const auto searcher = filter.words.empty() ? std::string() : base::to_string(who.user_id);
-    const auto alone = co_await g.crowd.alone(searcher);
+    const auto alone = co_await g.person_limits.alone(searcher);
     auto found = co_await g.db.snapshot(body);
     const page_words words(g.pages, who);
     const bool are_strangers = filter.shown == people_shown::without_account;

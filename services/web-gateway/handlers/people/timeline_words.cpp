@@ -1,6 +1,6 @@
 #include "handlers/people/timeline_words.hpp"
 
-#include "handlers/operations/deeds.hpp"
+#include "handlers/operations/audit_words.hpp"
 #include "handlers/student/dashboard.hpp"
 
 #include "coursegate/events/titles.hpp"

@@ -1,7 +1,7 @@
 #include "handlers/people/users_api.hpp"
 
 #include "domain/refused.hpp"
-#include "handlers/boundary/crowd.hpp"
+#include "handlers/boundary/person_limits.hpp"
 #include "handlers/boundary/shapes.hpp"
 #include "handlers/boundary/staff.hpp"
 #include "handlers/people/student_accounts.hpp"
@@ -127,7 +127,7 @@ async::task<http::response> list_users_route(gateway& g, call& c)
     filter.limit = limit + 1;
     auto body = [&](db::transaction& tx) { return search_students(tx, scope_of(c.staff), filter); };
     const auto searcher = filter.words.empty() ? std::string() : person_of(c);
-    const auto alone = co_await g.crowd.alone(searcher);
+    const auto alone = co_await g.person_limits.alone(searcher);
     const auto found = co_await g.db.transact(body);
     const auto cursor = [](const found_student& s) { return cursor_after(s.user.id); };
     co_return http::response::json(200, list_answer("users", found, limit, student_json, cursor));

@@ -63,8 +63,8 @@ std::optional<std::chrono::seconds> ask_for_letter(db::transaction& tx, const ga
 }
 
 // False: the link is gone.
-bool change_email(
-    db::transaction& tx, const gateway& g, const act& by, const base::uuid& user_id, const std::string& hash)
+bool change_email(db::transaction& tx, const gateway& g, const actor& by, const base::uuid& user_id,
+    const std::string& hash)
 {
     user_changes wish;
     wish.email = take_email_link(tx, user_id, hash);

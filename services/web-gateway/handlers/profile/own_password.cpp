@@ -3,9 +3,9 @@
 #include "domain/sign_in.hpp"
 #include "domain/user.hpp"
 #include "handlers/boundary/more_proof.hpp"
-#include "handlers/boundary/traces.hpp"
-#include "handlers/sign_in/kept_ways.hpp"
+#include "handlers/boundary/sign_in_log.hpp"
 #include "handlers/sign_in/login_browser.hpp"
+#include "handlers/sign_in/methods_to_keep.hpp"
 #include "handlers/sign_in/own_passwords.hpp"
 #include "handlers/sign_in/password.hpp"
 #include "handlers/sign_in/providers.hpp"
@@ -29,13 +29,14 @@ constexpr const char* address = "/profile/password";
 async::task<http::response> show(
     gateway& g, const visitor& who, std::string error, std::string done, int status = 200)
 {
-    std::vector<way_held> ways;
+    std::vector<sign_in_method> ways;
     auto body = [&](db::transaction& tx) {
-        ways = ways_held(tx, who.user_id);
+        ways = sign_in_methods(tx, who.user_id);
         return password_hash_of(tx, who.user_id).has_value();
     };
     const bool has_one = co_await g.db.transact(body);
-    std::erase_if(ways, [](const way_held& w) { return w.name == "password"; }); // this page gives another
+    std::erase_if(
+        ways, [](const sign_in_method& w) { return w.name == "password"; }); // this page gives another
     nlohmann::json data;
     data["held"] = listed_ways(page_words(g.pages, who), ways, who.shown.signed_in_by);
     data["has_one"] = has_one;

@@ -1,7 +1,7 @@
 // Asking for the second factor: at the end of a sign-in, in the admin area, and before the bot obeys.
 #include "domain/sign_in.hpp"
 #include "handlers/boundary/more_proof.hpp"
-#include "handlers/boundary/traces.hpp"
+#include "handlers/boundary/sign_in_log.hpp"
 #include "handlers/sign_in/device_codes.hpp"
 #include "handlers/sign_in/login_browser.hpp"
 #include "handlers/sign_in/second_factor.hpp"
@@ -31,7 +31,8 @@ struct tried
     std::optional<std::chrono::seconds> wait{};
 };
 
-bool fits(db::transaction& tx, const gateway& g, const visitor& who, const act& by, const std::string& typed)
+bool fits(
+    db::transaction& tx, const gateway& g, const visitor& who, const actor& by, const std::string& typed)
 {
     const auto factor = second_factor_of(tx, g.keys, who.user_id);
     if (!factor || !factor->since)
@@ -46,7 +47,7 @@ bool fits(db::transaction& tx, const gateway& g, const visitor& who, const act& 
 
 // Tries take turns, so a hundred at once count like a hundred in a row. Whoever comes so far knows the first way in:
 // with the last try that is allowed the owner hears of it.
-tried try_code(db::transaction& tx, const gateway& g, const visitor& who, const act& by,
+tried try_code(db::transaction& tx, const gateway& g, const visitor& who, const actor& by,
     const attempt_keys& keys, const std::string& typed)
 {
     tried out;

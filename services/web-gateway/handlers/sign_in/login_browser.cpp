@@ -2,7 +2,7 @@
 
 #include "domain/refused.hpp"
 #include "domain/session.hpp"
-#include "handlers/boundary/crowd.hpp"
+#include "handlers/boundary/person_limits.hpp"
 #include "handlers/sign_in/session_start.hpp"
 
 #include "coursegate/base/encoding.hpp"
@@ -142,7 +142,7 @@ async::task<sign_in_try> begin_try(gateway& g, const http::request& request, con
 {
     constexpr double letters = 4; // for one failure
     sign_in_try out;
-    out.pace = &g.crowd.pace;
+    out.pace = &g.person_limits.pace;
     out.account = keys.account;
     out.is_known = keys.is_known;
     for (const auto& n : http::networks_of(request.remote_address)) {
@@ -161,7 +161,7 @@ async::task<sign_in_try> begin_try(gateway& g, const http::request& request, con
             co_await async::sleep_for(std::chrono::ceil<std::chrono::microseconds>(wait));
     }
     try {
-        out.place = co_await g.crowd.tries.take(out.network, out.is_known);
+        out.place = co_await g.person_limits.tries.take(out.network, out.is_known);
     }
     catch (const async::busy&) {
         out.wait = std::chrono::seconds(10);

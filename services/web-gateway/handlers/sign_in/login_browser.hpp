@@ -6,8 +6,8 @@
 #pragma once
 
 #include "domain/sign_in_pace.hpp"
+#include "handlers/boundary/fair_queue.hpp"
 #include "handlers/boundary/gateway.hpp"
-#include "handlers/boundary/turns.hpp"
 #include "storage/sign_in.hpp"
 
 #include "coursegate/http/server.hpp"
@@ -74,7 +74,7 @@ struct sign_in_try
     sign_in_pace* pace = nullptr;
     std::vector<sign_in_pace::network> from{};
     std::string account{};
-    turns::place place{};
+    fair_queue::place place{};
 };
 
 enum class aim

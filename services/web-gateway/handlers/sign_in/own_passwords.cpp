@@ -40,9 +40,9 @@ bool verify_now(const base::secret& password, const std::string& hash)
     return crypto_pwhash_str_verify(hash.c_str(), text.data(), text.size()) == 0;
 }
 
-turns::limits for_hashing()
+fair_queue::limits for_hashing()
 {
-    turns::limits out;
+    fair_queue::limits out;
     out.of_one = out.at_once = hashing_threads;
     out.waiting = 2000;
     out.patience = sign_in_pace::longest;

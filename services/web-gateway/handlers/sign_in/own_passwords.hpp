@@ -2,8 +2,8 @@
 #pragma once
 
 #include "domain/user.hpp"
+#include "handlers/boundary/fair_queue.hpp"
 #include "handlers/boundary/gateway.hpp"
-#include "handlers/boundary/turns.hpp"
 
 #include "coursegate/async/workers.hpp"
 #include "coursegate/mail/mail.hpp"
@@ -26,7 +26,7 @@ struct own_passwords
     // A hash takes 32 MiB and about 50 ms of a core: bounded, so that sign-ins can't starve everything else, and shared
     // out, so that no network keeps others waiting for longer than a hash takes.
     async::workers hashing;
-    turns hashers;
+    fair_queue hashers;
 };
 
 // argon2id by libsodium (RFC 9106). `by`: who must not take the turns of all others, a network or a person. Throw

@@ -2,9 +2,9 @@
 
 #include "domain/session.hpp"
 #include "domain/sign_in.hpp"
-#include "handlers/boundary/traces.hpp"
-#include "handlers/sign_in/kept_ways.hpp"
+#include "handlers/boundary/sign_in_log.hpp"
 #include "handlers/sign_in/login_browser.hpp"
+#include "handlers/sign_in/methods_to_keep.hpp"
 #include "handlers/sign_in/own_passwords.hpp"
 #include "handlers/sign_in/providers.hpp"
 #include "handlers/sign_in/session_start.hpp"
@@ -256,10 +256,11 @@ async::task<http::response> set_already(gateway& g, http::request& request, cons
 async::task<sent> with_ways(gateway& g, http::request& request, sent s, base::uuid owner)
 {
     const auto here = co_await find_visitor(g, request);
-    std::vector<way_held> ways;
-    auto look = [&](db::transaction& tx) { ways = ways_held(tx, owner); };
+    std::vector<sign_in_method> ways;
+    auto look = [&](db::transaction& tx) { ways = sign_in_methods(tx, owner); };
     co_await g.db.transact(look);
-    std::erase_if(ways, [](const way_held& w) { return w.name == "password"; }); // this page gives another
+    std::erase_if(
+        ways, [](const sign_in_method& w) { return w.name == "password"; }); // this page gives another
     const page_words words(g.pages, reader_of(request));
     s.held =
         listed_ways(words, ways, here && here->user_id == owner ? here->shown.signed_in_by : std::string());

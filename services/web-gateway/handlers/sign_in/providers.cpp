@@ -3,7 +3,7 @@
 #include "domain/refused.hpp"
 #include "domain/session.hpp"
 #include "handlers/boundary/more_proof.hpp"
-#include "handlers/boundary/traces.hpp"
+#include "handlers/boundary/sign_in_log.hpp"
 #include "handlers/sign_in/identity_proofs.hpp"
 #include "handlers/sign_in/newcomers.hpp"
 #include "handlers/sign_in/session_start.hpp"
@@ -131,7 +131,7 @@ sign_in_result sign_in(db::transaction& tx, const gateway& g, const http::reques
     if (!owner && who.verified_email) {
         if (find_user_by_email(tx, *who.verified_email))
             return sign_in_result::email_known;
-        act by = signing.acting(request);
+        actor by = signing.acting(request);
         by.who = "sign-in/" + std::string(name_of(who.provider));
         new_user wish;
         wish.email = *who.verified_email;
@@ -144,7 +144,7 @@ sign_in_result sign_in(db::transaction& tx, const gateway& g, const http::reques
     }
     // Telegram tells no e-mail: most whom nobody knows by it have an account, which it is not linked to yet.
     if (!owner && who.provider == identity_provider::telegram && is_for_strangers(next)) {
-        act by = signing.acting(request);
+        actor by = signing.acting(request);
         by.who = "sign-in/telegram";
         new_user wish;
         wish.first_name = who.first_name;

@@ -65,7 +65,7 @@ std::vector<std::string> hmacs_of(
 }
 
 // The codes are on the page that answers, and nowhere else.
-kept_response made_codes(db::transaction& tx, const gateway& g, const act& by, const base::uuid& user_id)
+kept_response made_codes(db::transaction& tx, const gateway& g, const actor& by, const base::uuid& user_id)
 {
     const auto codes = new_recovery_codes();
     set_recovery_codes(tx, by, user_id, hmacs_of(g, user_id, codes));

@@ -3,11 +3,11 @@
 #include "domain/session.hpp"
 #include "domain/telegram_widget.hpp"
 #include "handlers/boundary/more_proof.hpp"
-#include "handlers/boundary/traces.hpp"
+#include "handlers/boundary/sign_in_log.hpp"
 #include "handlers/boundary/visitor.hpp"
-#include "handlers/sign_in/lasting_way.hpp"
 #include "handlers/sign_in/login_browser.hpp"
 #include "handlers/sign_in/own_passwords.hpp"
+#include "handlers/sign_in/permanent_method.hpp"
 #include "handlers/sign_in/providers.hpp"
 #include "handlers/sign_in/session_start.hpp"
 #include "handlers/sign_in/telegram_links.hpp"
@@ -40,8 +40,8 @@ std::string address_of(const std::string& token)
     return "/login/link?token=" + token;
 }
 
-kept_response made_link(
-    db::transaction& tx, const gateway& g, const act& by, const sign_in_link& link, const std::string& token)
+kept_response made_link(db::transaction& tx, const gateway& g, const actor& by, const sign_in_link& link,
+    const std::string& token)
 {
     const auto until = remember_link(tx, by, link);
     if (!until)
@@ -55,8 +55,8 @@ kept_response made_link(
 }
 
 // Whoever has a Telegram account has the bot's word, and whoever has the bot's token; an operator's is worth more.
-kept_response made_link_of_bot(
-    db::transaction& tx, const gateway& g, const act& by, const base::uuid& user_id, const std::string& token)
+kept_response made_link_of_bot(db::transaction& tx, const gateway& g, const actor& by,
+    const base::uuid& user_id, const std::string& token)
 {
     sign_in_link link;
     link.token_hash = base::sha256(token);
@@ -91,8 +91,8 @@ async::task<http::response> gone(gateway& g, http::request& request)
 
 } // namespace
 
-kept_response let_in_again(
-    db::transaction& tx, const gateway& g, const act& by, const base::uuid& user_id, const std::string& token)
+kept_response let_in_again(db::transaction& tx, const gateway& g, const actor& by, const base::uuid& user_id,
+    const std::string& token)
 {
     sign_in_link link;
     link.token_hash = base::sha256(token);

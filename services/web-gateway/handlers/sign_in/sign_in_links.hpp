@@ -15,7 +15,7 @@ async::task<http::response> make_own_link_route(gateway& g, http::request& reque
 
 // For somebody who has lost every way in, from staff (handlers/people/let_in_again): good for a day. The person
 // is told, by mail and by the bot.
-kept_response let_in_again(db::transaction& tx, const gateway& g, const act& by, const base::uuid& user_id,
+kept_response let_in_again(db::transaction& tx, const gateway& g, const actor& by, const base::uuid& user_id,
     const std::string& token);
 
 // Open to anybody. The token is in the query and in the form, not in the path: paths are logged.

@@ -2,7 +2,7 @@
 
 #include "domain/refused.hpp"
 #include "domain/session.hpp"
-#include "handlers/boundary/traces.hpp"
+#include "handlers/boundary/sign_in_log.hpp"
 #include "handlers/boundary/visitor.hpp"
 #include "handlers/sign_in/login_browser.hpp"
 #include "handlers/sign_in/newcomers.hpp"
@@ -43,7 +43,7 @@ async::task<http::response> come_in(
     n.needs_no_course = starts_anew || is_for_strangers(next);
     auto body = [&](db::transaction& tx) {
         visitor signing;
-        act by = signing.acting(request);
+        actor by = signing.acting(request);
         by.who = "sign-in/stepik";
         const auto arrived = arrive_by_stepik(tx, g.keys, by, who, n);
         if (arrived.how != stepik_standing::comes_in) {

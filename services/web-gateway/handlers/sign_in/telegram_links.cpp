@@ -2,8 +2,8 @@
 
 #include "domain/sign_in.hpp"
 #include "handlers/boundary/more_proof.hpp"
+#include "handlers/boundary/sign_in_log.hpp"
 #include "handlers/boundary/staff.hpp"
-#include "handlers/boundary/traces.hpp"
 #include "handlers/sign_in/own_passwords.hpp"
 #include "handlers/sign_in/providers.hpp"
 #include "handlers/sign_in/session_start.hpp"
@@ -125,7 +125,7 @@ std::optional<kept_response> known_already(db::transaction& tx, const telegram_a
 kept_response link(
     db::transaction& tx, const call& c, const base::uuid& user_id, const telegram_account& telegram)
 {
-    act by = c.by;
+    actor by = c.by;
     if (!c.daemon.empty()) {
         by.who = name_in_log(user_id);
         by.through = c.daemon;

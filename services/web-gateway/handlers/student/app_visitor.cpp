@@ -4,8 +4,8 @@
 #include "domain/session.hpp"
 #include "handlers/boundary/api_caller.hpp"
 #include "handlers/boundary/arrival.hpp"
-#include "handlers/boundary/crowd.hpp"
-#include "handlers/boundary/traces.hpp"
+#include "handlers/boundary/person_limits.hpp"
+#include "handlers/boundary/sign_in_log.hpp"
 #include "handlers/student/app.hpp"
 #include "storage/audit_log.hpp"
 
@@ -35,8 +35,9 @@ async::task<http::response> answered_in_app(gateway& g, http::request& request, 
             auto body = [&](db::transaction& tx) { note_seen(tx, came->who.session_id); };
             co_await g.db.transact(body);
         }
-        const crowd::work part = [&] { return u(g, request, came->who); };
-        co_return co_await g.crowd.serve(u.place_of(base::to_string(came->who.user_id)), request, part);
+        const person_limits::work part = [&] { return u(g, request, came->who); };
+        co_return co_await g.person_limits.serve(
+            u.place_of(base::to_string(came->who.user_id)), request, part);
     }
     catch (const refused& no) {
         co_return app_problem(g, no.kind() == refusal::not_found ? 404 : 403, seen_by);

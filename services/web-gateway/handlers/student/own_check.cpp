@@ -14,7 +14,7 @@
 
 namespace coursegate::web_gateway {
 
-asked_check check_now(db::transaction& tx, const act& by, const visitor& who, std::int64_t course_id)
+asked_check check_now(db::transaction& tx, const actor& by, const visitor& who, std::int64_t course_id)
 {
     const auto v = read_view(tx, who.user_id);
     const auto mine = std::find_if(v.courses.begin(), v.courses.end(),

@@ -17,7 +17,7 @@ struct asked_check
 // Asking while a check waits makes nothing faster: then it is that one. How often Stepik may be asked is
 // stepik-sync's to say. Throws `refused`: course_not_found for a course that is not theirs,
 // no_stepik_account.
-asked_check check_now(db::transaction& tx, const act& by, const visitor& who, std::int64_t course_id);
+asked_check check_now(db::transaction& tx, const actor& by, const visitor& who, std::int64_t course_id);
 
 // POST /v1/me/checks
 async::task<http::response> own_check_route(gateway& g, http::request& request, const visitor& who);

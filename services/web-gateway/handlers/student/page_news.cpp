@@ -84,7 +84,7 @@ async::task<void> page_news::end_streams(time_point now)
     sessions_due_ = now + between_sessions;
     const auto all = pages_.sessions();
     auto look = [&all](db::transaction& tx) { return ended_sessions(tx, all); };
-    const auto over = co_await db_.glance(look);
+    const auto over = co_await db_.read_once(look);
     pages_.end(over);
 }
 

@@ -47,7 +47,7 @@ async::task<http::response> poster_for(
     if (!id)
         co_return no_picture();
     auto body = [&](db::transaction& tx) { return find_poster(tx, *id); };
-    auto found = co_await g.db.glance(body);
+    auto found = co_await g.db.read_once(body);
     if (!found)
         co_return no_picture();
     if (!may.sees(found->course_id)) {
@@ -102,7 +102,7 @@ async::task<http::response> cover_route(gateway& g, http::request& request)
     if (!id)
         co_return no_picture();
     auto body = [&](db::transaction& tx) { return find_cover(tx, *id); };
-    auto found = co_await g.db.glance(body);
+    auto found = co_await g.db.read_once(body);
     co_return found ? shown_picture(std::move(found->jpeg), "public") : no_picture();
 }
 

@@ -3,7 +3,7 @@
 // (trail.hpp, words.hpp), for all lessons at once.
 #pragma once
 
-#include "coursegate/async/together.hpp"
+#include "coursegate/async/batcher.hpp"
 #include "coursegate/courses/estimate.hpp"
 #include "coursegate/courses/facts.hpp"
 #include "coursegate/courses/trail.hpp"
@@ -42,7 +42,7 @@ public:
 private:
     struct asked;
     db::pool& db_;
-    async::together<std::shared_ptr<asked>> asked_; // whoever is cancelled leaves a place behind
+    async::batcher<std::shared_ptr<asked>> asked_; // whoever is cancelled leaves a place behind
 };
 
 enum class look

@@ -29,7 +29,7 @@ enum class commit_mode
 {
     at_the_end,
     by_itself,
-    glance,
+    read_once,
     snapshot
 };
 
@@ -107,9 +107,9 @@ public:
 
     // One statement that only reads: one round trip as autocommit(), and tried again as transact().
     template <class F>
-    auto glance(F body) -> async::task<std::invoke_result_t<F&, transaction&>>
+    auto read_once(F body) -> async::task<std::invoke_result_t<F&, transaction&>>
     {
-        return run_body(std::move(body), commit_mode::glance);
+        return run_body(std::move(body), commit_mode::read_once);
     }
 
     // As transact(), for reading with several statements that must agree with each other: all of them see

@@ -18,10 +18,10 @@ namespace coursegate::site {
 // shown to that course's authors. `before` and `after` hold no secrets; null: it was not there, it is gone.
 //
 // The daemon's slice.json publishes "audit_noted.v1".
-void write_audit(db::transaction& tx, std::string_view service, const act& by, std::string_view what,
+void write_audit(db::transaction& tx, std::string_view service, const actor& by, std::string_view what,
     const std::string& target, const nlohmann::json& before, const nlohmann::json& after);
 
 // The request as the cause of the events it leads to.
-events::cause cause_of(const act& by);
+events::cause cause_of(const actor& by);
 
 } // namespace coursegate::site

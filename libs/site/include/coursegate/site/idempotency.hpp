@@ -46,7 +46,7 @@ kept_response once(db::transaction& tx, const base::keyring& keys, const std::op
 
 // The call that a request with an Idempotency-Key is; nothing without one, or where it only reads. Throws `refused`
 // (invalid_value) naming the header.
-std::optional<idempotent_call> idempotent_call_of(const http::request& request, const act& by);
+std::optional<idempotent_call> idempotent_call_of(const http::request& request, const actor& by);
 
 kept_response json_response(int status, const nlohmann::json& body);
 http::response answer_of(const kept_response& r);
@@ -54,7 +54,7 @@ http::response answer_of(const kept_response& r);
 // Runs `work` in one transaction and answers what it returns; with an Idempotency-Key it is done once. `work` may run more
 // than once and leaves nothing behind when it throws `refused`. All that is given lives as long as the task.
 async::task<http::response> write(db::pool& db, const base::keyring& keys, const http::request& request,
-    const act& by, std::function<kept_response(db::transaction&)> work);
+    const actor& by, std::function<kept_response(db::transaction&)> work);
 
 // Forgets up to `most` keys that are older than idempotency_kept; returns how many.
 int purge_idempotency_keys(db::transaction& tx, int most);

@@ -24,7 +24,7 @@ namespace coursegate::site {
 form sent_form(const http::request& request, const form::limits& most = form::of_anybody);
 
 // The visitor's act, with the required field "reason".
-act explained_act(const visitor& who, const http::request& request, form& f);
+actor explained_actor(const visitor& who, const http::request& request, form& f);
 
 // What the student concerned reads: the field "for_student". Nothing where it is empty: a neutral sentence.
 std::optional<std::string> words_for_student(form& f);

@@ -9,7 +9,7 @@
 namespace coursegate::site {
 
 // One write by a person or a tool: who, for whom, and which request it came in.
-struct act
+struct actor
 {
     std::string who; // "admin-token" (never the token), a person ("user/<id>"), a daemon or "environment"
     std::optional<std::string>
@@ -24,7 +24,7 @@ struct act
     std::optional<std::string> through{};     // the daemon of ours that speaks for them: "telegram-bot"
 
     // What events and other daemons call the actor: the person where known, else the token.
-    const std::string& actor() const { return on_behalf_of ? *on_behalf_of : who; }
+    const std::string& name() const { return on_behalf_of ? *on_behalf_of : who; }
 };
 
 } // namespace coursegate::site

@@ -57,7 +57,7 @@ struct visitor
     bool has_role(std::string_view role) const { return roles.count(std::string(role)) > 0; }
     std::string name() const; // "user/<id>", or the program, as audit log and events have it
     // What they do, as audit log and events name it.
-    act acting(const http::request& request) const;
+    actor acting(const http::request& request) const;
 };
 
 // How pages address them.

@@ -1,0 +1,135 @@
+#include "coursegate/async/batcher.hpp"
+#include "coursegate/async/gate.hpp"
+#include "coursegate/testkit/run.hpp"
+
+#include <catch2/catch.hpp>
+
+#include <algorithm>
+#include <stdexcept>
+#include <vector>
+
+using namespace coursegate;
+using namespace std::chrono_literals;
+
+namespace {
+
+using batches = std::vector<std::vector<int>>;
+
+// Whoever asks is served in batches, none of which ends before it may.
+struct crowd
+{
+    crowd(async::executor ex, std::size_t most, std::size_t side_by_side)
+        : people(ex), batcher(
+                          ex, most,
+                          [this](std::vector<int> all) -> async::task<void> {
+                              begun.push_back(all);
+                              ++running;
+                              most_running = std::max(most_running, running);
+                              while (!may_end)
+                                  co_await testkit::yield();
+                              --running;
+                              if (all.front() == unlucky)
+                                  throw std::runtime_error("no");
+                          },
+                          side_by_side)
+    {}
+
+    void ask(int n)
+    {
+        people.spawn("somebody", [this, n]() -> async::task<void> {
+            try {
+                co_await batcher.add(n);
+                served.push_back(n);
+            }
+            catch (const std::runtime_error&) {
+                refused.push_back(n);
+            }
+        });
+    }
+
+    async::gate people;
+    batches begun;
+    int running = 0, most_running = 0, unlucky = -1;
+    bool may_end = false;
+    std::vector<int> served, refused;
+    async::batcher<int> batcher;
+};
+
+} // namespace
+
+TEST_CASE("whoever comes while others are served is in the next batch, and no batch is too large")
+{
+    boost::asio::io_context loop;
+    testkit::run(loop, []() -> async::task<void> {
+        crowd c{co_await async::this_executor(), 3, 1};
+        for (int i = 0; i < 6; ++i)
+            c.ask(i);
+        co_await testkit::yield();
+        c.may_end = true;
+        co_await c.people.close(false);
+        CHECK(c.begun == batches{{0}, {1, 2, 3}, {4, 5}});
+        CHECK(c.served.size() == 6);
+        CHECK(c.most_running == 1);
+    });
+}
+
+TEST_CASE("so many batches as allowed run side by side, and everybody is in one of them")
+{
+    boost::asio::io_context loop;
+    testkit::run(loop, []() -> async::task<void> {
+        crowd c{co_await async::this_executor(), 4, 2};
+        for (int i = 0; i < 50; ++i)
+            c.ask(i);
+        co_await testkit::yield();
+        c.may_end = true;
+        co_await c.people.close(false);
+        CHECK(c.most_running == 2);
+        std::vector<int> all;
+        for (const auto& b : c.begun) {
+            CHECK(b.size() <= 4);
+            all.insert(all.end(), b.begin(), b.end());
+        }
+        std::sort(all.begin(), all.end());
+        CHECK(all.size() == 50);
+        CHECK(std::adjacent_find(all.begin(), all.end()) == all.end());
+        CHECK(c.served.size() == 50);
+    });
+}
+
+TEST_CASE("what a batch throws reaches all that are in it, and nobody else")
+{
+    boost::asio::io_context loop;
+    testkit::run(loop, []() -> async::task<void> {
+        crowd c{co_await async::this_executor(), 3, 1};
+        c.unlucky = 1;
+        for (int i = 0; i < 6; ++i)
+            c.ask(i);
+        co_await testkit::yield();
+        c.may_end = true;
+        co_await c.people.close(false);
+        std::sort(c.refused.begin(), c.refused.end());
+        CHECK(c.refused == std::vector{1, 2, 3});
+        CHECK(c.served.size() == 3);
+    });
+}
+
+TEST_CASE("who is cancelled while waiting is not served, and the others are")
+{
+    boost::asio::io_context loop;
+    testkit::run(loop, []() -> async::task<void> {
+        crowd c{co_await async::this_executor(), 3, 1};
+        c.ask(0);
+        co_await testkit::yield();
+        {
+            async::gate impatient{co_await async::this_executor()};
+            impatient.spawn("impatient", [&c]() -> async::task<void> { co_await c.batcher.add(9); });
+            co_await testkit::yield();
+            co_await impatient.close();
+        }
+        c.ask(1);
+        co_await testkit::yield();
+        c.may_end = true;
+        co_await c.people.close(false);
+        CHECK(c.begun == batches{{0}, {1}});
+    });
+}

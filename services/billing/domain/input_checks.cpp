@@ -1,0 +1,48 @@
+#include "domain/input_checks.hpp"
+
+#include "coursegate/input/cleaned.hpp"
+#include "coursegate/site/input.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+namespace coursegate::billing {
+namespace {
+
+std::string not_longer(std::string text, const std::string& field, std::size_t most)
+{
+    if (!site::is_utf8(text))
+        throw site::invalid(field, "This is not UTF-8 text.");
+    if (site::length_of(text) > most)
+        throw wrong(field, texts::say("This is too long: {most} characters are the most."),
+            {{"most", std::to_string(most)}});
+    return text;
+}
+
+} // namespace
+
+site::refused wrong(
+    std::string field, std::string_view text, std::vector<std::pair<std::string, std::string>> with)
+{
+    input::sentence said;
+    said.text = text;
+    said.with = std::move(with);
+    return site::invalid(std::move(field), std::move(said));
+}
+
+std::string written_line(std::string_view text, const std::string& field, std::size_t most)
+{
+    return not_longer(input::cleaned(text), field, most);
+}
+
+std::string written_text(std::string_view text, const std::string& field, std::size_t most)
+{
+    std::string out;
+    while (!text.empty()) {
+        const auto end = text.find('\n');
+        if (const auto line = input::cleaned(text.substr(0, end)); !line.empty())
+            out += (out.empty() ? "" : "\n") + line;
+        text = end == text.npos ? std::string_view() : text.substr(end + 1);
+    }
+    return not_longer(std::move(out), field, most);
+}
+
+} // namespace coursegate::billing

@@ -1,0 +1,221 @@
+#include "handlers/payment_worker.hpp"
+
+#include "domain/input_checks.hpp"
+
+#include "coursegate/log/log.hpp"
+#include "coursegate/site/refused.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <algorithm>
+
+namespace coursegate::billing {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr std::size_t most_calls = 32; // at the same time, of this process
+constexpr auto idle_poll = 2s;         // another instance may have written what is due
+constexpr auto busy_poll = 100ms;      // with more to do than it may at once
+constexpr auto buyers_patience = 6s;
+
+} // namespace
+
+payment_worker::payment_worker(
+    async::executor ex, db::pool& db, const base::keyring& keys, providers all, std::string site_url)
+    : executor_(ex), db_(db), keys_(keys), all_(std::move(all)), site_url_(std::move(site_url)), calls_(ex),
+      loops_(ex)
+{
+    auto& payments = loops_.add("payments", [this] { return pay(); });
+    auto& refunds = loops_.add("refunds", [this] { return return_money(); });
+    auto& lists = loops_.add("providers' lists", [this] { return compare_lists(); });
+    for (const auto* loop : {&payments, &refunds, &lists})
+        db_.on_commit(std::string(payments_topic), loop->waker());
+}
+
+payment_worker::~payment_worker() = default;
+
+async::task<void> payment_worker::stop()
+{
+    co_await loops_.stop();
+    co_await calls_.close(false);
+}
+
+provider* payment_worker::partner(std::string_view name) const
+{
+    const auto found =
+        std::find_if(all_.begin(), all_.end(), [&](const auto& p) { return p->name() == name; });
+    return found == all_.end() ? nullptr : found->get();
+}
+
+const provider* payment_worker::find(std::string_view name) const
+{
+    return partner(name);
+}
+
+// ---- Payments ----
+
+payment_worker::payment_ptr payment_worker::with_way_back(due_payment p) const
+{
+    p.request.return_url = site_url_ + "/purchases/" + base::to_string(p.request.order_id);
+    return std::make_shared<const due_payment>(std::move(p));
+}
+
+async::task<std::chrono::microseconds> payment_worker::pay()
+{
+    while (calls_.running() < most_calls) {
+        const auto room = static_cast<int>(most_calls - calls_.running());
+        auto body = [&](db::transaction& tx) { return take_due_payments(tx, keys_, room); };
+        auto due = co_await db_.transact(body);
+        for (auto& one : due) {
+            const auto p = with_way_back(std::move(one));
+            calls_.spawn("billing.payment", [this, p] { return look(p); });
+        }
+        if (due.empty())
+            co_return idle_poll;
+    }
+    co_return busy_poll;
+}
+
+// A crash before the call, during it, or before its answer is written down: somebody takes the payment again within a minute, and asks with
+// the same key, or reads what it has become.
+async::task<void> payment_worker::look(payment_ptr p)
+{
+    auto* by = partner(p->account.provider);
+    if (!by) {
+        log::error("a payment goes by a provider that this program does not know",
+            {{"provider", p->account.provider}, {"payment", base::to_string(p->request.payment_id)}});
+        co_return;
+    }
+    payment_answer answer;
+    if (p->request.object_id.empty())
+        answer = co_await by->ask(p->account, p->request);
+    else
+        answer = co_await by->read(p->account, p->request);
+    if (!answer.is_known)
+        log::warning("nobody knows what came of a payment: it is asked for again",
+            {{"provider", p->account.provider}, {"payment", base::to_string(p->request.payment_id)},
+                {"detail", answer.detail}});
+    auto body = [&](db::transaction& tx) { note_answer(tx, *p, answer); };
+    co_await db_.transact(body);
+}
+
+async::task<void> payment_worker::look_and_tell(payment_ptr p, std::shared_ptr<async::signal> done)
+{
+    co_await look(p);
+    done->set();
+}
+
+async::task<void> payment_worker::ask_now(const base::uuid& payment_id)
+{
+    auto body = [&](db::transaction& tx) { return take_payment(tx, keys_, payment_id); };
+    auto taken = co_await db_.transact(body);
+    if (!taken) { // somebody asks already, after the provider's notice: the answer is here in a moment
+        co_await async::sleep_for(400ms);
+        co_return;
+    }
+    const auto p = with_way_back(std::move(*taken));
+    const auto done = std::make_shared<async::signal>(executor_);
+    if (calls_.spawn("billing.payment", [this, p, done] { return look_and_tell(p, done); }))
+        co_await done->wait_for(buyers_patience);
+}
+
+// ---- Refunds ----
+
+async::task<std::chrono::microseconds> payment_worker::return_money()
+{
+    while (calls_.running() < most_calls) {
+        const auto room = static_cast<int>(most_calls - calls_.running());
+        auto body = [&](db::transaction& tx) { return take_due_refunds(tx, keys_, room); };
+        auto due = co_await db_.transact(body);
+        for (auto& r : due) {
+            const auto one = std::make_shared<const due_refund>(std::move(r));
+            calls_.spawn("billing.refund", [this, one] { return send_back(one); });
+        }
+        if (due.empty())
+            co_return idle_poll;
+    }
+    co_return busy_poll;
+}
+
+// A crash at any point: as with payments.
+async::task<void> payment_worker::send_back(refund_ptr r)
+{
+    auto* by = partner(r->account.provider);
+    if (!by) {
+        log::error("a refund goes by a provider that this program does not know",
+            {{"provider", r->account.provider}, {"refund", base::to_string(r->request.refund_id)}});
+        co_return;
+    }
+    const auto answer = co_await by->refund(r->account, r->request);
+    if (!answer.is_known)
+        log::warning("nobody knows what came of a refund: it is asked for again",
+            {{"provider", r->account.provider}, {"refund", base::to_string(r->request.refund_id)},
+                {"detail", answer.detail}});
+    auto body = [&](db::transaction& tx) { note_answer(tx, *r, answer); };
+    co_await db_.transact(body);
+}
+
+// ---- Accounts, and their lists ----
+
+async::task<void> payment_worker::save(site::actor by, account_wish w)
+{
+    auto* there = partner(w.provider);
+    if (!there)
+        throw site::refused(site::refusal::not_found, site::slug::not_found,
+            "There is no such provider of payments.", "provider");
+    tried_account t;
+    t.is_on = w.is_on;
+    t.waits = there->waits();
+    for (const auto c : {currency::rub, currency::uah, currency::usd, currency::eur, currency::usdt,
+             currency::ton, currency::stars})
+    {
+        const bool is_wanted = w.currencies.empty() ||
+                               std::find(w.currencies.begin(), w.currencies.end(), c) != w.currencies.end();
+        if (is_wanted && there->takes(c))
+            t.currencies.push_back(c);
+    }
+    if (t.currencies.empty())
+        throw wrong("currencies", texts::say("This way to pay does not take any of these currencies."));
+    auto find = [&](db::transaction& tx) { return account_to_try(tx, keys_, w); };
+    t.account = co_await db_.transact(find);
+    co_await there->check(t.account);
+    auto keep = [&](db::transaction& tx) { save_account(tx, keys_, by, t); };
+    co_await db_.transact(keep);
+}
+
+// Each page is compared in a transaction of its own. A crash in between: the list is read from its beginning an hour later, and what was
+// found is found once.
+async::task<std::chrono::microseconds> payment_worker::compare_lists()
+{
+    auto take = [&](db::transaction& tx) { return take_due_comparison(tx, keys_); };
+    const auto due = co_await db_.transact(take);
+    if (!due)
+        co_return 30s;
+    auto* by = partner(due->account.provider);
+    if (!by)
+        co_return 0s;
+    std::optional<std::vector<std::string>> paid(std::in_place);
+    listed_page page;
+    try {
+        do {
+            const auto from = page.next;
+            page = co_await by->list(due->account, due->since, from);
+            for (const auto& p : page.payments)
+                paid->push_back(p.object_id);
+            auto body = [&](db::transaction& tx) { compare(tx, *due, page); };
+            co_await db_.transact(body);
+        } while (!page.next.empty());
+    }
+    catch (const base::dependency_down& e) {
+        log::warning("a provider's list could not be compared: it is read again in an hour",
+            {{"provider", due->account.provider}, {"detail", e.what()}});
+        co_return 0s;
+    }
+    if (!page.is_there)
+        paid.reset();
+    auto body = [&](db::transaction& tx) { finish_comparison(tx, *due, paid); };
+    co_await db_.transact(body);
+    co_return 0s;
+}
+
+} // namespace coursegate::billing

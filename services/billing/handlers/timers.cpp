@@ -1,0 +1,77 @@
+#include "handlers/timers.hpp"
+
+#include "handlers/on_events.hpp"
+#include "storage/code_tries.hpp"
+#include "storage/ledger.hpp"
+#include "storage/order_cleanup.hpp"
+#include "storage/payments.hpp"
+#include "storage/sale_notices.hpp"
+
+#include "coursegate/log/log.hpp"
+#include "coursegate/metrics/metrics.hpp"
+
+#include <functional>
+
+namespace coursegate::billing {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr int in_one_transaction = 200;
+
+// Until nothing is left to do.
+async::task<void> in_slices(db::pool& db, std::function<int(db::transaction&)> some)
+{
+    for (int done = in_one_transaction; done == in_one_transaction;)
+        done = co_await db.transact(some);
+}
+
+async::task<void> compare_ledger(db::pool& db)
+{
+    static auto& shown = metrics::get_gauge(
+        "coursegate_ledger_faults", "Orders whose payments, refunds and bookings don't add up");
+    const auto faults = co_await db.transact(check_ledger);
+    if (faults > shown.value())
+        log::error("ledger_faults", {{"orders", faults}});
+    shown.set(faults);
+}
+
+async::task<void> show_unsettled(db::pool& db)
+{
+    const std::string name = "coursegate_unsettled_seconds";
+    const std::string help = "How long the oldest payment or refund has waited for its provider's word";
+    static auto& payments = metrics::get_gauge(name, help, {{"what", "payments"}});
+    static auto& refunds = metrics::get_gauge(name, help, {{"what", "refunds"}});
+    const auto longest = co_await db.transact(longest_unsettled);
+    payments.set(static_cast<double>(longest.payments.count()));
+    refunds.set(static_cast<double>(longest.refunds.count()));
+}
+
+} // namespace
+
+void start_timers(runtime::slice_daemon& daemon, int years)
+{
+    auto& db = daemon.database();
+    daemon.subscriptions().on<events::account_linked>(
+        "billing.accounts", "billing.on_account_linked", on_account_linked{db});
+    daemon.subscriptions().on<events::course_structure_synced>(
+        "billing.courses", "billing.on_course_structure_synced", on_course_structure_synced{db});
+    daemon.subscriptions().on<order_paid>("billing.sales", "billing.on_order_paid", on_order_paid{db});
+    daemon.every(5s, "expire", [&db] {
+        return in_slices(db, [](db::transaction& tx) { return expire_orders(tx, in_one_transaction); });
+    });
+    daemon.every(10s, "ledger", [&db] { return compare_ledger(db); });
+    daemon.every(10s, "unsettled", [&db] { return show_unsettled(db); });
+    daemon.every(10min, "remind", [&db] {
+        return in_slices(db, [](db::transaction& tx) { return remind_of_ends(tx, in_one_transaction); });
+    });
+    daemon.every(10min, "tell-sellers", [&db]() -> async::task<void> { co_await db.transact(tell_of_days); });
+    daemon.every(1h, "joined", [&db]() -> async::task<void> { co_await db.transact(follow_joined); });
+    daemon.every(1h, "purge-tries", [&db]() -> async::task<void> { co_await db.autocommit(purge_tries); });
+    daemon.every(1h, "purge", [&db, years] {
+        return in_slices(
+            db, [years](db::transaction& tx) { return purge_orders(tx, years, in_one_transaction); });
+    });
+}
+
+} // namespace coursegate::billing

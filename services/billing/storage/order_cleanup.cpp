@@ -1,0 +1,155 @@
+#include "storage/order_cleanup.hpp"
+
+#include "storage/order_rows.hpp"
+
+#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/outbox/outbox.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <set>
+
+namespace coursegate::billing {
+namespace {
+
+using texts::say;
+
+constexpr db::statement expire_due{"billing.expire_orders", R"(
+    update billing.orders set state = $3 where state = any ($2) and order_id = any (array(
+        select order_id from billing.orders where state = 'open' and expires_at <= now()
+        order by expires_at limit $1 for no key update skip locked))
+    returning order_id)"};
+
+constexpr db::statement mark_reminded{
+    "billing.orders_to_remind_of", R"(
+    update billing.orders o set reminded = true where order_id = any (array(
+        select order_id from billing.orders
+        where state = 'paid' and term in ('month', 'year') and not reminded and ends_at < now() + interval '3 days'
+        order by ends_at limit $1 for no key update skip locked))
+    returning)" ORDER_COLUMNS R"(,
+      ends_at > now() and not exists (select from billing.orders n
+        where n.user_id = o.user_id and)" SAME_AGAIN("n",
+                                       "o") R"(and n.state = 'paid' and n.ends_at > o.ends_at) as matters,
+      exists (select from billing.products p where p.product_id = o.product_id and p.state = 'on_sale') as is_on_sale)"};
+
+constexpr db::statement select_orders_of_who_left{"billing.orders_of_who_left", R"(
+    select order_id from billing.orders
+    where user_id = $1 and not exists (select from accounts.v_emails where user_id = $1) for no key update)"};
+
+constexpr db::statement delete_tries_of_who_left{"billing.forget_tries", R"(
+    delete from billing.code_tries where user_id = $1 and not exists (select from accounts.v_emails where user_id = $1))"};
+
+constexpr db::statement select_joined{
+    "billing.joined_to", "select joined_to from accounts.v_joined_accounts where user_id = $1"};
+
+constexpr db::statement select_all_joined{"billing.orders_of_joined", R"(
+    select distinct user_id from billing.orders join accounts.v_joined_accounts using (user_id))"};
+
+constexpr db::statement cancel_waiting{"billing.cancel_orders_of_who_left",
+    "update billing.orders set state = $3 where order_id = any ($1) and state = any ($2) returning order_id"};
+
+constexpr db::statement delete_rights_of_who_left{
+    "billing.end_rights_of_who_left", "delete from billing.entitlements where user_id = $1"};
+
+constexpr db::statement update_pseudonym{
+    "billing.forget_buyer", "update billing.orders set user_id = $2, email = '' where order_id = any ($1)"};
+
+constexpr db::statement give_orders{
+    "billing.move_orders", "update billing.orders set user_id = $2 where user_id = $1"};
+
+constexpr db::statement give_rights{"billing.move_rights",
+    "update billing.entitlements set user_id = $2 where user_id = $1 returning course_id"};
+
+// Foreign keys are looked at when all is gone.
+constexpr db::statement delete_old{"billing.purge_orders", R"(
+    with old as (select order_id from billing.orders o where email = '' and created_at < now() - make_interval(years => $1)
+          and not exists (select from accounts.v_emails where user_id = o.user_id)
+        order by created_at limit $2 for update skip locked),
+      paid as (delete from billing.payments where order_id in (select order_id from old) returning payment_id),
+      returned as (delete from billing.refunds where payment_id in (select payment_id from paid)),
+      argued as (delete from billing.disputes where payment_id in (select payment_id from paid)),
+      entitled as (delete from billing.entitlements where order_id in (select order_id from old)),
+      differed as (delete from billing.differences
+        where order_id in (select order_id from old) or payment_id in (select payment_id from paid))
+    delete from billing.orders where order_id in (select order_id from old))"};
+
+events::envelope reminder_of(const order& o, bool is_on_sale)
+{
+    events::notice_wanted n(o.user_id, "order/" + base::to_string(o.order_id) + "/ends",
+        say("“{title}” ends soon"),
+        is_on_sale ? say("It is yours until {ends}. Renew it now, and it goes on from then: no day is lost.")
+                   : say("It is yours until {ends}."),
+        {{"title", o.title}});
+    n.times = {{"ends", o.ends_at.value()}};
+    n.until = o.ends_at;
+    if (is_on_sale)
+        n.leads_to("/shop/" + base::to_string(o.product_id), say("Renew"));
+    return events::wrap(service, n);
+}
+
+} // namespace
+
+int expire_orders(db::transaction& tx, int most)
+{
+    const auto [from, to] = change_by(order_news::timed_out);
+    const auto expired = order_ids(tx.exec(expire_due, most, from, to));
+    for (const auto& order_id : expired)
+        settle(tx, order_id);
+    release_uses(tx, expired); // codes are locked after orders, as in place_order
+    return static_cast<int>(expired.size());
+}
+
+int remind_of_ends(db::transaction& tx, int most)
+{
+    const auto rows = tx.exec(mark_reminded, most);
+    std::vector<events::envelope> news;
+    for (const auto& r : rows)
+        if (db::get<bool>(r, "matters"))
+            news.push_back(reminder_of(read_order(r), db::get<bool>(r, "is_on_sale")));
+    outbox::add_envelopes(tx, news);
+    return static_cast<int>(rows.size());
+}
+
+void forget_who_left(db::transaction& tx, const base::uuid& user_id)
+{
+    tx.exec(delete_tries_of_who_left, user_id);
+    if (const auto joined = tx.exec(select_joined, user_id); !joined.empty()) {
+        const auto to = db::get<base::uuid>(joined[0], "joined_to");
+        move_orders(tx, user_id, to);
+        return forget_who_left(tx, to); // may have left since
+    }
+    const auto all = order_ids(tx.exec(select_orders_of_who_left, user_id));
+    if (all.empty())
+        return;
+    const auto [from, to] = change_by(order_news::cancelled);
+    const auto cancelled = order_ids(tx.exec(cancel_waiting, all, from, to));
+    release_uses(tx, cancelled);
+    for (const auto& order_id : cancelled)
+        settle(tx, order_id);
+    tx.exec(delete_rights_of_who_left, user_id);
+    tx.exec(update_pseudonym, all, base::new_uuid());
+}
+
+void move_orders(db::transaction& tx, const base::uuid& from, const base::uuid& to)
+{
+    tx.exec(give_orders, from, to);
+    std::set<std::int64_t> courses;
+    for (const auto& r : tx.exec(give_rights, from, to))
+        courses.insert(db::get<std::int64_t>(r, "course_id"));
+    std::vector<events::envelope> news;
+    for (const auto course_id : courses)
+        news.push_back(rights_changed(to, course_id, {}));
+    outbox::add_envelopes(tx, news);
+}
+
+void follow_joined(db::transaction& tx)
+{
+    for (const auto& r : tx.exec(select_all_joined))
+        forget_who_left(tx, db::get<base::uuid>(r, "user_id"));
+}
+
+int purge_orders(db::transaction& tx, int years, int most)
+{
+    return static_cast<int>(tx.exec(delete_old, years, most).affected_rows());
+}
+
+} // namespace coursegate::billing

@@ -1,0 +1,64 @@
+#include "domain/text_lines.hpp"
+
+#include "coursegate/base/text.hpp"
+#include "coursegate/site/input.hpp"
+#include "coursegate/site/refused.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <algorithm>
+
+namespace coursegate::fulfilment {
+namespace {
+
+using texts::say;
+
+site::refused refused_text(const std::string& field, std::string_view text, std::size_t most)
+{
+    return site::invalid(field, input::sentence{std::string(text), {{"most", std::to_string(most)}}});
+}
+
+} // namespace
+
+std::string written_text(std::string_view text, const std::string& field, std::size_t most, std::size_t least)
+{
+    text = base::trimmed(text);
+    std::string out;
+    while (!text.empty()) {
+        const auto end = std::min(text.find('\n'), text.size());
+        const auto line = site::checked_line(text.substr(0, end), field, text.size());
+        if (!line.empty() || !out.ends_with("\n\n"))
+            out += line + '\n';
+        text.remove_prefix(std::min(end + 1, text.size()));
+    }
+    if (!out.empty())
+        out.pop_back();
+    const auto length = site::length_of(out);
+    if (length < least)
+        throw refused_text(field, say("This must be filled in."), most);
+    if (length > most)
+        throw refused_text(field, say("This is too long: {most} characters are the most."), most);
+    return out;
+}
+
+std::vector<std::string> lines_in(std::string_view text)
+{
+    std::vector<std::string> out;
+    while (!text.empty()) {
+        const auto end = std::min(text.find('\n'), text.size());
+        if (const auto line = base::trimmed(text.substr(0, end)); !line.empty())
+            out.emplace_back(line);
+        text.remove_prefix(std::min(end + 1, text.size()));
+    }
+    return out;
+}
+
+std::string beginning_of(std::string_view text, std::size_t most)
+{
+    std::size_t at = 0;
+    for (std::size_t n = 0; at < text.size(); ++at)
+        if ((static_cast<unsigned char>(text[at]) & 0xc0) != 0x80 && n++ == most) // not in the middle of one
+            break;
+    return std::string(text.substr(0, at)) + (at < text.size() ? "…" : "");
+}
+
+} // namespace coursegate::fulfilment

@@ -1,0 +1,38 @@
+// What pages and API work with.
+#pragma once
+
+#include "handlers/task_queue.hpp"
+
+#include "coursegate/base/keyring.hpp"
+#include "coursegate/db/pool.hpp"
+#include "coursegate/site/inner_server.hpp"
+#include "coursegate/site/pages.hpp"
+#include "coursegate/site/visitor.hpp"
+
+#include <string>
+#include <vector>
+
+namespace coursegate::fulfilment {
+
+using site::visitor;
+
+struct context
+{
+    db::pool& db;
+    const base::keyring& keys;
+    const site::pages& pages;
+    task_queue& work;
+    std::string site_url{}; // as people reach it
+};
+
+// The tables of routes, a file for each.
+std::vector<site::inner_route> buyer_pages(const context& d);
+std::vector<site::inner_route> staff_pages(const context& d);
+std::vector<site::inner_route> task_api(const context& d);  // openapi.yaml: workers, tasks, packages
+std::vector<site::inner_route> buyer_api(const context& d); // the same for buyers' programs
+std::vector<site::inner_route> older_api(const context& d); // for workers of an older system
+
+// All that slice.json lists.
+std::vector<site::inner_route> routes(const context& d);
+
+} // namespace coursegate::fulfilment

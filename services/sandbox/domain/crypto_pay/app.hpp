@@ -1,0 +1,115 @@
+// Crypto Pay itself, as one holds it in memory: apps, their invoices, transfers and coins. Knows no HTTP and no JSON. Lives on one
+// executor; not thread safe.
+//
+// What an app does throws `refusal` with the API's name for it and then has changed nothing.
+#pragma once
+
+#include "coursegate/base/clock.hpp"
+#include "domain/settings.hpp"
+
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <optional>
+#include <span>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace coursegate::sandbox::crypto_pay {
+
+class refusal : public std::runtime_error
+{
+public:
+    refusal(int c, const std::string& name) : std::runtime_error(name), code(c) {}
+    int code; // HTTP status, too
+};
+
+struct rate
+{
+    std::string_view code;
+    std::int64_t worth; // of 100, in cents
+};
+std::span<const rate> assets();
+std::span<const rate> fiats();
+std::optional<std::int64_t> worth_of(std::span<const rate> among, std::string_view code);
+
+struct app
+{
+    std::int64_t id = 0;
+    std::string token; // "42:…"
+    std::string name;
+    std::string notice_url; // set in the bot; empty: it hears of nothing
+    bool may_transfer = true;
+    std::map<std::string, std::int64_t, std::less<>> coins; // parts of 10^-9
+};
+
+struct invoice_wish
+{
+    bool is_fiat = false;
+    std::string currency;              // an asset, or a currency of states
+    std::int64_t amount = 0;           // parts of 10^-9
+    std::vector<std::string> accepted; // assets, of a fiat invoice
+    std::string description, hidden_message, payload, button, button_url;
+    bool allows_comments = true, allows_anonymous = true;
+    std::int64_t expires_in = 0; // seconds; 0: never
+    std::string pay_page;        // the invoice's hash follows
+};
+
+struct invoice
+{
+    std::int64_t id = 0, app = 0;
+    std::string hash;
+    invoice_wish wish;
+    std::string status = "active"; // paid, expired
+    base::time_point created_at{};
+    std::optional<base::time_point> expires_at, paid_at;
+    std::string paid_asset;
+    std::int64_t paid_amount = 0, fee = 0; // of paid_asset
+    std::int64_t payer = 0;                // their Telegram id
+};
+
+struct transfer
+{
+    std::int64_t id = 0, app = 0, user = 0;
+    std::string asset, spend_id, comment;
+    std::int64_t amount = 0;
+    base::time_point completed_at{};
+};
+
+class crypto_pay_app
+{
+public:
+    static constexpr auto first_token = "42:sandbox-crypto-pay-token-known-to-all";
+
+    explicit crypto_pay_app(const base::clock& clock) : clock_(clock) {}
+    void reset(); // the first app, with 1,000 of each asset
+
+    app& add_app(std::string token, std::string name);
+    std::map<std::int64_t, app> apps;
+    app* find_app(std::string_view token);
+    const std::deque<invoice>& invoices() const { return invoices_; } // the oldest first
+    const std::deque<transfer>& transfers() const { return transfers_; }
+    invoice* find_invoice(std::int64_t id);
+    invoice* find_invoice(std::string_view hash);
+
+    invoice& open(const app& a, invoice_wish wish);
+    void remove(const app& a, std::int64_t id);
+    const transfer& send(app& from, transfer t); // id and time are given here
+
+    // False: nothing, it is paid or over.
+    bool pay(invoice& i, std::int64_t payer);
+    void expire();
+
+    std::function<void(const invoice&)> on_paid;
+
+private:
+    const base::clock& clock_;
+    std::deque<invoice> invoices_;
+    std::deque<transfer> transfers_;
+    std::int64_t last_id_ = 0;
+};
+
+} // namespace coursegate::sandbox::crypto_pay

@@ -1,0 +1,194 @@
+#include "domain/yookassa/shop.hpp"
+
+#include "domain/yookassa/refusal.hpp"
+
+#include "coursegate/base/encoding.hpp"
+
+#include <utility>
+
+namespace coursegate::sandbox::yookassa {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+// "2e5c1f07-000f-5000-8000-1a2b3c4d5e6f"
+std::string new_id()
+{
+    return base::to_hex(base::random_bytes(4)) + "-000f-5000-8000-" + base::to_hex(base::random_bytes(6));
+}
+
+} // namespace
+
+std::string_view to_string(state s)
+{
+    static constexpr std::string_view words[]{"pending", "waiting_for_capture", "succeeded", "canceled"};
+    return words[static_cast<std::size_t>(s)];
+}
+
+void yookassa_shop::reset()
+{
+    shops = {{first_shop, shop{first_shop, first_key, "", true}}};
+    payments_.clear();
+    refunds_.clear();
+    payment_places_.clear();
+    refund_places_.clear();
+    calls_.clear();
+    first_open_ = 0;
+}
+
+void yookassa_shop::tell(std::string_view event, std::string_view object) const
+{
+    if (on_news)
+        on_news(event, object);
+}
+
+payment* yookassa_shop::find_payment(std::string_view id)
+{
+    const auto at = payment_places_.find(id);
+    return at == payment_places_.end() ? nullptr : &payments_[at->second];
+}
+
+refund* yookassa_shop::find_refund(std::string_view id)
+{
+    const auto at = refund_places_.find(id);
+    return at == refund_places_.end() ? nullptr : &refunds_[at->second];
+}
+
+payment& yookassa_shop::open(const shop& s, payment_wish wish)
+{
+    payment p;
+    p.id = new_id();
+    p.shop = s.id;
+    p.amount = wish.amount;
+    p.wish = std::move(wish);
+    p.wish.pay_url += p.id;
+    p.created_at = clock_.now();
+    p.expires_at = p.created_at + 1h;
+    payment_places_.emplace(p.id, payments_.size());
+    return payments_.emplace_back(std::move(p));
+}
+
+bool yookassa_shop::pay(payment& p)
+{
+    if (p.state != state::pending)
+        return false;
+    const auto now = clock_.now();
+    p.paid_at = now;
+    if (p.wish.is_captured) {
+        p.state = state::succeeded;
+        p.captured_at = now;
+        tell("payment.succeeded", p.id);
+    }
+    else {
+        p.state = state::waiting_for_capture;
+        p.expires_at = now + std::chrono::days(7);
+        tell("payment.waiting_for_capture", p.id);
+    }
+    return true;
+}
+
+bool yookassa_shop::refuse(payment& p, std::string by, std::string reason)
+{
+    if (p.state != state::pending && p.state != state::waiting_for_capture)
+        return false;
+    p.state = state::canceled;
+    p.paid_at.reset();
+    p.canceled_by = std::move(by);
+    p.cancel_reason = std::move(reason);
+    tell("payment.canceled", p.id);
+    return true;
+}
+
+void yookassa_shop::capture(payment& p, std::int64_t amount)
+{
+    if (p.state != state::waiting_for_capture)
+        throw invalid("payment_id", "Payment is not in waiting_for_capture status");
+    if (amount < 1 || amount > p.amount)
+        throw invalid("amount", "Amount to capture is greater than the authorized one");
+    p.amount = amount;
+    p.state = state::succeeded;
+    p.captured_at = clock_.now();
+    tell("payment.succeeded", p.id);
+}
+
+void yookassa_shop::cancel(payment& p)
+{
+    if (p.state != state::waiting_for_capture)
+        throw invalid("payment_id", "Payment is not in waiting_for_capture status");
+    refuse(p, "merchant", "canceled_by_merchant");
+}
+
+refund& yookassa_shop::give_back(
+    payment& p, std::int64_t amount, std::string description, bool has_receipt, std::string by)
+{
+    if (p.state != state::succeeded)
+        throw invalid("payment_id", "Only a succeeded payment can be refunded");
+    if (p.refunded == p.amount)
+        throw invalid("payment_id", "Payment is already refunded");
+    if (amount < 1 || amount > p.amount - p.refunded)
+        throw invalid("amount", "Refund amount is greater than what is left of the payment");
+    refund r;
+    r.id = new_id();
+    r.shop = p.shop;
+    r.payment = p.id;
+    r.amount = amount;
+    r.description = std::move(description);
+    r.has_receipt = has_receipt;
+    r.made_by = std::move(by);
+    r.created_at = clock_.now();
+    r.state = state::pending;
+    p.refunded += amount;
+    refund_places_.emplace(r.id, refunds_.size());
+    auto& out = refunds_.emplace_back(std::move(r));
+    if (settings_.yookassa_refunds != "pending")
+        settle(out, settings_.yookassa_refunds == "canceled" ? "insufficient_funds" : "");
+    return out;
+}
+
+void yookassa_shop::settle(refund& r, std::string refused_for)
+{
+    if (r.state != state::pending)
+        return;
+    if (refused_for.empty()) {
+        r.state = state::succeeded;
+        tell("refund.succeeded", r.id);
+        return;
+    }
+    r.state = state::canceled;
+    r.cancel_reason = std::move(refused_for);
+    find_payment(r.payment)->refunded -= r.amount;
+}
+
+void yookassa_shop::expire()
+{
+    const auto now = clock_.now();
+    const auto has_end = [](const payment& p) {
+        return p.state == state::succeeded || p.state == state::canceled;
+    };
+    while (first_open_ < payments_.size() && has_end(payments_[first_open_]))
+        ++first_open_;
+    for (auto i = first_open_; i < payments_.size(); ++i)
+        if (auto& p = payments_[i]; !has_end(p) && p.expires_at <= now)
+            refuse(
+                p, "yoo_money", p.state == state::pending ? "expired_on_confirmation" : "expired_on_capture");
+}
+
+remembered_call* yookassa_shop::find_call(const std::string& shop, const std::string& key)
+{
+    const auto at = calls_.find({shop, key});
+    if (at == calls_.end())
+        return nullptr;
+    if (at->second.at + 24h > clock_.now())
+        return &at->second;
+    calls_.erase(at);
+    return nullptr;
+}
+
+void yookassa_shop::remember(const std::string& shop, const std::string& key, remembered_call c)
+{
+    c.at = clock_.now();
+    calls_[{shop, key}] = std::move(c);
+}
+
+} // namespace coursegate::sandbox::yookassa

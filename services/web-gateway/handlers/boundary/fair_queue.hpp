@@ -1,0 +1,49 @@
+// Who may go on, where many want to at the same moment: each caller gets as many places as any other, from however many
+// connections they ask.
+#pragma once
+
+#include "coursegate/async/task.hpp"
+#include "coursegate/async/workers.hpp"
+
+#include <chrono>
+#include <cstddef>
+#include <memory>
+#include <string>
+#include <utility>
+
+namespace coursegate::web_gateway {
+
+// Lives on one executor.
+class fair_queue
+{
+public:
+    struct limits
+    {
+        std::size_t of_one = 1;    // places of one caller
+        std::size_t at_once = 0;   // places of all callers together; 0: no limit
+        std::size_t waiting = 100; // of one caller, for a place
+        std::chrono::seconds patience{20};
+    };
+    explicit fair_queue(const limits& most);
+
+    class place // gives itself back
+    {
+    public:
+        place() = default;
+        explicit place(std::shared_ptr<void> hold) : hold_(std::move(hold)) {}
+
+    private:
+        std::shared_ptr<void> hold_;
+    };
+
+    // Waits where there is none. A free place goes to those who go first, then to the caller who has fewest and has waited
+    // longest for another. Throws async::busy when too many of this caller wait already, or patience is over.
+    async::task<place> take(std::string caller, bool goes_first = false);
+
+private:
+    struct impl;
+    struct waiter;
+    std::shared_ptr<impl> impl_;
+};
+
+} // namespace coursegate::web_gateway

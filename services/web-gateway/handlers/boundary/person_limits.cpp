@@ -1,0 +1,119 @@
+#include "handlers/boundary/person_limits.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <list>
+#include <stdexcept>
+#include <unordered_map>
+
+namespace coursegate::web_gateway {
+namespace {
+
+using clock = std::chrono::steady_clock;
+
+constexpr std::size_t most_streams = 10;
+// A page that gives way is told so by its own stream (live_pages); this is for those that are not.
+constexpr std::chrono::seconds to_say_so{1};
+
+fair_queue::limits each(
+    std::size_t of_one, std::size_t at_once, std::size_t waiting, std::chrono::seconds patience)
+{
+    fair_queue::limits out;
+    out.of_one = of_one;
+    out.at_once = at_once;
+    out.waiting = waiting;
+    out.patience = patience;
+    return out;
+}
+
+} // namespace
+
+struct person_limits::followed
+{
+    struct seat
+    {
+        seat(std::shared_ptr<followed> in, std::string whose) : all(std::move(in)), name(std::move(whose))
+        {
+            auto& others = all->seats[name];
+            const auto staying = [](const seat* s) { return s->until == clock::time_point::max(); };
+            if (static_cast<std::size_t>(std::count_if(others.begin(), others.end(), staying)) >=
+                most_streams)
+                (*std::find_if(others.begin(), others.end(), staying))->until = clock::now() + to_say_so;
+            others.push_back(this);
+        }
+        ~seat()
+        {
+            const auto at = all->seats.find(name);
+            at->second.remove(this);
+            if (at->second.empty())
+                all->seats.erase(at);
+        }
+        seat(const seat&) = delete;
+
+        bool is_over() const { return clock::now() >= until; }
+
+        std::shared_ptr<followed> all;
+        std::string name;
+        clock::time_point until = clock::time_point::max();
+    };
+
+    class writer final : public http::stream_writer
+    {
+    public:
+        writer(http::stream_writer& to, const seat& mine) : to_(to), mine_(mine) {}
+
+        async::task<bool> write(std::string_view bytes) override
+        {
+            if (mine_.is_over())
+                co_return false;
+            co_return co_await to_.write(bytes);
+        }
+        bool is_open() const override { return !mine_.is_over() && to_.is_open(); }
+
+    private:
+        http::stream_writer& to_;
+        const seat& mine_;
+    };
+
+    std::unordered_map<std::string, std::list<seat*>> seats; // of each the oldest first
+};
+
+person_limits::person_limits()
+    : looks_back(each(1, 0, 20'000, std::chrono::minutes(10))),
+      tries(each(2, 0, 2000, sign_in_pace::longest)), requests_(each(2, 0, 100, std::chrono::seconds(20))),
+      files_(each(1, 0, 10, std::chrono::minutes(10))), alone_(each(1, 2, 100, std::chrono::seconds(20))),
+      readers_({"reading", 1, 64, true}), streams_(std::make_shared<followed>())
+{}
+
+async::task<http::response> person_limits::serve(std::string person, const http::request& request, work w)
+{
+    if (person.empty())
+        co_return co_await w();
+    const auto place = co_await requests_.take(person);
+    auto out = co_await w();
+    if (!out.stream)
+        co_return out;
+    auto tell = std::move(out.stream);
+    if (out.headers.get("Content-Type").value_or("").starts_with("text/event-stream"))
+        out.stream = [all = streams_, name = person + request.path, tell = std::move(tell)](
+                         http::stream_writer& to) -> async::task<void> {
+            followed::seat mine(all, name);
+            followed::writer until_then(to, mine);
+            co_await tell(until_then);
+        };
+    else
+        out.stream = [this, person, tell = std::move(tell)](http::stream_writer& to) -> async::task<void> {
+            const auto turn = co_await files_.take(person);
+            co_await tell(to);
+        };
+    co_return out;
+}
+
+async::task<fair_queue::place> person_limits::alone(std::string person)
+{
+    if (person.empty())
+        co_return fair_queue::place();
+    co_return co_await alone_.take(std::move(person));
+}
+
+} // namespace coursegate::web_gateway

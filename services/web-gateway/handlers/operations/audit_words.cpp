@@ -1,0 +1,131 @@
+#include "handlers/operations/audit_words.hpp"
+
+#include "coursegate/texts/catalogue.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+namespace coursegate::web_gateway {
+namespace {
+
+using texts::say;
+
+// By the names that the audit log has.
+constexpr auto audit_words = std::to_array<std::pair<std::string_view, std::string_view>>({
+    {"user.create", say("The account was created")},
+    {"user.change", say("The account was changed")},
+    {"user.rotate_code", say("The code was changed")},
+    {"user.notices", say("Notices were changed")},
+    {"identity.link", say("An account elsewhere was linked")},
+    {"identity.claim", say("The student came by Stepik, and the account is theirs now")},
+    {"sign_in_link.create", say("A link that signs in was made")},
+    {"user.merge", say("Two accounts were joined")},
+    {"identity.unlink", say("An account elsewhere was unlinked")},
+    {"telegram_link.create", say("A link to the bot was made")},
+    {"user.see_site", say("Somebody of the staff looked at the site as this student")},
+    {"session.start", say("Signed in")},
+    {"session.end", say("Signed out")},
+    {"session.end_all", say("Signed out everywhere")},
+    {"video.watch", say("Watched a video")},
+    {"role.give", say("A role was given")},
+    {"role.take", say("A role was taken away")},
+    {"api_key.create", say("An API key was made")},
+    {"api_key.revoke", say("An API key was revoked")},
+    {"import.upload", say("A table of students was looked at")},
+    {"import.start", say("A table of students was imported")},
+    {"import.download", say("The result of an import was taken")},
+    {"password.set", say("A password was set")},
+    {"password.change", say("The password was changed")},
+    {"password.remove", say("The password was removed")},
+    {"second_factor.on", say("A second factor was set up")},
+    {"second_factor.codes", say("Recovery codes were made")},
+    {"second_factor.recover", say("A recovery code was used")},
+    {"second_factor.off", say("The second factor was switched off")},
+    {"second_factor.reset", say("The second factor was reset")},
+    {"second_factor.bot", say("The bot's staff commands were opened")},
+    {"grant.grant", say("Opened by hand")},
+    {"grant.revoke", say("Closed by hand")},
+    {"grant.undo", say("Taken back")},
+    {"devices.give", say("New devices were given")},
+    {"buyer.take_over", say("A buyer at Boomstream was taken over")},
+    {"user.delete", say("The account was deleted")},
+    {"user.download", say("Everything about a person was downloaded")},
+    {"course.connect", say("A course was connected")},
+    {"course.change", say("A course's settings were changed")},
+    {"course.sweep", say("How often Stepik is read was changed")},
+    {"course.first_steps", say("The first steps were put aside")},
+    {"course.download", say("Students of a course were downloaded")},
+    {"course.for_buyers", say("A course was opened to buyers, or to everybody again")},
+    {"subscription.set", say("A subscription at Boomstream was described")},
+    {"media.change", say("Videos of lessons were changed")},
+    {"media.download", say("The list of videos was downloaded")},
+    {"rule.set", say("A rule of access was changed")},
+    {"rule.remove", say("A rule of access was removed")},
+    {"sync.request", say("Stepik was asked for news")},
+    {"audit.request", say("A comparison with Boomstream was asked for")},
+    {"audit_log.download", say("The audit log was downloaded")},
+    {"boomstream.pause", say("Changes at Boomstream were paused")},
+    {"boomstream.resume", say("Changes at Boomstream go on")},
+    {"buyer.leave_alone", say("A buyer at Boomstream was left alone")},
+    {"messages.redrive", say("Messages that had failed were tried again")},
+    {"messages.drop", say("Messages that had failed were dropped")},
+    {"school.change", say("The look of the school was changed")},
+    {"broadcast.send", say("A message to students was sent")},
+    {"broadcast.stop", say("A message to students was stopped")},
+    {"guest.invite", say("A guest was invited")},
+    {"guest.remove", say("A guest was removed")},
+    {"guest.decline", say("A guest declined")},
+    {"webhook.create", say("A webhook was created")},
+    {"webhook.change", say("A webhook was changed")},
+    {"webhook.delete", say("A webhook was deleted")},
+    {"webhook.off", say("A webhook was switched off")},
+    {"webhook.secret", say("A webhook got a new secret")},
+    {"webhook.test", say("A webhook was tried out")},
+    {"webhook.resend", say("A webhook's messages were sent again")},
+    {"product.create", say("A product was created")},
+    {"product.change", say("A product was changed")},
+    {"code.create", say("A discount code was created")},
+    {"code.change", say("A discount code was changed")},
+    {"seller.create", say("A seller was added")},
+    {"seller.change", say("A seller was changed")},
+    {"order.give", say("A product was given")},
+    {"order.cancel", say("An order was cancelled")},
+    {"order.refund", say("Money was paid back")},
+    {"refund.again", say("A refund was tried again")},
+    {"refund.by_hand", say("Money was paid back by hand")},
+    {"payment.confirm", say("A payment was confirmed by hand")},
+    {"payment_account.save", say("An account for payments was saved")},
+    {"payment_account.switch", say("An account for payments was switched on or off")},
+    {"payment_account.compare", say("Payments were compared with the bank")},
+    {"difference.settle", say("A difference in payments was settled")},
+    {"dispute.open", say("A buyer disputed a payment")},
+    {"dispute.win", say("A disputed payment was kept")},
+    {"dispute.lose", say("A disputed payment was lost")},
+    {"package.create", say("A package of work was created")},
+    {"package.change", say("A package of work was changed")},
+    {"task.cancel", say("A task was cancelled")},
+    {"task.send_back", say("A task was given back")},
+    {"task.refuse_result", say("The result of a task was refused")},
+});
+
+} // namespace
+
+std::string deed_in_words(const page_words& words, const std::string& what)
+{
+    const auto known =
+        std::find_if(audit_words.begin(), audit_words.end(), [&](const auto& d) { return d.first == what; });
+    return known == audit_words.end() ? what : words.text(known->second);
+}
+
+std::string reason_in_words(const page_words& words, const std::string& why)
+{
+    constexpr std::string_view of_import = "import of ";
+    if (!why.starts_with(of_import))
+        return why;
+    const auto file = why.substr(of_import.size());
+    return file.empty() ? words.text(say("import of a pasted table"))
+                        : words.text(say("import of {file}"), {{"file", file}});
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,123 @@
+#include "handlers/sign_in/methods_to_keep.hpp"
+
+#include "domain/proof.hpp"
+#include "domain/user.hpp"
+#include "handlers/boundary/more_proof.hpp"
+#include "handlers/sign_in/own_passwords.hpp"
+#include "handlers/sign_in/sign_in.hpp"
+#include "storage/sessions.hpp"
+
+#include "coursegate/site/page_form.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace coursegate::web_gateway {
+namespace {
+
+// "telegram" for all that Telegram's word has opened.
+std::string way_of(std::string_view signed_in_by)
+{
+    return std::string(is_telegrams_word(signed_in_by) ? "telegram" : signed_in_by);
+}
+
+async::task<http::response> show(gateway& g, const visitor& who, std::string error, int status = 200)
+{
+    std::vector<sign_in_method> ways;
+    std::size_t sessions = 0;
+    auto look = [&](db::transaction& tx) {
+        ways = sign_in_methods(tx, who.user_id);
+        sessions = sessions_of(tx, who.user_id).size();
+    };
+    co_await g.db.transact(look);
+    const page_words words(g.pages, who);
+    nlohmann::json data;
+    data["held"] = listed_ways(words, ways, who.shown.signed_in_by);
+    data["error"] = std::move(error);
+    data["sessions"] = words.plural(say("You are signed in on {n} device, this one included. That ends."),
+        say("You are signed in on {n} devices, this one included. That ends, in Telegram, too."),
+        static_cast<std::int64_t>(sessions));
+    co_return g.pages.show("sign_out_everywhere", data, words.seen_by, status);
+}
+
+// Nobody locks themselves out: where nothing else is left, the way by which they have just come stays. False: that was
+// a link, and nothing would open the account any more.
+bool keep_one(
+    const std::vector<sign_in_method>& ways, std::set<std::string>& kept, const visitor& who, bool mails)
+{
+    const auto opens = [](const sign_in_method& w) { return !w.is_key(); };
+    const auto is_kept = [&](const sign_in_method& w) { return opens(w) && kept.contains(w.name); };
+    const bool had_one = std::any_of(ways.begin(), ways.end(), opens);
+    if (!had_one || (mails && !is_nobodys(who.email)) || std::any_of(ways.begin(), ways.end(), is_kept))
+        return true;
+    kept.insert(way_of(who.shown.signed_in_by));
+    return std::any_of(ways.begin(), ways.end(), is_kept);
+}
+
+} // namespace
+
+nlohmann::json listed_ways(
+    const page_words& words, const std::vector<sign_in_method>& ways, std::string_view came_by)
+{
+    nlohmann::json out;
+    if (ways.empty())
+        return out;
+    out["ways"] = nlohmann::json::array();
+    for (const auto& w : ways) {
+        nlohmann::json one;
+        one["name"] = w.name;
+        one["title"] = w.is_key()        ? words.text(say("API key {name}"), {{"name", w.title}})
+                       : w.title.empty() ? words.text(say("Password"))
+                                         : w.title;
+        one["shown"] = w.shown;
+        one["since"] =
+            w.since ? words.text(say("since {when}"), {{"when", words.moment(*w.since)}}) : std::string();
+        one["used"] = w.last_used ? words.text(say("last used {when}"), {{"when", words.ago(*w.last_used)}})
+                                  : words.text(say("never used"));
+        one["ticked"] = !w.is_new || w.name == way_of(came_by);
+        one["is_new"] = w.is_new;
+        out["ways"].push_back(std::move(one));
+    }
+    return out;
+}
+
+std::set<std::string> kept_ways_in(form& f)
+{
+    const auto ticked = f.ticked("keep-");
+    return {ticked.begin(), ticked.end()};
+}
+
+async::task<http::response> sign_out_everywhere_page(gateway& g, http::request&, const visitor& who)
+{
+    require_fresh_sign_in(who);
+    co_return co_await show(g, who, "");
+}
+
+// A crash before COMMIT leaves everything as it was, and the person does it again; after it all is over, whatever the
+// browser still keeps.
+async::task<http::response> end_all_sessions_form(gateway& g, http::request& request, const visitor& who)
+{
+    require_fresh_sign_in(who);
+    auto f = sent_form(request);
+    const auto wish = kept_ways_in(f);
+    f.finish();
+    const auto by = who.acting(request);
+    auto body = [&](db::transaction& tx) {
+        auto kept = wish;
+        if (!keep_one(sign_in_methods(tx, who.user_id), kept, who, g.passwords.mails()))
+            return false;
+        end_ways_but(tx, by, who.user_id, kept);
+        end_all_sessions(tx, by, who.user_id);
+        return true;
+    };
+    const bool done = co_await g.db.transact(body);
+    if (!done) {
+        auto why = g.pages.text(
+            who.language, say("Keep at least one way to sign in: nothing else would let you in."));
+        co_return co_await show(g, who, std::move(why), 422);
+    }
+    co_return signed_out();
+}
+
+} // namespace coursegate::web_gateway

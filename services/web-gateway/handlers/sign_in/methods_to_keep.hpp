@@ -1,0 +1,29 @@
+// The list of ways in on a page (templates/ways_held.part.html), each with a tick: what is not ticked ends.
+#pragma once
+
+#include "domain/names.hpp"
+#include "handlers/boundary/visitor.hpp"
+#include "storage/sign_in_methods.hpp"
+
+#include "coursegate/site/form.hpp"
+#include "coursegate/site/page_words.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <set>
+#include <string>
+#include <string_view>
+
+namespace coursegate::web_gateway {
+
+// Null where there is none. Ticked by itself is what has been there for a day, and the way by which the person has just come.
+nlohmann::json listed_ways(
+    const page_words& words, const std::vector<sign_in_method>& ways, std::string_view came_by);
+
+std::set<std::string> kept_ways_in(form& f);
+
+// /profile/sessions/end-all: signing out everywhere.
+async::task<http::response> sign_out_everywhere_page(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> end_all_sessions_form(gateway& g, http::request& request, const visitor& who);
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,114 @@
+// Accounts are linked to the learners whom stepik-sync has found by their e-mail, and nothing that is linked changes.
+#include "storage/stepik_matches.hpp"
+
+#include "coursegate/db/transaction.hpp"
+#include "coursegate/testkit/database.hpp"
+
+#include <catch2/catch.hpp>
+
+using namespace coursegate;
+using namespace coursegate::web_gateway;
+
+namespace {
+
+constexpr const char* ann = "00000000-0000-0000-0000-00000000000a";
+constexpr const char* author = "00000000-0000-0000-0000-0000000000aa";
+
+struct roster : testkit::database
+{
+    roster()
+    {
+        sql("insert into accounts.users (id, email) values ('" + std::string(ann) + "', 'ann@example.org')");
+    }
+
+    std::string find(
+        std::int64_t stepik_user_id, base::time_point as_of = base::now() + std::chrono::seconds(1))
+    {
+        sql("insert into learning.email_lookups (user_id, course_id, account_as_of, looked_up_at, outcome,"
+            " stepik_user_id) values ('" +
+            std::string(ann) + "', 5, now(), now(), 'found', " + std::to_string(stepik_user_id) +
+            ") on conflict (user_id, course_id) do update set stepik_user_id = excluded.stepik_user_id");
+        return hear(stepik_user_id, as_of);
+    }
+    std::string hear(std::int64_t stepik_user_id, base::time_point as_of)
+    {
+        events::stepik_account_found e;
+        e.user_id = base::parse_uuid(ann).value();
+        e.course_id = 5;
+        e.stepik_user_id = stepik_user_id;
+        e.account_as_of = as_of;
+        return owner().transact([&](db::transaction& tx) {
+            tx.exec_script("set local search_path = accounts, catalog");
+            return take_find(tx, e);
+        });
+    }
+    std::string linked_to()
+    {
+        return one("select stepik_user_id from accounts.users where email = 'ann@example.org'");
+    }
+};
+
+} // namespace
+
+TEST_CASE_METHOD(
+    roster, "whom Stepik knows by the account's e-mail is linked, once, and everybody hears of it")
+{
+    CHECK(find(900) == "linked");
+    CHECK(linked_to() == "900");
+    CHECK(one("select who || ' ' || why from accounts.audit_log") ==
+          "stepik-sync found by e-mail among the learners of course 5");
+    CHECK(one("select count(*) from accounts.outbox where type = 'account_linked'") == "1");
+    CHECK(find(900).empty()); // the message again
+    CHECK(find(901).empty()); // another course knows somebody else by it
+    CHECK(linked_to() == "900");
+    CHECK(one("select outcome || ' ' || stepik_user_id from accounts.stepik_finds") == "linked 900");
+}
+
+TEST_CASE_METHOD(roster, "an event alone links nobody: stepik-sync has written down whom it found")
+{
+    const auto soon = base::now() + std::chrono::seconds(1);
+    CHECK(hear(900, soon) == "unwritten");
+    CHECK(find(901) == "linked");
+    sql("update accounts.users set stepik_user_id = null");
+    CHECK(hear(900, soon + std::chrono::hours(1)) == "unwritten");
+    CHECK(linked_to() == "(none)");
+}
+
+TEST_CASE_METHOD(roster, "what is linked, changed or not ours to link stays as it is, and is noted")
+{
+    SECTION("the Stepik account belongs to somebody else here")
+    {
+        sql("insert into accounts.users (id, email, stepik_user_id) values (gen_random_uuid(), 'b@example.org', 900)");
+        CHECK(find(900) == "somebody_elses");
+        CHECK(one("select outcome from accounts.stepik_finds") == "somebody_elses");
+    }
+    SECTION("the account has changed since its e-mail was read")
+    {
+        CHECK(find(900, base::now() - std::chrono::hours(1)).empty());
+    }
+    SECTION("its e-mail is the end of another's")
+    {
+        sql("insert into accounts.users (id, email) values (gen_random_uuid(), 'JoAnn@example.org')");
+        CHECK(find(900) == "unclear");
+    }
+    SECTION("an author's account, and a student of another author's, too")
+    {
+        sql(std::string("insert into accounts.users (id, email) values ('") + author +
+            "', 'author@example.com');"
+            "insert into accounts.user_roles (user_id, role, course_id) values ('" +
+            author +
+            "', 'author', 5);"
+            "update accounts.users set created_by = 'user/" +
+            author +
+            "' where email = 'ann@example.org';"
+            "insert into learning.enrolments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep,"
+            " found_by) values (6, 900, now(), now(), true, gen_random_uuid())");
+        CHECK(find(900) == "others_student");
+    }
+    SECTION("somebody of the staff")
+    {
+        sql(std::string("insert into accounts.user_roles (user_id, role) values ('") + ann + "', 'support')");
+        CHECK(find(900).empty());
+    }
+    CHECK(linked_to() == "(none)");
+}
