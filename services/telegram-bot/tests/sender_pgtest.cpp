@@ -196,12 +196,14 @@ TEST_CASE("what waited in the evening does not go out in the night")
     tell(p, {late, other});
     p.sql("update telegram.messages set quiet_from = now() - interval '1 minute',"
           " quiet_until = now() + interval '8 seconds' where key = 'late'");
-    const auto began = std::chrono::steady_clock::now();
     send_all(p);
-    CHECK(std::chrono::steady_clock::now() - began > 6s);
     CHECK(p.heard(ann) == texts_heard{"late"});
-    CHECK(p.one("select (done_at < now() - interval '5 seconds')::text from telegram.messages"
-                " where key = 'other'") == "true");
+    // By the database's clock alone, which may be set forward meanwhile.
+    CHECK(
+        p.one(
+            "select late.done_at >= late.quiet_until and other.not_before < late.quiet_until - interval '8 s'"
+            " from telegram.messages late, telegram.messages other"
+            " where late.key = 'late' and other.key = 'other'") == "t");
 }
 
 TEST_CASE("of several changes of a message the last one is made, and one that is gone is sent anew")
