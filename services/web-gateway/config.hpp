@@ -1,8 +1,8 @@
 // What the daemon reads from the environment beside what all do.
 #pragma once
 
+#include "domain/boundary/daemon_token.hpp"
 #include "domain/course.hpp"
-#include "domain/daemon_token.hpp"
 #include "handlers/sign_in/providers.hpp"
 
 #include "coursegate/mail/mail.hpp"

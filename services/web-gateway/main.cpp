@@ -1,7 +1,7 @@
 // web-gateway: the site, the JSON API for authors and tools, the slices `accounts` and `catalog`, and the
 // event log. Wiring only.
 #include "config.hpp"
-#include "domain/rate_limiter.hpp"
+#include "domain/boundary/rate_limiter.hpp"
 #include "handlers/boundary/person_limits.hpp"
 #include "handlers/boundary/session_batch.hpp"
 #include "handlers/boundary/site.hpp"
@@ -24,8 +24,8 @@
 #include "handlers/student/page_news.hpp"
 #include "purge.hpp"
 #include "routes.hpp"
-#include "storage/api_keys.hpp"
-#include "storage/catalog.hpp"
+#include "storage/accounts/api_keys.hpp"
+#include "storage/catalog/catalog.hpp"
 
 #include "coursegate/courses/trail.hpp"
 #include "coursegate/db/listener.hpp"

@@ -1,6 +1,6 @@
 #include "target.hpp"
 
-#include "domain/session.hpp"
+#include "domain/sign_in/session.hpp"
 
 using namespace coursegate::web_gateway;
 

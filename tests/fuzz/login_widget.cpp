@@ -1,4 +1,4 @@
-#include "domain/telegram_widget.hpp"
+#include "domain/sign_in/telegram_widget.hpp"
 
 #include "target.hpp"
 

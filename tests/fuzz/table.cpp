@@ -6,7 +6,7 @@
 
 #include "target.hpp"
 
-#include "domain/student_table.hpp"
+#include "domain/people/student_table.hpp"
 
 #include <algorithm>
 

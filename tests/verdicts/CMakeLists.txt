@@ -3,7 +3,7 @@
 set(grants ${CMAKE_SOURCE_DIR}/services/boomstream-grant)
 set(gateway ${CMAKE_SOURCE_DIR}/services/web-gateway)
 add_executable(verdicts_test verdicts_test.cpp ${grants}/domain/reconcile.cpp ${grants}/domain/plan_buyers.cpp
-    ${grants}/domain/wishes.cpp ${grants}/domain/types.cpp ${grants}/domain/moscow_time.cpp ${gateway}/domain/gains.cpp)
+    ${grants}/domain/wishes.cpp ${grants}/domain/types.cpp ${grants}/domain/moscow_time.cpp ${gateway}/domain/catalog/gains.cpp)
 target_include_directories(verdicts_test PRIVATE ${grants} ${gateway})
 target_link_libraries(verdicts_test PRIVATE coursegate_courses coursegate_testkit rapidcheck)
 add_test(NAME verdicts_test COMMAND verdicts_test WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})

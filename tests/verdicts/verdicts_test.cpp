@@ -3,7 +3,7 @@
 // agree on every lesson; and whenever Boomstream has caught up, it has open exactly what the page says is open.
 #include "boomstream_at_once.hpp"
 #include "coursegate/courses/view.hpp"
-#include "domain/gains.hpp"
+#include "domain/catalog/gains.hpp"
 #include "domain/moscow_time.hpp"
 
 #include <catch2/catch.hpp>

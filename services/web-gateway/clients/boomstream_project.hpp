@@ -2,7 +2,7 @@
 // opening and closing is boomstream-grant's.
 #pragma once
 
-#include "domain/course_check.hpp"
+#include "domain/catalog/course_check.hpp"
 
 #include "coursegate/async/task.hpp"
 #include "coursegate/base/secret.hpp"

@@ -1,7 +1,7 @@
 // Reading an id_token (a JWT, RFC 7519) and the keys it is signed with (a JWK set, RFC 7517), with OpenSSL.
 #pragma once
 
-#include "domain/oidc.hpp"
+#include "domain/sign_in/oidc.hpp"
 
 #include "coursegate/base/result.hpp"
 

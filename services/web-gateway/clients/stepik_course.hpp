@@ -2,7 +2,7 @@
 // Nothing is kept: reading the course for good is stepik-sync's.
 #pragma once
 
-#include "domain/course_check.hpp"
+#include "domain/catalog/course_check.hpp"
 
 #include "coursegate/async/task.hpp"
 #include "coursegate/base/secret.hpp"

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "clients/id_token.hpp"
-#include "domain/stepik_account.hpp"
+#include "domain/sign_in/stepik_account.hpp"
 
 #include "coursegate/async/task.hpp"
 #include "coursegate/base/secret.hpp"

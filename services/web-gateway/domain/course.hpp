@@ -44,7 +44,7 @@ struct course_settings
     std::int64_t closes_earlier_for =
         0; // so many people lose access earlier by it, as its author has been told
     std::optional<std::optional<int>> sweep_seconds{};
-    std::optional<std::string> contact{}; // as domain/contact.hpp has it
+    std::optional<std::string> contact{}; // as domain/catalog/contact.hpp has it
 };
 
 inline constexpr std::array<std::string_view, 6> rule_names{

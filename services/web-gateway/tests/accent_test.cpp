@@ -1,4 +1,4 @@
-#include "domain/accent.hpp"
+#include "domain/operations/accent.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -3,8 +3,8 @@
 #include "classroom.hpp"
 #include "sse_client.hpp"
 
-#include "domain/api_scope.hpp"
-#include "storage/api_keys.hpp"
+#include "domain/boundary/api_scope.hpp"
+#include "storage/accounts/api_keys.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/uuid.hpp"

@@ -3,7 +3,7 @@
 
 #include "browser.hpp"
 
-#include "domain/api_scope.hpp"
+#include "domain/boundary/api_scope.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/uuid.hpp"

@@ -1,4 +1,4 @@
-#include "domain/contact.hpp"
+#include "domain/catalog/contact.hpp"
 #include "domain/refused.hpp"
 
 #include <catch2/catch.hpp>

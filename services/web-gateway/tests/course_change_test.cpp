@@ -1,8 +1,8 @@
 // What the pages of a course decide without a database: tables as people paste them, faults of keys, and what
 // rules open.
-#include "domain/course_check.hpp"
-#include "domain/gains.hpp"
-#include "domain/media_table.hpp"
+#include "domain/catalog/course_check.hpp"
+#include "domain/catalog/gains.hpp"
+#include "domain/catalog/media_table.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -1,7 +1,7 @@
 // The end of a course's access, and who is in the course: on pages, in the API, and before an author changes it.
 #include "classroom.hpp"
 
-#include "storage/catalog.hpp"
+#include "storage/catalog/catalog.hpp"
 
 using namespace coursegate;
 using namespace coursegate::web_gateway;

@@ -1,4 +1,4 @@
-#include "domain/feed_position.hpp"
+#include "domain/event_log/feed_position.hpp"
 
 #include <catch2/catch.hpp>
 

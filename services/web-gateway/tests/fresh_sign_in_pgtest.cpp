@@ -3,7 +3,7 @@
 #include "classroom.hpp"
 
 #include "handlers/sign_in/letters.hpp"
-#include "storage/way_in_notices.hpp"
+#include "storage/accounts/way_in_notices.hpp"
 
 #include "coursegate/db/pool.hpp"
 

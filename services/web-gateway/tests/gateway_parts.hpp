@@ -2,7 +2,7 @@
 // nobody answers elsewhere.
 #pragma once
 
-#include "domain/rate_limiter.hpp"
+#include "domain/boundary/rate_limiter.hpp"
 #include "handlers/boundary/person_limits.hpp"
 #include "handlers/boundary/session_batch.hpp"
 #include "handlers/catalog/course_checks.hpp"

@@ -1,9 +1,9 @@
 // What somebody else's word must look like before it is believed: OpenID Connect and the Telegram widget.
 #include "clients/id_token.hpp"
 #include "clients/oidc.hpp"
-#include "domain/oidc.hpp"
 #include "domain/refused.hpp"
-#include "domain/telegram_widget.hpp"
+#include "domain/sign_in/oidc.hpp"
+#include "domain/sign_in/telegram_widget.hpp"
 #include "token_signer.hpp"
 
 #include "coursegate/base/encoding.hpp"

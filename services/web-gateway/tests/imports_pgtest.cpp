@@ -1,7 +1,7 @@
 // Students as a table, from the upload to the last account.
 #include "classroom.hpp"
 
-#include "storage/imports.hpp"
+#include "storage/people/imports.hpp"
 
 #include "coursegate/async/gate.hpp"
 #include "coursegate/db/pool.hpp"

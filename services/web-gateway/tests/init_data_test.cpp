@@ -1,4 +1,4 @@
-#include "domain/init_data.hpp"
+#include "domain/sign_in/init_data.hpp"
 
 #include "domain/refused.hpp"
 

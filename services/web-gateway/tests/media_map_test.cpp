@@ -1,4 +1,4 @@
-#include "domain/media_map.hpp"
+#include "domain/catalog/media_map.hpp"
 
 #include <catch2/catch.hpp>
 

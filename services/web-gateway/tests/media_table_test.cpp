@@ -1,6 +1,6 @@
 // Tables of videos as authors have them, understood; and videos offered to lessons by their titles.
-#include "domain/media_choice.hpp"
-#include "domain/media_table.hpp"
+#include "domain/catalog/media_choice.hpp"
+#include "domain/catalog/media_table.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -2,10 +2,10 @@
 // and another e-mail.
 #include "classroom.hpp"
 
-#include "domain/sign_in.hpp"
+#include "domain/sign_in/sign_in.hpp"
 #include "handlers/sign_in/own_passwords.hpp"
 #include "handlers/sign_in/providers.hpp"
-#include "storage/passwords.hpp"
+#include "storage/accounts/passwords.hpp"
 
 #include "coursegate/async/gate.hpp"
 #include "coursegate/db/pool.hpp"

@@ -1,5 +1,5 @@
 // What is missing before somebody may go on.
-#include "domain/proof.hpp"
+#include "domain/sign_in/proof.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -1,5 +1,5 @@
+#include "domain/catalog/rules.hpp"
 #include "domain/refused.hpp"
-#include "domain/rules.hpp"
 
 #include <catch2/catch.hpp>
 

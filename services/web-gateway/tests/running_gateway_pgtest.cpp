@@ -7,8 +7,8 @@
 #include "handlers/sign_in/letters.hpp"
 #include "handlers/student/page_news.hpp"
 #include "routes.hpp"
-#include "storage/feed.hpp"
-#include "storage/letters.hpp"
+#include "storage/accounts/letters.hpp"
+#include "storage/event_log/feed.hpp"
 
 #include "coursegate/async/gate.hpp"
 #include "coursegate/base/encoding.hpp"

@@ -1,4 +1,4 @@
-#include "domain/sign_in_pace.hpp"
+#include "domain/sign_in/sign_in_pace.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -1,7 +1,7 @@
-#include "domain/given_role.hpp"
+#include "domain/people/given_role.hpp"
 #include "domain/refused.hpp"
-#include "domain/session.hpp"
-#include "domain/sign_in.hpp"
+#include "domain/sign_in/session.hpp"
+#include "domain/sign_in/sign_in.hpp"
 
 #include <catch2/catch.hpp>
 

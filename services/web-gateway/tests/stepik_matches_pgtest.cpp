@@ -1,5 +1,5 @@
 // Accounts are linked to the learners whom stepik-sync has found by their e-mail, and nothing that is linked changes.
-#include "storage/stepik_matches.hpp"
+#include "storage/people/stepik_matches.hpp"
 
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/testkit/database.hpp"

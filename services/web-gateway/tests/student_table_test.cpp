@@ -1,7 +1,7 @@
 // Tables that people upload: the form that carries them, their cells, and what each row says.
+#include "domain/people/student_columns.hpp"
+#include "domain/people/student_table.hpp"
 #include "domain/refused.hpp"
-#include "domain/student_columns.hpp"
-#include "domain/student_table.hpp"
 
 #include "coursegate/site/multipart.hpp"
 #include "coursegate/texts/catalogue.hpp"

@@ -1,7 +1,7 @@
 // Coming in by Telegram's word, by its widget, and by links of the bot.
 #include "elsewhere.hpp"
 
-#include "domain/telegram_widget.hpp"
+#include "domain/sign_in/telegram_widget.hpp"
 #include "purge.hpp"
 
 #include "coursegate/base/encoding.hpp"

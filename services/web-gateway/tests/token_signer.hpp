@@ -1,7 +1,7 @@
 // A provider's key pair in a test: its JWK, and tokens signed with it.
 #pragma once
 
-#include "domain/oidc.hpp"
+#include "domain/sign_in/oidc.hpp"
 
 #include <nlohmann/json.hpp>
 #include <openssl/bn.h>

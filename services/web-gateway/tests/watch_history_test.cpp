@@ -1,4 +1,4 @@
-#include "domain/watch_history.hpp"
+#include "domain/student/watch_history.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -1,7 +1,7 @@
 #include "handlers/boundary/api_caller.hpp"
 
 #include "domain/refused.hpp"
-#include "storage/users.hpp"
+#include "storage/accounts/users.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/answers.hpp"

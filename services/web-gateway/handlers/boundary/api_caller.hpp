@@ -2,10 +2,10 @@
 // for a person. Told apart once, for all routes, with how often a key may call.
 #pragma once
 
-#include "domain/rate_limiter.hpp"
+#include "domain/boundary/rate_limiter.hpp"
 #include "domain/refused.hpp"
 #include "handlers/boundary/gateway.hpp"
-#include "storage/api_keys.hpp"
+#include "storage/accounts/api_keys.hpp"
 
 #include "coursegate/http/server.hpp"
 

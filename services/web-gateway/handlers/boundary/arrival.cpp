@@ -1,6 +1,6 @@
 #include "handlers/boundary/arrival.hpp"
 
-#include "domain/session.hpp"
+#include "domain/sign_in/session.hpp"
 #include "handlers/boundary/browser_settings.hpp"
 #include "handlers/boundary/session_batch.hpp"
 

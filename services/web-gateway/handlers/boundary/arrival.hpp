@@ -2,7 +2,7 @@
 #pragma once
 
 #include "handlers/boundary/visitor.hpp"
-#include "storage/sessions.hpp"
+#include "storage/accounts/sessions.hpp"
 
 #include <optional>
 #include <string>

@@ -2,7 +2,7 @@
 // said while the database is away, and how a write is made exactly once.
 #pragma once
 
-#include "domain/api_scope.hpp"
+#include "domain/boundary/api_scope.hpp"
 #include "domain/staff.hpp"
 #include "handlers/boundary/gateway.hpp"
 #include "handlers/boundary/route_use.hpp"

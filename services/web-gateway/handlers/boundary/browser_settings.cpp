@@ -1,7 +1,7 @@
 #include "handlers/boundary/browser_settings.hpp"
 
 #include "domain/names.hpp"
-#include "domain/session.hpp"
+#include "domain/sign_in/session.hpp"
 
 #include "coursegate/site/zones.hpp"
 

@@ -1,8 +1,8 @@
 // What the routes work with: made once in main, passed to every use.
 #pragma once
 
+#include "domain/boundary/daemon_token.hpp"
 #include "domain/course.hpp"
-#include "domain/daemon_token.hpp"
 #include "domain/names.hpp"
 #include "handlers/boundary/site_addresses.hpp"
 

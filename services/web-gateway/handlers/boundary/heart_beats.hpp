@@ -2,7 +2,7 @@
 // transaction.
 #pragma once
 
-#include "storage/watching.hpp"
+#include "storage/student/watching.hpp"
 
 #include "coursegate/async/batcher.hpp"
 #include "coursegate/db/pool.hpp"

@@ -3,7 +3,7 @@
 // because every page that hears it asks for its part again.
 #pragma once
 
-#include "storage/live_pages.hpp"
+#include "storage/student/live_pages.hpp"
 
 #include "coursegate/async/batcher.hpp"
 #include "coursegate/async/signal.hpp"

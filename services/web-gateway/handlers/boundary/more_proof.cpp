@@ -1,6 +1,6 @@
 #include "handlers/boundary/more_proof.hpp"
 
-#include "domain/session.hpp"
+#include "domain/sign_in/session.hpp"
 #include "handlers/boundary/arrival.hpp"
 
 #include "coursegate/base/encoding.hpp"

@@ -2,8 +2,8 @@
 // they sent comes along, sealed, in a cookie of their own browser.
 #pragma once
 
-#include "domain/proof.hpp"
 #include "domain/refused.hpp"
+#include "domain/sign_in/proof.hpp"
 #include "handlers/boundary/visitor.hpp"
 
 #include <string>

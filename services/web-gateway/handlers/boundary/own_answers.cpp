@@ -1,7 +1,7 @@
 #include "handlers/boundary/own_answers.hpp"
 
-#include "domain/proof.hpp"
 #include "domain/refused.hpp"
+#include "domain/sign_in/proof.hpp"
 #include "handlers/boundary/api_caller.hpp"
 #include "handlers/boundary/arrival.hpp"
 #include "handlers/boundary/person_limits.hpp"

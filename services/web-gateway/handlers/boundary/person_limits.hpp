@@ -2,7 +2,7 @@
 // connections take the place, the database or the processor of all others. Of this process alone.
 #pragma once
 
-#include "domain/sign_in_pace.hpp"
+#include "domain/sign_in/sign_in_pace.hpp"
 #include "handlers/boundary/fair_queue.hpp"
 
 #include "coursegate/async/workers.hpp"

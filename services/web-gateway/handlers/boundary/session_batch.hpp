@@ -4,7 +4,7 @@
 
 #include "handlers/boundary/heart_beats.hpp"
 #include "handlers/boundary/live_pages.hpp"
-#include "storage/sessions.hpp"
+#include "storage/accounts/sessions.hpp"
 
 #include "coursegate/async/batcher.hpp"
 #include "coursegate/courses/view.hpp"

@@ -1,9 +1,9 @@
 // How our types look in JSON answers.
 #pragma once
 
+#include "domain/catalog/media_map.hpp"
 #include "domain/course.hpp"
-#include "domain/given_role.hpp"
-#include "domain/media_map.hpp"
+#include "domain/people/given_role.hpp"
 #include "domain/user.hpp"
 #include "storage/access.hpp"
 #include "storage/learning.hpp"

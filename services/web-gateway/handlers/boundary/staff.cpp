@@ -1,7 +1,7 @@
 #include "handlers/boundary/staff.hpp"
 
 #include "storage/audit_log.hpp"
-#include "storage/catalog.hpp"
+#include "storage/catalog/catalog.hpp"
 
 #include "coursegate/site/pages.hpp"
 #include "coursegate/site/role.hpp"

@@ -1,14 +1,14 @@
 #include "handlers/boundary/visitor.hpp"
 
 #include "domain/refused.hpp"
-#include "domain/session.hpp"
+#include "domain/sign_in/session.hpp"
 #include "domain/user.hpp"
 #include "handlers/boundary/arrival.hpp"
 #include "handlers/boundary/more_proof.hpp"
 #include "handlers/boundary/person_limits.hpp"
 #include "handlers/boundary/sign_in_log.hpp"
+#include "storage/accounts/sessions.hpp"
 #include "storage/audit_log.hpp"
-#include "storage/sessions.hpp"
 
 #include "coursegate/async/workers.hpp"
 #include "coursegate/base/encoding.hpp"

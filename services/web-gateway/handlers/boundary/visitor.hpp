@@ -25,7 +25,7 @@ using page_use = route_use<gateway&, http::request&, const visitor&>;
 http::handler for_visitor(gateway& g, page_use u);
 
 // The same for people who have one of `roles`; 403 page for others. Who lacks a second factor for it
-// (domain/proof) is led there and back.
+// (domain/sign_in/proof) is led there and back.
 http::handler for_roles(gateway& g, std::vector<std::string_view> roles, page_use u);
 
 // For strangers, too, who are a visitor without an id. So is whoever sends a form without the csrf field of their session.

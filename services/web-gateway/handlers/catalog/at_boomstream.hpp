@@ -1,7 +1,7 @@
 // What Boomstream says of a course's videos, for the pages about them.
 #pragma once
 
-#include "domain/media_choice.hpp"
+#include "domain/catalog/media_choice.hpp"
 #include "handlers/catalog/course_checks.hpp"
 #include "handlers/catalog/media_view.hpp"
 

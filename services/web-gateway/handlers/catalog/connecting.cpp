@@ -1,11 +1,11 @@
 #include "handlers/catalog/connecting.hpp"
 
-#include "domain/rules.hpp"
+#include "domain/catalog/rules.hpp"
 #include "handlers/boundary/staff.hpp"
 #include "handlers/catalog/course_pages.hpp"
-#include "storage/catalog.hpp"
+#include "storage/catalog/catalog.hpp"
+#include "storage/catalog/media.hpp"
 #include "storage/learning.hpp"
-#include "storage/media.hpp"
 
 #include "coursegate/courses/trail.hpp"
 #include "coursegate/site/input.hpp"

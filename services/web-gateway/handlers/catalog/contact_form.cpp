@@ -1,10 +1,10 @@
 #include "handlers/catalog/contact_form.hpp"
 
-#include "domain/contact.hpp"
+#include "domain/catalog/contact.hpp"
 #include "domain/refused.hpp"
 #include "handlers/boundary/staff.hpp"
 #include "handlers/catalog/course_pages.hpp"
-#include "storage/catalog.hpp"
+#include "storage/catalog/catalog.hpp"
 
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_words.hpp"

@@ -3,7 +3,7 @@
 
 #include "clients/boomstream_project.hpp"
 #include "clients/stepik_course.hpp"
-#include "domain/course_check.hpp"
+#include "domain/catalog/course_check.hpp"
 
 #include <functional>
 #include <map>

@@ -1,5 +1,5 @@
 // /admin/courses: the courses somebody may see, and one course with what Stepik and Boomstream say of it. Writes go through
-// storage/catalog, as those of /v1 do.
+// storage/catalog/catalog, as those of /v1 do.
 #pragma once
 
 #include "handlers/boundary/visitor.hpp"

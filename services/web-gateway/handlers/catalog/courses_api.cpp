@@ -1,13 +1,13 @@
 #include "handlers/catalog/courses_api.hpp"
 
-#include "domain/contact.hpp"
+#include "domain/catalog/contact.hpp"
+#include "domain/catalog/rules.hpp"
 #include "domain/refused.hpp"
-#include "domain/rules.hpp"
 #include "handlers/boundary/shapes.hpp"
 #include "handlers/catalog/connecting.hpp"
 #include "handlers/catalog/course_pages.hpp"
-#include "storage/catalog.hpp"
-#include "storage/media.hpp"
+#include "storage/catalog/catalog.hpp"
+#include "storage/catalog/media.hpp"
 
 #include "coursegate/courses/syllabus.hpp"
 #include "coursegate/site/input.hpp"

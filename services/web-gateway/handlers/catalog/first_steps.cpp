@@ -1,6 +1,6 @@
 #include "handlers/catalog/first_steps.hpp"
 
-#include "storage/catalog.hpp"
+#include "storage/catalog/catalog.hpp"
 
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/reading.hpp"

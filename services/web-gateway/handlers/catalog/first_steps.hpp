@@ -4,7 +4,7 @@
 
 #include "domain/course.hpp"
 #include "handlers/boundary/visitor.hpp"
-#include "storage/first_steps.hpp"
+#include "storage/catalog/first_steps.hpp"
 #include "storage/learning.hpp"
 
 #include "coursegate/site/page_words.hpp"

@@ -1,11 +1,11 @@
 #include "handlers/catalog/media_api.hpp"
 
-#include "domain/media_table.hpp"
+#include "domain/catalog/media_table.hpp"
 #include "domain/refused.hpp"
 #include "handlers/boundary/person_limits.hpp"
 #include "handlers/boundary/shapes.hpp"
-#include "storage/catalog.hpp"
-#include "storage/media.hpp"
+#include "storage/catalog/catalog.hpp"
+#include "storage/catalog/media.hpp"
 
 #include "coursegate/site/entity_tag.hpp"
 #include "coursegate/site/input.hpp"

@@ -1,6 +1,6 @@
 #include "handlers/catalog/media_choice_page.hpp"
 
-#include "domain/media_choice.hpp"
+#include "domain/catalog/media_choice.hpp"
 #include "handlers/boundary/staff.hpp"
 #include "handlers/catalog/at_boomstream.hpp"
 #include "handlers/catalog/course_pages.hpp"

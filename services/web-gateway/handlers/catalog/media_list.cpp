@@ -1,9 +1,9 @@
 #include "handlers/catalog/media_list.hpp"
 
-#include "domain/media_table.hpp"
+#include "domain/catalog/media_table.hpp"
 #include "handlers/boundary/staff.hpp"
 #include "handlers/catalog/course_pages.hpp"
-#include "storage/media.hpp"
+#include "storage/catalog/media.hpp"
 
 #include "coursegate/courses/video.hpp"
 #include "coursegate/site/input.hpp"

@@ -1,6 +1,6 @@
 #include "handlers/catalog/media_pages.hpp"
 
-#include "domain/media_table.hpp"
+#include "domain/catalog/media_table.hpp"
 #include "handlers/boundary/person_limits.hpp"
 #include "handlers/boundary/staff.hpp"
 #include "handlers/catalog/at_boomstream.hpp"
@@ -8,7 +8,7 @@
 #include "handlers/catalog/media_list.hpp"
 #include "handlers/catalog/media_view.hpp"
 #include "storage/audit_log.hpp"
-#include "storage/media.hpp"
+#include "storage/catalog/media.hpp"
 
 #include "coursegate/site/csv_answer.hpp"
 #include "coursegate/site/multipart.hpp"

@@ -1,6 +1,6 @@
 #include "handlers/catalog/media_view.hpp"
 
-#include "storage/media.hpp"
+#include "storage/catalog/media.hpp"
 
 namespace coursegate::web_gateway {
 

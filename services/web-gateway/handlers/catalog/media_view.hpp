@@ -1,9 +1,9 @@
 // What the pages about a course's videos read at once.
 #pragma once
 
-#include "domain/media_map.hpp"
+#include "domain/catalog/media_map.hpp"
 #include "handlers/boundary/gateway.hpp"
-#include "storage/catalog.hpp"
+#include "storage/catalog/catalog.hpp"
 
 #include "coursegate/base/secret.hpp"
 

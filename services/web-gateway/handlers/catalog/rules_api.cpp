@@ -1,9 +1,9 @@
 #include "handlers/catalog/rules_api.hpp"
 
-#include "domain/rules.hpp"
+#include "domain/catalog/rules.hpp"
 #include "handlers/boundary/shapes.hpp"
-#include "storage/access_rules.hpp"
-#include "storage/catalog.hpp"
+#include "storage/catalog/access_rules.hpp"
+#include "storage/catalog/catalog.hpp"
 
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/reading.hpp"

@@ -1,6 +1,6 @@
 #include "handlers/event_log/feed_reader.hpp"
 
-#include "storage/feed.hpp"
+#include "storage/event_log/feed.hpp"
 
 #include "coursegate/log/log.hpp"
 #include "coursegate/metrics/metrics.hpp"

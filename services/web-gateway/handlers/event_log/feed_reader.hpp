@@ -2,7 +2,7 @@
 // once, then handed to every follower through a bounded buffer of its own.
 #pragma once
 
-#include "domain/feed_position.hpp"
+#include "domain/event_log/feed_position.hpp"
 
 #include "coursegate/async/component.hpp"
 #include "coursegate/async/loop.hpp"

@@ -2,7 +2,7 @@
 
 #include "domain/refused.hpp"
 #include "handlers/boundary/person_limits.hpp"
-#include "storage/feed.hpp"
+#include "storage/event_log/feed.hpp"
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 // The feed's way in: every event that anybody publishes is appended to the event log, unknown types too.
 #pragma once
 
-#include "storage/feed.hpp"
+#include "storage/event_log/feed.hpp"
 
 #include "coursegate/async/signal.hpp"
 #include "coursegate/db/pool.hpp"

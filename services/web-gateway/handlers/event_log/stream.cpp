@@ -2,9 +2,9 @@
 
 #include "domain/refused.hpp"
 #include "handlers/event_log/feed_stream.hpp"
-#include "storage/api_keys.hpp"
-#include "storage/catalog.hpp"
-#include "storage/feed.hpp"
+#include "storage/accounts/api_keys.hpp"
+#include "storage/catalog/catalog.hpp"
+#include "storage/event_log/feed.hpp"
 
 #include "coursegate/http/sse.hpp"
 #include "coursegate/site/input.hpp"

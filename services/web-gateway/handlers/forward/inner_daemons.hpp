@@ -2,7 +2,7 @@
 // asked.
 #pragma once
 
-#include "domain/daemon_token.hpp"
+#include "domain/boundary/daemon_token.hpp"
 #include "domain/names.hpp"
 
 #include "coursegate/async/task.hpp"

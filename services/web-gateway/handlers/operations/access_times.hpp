@@ -2,7 +2,7 @@
 #pragma once
 
 #include "handlers/boundary/boundary.hpp"
-#include "storage/live_grants.hpp"
+#include "storage/operations/live_grants.hpp"
 
 #include "coursegate/site/pages.hpp"
 

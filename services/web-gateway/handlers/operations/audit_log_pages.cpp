@@ -6,8 +6,8 @@
 #include "handlers/boundary/staff.hpp"
 #include "handlers/operations/audit_words.hpp"
 #include "storage/audit_log.hpp"
-#include "storage/audit_search.hpp"
-#include "storage/catalog.hpp"
+#include "storage/catalog/catalog.hpp"
+#include "storage/operations/audit_search.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/csv_answer.hpp"

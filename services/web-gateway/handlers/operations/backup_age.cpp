@@ -1,6 +1,6 @@
 #include "handlers/operations/backup_age.hpp"
 
-#include "storage/backups.hpp"
+#include "storage/operations/backups.hpp"
 
 #include "coursegate/metrics/metrics.hpp"
 

@@ -2,10 +2,10 @@
 
 #include "handlers/boundary/shapes.hpp"
 #include "handlers/boundary/staff.hpp"
-#include "storage/buyers.hpp"
-#include "storage/catalog.hpp"
+#include "storage/catalog/catalog.hpp"
+#include "storage/operations/buyers.hpp"
+#include "storage/people/students.hpp"
 #include "storage/requests.hpp"
-#include "storage/students.hpp"
 
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/list_answer.hpp"

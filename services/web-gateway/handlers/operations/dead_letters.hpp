@@ -2,7 +2,7 @@
 // reads their queue. A look blocks, so it has threads of its own.
 #pragma once
 
-#include "storage/dead_letters.hpp"
+#include "storage/operations/dead_letters.hpp"
 
 #include "coursegate/amqp/dead_letters.hpp"
 #include "coursegate/async/task.hpp"

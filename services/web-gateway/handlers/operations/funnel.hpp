@@ -2,7 +2,7 @@
 #pragma once
 
 #include "domain/course.hpp"
-#include "storage/numbers.hpp"
+#include "storage/operations/numbers.hpp"
 
 #include "coursegate/site/page_words.hpp"
 

@@ -2,9 +2,9 @@
 
 #include "domain/refused.hpp"
 #include "handlers/boundary/shapes.hpp"
-#include "storage/catalog.hpp"
+#include "storage/catalog/catalog.hpp"
 #include "storage/learning.hpp"
-#include "storage/students.hpp"
+#include "storage/people/students.hpp"
 
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/list_answer.hpp"

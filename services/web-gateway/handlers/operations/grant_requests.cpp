@@ -2,11 +2,11 @@
 
 #include "domain/refused.hpp"
 #include "handlers/boundary/shapes.hpp"
-#include "storage/catalog.hpp"
-#include "storage/media.hpp"
+#include "storage/accounts/users.hpp"
+#include "storage/catalog/catalog.hpp"
+#include "storage/catalog/media.hpp"
+#include "storage/people/students.hpp"
 #include "storage/requests.hpp"
-#include "storage/students.hpp"
-#include "storage/users.hpp"
 
 #include "coursegate/courses/checks.hpp"
 #include "coursegate/site/input.hpp"

@@ -10,9 +10,9 @@
 #include "handlers/boundary/staff.hpp"
 #include "handlers/event_log/feed_stream.hpp"
 #include "handlers/operations/access_times.hpp"
-#include "storage/feed.hpp"
-#include "storage/live_grants.hpp"
-#include "storage/sessions.hpp"
+#include "storage/accounts/sessions.hpp"
+#include "storage/event_log/feed.hpp"
+#include "storage/operations/live_grants.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/http/sse.hpp"

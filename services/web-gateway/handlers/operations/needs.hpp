@@ -3,9 +3,9 @@
 #pragma once
 
 #include "storage/access.hpp"
-#include "storage/buyers.hpp"
 #include "storage/learning.hpp"
-#include "storage/trouble.hpp"
+#include "storage/operations/buyers.hpp"
+#include "storage/operations/trouble.hpp"
 
 #include "coursegate/site/staff.hpp"
 #include "coursegate/texts/voice.hpp"

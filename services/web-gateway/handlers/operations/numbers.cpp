@@ -5,9 +5,9 @@
 #include "handlers/boundary/staff.hpp"
 #include "handlers/operations/funnel.hpp"
 #include "storage/audit_log.hpp"
-#include "storage/catalog.hpp"
+#include "storage/catalog/catalog.hpp"
 #include "storage/learning.hpp"
-#include "storage/numbers.hpp"
+#include "storage/operations/numbers.hpp"
 
 #include "coursegate/courses/syllabus.hpp"
 #include "coursegate/site/csv_answer.hpp"

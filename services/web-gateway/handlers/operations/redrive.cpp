@@ -1,7 +1,7 @@
 #include "handlers/operations/redrive.hpp"
 
 #include "storage/audit_log.hpp"
-#include "storage/students.hpp"
+#include "storage/people/students.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,10 +1,10 @@
 #include "handlers/operations/school.hpp"
 
-#include "domain/accent.hpp"
+#include "domain/operations/accent.hpp"
 #include "domain/refused.hpp"
 #include "handlers/boundary/person_limits.hpp"
 #include "handlers/boundary/staff.hpp"
-#include "storage/school.hpp"
+#include "storage/operations/school.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/images/images.hpp"

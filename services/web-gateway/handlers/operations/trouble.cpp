@@ -6,9 +6,9 @@
 #include "handlers/operations/needs.hpp"
 #include "handlers/operations/write_pause.hpp"
 #include "storage/access.hpp"
-#include "storage/catalog.hpp"
+#include "storage/catalog/catalog.hpp"
+#include "storage/operations/trouble.hpp"
 #include "storage/requests.hpp"
-#include "storage/trouble.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/input.hpp"

@@ -2,12 +2,12 @@
 
 #include "domain/refused.hpp"
 #include "handlers/boundary/shapes.hpp"
-#include "storage/catalog.hpp"
-#include "storage/feed.hpp"
-#include "storage/media.hpp"
-#include "storage/students.hpp"
-#include "storage/users.hpp"
-#include "storage/write_pause.hpp"
+#include "storage/accounts/users.hpp"
+#include "storage/catalog/catalog.hpp"
+#include "storage/catalog/media.hpp"
+#include "storage/event_log/feed.hpp"
+#include "storage/operations/write_pause.hpp"
+#include "storage/people/students.hpp"
 
 #include "coursegate/courses/facts.hpp"
 #include "coursegate/courses/syllabus.hpp"

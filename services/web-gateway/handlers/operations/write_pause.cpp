@@ -4,7 +4,7 @@
 #include "domain/user.hpp"
 #include "handlers/boundary/shapes.hpp"
 #include "handlers/boundary/staff.hpp"
-#include "storage/write_pause.hpp"
+#include "storage/operations/write_pause.hpp"
 
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/page_form.hpp"

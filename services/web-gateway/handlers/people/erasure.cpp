@@ -2,10 +2,10 @@
 
 #include "domain/refused.hpp"
 #include "handlers/boundary/staff.hpp"
-#include "storage/profile.hpp"
-#include "storage/roles.hpp"
-#include "storage/students.hpp"
-#include "storage/way_in_notices.hpp"
+#include "storage/accounts/profile.hpp"
+#include "storage/accounts/roles.hpp"
+#include "storage/accounts/way_in_notices.hpp"
+#include "storage/people/students.hpp"
 
 #include "coursegate/site/page_words.hpp"
 #include "coursegate/site/reading.hpp"

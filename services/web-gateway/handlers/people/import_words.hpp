@@ -1,8 +1,8 @@
 // What an import's pages, its CSV and the API say of a table of students and of its rows.
 #pragma once
 
-#include "domain/student_table.hpp"
-#include "storage/imports.hpp"
+#include "domain/people/student_table.hpp"
+#include "storage/people/imports.hpp"
 
 #include "coursegate/site/pages.hpp"
 

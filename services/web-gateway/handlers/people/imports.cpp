@@ -3,9 +3,9 @@
 #include "handlers/boundary/person_limits.hpp"
 #include "handlers/boundary/staff.hpp"
 #include "handlers/people/import_words.hpp"
+#include "storage/accounts/profile.hpp"
 #include "storage/audit_log.hpp"
-#include "storage/imports.hpp"
-#include "storage/profile.hpp"
+#include "storage/people/imports.hpp"
 
 #include "coursegate/input/code.hpp"
 #include "coursegate/site/countries.hpp"

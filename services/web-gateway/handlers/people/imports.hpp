@@ -21,7 +21,7 @@ async::task<http::response> start_import_form(gateway& g, http::request& request
 // GET /admin/students/imports/{id}/csv: every row with what became of it, and the codes that were made.
 async::task<http::response> import_csv(gateway& g, http::request& request, const visitor& who);
 
-// The tick that carries imports out, slice by slice (storage/imports.hpp says what a crash
+// The tick that carries imports out, slice by slice (storage/people/imports.hpp says what a crash
 // does). Any number of gateways may do it at once.
 async::task<void> carry_out_imports(gateway& g);
 

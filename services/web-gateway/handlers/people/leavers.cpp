@@ -5,9 +5,9 @@
 #include "handlers/boundary/staff.hpp"
 #include "handlers/catalog/course_pages.hpp"
 #include "handlers/people/undo_form.hpp"
-#include "storage/catalog.hpp"
-#include "storage/leavers.hpp"
-#include "storage/request_batches.hpp"
+#include "storage/catalog/catalog.hpp"
+#include "storage/people/leavers.hpp"
+#include "storage/people/request_batches.hpp"
 
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/page_form.hpp"

@@ -3,8 +3,8 @@
 #include "domain/refused.hpp"
 #include "handlers/boundary/staff.hpp"
 #include "handlers/people/student_page.hpp"
-#include "storage/catalog.hpp"
-#include "storage/students.hpp"
+#include "storage/catalog/catalog.hpp"
+#include "storage/people/students.hpp"
 
 #include "coursegate/courses/syllabus.hpp"
 #include "coursegate/courses/view.hpp"

@@ -4,8 +4,8 @@
 #include "handlers/people/student_accounts.hpp"
 #include "handlers/sign_in/session_start.hpp"
 #include "handlers/sign_in/sign_in_links.hpp"
-#include "storage/sessions.hpp"
-#include "storage/students.hpp"
+#include "storage/accounts/sessions.hpp"
+#include "storage/people/students.hpp"
 
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/reading.hpp"

@@ -4,9 +4,9 @@
 #include "handlers/boundary/staff.hpp"
 #include "handlers/people/student_accounts.hpp"
 #include "handlers/people/student_page.hpp"
-#include "storage/merges.hpp"
-#include "storage/students.hpp"
-#include "storage/users.hpp"
+#include "storage/accounts/users.hpp"
+#include "storage/people/merges.hpp"
+#include "storage/people/students.hpp"
 
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/page_form.hpp"

@@ -1,8 +1,8 @@
 #include "handlers/people/roles_api.hpp"
 
 #include "handlers/boundary/shapes.hpp"
-#include "storage/roles.hpp"
-#include "storage/students.hpp"
+#include "storage/accounts/roles.hpp"
+#include "storage/people/students.hpp"
 
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/reading.hpp"

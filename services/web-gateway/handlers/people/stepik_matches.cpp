@@ -1,6 +1,6 @@
 #include "handlers/people/stepik_matches.hpp"
 
-#include "storage/stepik_matches.hpp"
+#include "storage/people/stepik_matches.hpp"
 
 #include "coursegate/metrics/metrics.hpp"
 

@@ -1,10 +1,10 @@
 #include "handlers/people/student_accounts.hpp"
 
 #include "domain/refused.hpp"
-#include "storage/catalog.hpp"
+#include "storage/catalog/catalog.hpp"
 #include "storage/learning.hpp"
-#include "storage/request_batches.hpp"
-#include "storage/students.hpp"
+#include "storage/people/request_batches.hpp"
+#include "storage/people/students.hpp"
 
 #include "coursegate/courses/syllabus.hpp"
 

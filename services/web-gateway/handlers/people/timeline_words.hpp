@@ -1,7 +1,7 @@
 // One line of a student's timeline as the page shows it.
 #pragma once
 
-#include "storage/students.hpp"
+#include "storage/people/students.hpp"
 
 #include "coursegate/site/page_words.hpp"
 

@@ -1,7 +1,7 @@
 #include "handlers/people/undo_form.hpp"
 
 #include "domain/refused.hpp"
-#include "domain/session.hpp"
+#include "domain/sign_in/session.hpp"
 #include "domain/user.hpp"
 #include "handlers/boundary/staff.hpp"
 

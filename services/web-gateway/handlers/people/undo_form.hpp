@@ -2,7 +2,7 @@
 #pragma once
 
 #include "handlers/boundary/visitor.hpp"
-#include "storage/request_batches.hpp"
+#include "storage/people/request_batches.hpp"
 
 #include "coursegate/site/page_words.hpp"
 

@@ -5,9 +5,9 @@
 #include "handlers/boundary/shapes.hpp"
 #include "handlers/boundary/staff.hpp"
 #include "handlers/people/student_accounts.hpp"
-#include "storage/request_batches.hpp"
-#include "storage/students.hpp"
-#include "storage/users.hpp"
+#include "storage/accounts/users.hpp"
+#include "storage/people/request_batches.hpp"
+#include "storage/people/students.hpp"
 
 #include "coursegate/courses/view.hpp"
 #include "coursegate/courses/words.hpp"

@@ -4,7 +4,7 @@
 #include "handlers/boundary/more_proof.hpp"
 #include "handlers/boundary/staff.hpp"
 #include "handlers/sign_in/session_start.hpp"
-#include "storage/api_keys.hpp"
+#include "storage/accounts/api_keys.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/input.hpp"

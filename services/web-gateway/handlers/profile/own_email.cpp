@@ -1,13 +1,13 @@
 #include "handlers/profile/own_email.hpp"
 
-#include "domain/sign_in.hpp"
+#include "domain/sign_in/sign_in.hpp"
 #include "handlers/boundary/more_proof.hpp"
 #include "handlers/sign_in/login_browser.hpp"
 #include "handlers/sign_in/own_passwords.hpp"
 #include "handlers/sign_in/session_start.hpp"
-#include "storage/emails.hpp"
-#include "storage/letters.hpp"
-#include "storage/users.hpp"
+#include "storage/accounts/emails.hpp"
+#include "storage/accounts/letters.hpp"
+#include "storage/accounts/users.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/input.hpp"

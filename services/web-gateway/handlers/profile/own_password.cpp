@@ -1,6 +1,6 @@
 #include "handlers/profile/own_password.hpp"
 
-#include "domain/sign_in.hpp"
+#include "domain/sign_in/sign_in.hpp"
 #include "domain/user.hpp"
 #include "handlers/boundary/more_proof.hpp"
 #include "handlers/boundary/sign_in_log.hpp"
@@ -10,9 +10,9 @@
 #include "handlers/sign_in/password.hpp"
 #include "handlers/sign_in/providers.hpp"
 #include "handlers/sign_in/session_start.hpp"
-#include "storage/identities.hpp"
-#include "storage/passwords.hpp"
-#include "storage/sessions.hpp"
+#include "storage/accounts/identities.hpp"
+#include "storage/accounts/passwords.hpp"
+#include "storage/accounts/sessions.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/page_form.hpp"

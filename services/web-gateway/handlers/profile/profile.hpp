@@ -2,7 +2,7 @@
 #pragma once
 
 #include "handlers/boundary/visitor.hpp"
-#include "storage/profile.hpp"
+#include "storage/accounts/profile.hpp"
 
 namespace coursegate::web_gateway {
 

@@ -1,13 +1,13 @@
 // Asking for the second factor: at the end of a sign-in, in the admin area, and before the bot obeys.
-#include "domain/sign_in.hpp"
+#include "domain/sign_in/sign_in.hpp"
 #include "handlers/boundary/more_proof.hpp"
 #include "handlers/boundary/sign_in_log.hpp"
 #include "handlers/sign_in/device_codes.hpp"
 #include "handlers/sign_in/login_browser.hpp"
 #include "handlers/sign_in/second_factor.hpp"
 #include "handlers/sign_in/session_start.hpp"
-#include "storage/second_factors.hpp"
-#include "storage/way_in_notices.hpp"
+#include "storage/accounts/second_factors.hpp"
+#include "storage/accounts/way_in_notices.hpp"
 
 #include "coursegate/input/cleaned.hpp"
 #include "coursegate/site/page_form.hpp"

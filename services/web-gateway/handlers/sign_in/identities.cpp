@@ -1,13 +1,13 @@
 #include "handlers/sign_in/identities.hpp"
 
-#include "domain/identity_provider.hpp"
+#include "domain/sign_in/identity_provider.hpp"
 #include "handlers/boundary/more_proof.hpp"
 #include "handlers/sign_in/own_passwords.hpp"
 #include "handlers/sign_in/providers.hpp"
 #include "handlers/sign_in/session_start.hpp"
 #include "handlers/sign_in/telegram_links.hpp"
-#include "storage/identities.hpp"
-#include "storage/stepik_arrivals.hpp"
+#include "storage/accounts/identities.hpp"
+#include "storage/accounts/stepik_arrivals.hpp"
 
 #include "coursegate/site/pages.hpp"
 

@@ -1,10 +1,10 @@
 #include "handlers/sign_in/identity_proofs.hpp"
 
 #include "domain/refused.hpp"
-#include "domain/session.hpp"
-#include "domain/telegram_widget.hpp"
-#include "storage/sign_in_attempts.hpp"
-#include "storage/stepik_arrivals.hpp"
+#include "domain/sign_in/session.hpp"
+#include "domain/sign_in/telegram_widget.hpp"
+#include "storage/accounts/stepik_arrivals.hpp"
+#include "storage/sign_in/sign_in_attempts.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/input.hpp"

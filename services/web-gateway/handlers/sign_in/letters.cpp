@@ -1,8 +1,8 @@
 #include "handlers/sign_in/letters.hpp"
 
 #include "handlers/sign_in/own_passwords.hpp"
-#include "storage/letters.hpp"
-#include "storage/way_in_notices.hpp"
+#include "storage/accounts/letters.hpp"
+#include "storage/accounts/way_in_notices.hpp"
 
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/pages.hpp"

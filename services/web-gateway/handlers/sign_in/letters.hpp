@@ -11,7 +11,7 @@ namespace coursegate::web_gateway {
 // For the queue that hands them over. `g` outlives it.
 mail::queue_hooks letters_of(const gateway& g);
 
-// Hands over what is due of storage/way_in_notices; the tick of every gateway.
+// Hands over what is due of storage/accounts/way_in_notices; the tick of every gateway.
 async::task<void> tell_ways_in(gateway& g);
 
 } // namespace coursegate::web_gateway

@@ -1,7 +1,7 @@
 #include "handlers/sign_in/login_browser.hpp"
 
 #include "domain/refused.hpp"
-#include "domain/session.hpp"
+#include "domain/sign_in/session.hpp"
 #include "handlers/boundary/person_limits.hpp"
 #include "handlers/sign_in/session_start.hpp"
 

@@ -5,10 +5,10 @@
 // __Host- cookie: nobody is signed in to somebody else's account by a link.
 #pragma once
 
-#include "domain/sign_in_pace.hpp"
+#include "domain/sign_in/sign_in_pace.hpp"
 #include "handlers/boundary/fair_queue.hpp"
 #include "handlers/boundary/gateway.hpp"
-#include "storage/sign_in.hpp"
+#include "storage/sign_in/sign_in.hpp"
 
 #include "coursegate/http/server.hpp"
 

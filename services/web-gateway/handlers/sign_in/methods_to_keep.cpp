@@ -1,11 +1,11 @@
 #include "handlers/sign_in/methods_to_keep.hpp"
 
-#include "domain/proof.hpp"
+#include "domain/sign_in/proof.hpp"
 #include "domain/user.hpp"
 #include "handlers/boundary/more_proof.hpp"
 #include "handlers/sign_in/own_passwords.hpp"
 #include "handlers/sign_in/sign_in.hpp"
-#include "storage/sessions.hpp"
+#include "storage/accounts/sessions.hpp"
 
 #include "coursegate/site/page_form.hpp"
 

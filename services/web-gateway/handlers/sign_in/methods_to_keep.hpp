@@ -3,7 +3,7 @@
 
 #include "domain/names.hpp"
 #include "handlers/boundary/visitor.hpp"
-#include "storage/sign_in_methods.hpp"
+#include "storage/sign_in/sign_in_methods.hpp"
 
 #include "coursegate/site/form.hpp"
 #include "coursegate/site/page_words.hpp"

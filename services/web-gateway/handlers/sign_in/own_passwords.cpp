@@ -1,6 +1,6 @@
 #include "handlers/sign_in/own_passwords.hpp"
 
-#include "domain/sign_in_pace.hpp"
+#include "domain/sign_in/sign_in_pace.hpp"
 
 #include <sodium.h>
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "handlers/boundary/visitor.hpp"
-#include "storage/sign_in.hpp"
+#include "storage/sign_in/sign_in.hpp"
 
 #include <chrono>
 #include <optional>
@@ -13,7 +13,7 @@
 namespace coursegate::web_gateway {
 
 // Open to anybody: /login/password. The same answer for a wrong password, an e-mail without one, and one that
-// nobody has; limits and Retry-After as for codes (domain/sign_in.hpp).
+// nobody has; limits and Retry-After as for codes (domain/sign_in/sign_in.hpp).
 async::task<http::response> password_page(gateway& g, http::request& request);
 async::task<http::response> password_form(gateway& g, http::request& request);
 

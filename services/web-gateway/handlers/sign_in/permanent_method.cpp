@@ -1,11 +1,11 @@
 #include "handlers/sign_in/permanent_method.hpp"
 
-#include "domain/session.hpp"
+#include "domain/sign_in/session.hpp"
 #include "domain/user.hpp"
 #include "handlers/boundary/more_proof.hpp"
 #include "handlers/sign_in/providers.hpp"
 #include "handlers/sign_in/telegram_links.hpp"
-#include "storage/first_codes.hpp"
+#include "storage/accounts/first_codes.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/pages.hpp"

@@ -5,7 +5,7 @@
 
 #include "clients/oidc.hpp"
 #include "clients/stepik_login.hpp"
-#include "domain/identity_provider.hpp"
+#include "domain/sign_in/identity_provider.hpp"
 #include "handlers/boundary/visitor.hpp"
 
 #include <nlohmann/json_fwd.hpp>

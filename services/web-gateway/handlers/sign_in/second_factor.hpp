@@ -1,5 +1,5 @@
 // Beside any way in, a code of the person's own device: required of admins, offered to everybody else. Who has it is
-// asked at each sign-in, and again every twelve hours in the admin area (domain/proof).
+// asked at each sign-in, and again every twelve hours in the admin area (domain/sign_in/proof).
 #pragma once
 
 #include "handlers/boundary/boundary.hpp"

@@ -1,6 +1,6 @@
 #include "handlers/sign_in/session_start.hpp"
 
-#include "domain/session.hpp"
+#include "domain/sign_in/session.hpp"
 #include "handlers/boundary/browser_settings.hpp"
 #include "handlers/boundary/visitor.hpp"
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "handlers/boundary/gateway.hpp"
-#include "storage/sessions.hpp"
+#include "storage/accounts/sessions.hpp"
 
 #include "coursegate/http/server.hpp"
 
@@ -15,7 +15,7 @@ struct reader;
 
 namespace coursegate::web_gateway {
 
-// 64 hexadecimal digits of 32 random bytes, as domain/sign_in.hpp knows a token.
+// 64 hexadecimal digits of 32 random bytes, as domain/sign_in/sign_in.hpp knows a token.
 std::string new_token();
 
 // A session that waits for its user; the browser's earlier one ends with its start.
@@ -28,7 +28,7 @@ std::string token_by(const gateway& g, const http::request& request, const std::
 // Nothing: that session is over, or never was.
 async::task<bool> goes_on(gateway& g, const std::string& token);
 
-// What Stepik said in this browser, while its owner is not signed in yet (storage/stepik_arrivals).
+// What Stepik said in this browser, while its owner is not signed in yet (storage/accounts/stepik_arrivals).
 inline constexpr std::string_view stepik_cookie = "__Host-stepik";
 
 // To where they wanted, with the session's cookie.

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "handlers/boundary/visitor.hpp"
-#include "storage/sign_in.hpp"
+#include "storage/sign_in/sign_in.hpp"
 
 #include <chrono>
 #include <optional>

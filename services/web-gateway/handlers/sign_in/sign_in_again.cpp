@@ -1,7 +1,7 @@
 #include "handlers/sign_in/sign_in_again.hpp"
 
-#include "domain/proof.hpp"
-#include "domain/sign_in.hpp"
+#include "domain/sign_in/proof.hpp"
+#include "domain/sign_in/sign_in.hpp"
 #include "domain/user.hpp"
 #include "handlers/boundary/more_proof.hpp"
 #include "handlers/boundary/sign_in_log.hpp"
@@ -12,8 +12,8 @@
 #include "handlers/sign_in/session_start.hpp"
 #include "handlers/sign_in/sign_in.hpp"
 #include "handlers/sign_in/telegram_links.hpp"
-#include "storage/identities.hpp"
-#include "storage/passwords.hpp"
+#include "storage/accounts/identities.hpp"
+#include "storage/accounts/passwords.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/page_form.hpp"

@@ -1,5 +1,5 @@
 // Signing in by Stepik: whoever a connected course lists comes in, to the account that was made for them or to
-// a new one (storage/stepik_arrivals). Who can't yet is led to the sign-in page, which says why and what to do.
+// a new one (storage/accounts/stepik_arrivals). Who can't yet is led to the sign-in page, which says why and what to do.
 #pragma once
 
 #include "clients/stepik_login.hpp"

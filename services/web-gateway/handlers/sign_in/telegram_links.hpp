@@ -6,7 +6,7 @@
 
 #include "handlers/boundary/boundary.hpp"
 #include "handlers/boundary/visitor.hpp"
-#include "storage/telegram_links.hpp"
+#include "storage/accounts/telegram_links.hpp"
 
 namespace coursegate::web_gateway {
 

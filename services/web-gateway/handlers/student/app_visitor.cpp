@@ -1,7 +1,7 @@
 #include "handlers/student/app_visitor.hpp"
 
 #include "domain/refused.hpp"
-#include "domain/session.hpp"
+#include "domain/sign_in/session.hpp"
 #include "handlers/boundary/api_caller.hpp"
 #include "handlers/boundary/arrival.hpp"
 #include "handlers/boundary/person_limits.hpp"

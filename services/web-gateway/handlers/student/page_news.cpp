@@ -1,7 +1,7 @@
 #include "handlers/student/page_news.hpp"
 
-#include "storage/feed.hpp"
-#include "storage/live_pages.hpp"
+#include "storage/event_log/feed.hpp"
+#include "storage/student/live_pages.hpp"
 
 #include "coursegate/log/log.hpp"
 

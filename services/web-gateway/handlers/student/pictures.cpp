@@ -1,7 +1,7 @@
 #include "handlers/student/pictures.hpp"
 
 #include "handlers/boundary/session_batch.hpp"
-#include "storage/posters.hpp"
+#include "storage/student/posters.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/secret.hpp"

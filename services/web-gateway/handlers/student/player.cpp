@@ -1,13 +1,13 @@
 #include "handlers/student/player.hpp"
 
-#include "domain/watching.hpp"
+#include "domain/student/watching.hpp"
 #include "handlers/student/app_visitor.hpp"
 #include "handlers/student/found_lesson.hpp"
 #include "storage/access.hpp"
-#include "storage/boomstream_codes.hpp"
-#include "storage/buyers.hpp"
-#include "storage/play_links.hpp"
+#include "storage/operations/buyers.hpp"
 #include "storage/requests.hpp"
+#include "storage/student/boomstream_codes.hpp"
+#include "storage/student/play_links.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/courses/syllabus.hpp"

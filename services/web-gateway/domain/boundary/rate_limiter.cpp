@@ -1,0 +1,43 @@
+#include "domain/boundary/rate_limiter.hpp"
+
+#include <algorithm>
+
+namespace coursegate::web_gateway {
+
+rate_limiter::rate_limiter(int per_minute)
+    : limit_(per_minute),
+      each_(std::chrono::duration_cast<clock::duration>(std::chrono::minutes(1)) / std::max(1, per_minute))
+{}
+
+allowance rate_limiter::take(const std::string& caller, clock::time_point now)
+{
+    forget_full(now);
+    auto& full_at = full_at_.try_emplace(caller, now).first->second;
+    const auto missing = std::max(full_at, now) - now; // as time: what has been taken and is not back
+    const auto after = missing + each_;
+    const auto whole = each_ * limit_;
+
+    allowance out;
+    out.limit = limit_;
+    out.allowed = after <= whole;
+    const auto left = out.allowed ? after : missing;
+    full_at = now + left;
+    out.remaining = static_cast<int>((whole - left) / each_);
+    out.full_in = std::chrono::ceil<std::chrono::seconds>(left);
+    if (!out.allowed)
+        out.next_in =
+            std::max(std::chrono::seconds(1), std::chrono::ceil<std::chrono::seconds>(after - whole));
+    return out;
+}
+
+// A full bucket is as good as none. Looking costs as much as the map is long, so it is done when the map has
+// doubled.
+void rate_limiter::forget_full(clock::time_point now)
+{
+    if (full_at_.size() < look_again_at_)
+        return;
+    std::erase_if(full_at_, [&](const auto& one) { return one.second <= now; });
+    look_again_at_ = std::max<std::size_t>(1000, 2 * full_at_.size());
+}
+
+} // namespace coursegate::web_gateway

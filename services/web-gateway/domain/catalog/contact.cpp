@@ -1,0 +1,85 @@
+#include "domain/catalog/contact.hpp"
+
+#include "domain/refused.hpp"
+
+#include "coursegate/base/text.hpp"
+#include "coursegate/site/input.hpp"
+
+#include <algorithm>
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr std::size_t longest = 300;
+
+// Takes it away, whatever its case.
+bool take(std::string_view& text, std::string_view beginning)
+{
+    if (base::lowered(text.substr(0, beginning.size())) != beginning)
+        return false;
+    text.remove_prefix(beginning.size());
+    return true;
+}
+
+bool is_telegram_name(std::string_view text)
+{
+    const auto is_letter = [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); };
+    return text.size() >= 4 && text.size() <= 32 && is_letter(text.front()) &&
+           std::all_of(text.begin(), text.end(),
+               [&](char c) { return is_letter(c) || (c >= '0' && c <= '9') || c == '_'; });
+}
+
+bool is_address(std::string_view text) // without its scheme
+{
+    const auto host = text.substr(0, text.find_first_of("/?#"));
+    const auto dot = host.find('.');
+    const auto fits = [](char c) { // letters of other alphabets, too
+        return c == '.' || c == '-' || (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') ||
+               (c >= 'A' && c <= 'Z') || static_cast<unsigned char>(c) >= 0x80;
+    };
+    return dot != host.npos && dot > 0 && dot + 1 < host.size() &&
+           std::all_of(host.begin(), host.end(), fits) && text.find_first_of(" \"<>\\^`{|}") == text.npos;
+}
+
+} // namespace
+
+std::string checked_contact(std::string_view text, const std::string& field)
+{
+    const auto wrong = [&] {
+        return invalid(field,
+            "This is an e-mail, a name at Telegram such as @anna_ivanova, or an address that begins "
+            "with https://.");
+    };
+    const auto line = checked_line(text, field, longest);
+    std::string_view rest = line;
+    if (rest.empty())
+        return {};
+    if (take(rest, "mailto:"))
+        return checked_email(rest, field);
+    const bool is_plain = take(rest, "http://");
+    const bool has_scheme = is_plain || take(rest, "https://");
+    auto at_telegram = rest;
+    if (take(at_telegram, "t.me/") || take(at_telegram, "telegram.me/")) {
+        if (at_telegram.ends_with('/'))
+            at_telegram.remove_suffix(1);
+        if (is_telegram_name(at_telegram))
+            return "@" + std::string(at_telegram);
+        if (at_telegram.empty() || !is_address(rest))
+            throw wrong();
+        return "https://t.me/" + std::string(at_telegram);
+    }
+    if (has_scheme || (rest.find('@') == rest.npos && is_address(rest))) {
+        if (!is_address(rest))
+            throw wrong();
+        return (is_plain ? "http://" : "https://") + std::string(rest);
+    }
+    const bool says_so = rest.front() == '@';
+    const auto name = rest.substr(says_so ? 1 : 0);
+    if (is_telegram_name(name) && (says_so || name.size() > 4)) // the shortest may be any word
+        return "@" + std::string(name);
+    if (rest.find('@') == rest.npos || rest.front() == '@')
+        throw wrong();
+    return checked_email(rest, field);
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,94 @@
+#include "domain/catalog/lesson_titles.hpp"
+
+#include "coursegate/base/text.hpp"
+#include "coursegate/input/cleaned.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr std::string_view digits = "0123456789";
+
+// What stands before a lesson's number, as input::folded has it.
+constexpr std::array<std::string_view, 14> words_before{"урок", "лекция", "лекція", "занятие", "заняття",
+    "тема", "видео", "відео", "lesson", "lecture", "unit", "video", "№", "#"};
+
+constexpr std::array<std::string_view, 6> file_endings{".mp4", ".mov", ".mkv", ".avi", ".m4v", ".webm"};
+
+std::string_view without_ending(std::string_view title)
+{
+    for (const auto ending : file_endings)
+        if (title.size() > ending.size() && title.ends_with(ending))
+            return title.substr(0, title.size() - ending.size());
+    return title;
+}
+
+// Each of them is all of the title where nothing else would be left.
+struct shortened
+{
+    std::string_view
+        unnumbered; // "1.2 loops", "3) loops", "lesson 3 loops": a number in front, and nothing else
+    std::string_view wordless; // "3 errors": it may be one
+};
+
+shortened shorten(std::string_view title)
+{
+    auto rest = title;
+    for (const auto word : words_before)
+        if (rest.starts_with(word)) {
+            rest = base::trimmed(rest.substr(word.size()));
+            break;
+        }
+    bool is_clear = rest.size() < title.size();
+    const auto end = std::min(rest.find_first_not_of("0123456789._"), rest.size());
+    const auto number = rest.substr(0, end);
+    rest.remove_prefix(end);
+    const auto behind = std::min(rest.find_first_not_of(" ):-"), rest.size());
+    const bool is_apart = behind > 0 || number.ends_with('.') || number.ends_with('_'); // not "3d"
+    is_clear = is_clear || number.find_first_not_of(digits) != number.npos ||
+               rest.substr(0, behind).find_first_not_of(' ') != rest.npos;
+    rest.remove_prefix(behind);
+    if (number.find_first_of(digits) != 0 || !is_apart || rest.empty())
+        return {title, title};
+    return {is_clear ? rest : title, rest};
+}
+
+std::set<std::int64_t> found_in(
+    const std::map<std::string, std::set<std::int64_t>>& index, std::string_view title)
+{
+    const auto found = index.find(input::unpunctuated(title));
+    return found == index.end() || found->first.empty() ? std::set<std::int64_t>() : found->second;
+}
+
+} // namespace
+
+lesson_titles::lesson_titles(const std::vector<lesson>& structure)
+{
+    for (const auto& l : structure) {
+        if (l.vanished)
+            continue;
+        const auto title = input::folded(l.title);
+        const auto parts = shorten(title);
+        whole_[input::unpunctuated(title)].insert(l.id);
+        unnumbered_[input::unpunctuated(parts.unnumbered)].insert(l.id);
+        wordless_[input::unpunctuated(parts.wordless)].insert(l.id);
+    }
+}
+
+std::set<std::int64_t> lesson_titles::called(std::string_view title) const
+{
+    const auto folded = input::folded(title);
+    for (const auto whole : {std::string_view(folded), without_ending(folded)}) {
+        const auto parts = shorten(whole);
+        // A number that may be a part of the title is left out on one side only: "3 errors" is not "5 errors".
+        for (auto found : {found_in(whole_, whole), found_in(unnumbered_, parts.unnumbered),
+                 found_in(unnumbered_, parts.wordless), found_in(wordless_, parts.unnumbered)})
+            if (!found.empty())
+                return found;
+    }
+    return {};
+}
+
+} // namespace coursegate::web_gateway

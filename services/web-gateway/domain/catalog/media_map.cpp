@@ -1,0 +1,227 @@
+#include "domain/catalog/media_map.hpp"
+
+#include "coursegate/base/words.hpp"
+
+#include <algorithm>
+#include <set>
+
+namespace coursegate::web_gateway {
+namespace {
+
+using place = std::pair<std::int64_t, int>; // lesson, part
+
+std::string words(const place& p)
+{
+    return "lesson " + std::to_string(p.first) + ", part " + std::to_string(p.second);
+}
+
+std::optional<std::string> effective(const media_world& world, const media_part& m)
+{
+    return m.subscription_code ? m.subscription_code : world.default_subscription;
+}
+
+bool is_single(const media_world& world, const std::string& code)
+{
+    const auto kind = world.kinds.find(code);
+    return kind != world.kinds.end() && kind->second == "single";
+}
+
+media_row_plan refuse(refusal kind, std::string_view s, std::string message, std::string field)
+{
+    media_row_plan out;
+    out.outcome = media_outcome::refused;
+    out.reason.emplace(kind, s, std::move(message), std::move(field));
+    return out;
+}
+
+void note_changes(
+    const std::map<place, media_part>& before, const std::map<place, media_part>& after, media_plan& plan)
+{
+    std::set<std::int64_t> changed;
+    for (const auto& [p, m] : before) {
+        const auto now = after.find(p);
+        if (now != after.end() && now->second == m)
+            continue;
+        plan.to_remove.push_back(m);
+        changed.insert(m.lesson_id);
+    }
+    for (const auto& [p, m] : after) {
+        const auto then = before.find(p);
+        if (then != before.end() && then->second == m)
+            continue;
+        plan.to_write.push_back(m);
+        changed.insert(m.lesson_id);
+    }
+    plan.changed_lessons.assign(changed.begin(), changed.end());
+}
+
+} // namespace
+
+std::string_view to_string(media_outcome o)
+{
+    static constexpr base::words<media_outcome, 4> all{
+        {{{media_outcome::added, "added"}, {media_outcome::changed, "changed"},
+            {media_outcome::unchanged, "unchanged"}, {media_outcome::refused, "refused"}}}};
+    return all.of(o);
+}
+
+std::optional<std::size_t> media_plan::first_refused() const
+{
+    const auto found = std::find_if(
+        rows.begin(), rows.end(), [](const auto& r) { return r.outcome == media_outcome::refused; });
+    if (found == rows.end())
+        return std::nullopt;
+    return static_cast<std::size_t>(found - rows.begin());
+}
+
+media_plan plan_media(const media_world& world, const std::vector<media_part>& rows,
+    std::optional<std::int64_t> whole_lesson, bool whole_course)
+{
+    std::map<std::int64_t, const lesson*> lessons;
+    for (const auto& l : world.structure)
+        lessons.emplace(l.id, &l);
+
+    std::set<place> named;
+    for (const auto& r : rows)
+        named.emplace(r.lesson_id, r.part);
+
+    // What stays: the map that the rows are checked against grows by each accepted row, so that two rows of
+    // one request can exchange their videos but never share one.
+    std::map<place, media_part> before;
+    std::map<place, media_part> after;
+    std::map<std::string, place> where;                    // video -> place
+    std::map<std::string, std::set<std::int64_t>> holders; // single subscription -> lessons
+    const auto take_in = [&](const media_part& m) {
+        const place p{m.lesson_id, m.part};
+        after.emplace(p, m);
+        where.emplace(m.boom_media, p);
+        if (const auto code = effective(world, m); code && is_single(world, *code))
+            holders[*code].insert(m.lesson_id);
+    };
+    for (const auto& m : world.existing) {
+        before.emplace(place{m.lesson_id, m.part}, m);
+        if (!whole_course && !named.contains({m.lesson_id, m.part}) && whole_lesson != m.lesson_id)
+            take_in(m); // no row replaces it
+    }
+
+    media_plan plan;
+    for (const auto& r : rows) {
+        const place p{r.lesson_id, r.part};
+        const auto known = lessons.find(r.lesson_id);
+        const auto stays = before.find(p);
+        // A whole map names what is there as well: a lesson that is gone keeps what it has.
+        if (whole_course && stays != before.end() && stays->second == r && !after.contains(p) &&
+            !where.contains(r.boom_media) && (known == lessons.end() || known->second->vanished))
+        {
+            take_in(r);
+            plan.rows.emplace_back();
+            continue;
+        }
+        if (known == lessons.end() || known->second->vanished) {
+            const auto id = std::to_string(r.lesson_id);
+            plan.rows.push_back(refuse(refusal::not_found, slug::lesson_not_found,
+                known == lessons.end() ? "The course has no lesson " + id + "."
+                                       : "Lesson " + id + " is no longer in the course on Stepik.",
+                "lesson_id"));
+            continue;
+        }
+        if (after.contains(p)) {
+            plan.rows.push_back(refuse(refusal::conflict, slug::duplicate,
+                "Part " + std::to_string(r.part) + " of lesson " + std::to_string(r.lesson_id) +
+                    " is given twice.",
+                "part"));
+            continue;
+        }
+        if (const auto taken = where.find(r.boom_media); taken != where.end()) {
+            plan.rows.push_back(refuse(refusal::conflict, slug::duplicate,
+                "Video " + r.boom_media + " is already attached to " + words(taken->second) + ".",
+                "boom_media"));
+            continue;
+        }
+        if (const auto code = effective(world, r); code && is_single(world, *code)) {
+            if (const auto& holding = holders[*code]; !holding.empty() && !holding.contains(r.lesson_id)) {
+                plan.rows.push_back(refuse(refusal::conflict, slug::single_subscription,
+                    "Subscription " + *code + " is marked as single and already holds lesson " +
+                        std::to_string(*holding.begin()) + ".",
+                    "subscription_code"));
+                continue;
+            }
+        }
+        take_in(r);
+        plan.rows.emplace_back().outcome = stays == before.end() ? media_outcome::added
+                                           : stays->second == r  ? media_outcome::unchanged
+                                                                 : media_outcome::changed;
+    }
+
+    note_changes(before, after, plan);
+    return plan;
+}
+
+std::vector<subscription_use> subscription_uses(const media_world& world)
+{
+    std::map<std::string, subscription_use> uses;
+    std::map<std::string, std::set<std::int64_t>> lessons;
+    for (const auto& [code, kind] : world.kinds)
+        uses[code].kind = kind;
+    if (world.default_subscription)
+        uses[*world.default_subscription].is_default = true;
+    for (const auto& m : world.existing) {
+        const auto code = effective(world, m);
+        if (!code)
+            continue;
+        ++uses[*code].videos;
+        lessons[*code].insert(m.lesson_id);
+    }
+
+    std::vector<subscription_use> out;
+    for (auto& [code, use] : uses) {
+        use.code = code;
+        if (use.kind.empty())
+            use.kind = "group";
+        use.lessons.assign(lessons[code].begin(), lessons[code].end());
+        const auto count = static_cast<int>(use.lessons.size());
+        if (count == 0)
+            use.sentence = "No lesson uses this subscription.";
+        else if (use.kind == "group" && count > 1) {
+            use.exposed_lessons = count;
+            use.sentence =
+                "At Boomstream the code of a student who passed any one of these " + std::to_string(count) +
+                " lessons opens the videos of all of them; only our own player keeps the others closed. A "
+                "lock per lesson needs one subscription per lesson.";
+        }
+        else if (use.kind == "group")
+            use.sentence = "One lesson: its code opens nothing else.";
+        else if (count > 1)
+            use.sentence =
+                "Marked as single, but " + std::to_string(count) +
+                " lessons fall into it: Boomstream opens only the video that was named first. Give each "
+                "lesson its own subscription.";
+        else if (use.videos > 1)
+            use.sentence = "A single subscription opens one video at Boomstream, and the lesson has " +
+                           std::to_string(use.videos) + " parts: use a subscription of type group for it.";
+        else
+            use.sentence = "One lesson, one lock.";
+        out.push_back(std::move(use));
+    }
+    return out;
+}
+
+std::vector<subscription_use> exposed_by(const media_world& world, const media_plan& plan)
+{
+    std::map<std::string, int> before;
+    for (const auto& u : subscription_uses(world))
+        before.emplace(u.code, u.exposed_lessons);
+    std::set<place> removed;
+    for (const auto& m : plan.to_remove)
+        removed.emplace(m.lesson_id, m.part);
+    auto then = world;
+    std::erase_if(then.existing, [&](const media_part& m) {
+        return removed.contains({m.lesson_id, m.part});
+    });
+    then.existing.insert(then.existing.end(), plan.to_write.begin(), plan.to_write.end());
+    auto out = subscription_uses(then);
+    std::erase_if(out, [&](const subscription_use& u) { return u.exposed_lessons <= before[u.code]; });
+    return out;
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,315 @@
+#include "domain/catalog/media_table.hpp"
+
+#include "domain/catalog/lesson_titles.hpp"
+#include "domain/catalog/media_columns.hpp"
+#include "domain/refused.hpp"
+
+#include "coursegate/base/encoding.hpp"
+#include "coursegate/base/text.hpp"
+#include "coursegate/input/address.hpp"
+#include "coursegate/input/number.hpp"
+#include "coursegate/site/input.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+namespace coursegate::web_gateway {
+namespace {
+
+using texts::say;
+
+constexpr int most_parts = 99;
+
+input::sentence sentence(std::string_view text, std::vector<std::pair<std::string, std::string>> with = {})
+{
+    input::sentence out;
+    out.text = text;
+    out.with = std::move(with);
+    return out;
+}
+
+input::table_fault without_videos()
+{
+    return input::table_fault(sentence(say("No row has a video. Write its code beside the lesson, such as "
+                                           "HOP3CJoH, or its address at Boomstream.")));
+}
+
+// What is wrong with a row, on its way out of it.
+struct row_fault
+{
+    input::sentence said;
+};
+
+template <class T>
+T must(input::understood<T> found)
+{
+    if (!found.value)
+        throw row_fault{std::move(found.wrong)};
+    return std::move(*found.value);
+}
+
+class course_lessons
+{
+public:
+    explicit course_lessons(const std::vector<lesson>& structure) : titles_(structure)
+    {
+        for (const auto& l : structure)
+            ids_.insert(l.id);
+    }
+
+    std::optional<std::int64_t> numbered(const std::string& cell) const
+    {
+        const auto id = input::stepik_id_in(cell, input::stepik_thing::lesson).value;
+        return id && ids_.contains(*id) ? id : std::nullopt;
+    }
+    std::set<std::int64_t> called(const std::string& cell) const { return titles_.called(cell); }
+    bool knows(const std::string& cell) const
+    {
+        return !cell.empty() && (numbered(cell) || !called(cell).empty());
+    }
+
+private:
+    std::set<std::int64_t> ids_;
+    lesson_titles titles_;
+};
+
+std::int64_t lesson_in(const input::table_row& row, const media_columns& at, const course_lessons& lessons)
+{
+    std::string first;
+    for (const auto column : at.lessons) {
+        const auto& cell = row.cell(column);
+        if (const auto id = lessons.numbered(cell))
+            return *id;
+        first = first.empty() ? cell : first;
+    }
+    for (const auto column : at.lessons) {
+        const auto found = lessons.called(row.cell(column));
+        if (found.size() == 1)
+            return *found.begin();
+        if (found.empty())
+            continue;
+        std::string numbers;
+        for (const auto id : found)
+            numbers += (numbers.empty() ? "" : ", ") + std::to_string(id);
+        throw row_fault{sentence(
+            say("Several lessons can be “{title}”. Write the number of the right one instead: {numbers}."),
+            {{"title", row.cell(column)}, {"numbers", numbers}})};
+    }
+    if (first.empty())
+        throw row_fault{sentence(say("The row has a video, and no lesson."))};
+    if (input::is_stepik_address(first))
+        must(input::stepik_id_in(first, input::stepik_thing::lesson));
+    else if (!input::number_in(first).value)
+        throw row_fault{sentence(say("The course has no lesson called “{title}”."), {{"title", first}})};
+    throw row_fault{sentence(say("The course has no such lesson on Stepik."))};
+}
+
+// A title with the table's separator in it and no quotes around is several cells: "Loops, again,HOP3CJoH".
+input::table_row mended(input::table_row row, const media_columns& at, const course_lessons& lessons)
+{
+    const auto is_code = [](const std::string& cell) { return input::media_code_in(cell).value.has_value(); };
+    const auto first = at.lessons.front();
+    const auto video = at.videos.front().code;
+    if (first > video || lessons.knows(row.cell(first)))
+        return row;
+    const auto begin = row.cells.begin();
+    const auto code = std::find_if(
+        begin + static_cast<std::ptrdiff_t>(std::min(video, row.cells.size())), row.cells.end(), is_code);
+    if (code == row.cells.end())
+        return row;
+    const auto title = begin + static_cast<std::ptrdiff_t>(first);
+    const auto between = at.part ? 1 : 0; // the part stands right before the code
+    const auto end = code - between;
+    std::string whole;
+    for (auto part = title; part != end; ++part)
+        whole += (whole.empty() ? "" : " ") + *part;
+    if (!lessons.knows(whole))
+        return row;
+    *title = std::move(whole);
+    // The code stays in its column, however many cells the title had.
+    const auto wanted = static_cast<std::ptrdiff_t>(video - first) - between;
+    if (end - title >= wanted)
+        row.cells.erase(title + 1, end - (wanted - 1));
+    return row;
+}
+
+// "Loops - https://play.boomstream.com/HOP3CJoH" in one cell is two.
+void part_titles_from_addresses(input::table_row& row)
+{
+    for (std::size_t i = 0; i < row.cells.size(); ++i) {
+        const auto& cell = row.cells[i];
+        const auto at = std::min(cell.find("http"), cell.find("play.boomstream."));
+        const bool is_video = at != cell.npos && cell.find("boomstream.", at) != cell.npos;
+        if (!is_video || cell.substr(0, at).find('<') != cell.npos) // an <iframe> stays whole
+            continue;
+        const std::string title(base::trimmed(std::string_view(cell).substr(0, at)));
+        if (title.empty())
+            continue;
+        auto address = cell.substr(at);
+        row.cells[i] = title;
+        row.cells.insert(row.cells.begin() + static_cast<std::ptrdiff_t>(++i), std::move(address));
+    }
+}
+
+std::string title_in(const input::table_row& row, const media_columns& at, std::size_t column, char separator)
+{
+    auto out = row.cell(column);
+    if (!at.has_heading)
+        for (auto i = column + 1; i < row.cells.size(); ++i)
+            out += (separator == '\t' ? std::string() : std::string(1, separator)) + ' ' + row.cells[i];
+    return out;
+}
+
+class existing_videos
+{
+public:
+    explicit existing_videos(const std::vector<media_part>& all)
+    {
+        for (const auto& m : all) {
+            videos_.emplace(m.boom_media, &m);
+            places_.emplace(std::pair(m.lesson_id, m.part), &m);
+        }
+    }
+
+    // Where the columns don't say it: the video's own, or what the one in its place has.
+    void complete(media_part& m, const video_columns& at) const
+    {
+        const auto video = videos_.find(m.boom_media);
+        const auto place = places_.find({m.lesson_id, m.part});
+        if (video == videos_.end() && place == places_.end())
+            return;
+        const auto& before = video != videos_.end() ? *video->second : *place->second;
+        if (!at.subscription)
+            m.subscription_code = before.subscription_code;
+        if (!at.title)
+            m.title = before.title;
+    }
+
+private:
+    std::map<std::string, const media_part*> videos_;
+    std::map<std::pair<std::int64_t, int>, const media_part*> places_;
+};
+
+// The lesson's videos in this row. `parts`: of each lesson the last one so far.
+std::vector<media_part> read_row(const input::table_row& row, const media_columns& at,
+    const course_lessons& lessons, const existing_videos& existing, char separator,
+    std::map<std::int64_t, int>& parts)
+{
+    std::vector<media_part> out;
+    const auto lesson_id = lesson_in(row, at, lessons);
+    auto& last = parts[lesson_id];
+    auto part = last + 1;
+    if (const auto& cell = at.part ? row.cell(*at.part) : std::string(); !cell.empty()) {
+        const auto number = input::number_in(cell).value.value_or(0);
+        if (number < 1 || number > most_parts)
+            throw row_fault{sentence(say("A part has a number from 1 to 99."))};
+        part = static_cast<int>(number);
+    }
+    for (const auto& video : at.videos) {
+        if (row.cell(video.code).empty())
+            continue;
+        media_part m;
+        m.lesson_id = lesson_id;
+        m.part = part;
+        m.boom_media = must(input::media_code_in(row.cell(video.code)));
+        if (std::any_of(out.begin(), out.end(), [&](const auto& o) { return o.boom_media == m.boom_media; }))
+            continue; // its address and its code
+        std::string_view wrong =
+            say("A subscription's code is at most 64 letters, digits, hyphens and underscores.");
+        try {
+            if (const auto& code = video.subscription ? row.cell(*video.subscription) : std::string();
+                !code.empty())
+                m.subscription_code = checked_subscription_code(code, "subscription_code");
+            wrong = say("A title is one line of at most 200 characters.");
+            if (video.title)
+                m.title = checked_line(title_in(row, at, *video.title, separator), "title", 200);
+        }
+        catch (const refused&) {
+            throw row_fault{sentence(wrong)};
+        }
+        existing.complete(m, video);
+        last = std::max(last, part++);
+        out.push_back(std::move(m));
+    }
+    return out;
+}
+
+} // namespace
+
+media_table read_media_table(std::string_view text, const media_world& world)
+{
+    auto table = input::read_table(text, most_media_rows);
+    std::for_each(table.rows.begin(), table.rows.end(), part_titles_from_addresses);
+    const auto has_video = [](const input::table_row& row) {
+        return std::any_of(row.cells.begin(), row.cells.end(),
+            [](const std::string& cell) { return input::media_code_in(cell).value.has_value(); });
+    };
+    if (std::none_of(table.rows.begin(), table.rows.end(), has_video))
+        throw without_videos();
+    const course_lessons lessons(world.structure);
+    const existing_videos existing(world.existing);
+    const auto at = columns_of(table, [&](const std::string& cell) { return lessons.knows(cell); });
+    media_table out;
+    out.unused = at.unused;
+    const auto add = [&](int line, media_part m, input::sentence fault) {
+        out.lines.push_back(line);
+        out.rows.push_back(std::move(m));
+        out.faults.push_back(std::move(fault));
+    };
+    std::map<std::int64_t, int> parts;
+    for (auto i = at.first_row; i < table.rows.size(); ++i) {
+        const auto row = mended(table.rows[i], at, lessons);
+        if (std::all_of(at.videos.begin(), at.videos.end(),
+                [&](const video_columns& video) { return row.cell(video.code).empty(); }))
+            continue;
+        try {
+            for (auto& m : read_row(row, at, lessons, existing, table.separator, parts))
+                add(row.line, std::move(m), {});
+        }
+        catch (row_fault& wrong) {
+            add(row.line, {}, std::move(wrong.said));
+        }
+    }
+    if (out.rows.empty())
+        throw without_videos();
+    return out;
+}
+
+std::string write_media_table(const std::vector<media_part>& rows)
+{
+    std::string out;
+    for (const auto& r : rows)
+        out += std::to_string(r.lesson_id) + "\t" + std::to_string(r.part) + "\t" + r.boom_media + "\t" +
+               r.subscription_code.value_or("") + "\t" + r.title + "\n";
+    return out;
+}
+
+std::string as_pasted(const input::table& table)
+{
+    std::string out;
+    int line = 1;
+    for (const auto& row : table.rows) {
+        out.append(static_cast<std::size_t>(std::max(row.line - line, 0)), '\n');
+        line = row.line + 1;
+        for (std::size_t i = 0; i < row.cells.size(); ++i) {
+            auto cell = row.cells[i];
+            std::replace_if(
+                cell.begin(), cell.end(), [](char c) { return c == '\n' || c == '\r' || c == '\t'; }, ' ');
+            out += (i == 0 ? "" : "\t") + cell;
+        }
+        out += '\n';
+    }
+    return out;
+}
+
+std::string mark_of(const media_world& world)
+{
+    auto all = write_media_table(world.existing) + "\n" + world.default_subscription.value_or("") + "\n";
+    for (const auto& [code, kind] : world.kinds)
+        all += code + "\t" + kind + "\n";
+    return base::to_hex(base::sha256(all));
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,135 @@
+#include "domain/people/address_list.hpp"
+
+#include "coursegate/base/text.hpp"
+#include "coursegate/input/cleaned.hpp"
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace coursegate::web_gateway {
+namespace {
+
+bool has_at(std::string_view text)
+{
+    return text.find('@') != text.npos;
+}
+
+std::vector<std::string> split(std::string_view text, std::string_view marks)
+{
+    std::vector<std::string> out;
+    for (std::size_t at = 0; at <= text.size();) {
+        const auto end = std::min(text.find_first_of(marks, at), text.size());
+        if (const auto piece = base::trimmed(text.substr(at, end - at)); !piece.empty())
+            out.emplace_back(piece);
+        at = end + 1;
+    }
+    return out;
+}
+
+// What stands between separators, but "Ilina, Anna <anna@example.org>" is one person. Nothing where it ends with no
+// address.
+std::vector<std::string> people_in(const std::string& line)
+{
+    std::vector<std::string> out;
+    std::string surname;
+    for (const auto& piece : split(line, ",;")) {
+        if (!has_at(piece)) {
+            surname += piece + ", ";
+            continue;
+        }
+        const auto words = split(piece, " ");
+        if (surname.empty() && std::all_of(words.begin(), words.end(), has_at) &&
+            piece.find('<') == piece.npos)
+            out.insert(out.end(), words.begin(), words.end());
+        else
+            out.push_back(std::exchange(surname, {}) + piece);
+    }
+    return surname.empty() ? out : std::vector<std::string>();
+}
+
+std::vector<std::string> cells_of(const std::string& person)
+{
+    const auto open = person.rfind('<');
+    const auto name = std::string(base::trimmed(std::string_view(person).substr(0, open), " \"'"));
+    if (open == person.npos || name.empty() || has_at(name))
+        return {person};
+    const auto address = person.substr(open);
+    if (const auto comma = name.find(", "); comma != name.npos)
+        return {address, name.substr(comma + 2), name.substr(0, comma)};
+    const auto blank = std::min(name.rfind(' '), name.size());
+    return {address, name.substr(0, blank), name.substr(std::min(blank + 1, name.size()))};
+}
+
+// Whether an address may follow: "1.", "Анна", "Anna:", "Anna -", but neither "anna" nor "anna." nor "anna-".
+bool ends_before_address(std::string_view text)
+{
+    if (text.empty() || text == "-" || text.ends_with(" -"))
+        return true;
+    const auto last = static_cast<unsigned char>(text.back());
+    return last >= 0x80 || last == ':' || last == ')' ||
+           (last == '.' && text.find_first_not_of("0123456789.") == text.npos);
+}
+
+bool begins_behind_address(std::string_view text)
+{
+    return text.empty() || static_cast<unsigned char>(text[0]) >= 0x80 || text[0] == '-' || text[0] == '(';
+}
+
+// As it was before it was taken for a table.
+std::string line_of(const input::table_row& row, char separator)
+{
+    std::string out;
+    for (const auto& cell : row.cells)
+        out += (out.empty() ? std::string() : std::string{separator, ' '}) + cell;
+    return out;
+}
+
+} // namespace
+
+named_address person_in(const std::string& cell)
+{
+    const auto text = input::plain(cell);
+    const auto at = text.find('@');
+    if (at == text.npos || text.find('@', at + 1) != text.npos)
+        return {cell};
+    const auto blank = text.rfind(' ', at);
+    const auto begin = blank == text.npos ? 0 : blank + 1;
+    const auto end = std::min(text.find(' ', at), text.size());
+    const auto before = base::trimmed(std::string_view(text).substr(0, begin));
+    const auto behind = base::trimmed(std::string_view(text).substr(end));
+    if (!(text[begin] == '<' || ends_before_address(before)) || !begins_behind_address(behind))
+        return {cell};
+    const auto name = before.substr(std::min(before.find_first_not_of("0123456789.) "), before.size()));
+    return {text.substr(begin, end - begin), std::string(base::trimmed(name, " -:()\"'"))};
+}
+
+void stand_below_each_other(input::table& t, std::size_t most)
+{
+    bool has_only_addresses = true;
+    bool has_names = false;
+    std::size_t addresses = 0;
+    for (const auto& row : t.rows) {
+        const auto line = line_of(row, t.separator);
+        if (!has_at(line))
+            return;
+        has_only_addresses = has_only_addresses && std::all_of(row.cells.begin(), row.cells.end(), has_at);
+        has_names = has_names || line.find('<') != line.npos;
+        addresses += static_cast<std::size_t>(std::count(line.begin(), line.end(), '@'));
+    }
+    if (addresses <= t.rows.size() || !(has_only_addresses || has_names))
+        return;
+    std::vector<input::table_row> out;
+    for (const auto& row : t.rows) {
+        const auto people = people_in(line_of(row, t.separator));
+        if (people.empty() || out.size() + people.size() > most)
+            return;
+        for (const auto& person : people)
+            out.push_back({static_cast<int>(out.size()) + 1, cells_of(person)});
+    }
+    t.rows = std::move(out);
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,76 @@
+#include "domain/sign_in/sign_in_pace.hpp"
+
+#include <algorithm>
+
+namespace coursegate::web_gateway {
+namespace {
+
+using clock = sign_in_pace::clock;
+using seconds = std::chrono::duration<double>;
+
+constexpr std::chrono::hours remembered{1};
+
+double left_of(double failures, clock::duration since, double free)
+{
+    return std::max(0.0, failures - free * (seconds(since) / seconds(remembered)));
+}
+
+// Between two turns. Twice the free failures: 500 people take 20 seconds; ten times: one try a second.
+clock::duration between(double failures, double free, bool has_failed)
+{
+    const auto times = failures / free;
+    if (times < 1)
+        return {};
+    constexpr seconds at_first{0.01};
+    constexpr seconds at_last{1};
+    constexpr double slower = 3;
+    const auto own = at_first * times * times;
+    return std::chrono::duration_cast<clock::duration>(has_failed ? own * slower : std::min(own, at_last));
+}
+
+} // namespace
+
+clock::duration sign_in_pace::take(
+    const std::vector<network>& from, const std::string& account, clock::time_point now)
+{
+    const auto failed = failed_at_.find(account);
+    const bool has_failed = failed != failed_at_.end() && now - failed->second < remembered;
+    auto turn = now;
+    for (const auto& n : from)
+        if (const auto at = networks_.find(n.name); at != networks_.end())
+            turn = std::max(turn, at->second.next[has_failed]);
+    if (turn - now > longest)
+        return turn - now;
+    for (const auto& n : from)
+        if (const auto at = networks_.find(n.name); at != networks_.end()) {
+            const auto failures = left_of(at->second.failures, now - at->second.counted_at, n.free);
+            at->second.next[has_failed] = turn + between(failures, n.free, has_failed);
+        }
+    return turn - now;
+}
+
+void sign_in_pace::note_failure(
+    const std::vector<network>& from, const std::string& account, clock::time_point now)
+{
+    forget_old(now);
+    failed_at_[account] = now;
+    for (const auto& n : from) {
+        auto& s = networks_[n.name];
+        s.failures = left_of(s.failures, now - s.counted_at, n.free) + 1;
+        s.counted_at = now;
+    }
+}
+
+// Looking costs as much as the maps are long, so it is done when they have doubled.
+void sign_in_pace::forget_old(clock::time_point now)
+{
+    if (networks_.size() + failed_at_.size() < look_again_at_)
+        return;
+    std::erase_if(failed_at_, [&](const auto& one) { return now - one.second >= remembered; });
+    std::erase_if(networks_, [&](const auto& one) {
+        return left_of(one.second.failures, now - one.second.counted_at, free_failures) == 0;
+    });
+    look_again_at_ = std::max<std::size_t>(1000, 2 * (networks_.size() + failed_at_.size()));
+}
+
+} // namespace coursegate::web_gateway

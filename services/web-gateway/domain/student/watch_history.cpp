@@ -1,0 +1,29 @@
+#include "domain/student/watch_history.hpp"
+
+#include <algorithm>
+
+namespace coursegate::web_gateway {
+namespace {
+
+// Who leaves during the closing words has seen the video.
+int closing_words(int length)
+{
+    return std::clamp(length / 20, 5, 60);
+}
+
+} // namespace
+
+bool fold(watched_part& whole, viewing& one, const heart_beat& beat)
+{
+    const int played = std::min(beat.played, one.lasts + seconds_between_beats);
+    if (played <= one.counted)
+        return false;
+    whole.played += played - one.counted;
+    one.counted = played;
+    whole.position = std::max(0, beat.position);
+    if (beat.length > 0 && beat.position >= beat.length - closing_words(beat.length))
+        whole.to_the_end = true;
+    return true;
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,154 @@
+#include "storage/accounts/api_keys.hpp"
+
+#include "domain/refused.hpp"
+#include "storage/accounts/known_person_columns.hpp"
+#include "storage/accounts/way_in_notices.hpp"
+#include "storage/audit_log.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/outbox/outbox.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(listed_api_key, (), (key_id, name, hint, created_at, expires_at, last_used_at, expired))
+
+namespace {
+
+// Of two at the same moment the second counts what the first has made.
+constexpr db::statement lock_owner{
+    "accounts.lock_api_key_owner", "select 1 from accounts.users where id = $1 for update"};
+
+constexpr db::statement count_keys{
+    "accounts.count_api_keys", "select count(*) as keys from accounts.api_keys where user_id = $1"};
+
+constexpr db::statement insert_key{"accounts.create_api_key",
+    "insert into accounts.api_keys (key_id, user_id, name, hint, key_hash, scopes, expires_at)"
+    " values ($1, $2, $3, $4, $5, $6, now() + make_interval(days => $7))"};
+
+constexpr db::statement select_own{"accounts.api_keys_of", R"(
+    select key_id, name, hint, scopes, created_at, expires_at, last_used_at,
+      coalesce(expires_at <= now(), false) as expired
+    from accounts.api_keys where user_id = $1 order by key_id desc)"};
+
+constexpr db::statement delete_key{"accounts.revoke_api_key",
+    "delete from accounts.api_keys where key_id = $1 and user_id = $2 returning name"};
+
+constexpr db::statement delete_keys_of{
+    "accounts.delete_api_keys_of", "delete from accounts.api_keys where user_id = $1"};
+
+constexpr db::statement select_owner{"accounts.find_api_key", R"(
+    select k.key_id, k.scopes,
+      k.last_used_at is null or k.last_used_at < statement_timestamp() - interval '5 minutes' as
+      news, )" KNOWN_PERSON_COLUMNS R"( from accounts.api_keys k join accounts.users u on u.id = k.user_id
+    where k.key_hash = $1 and (k.expires_at is null or k.expires_at > statement_timestamp()))"};
+
+constexpr db::statement update_used{"accounts.note_api_key_used",
+    "update accounts.api_keys set last_used_at = now() where key_id = $1"
+    " and (last_used_at is null or last_used_at < now() - interval '5 minutes')"};
+
+constexpr db::statement mark_ending{"accounts.api_keys_that_end", R"(
+    update accounts.api_keys set is_end_told = true
+    where not is_end_told and expires_at between now() and now() + interval '7 days' and last_used_at > now() - interval '7 days'
+    returning key_id, user_id, name, expires_at)"};
+
+constexpr db::statement count_ending{"accounts.count_ending_api_keys", R"(
+    select count(*) as keys from accounts.api_keys
+    where expires_at between now() and now() + interval '3 days' and last_used_at > now() - interval '1 day')"};
+
+std::set<std::string, std::less<>> scopes_in(const pqxx::row& r)
+{
+    const auto names = db::get<std::vector<std::string>>(r, "scopes");
+    return {names.begin(), names.end()};
+}
+
+refused too_many()
+{
+    const auto most = std::to_string(most_api_keys);
+    refused out(refusal::conflict, slug::too_many_keys,
+        "There are " + most + " keys already: revoke one first.", "name");
+    out.explain({std::string(texts::say("You have {n} keys already: revoke one first.")), {{"n", most}}});
+    return out;
+}
+
+} // namespace
+
+void create_api_key(db::transaction& tx, const actor& by, const new_api_key& k)
+{
+    tx.exec(lock_owner, k.user_id);
+    if (db::get<int>(tx.exec(count_keys, k.user_id)[0], "keys") >= most_api_keys)
+        throw too_many();
+    tell_of_way_in(
+        tx, k.user_id, way_in::changed, texts::say("An API key was made: {name}"), {{"name", k.name}});
+    const std::vector<std::string> scopes(k.scopes.begin(), k.scopes.end());
+    tx.exec(insert_key, k.key_id, k.user_id, k.name, k.hint, db::bytes(k.key_hash), scopes, k.days);
+    write_audit(tx, by, "api_key.create", name_in_log(k.user_id), nullptr,
+        {{"key_id", base::to_string(k.key_id)}, {"name", k.name}, {"hint", k.hint}, {"scopes", scopes},
+            {"days", k.days ? nlohmann::json(*k.days) : nlohmann::json()}});
+}
+
+std::vector<listed_api_key> api_keys_of(db::transaction& tx, const base::uuid& user_id)
+{
+    std::vector<listed_api_key> out;
+    for (const auto& r : tx.exec(select_own, user_id)) {
+        auto k = db::read<listed_api_key>(r);
+        k.scopes = scopes_in(r);
+        out.push_back(std::move(k));
+    }
+    return out;
+}
+
+bool revoke_api_key(db::transaction& tx, const actor& by, const base::uuid& user_id, const base::uuid& key_id)
+{
+    const auto gone = tx.exec(delete_key, key_id, user_id);
+    if (gone.empty())
+        return false;
+    write_audit(tx, by, "api_key.revoke", name_in_log(user_id),
+        {{"key_id", base::to_string(key_id)}, {"name", db::get<std::string>(gone[0], "name")}}, nullptr);
+    return true;
+}
+
+void drop_api_keys(db::transaction& tx, const base::uuid& user_id)
+{
+    tx.exec(delete_keys_of, user_id);
+}
+
+std::optional<api_key_owner> find_api_key(db::transaction& tx, const std::string& key_hash)
+{
+    const auto rows = tx.exec(select_owner, db::bytes(key_hash));
+    if (rows.empty())
+        return std::nullopt;
+    api_key_owner out;
+    out.key_id = db::get<base::uuid>(rows[0], "key_id");
+    out.scopes = scopes_in(rows[0]);
+    out.is_use_worth_noting = db::get<bool>(rows[0], "news");
+    out.who = read_person(rows[0]);
+    return out;
+}
+
+void note_api_key_used(db::transaction& tx, const base::uuid& key_id)
+{
+    tx.exec(update_used, key_id);
+}
+
+int tell_of_ending_api_keys(db::transaction& tx)
+{
+    using texts::say;
+    for (const auto& r : tx.exec(mark_ending)) {
+        events::notice_wanted n(db::get<base::uuid>(r, "user_id"),
+            "api_key_ends/" + base::to_string(db::get<base::uuid>(r, "key_id")),
+            say("An API key of yours ends soon"),
+            say("“{name}” ends {when}. Make a new key, and give it to the program that uses this one."),
+            {{"name", db::get<std::string>(r, "name")}});
+        n.times = {{"when", db::get<base::time_point>(r, "expires_at")}};
+        n.until = db::get<base::time_point>(r, "expires_at");
+        n.leads_to("/profile/api-keys", say("To the keys"));
+        outbox::add(tx, service_name, n);
+    }
+    return db::get<int>(tx.exec(count_ending)[0], "keys");
+}
+
+} // namespace coursegate::web_gateway

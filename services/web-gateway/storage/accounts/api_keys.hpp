@@ -1,0 +1,73 @@
+// accounts.api_keys: a person's keys to the JSON API. The database knows the SHA-256 of a key and never the
+// key. Every start and end is one change with its audit row, in the caller's transaction.
+#pragma once
+
+#include "domain/boundary/api_scope.hpp"
+#include "domain/names.hpp"
+#include "storage/accounts/known_person.hpp"
+
+#include "coursegate/base/clock.hpp"
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+#include "coursegate/site/principal.hpp"
+
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace coursegate::web_gateway {
+
+struct new_api_key
+{
+    base::uuid key_id{};
+    base::uuid user_id{};
+    std::string name;
+    std::string hint;
+    std::string key_hash;                      // 32 raw bytes
+    std::set<std::string, std::less<>> scopes; // domain/boundary/api_scope.hpp
+    std::optional<int> days{};                 // it is good for; nothing: until it is revoked
+};
+// Throws `refused` (conflict, naming "name") when the person has most_api_keys already.
+void create_api_key(db::transaction& tx, const actor& by, const new_api_key& k);
+
+struct listed_api_key
+{
+    base::uuid key_id{};
+    std::string name;
+    std::string hint;
+    std::set<std::string, std::less<>> scopes;
+    base::time_point created_at{};
+    std::optional<base::time_point> expires_at{};
+    std::optional<base::time_point> last_used_at{};
+    bool expired = false;
+};
+std::vector<listed_api_key> api_keys_of(db::transaction& tx, const base::uuid& user_id); // newest first
+
+// False when the user has no such key.
+bool revoke_api_key(
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const base::uuid& key_id);
+
+// All of them, at the end of what they opened.
+void drop_api_keys(db::transaction& tx, const base::uuid& user_id);
+
+// Whoever a key belongs to.
+struct api_key_owner
+{
+    base::uuid key_id{};
+    std::set<std::string, std::less<>> scopes;
+    bool is_use_worth_noting = false;
+    known_person who;
+};
+// One statement. Nothing for a key that is unknown, revoked or expired.
+std::optional<api_key_owner> find_api_key(db::transaction& tx, const std::string& key_hash);
+
+// Of several at the same moment one writes.
+void note_api_key_used(db::transaction& tx, const base::uuid& key_id);
+
+// Keys that programs use, and that end within a week: their owners are told, once for each key. Returns how many of them go on
+// being used although they end within three days.
+int tell_of_ending_api_keys(db::transaction& tx);
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,72 @@
+#include "storage/accounts/first_codes.hpp"
+
+#include "storage/student_scope.hpp"
+
+#include "coursegate/base/encoding.hpp"
+#include "coursegate/db/transaction.hpp"
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr db::statement hold_code{"accounts.hold_first_code",
+    "select 1 from accounts.users where id = $1 and first_code_hmac = $2 for share"};
+
+// Courses with the same authors count as one.
+constexpr db::statement select_needs_more{"accounts.needs_more_than_code", R"(
+    with me as (select id, stepik_user_id, stepik_courses, created_by from accounts.users where id = $1),
+      theirs as (select t.course_id from me u cross join lateral)" COURSES_OF_STUDENT R"(t)
+    select exists (select from accounts.user_roles r join me on r.user_id = me.id)
+      or (select count(distinct array(select r.user_id from accounts.user_roles r
+          where r.role = 'author' and r.course_id = t.course_id order by 1)) > 1 from theirs t)
+      or exists (select from me join theirs t on me.created_by like 'user/%' where not exists
+        (select from accounts.user_roles r where 'user/' || r.user_id = me.created_by
+          and (r.role = 'admin' or r.course_id = t.course_id))) as needs_more)"};
+
+constexpr db::statement end_code{"accounts.end_first_code",
+    "update accounts.users set first_code_hmac = null, first_code_until = null"
+    " where id = $1 and first_code_hmac is not null"};
+
+constexpr db::statement select_lasting{"accounts.has_lasting_way", R"(
+    select 1 from accounts.users u where id = $1 and (google_sub is not null or stepik_proved_at is not null
+      or (telegram_id is not null and telegram_proved_at is not null)
+      or exists (select from accounts.password_hashes p where p.user_id = u.id)))"};
+
+} // namespace
+
+std::string first_code_hmac(const base::keyring& keys, const base::uuid& user_id, const base::secret& code)
+{
+    return keys.hmac("first_code", base::to_string(user_id) + "/" + code.expose());
+}
+
+bool fits_first_code(
+    const base::keyring& keys, const base::uuid& user_id, const base::secret& typed, const std::string& kept)
+{
+    static const std::string nobodys(32, '\0');
+    const auto& expected = kept.empty() ? nobodys : kept;
+    const bool is_own = base::equal_in_constant_time(first_code_hmac(keys, user_id, typed), expected);
+    const bool is_from_before =
+        base::equal_in_constant_time(keys.hmac("boom_code", typed.expose()), expected);
+    return !kept.empty() && (is_own || is_from_before);
+}
+
+bool still_has_first_code(db::transaction& tx, const base::uuid& user_id, const std::string& kept)
+{
+    return !tx.exec(hold_code, user_id, db::bytes(kept)).empty();
+}
+
+bool needs_more_than_code(db::transaction& tx, const base::uuid& user_id)
+{
+    return db::get<bool>(tx.exec(select_needs_more, user_id)[0], "needs_more");
+}
+
+void end_first_code(db::transaction& tx, const base::uuid& user_id)
+{
+    tx.exec(end_code, user_id);
+}
+
+bool has_lasting_way(db::transaction& tx, const base::uuid& user_id)
+{
+    return !tx.exec(select_lasting, user_id).empty();
+}
+
+} // namespace coursegate::web_gateway

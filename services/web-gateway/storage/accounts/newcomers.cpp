@@ -1,0 +1,37 @@
+#include "storage/accounts/newcomers.hpp"
+
+#include "storage/accounts/users.hpp"
+
+#include "coursegate/base/encoding.hpp"
+#include "coursegate/db/transaction.hpp"
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr db::statement set_buyer_email{
+    "accounts.set_buyer_email", "update accounts.users set buyer_email = $2 where id = $1"};
+
+// An e-mail that is nobody's: .invalid (RFC 2606).
+std::string free_email(db::transaction& tx, const newcomer& n)
+{
+    for (const auto& email : n.emails)
+        if (!find_user_by_email(tx, email))
+            return email;
+    const auto plain = n.known_as + "@no-mail.invalid";
+    return find_user_by_email(tx, plain) ? n.known_as + "-" + base::random_digits(6) + "@no-mail.invalid"
+                                         : plain;
+}
+
+} // namespace
+
+base::uuid create_newcomer(
+    db::transaction& tx, const base::keyring& keys, const actor& by, new_user wish, const newcomer& n)
+{
+    wish.email = free_email(tx, n);
+    wish.is_code_given = false;
+    const auto id = create_user(tx, keys, by, wish).user.id;
+    tx.exec(set_buyer_email, id, base::to_string(id) + "@" + n.mail_domain);
+    return id;
+}
+
+} // namespace coursegate::web_gateway

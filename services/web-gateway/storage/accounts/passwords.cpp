@@ -1,0 +1,140 @@
+#include "storage/accounts/passwords.hpp"
+
+#include "storage/accounts/first_codes.hpp"
+#include "storage/accounts/sessions.hpp"
+#include "storage/accounts/way_in_notices.hpp"
+#include "storage/audit_log.hpp"
+
+#include "coursegate/db/transaction.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr db::statement select_hash{
+    "accounts.password_hash", "select hash from accounts.password_hashes where user_id = $1"};
+
+constexpr db::statement hold_hash{"accounts.hold_password",
+    "select 1 from accounts.password_hashes where user_id = $1 and hash = $2 for share"};
+
+constexpr db::statement update_hash{"accounts.renew_password_hash",
+    "update accounts.password_hashes set hash = $3 where user_id = $1 and hash = $2"};
+
+constexpr db::statement insert_link{"accounts.remember_password_link",
+    "insert into accounts.password_links (token_hash, user_id, expires_at)"
+    " select $1, id, now() + make_interval(mins => $3) from accounts.users where id = $2"};
+
+constexpr db::statement select_link{"accounts.owner_of_password_link",
+    "select user_id from accounts.password_links where token_hash = $1 and expires_at > now()"};
+
+constexpr db::statement take_link{"accounts.take_password_link",
+    "delete from accounts.password_links where token_hash = $1 and expires_at > now() returning user_id"};
+
+constexpr db::statement delete_links{"accounts.delete_password_links", R"(with mailed as (
+    delete from accounts.sign_in_links where user_id = $1 and signed_in_by = 'mail_link') delete from accounts.password_links where user_id = $1)"};
+
+constexpr db::statement upsert_hash{"accounts.set_password",
+    "insert into accounts.password_hashes (user_id, hash) values ($1, $2)"
+    " on conflict (user_id) do update set hash = $2, set_at = now() returning xmax <> 0 as had_one"};
+
+constexpr db::statement lock_user{
+    "accounts.lock_password_owner", "select 1 from accounts.users where id = $1 for update"};
+
+constexpr db::statement delete_hash{
+    "accounts.remove_password", "delete from accounts.password_hashes where user_id = $1 returning user_id"};
+
+constexpr db::statement end_sessions{"accounts.end_sessions_by_password",
+    "delete from accounts.sessions where user_id = $1 and signed_in_by = 'password'"};
+
+constexpr db::statement purge_links{"accounts.purge_password_links",
+    "delete from accounts.password_links where token_hash in"
+    " (select token_hash from accounts.password_links where expires_at < now() limit $1)"};
+
+std::optional<base::uuid> user_in(const pqxx::result& rows)
+{
+    return rows.empty() ? std::nullopt : std::optional(db::get<base::uuid>(rows[0], "user_id"));
+}
+
+} // namespace
+
+std::optional<std::string> password_hash_of(db::transaction& tx, const base::uuid& user_id)
+{
+    const auto rows = tx.exec(select_hash, user_id);
+    return rows.empty() ? std::nullopt : std::optional(db::get<std::string>(rows[0], "hash"));
+}
+
+bool still_has_password(db::transaction& tx, const base::uuid& user_id, const std::string& hash)
+{
+    return !tx.exec(hold_hash, user_id, hash).empty();
+}
+
+void renew_password_hash(
+    db::transaction& tx, const base::uuid& user_id, const std::string& before, const std::string& after)
+{
+    tx.exec(update_hash, user_id, before, after);
+}
+
+void remember_password_link(db::transaction& tx, const base::uuid& user_id, const std::string& token_hash)
+{
+    tx.exec(insert_link, db::bytes(token_hash), user_id, password_link_lasts.count());
+}
+
+std::optional<base::uuid> owner_of_password_link(db::transaction& tx, const std::string& token_hash)
+{
+    return user_in(tx.exec(select_link, db::bytes(token_hash)));
+}
+
+std::optional<base::uuid> take_password_link(db::transaction& tx, const std::string& token_hash)
+{
+    const auto user_id = user_in(tx.exec(take_link, db::bytes(token_hash)));
+    if (user_id)
+        tx.exec(delete_links, *user_id);
+    return user_id;
+}
+
+void forget_password_links(db::transaction& tx, const base::uuid& user_id)
+{
+    tx.exec(delete_links, user_id);
+}
+
+void set_password(db::transaction& tx, const actor& by, const base::uuid& user_id, const std::string& hash)
+{
+    const bool changes = password_hash_of(tx, user_id).has_value();
+    tell_of_way_in(tx, user_id, changes ? way_in::changed : way_in::added,
+        changes ? texts::say("The password was changed") : texts::say("A password was set"));
+    const bool had_one = db::get<bool>(tx.exec(upsert_hash, user_id, hash)[0], "had_one");
+    write_audit(tx, by, had_one ? "password.change" : "password.set", name_in_log(user_id), nullptr, nullptr);
+    end_first_code(tx, user_id);
+    end_all_sessions(tx, by, user_id);
+}
+
+removing remove_password(
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const std::function<bool()>& others)
+{
+    // Of two ways that are taken away at once, the second sees that it is the last.
+    tx.exec(lock_user, user_id);
+    if (!password_hash_of(tx, user_id))
+        return removing::not_there;
+    if (!others())
+        return removing::last_way_in;
+    tell_of_way_in(tx, user_id, way_in::changed, texts::say("The password was removed"));
+    tx.exec(delete_hash, user_id);
+    tx.exec(delete_links, user_id);
+    const auto ended = static_cast<int>(tx.exec(end_sessions, user_id).affected_rows());
+    write_audit(tx, by, "password.remove", name_in_log(user_id), nullptr, {{"sessions_ended", ended}});
+    return removing::removed;
+}
+
+void drop_password(db::transaction& tx, const base::uuid& user_id)
+{
+    tx.exec(delete_hash, user_id);
+}
+
+int purge_password_links(db::transaction& tx, int most)
+{
+    return static_cast<int>(tx.exec(purge_links, most).affected_rows());
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,318 @@
+#include "storage/accounts/profile.hpp"
+
+#include "storage/accounts/api_keys.hpp"
+#include "storage/accounts/identities.hpp"
+#include "storage/accounts/passwords.hpp"
+#include "storage/accounts/second_factors.hpp"
+#include "storage/accounts/sessions.hpp"
+#include "storage/audit_log.hpp"
+#include "storage/requests.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/slices/personal_data.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(own_profile, (), (first_name, last_name, time_zone))
+
+namespace {
+
+constexpr db::statement select_profile{"accounts.own_profile",
+    "select first_name, last_name, locale, time_zone from accounts.users where id = $1 and deleted_at is "
+    "null"};
+
+constexpr db::statement update_profile{"accounts.change_own_profile", R"(
+    update accounts.users set first_name = $2, last_name = $3, locale = $4, time_zone = $5, changed_at = now(),
+      locale_known = locale_known or locale <> $4, time_zone_known = time_zone_known or time_zone <> $5
+    where id = $1)"};
+
+constexpr db::statement select_language{
+    "accounts.own_language", "select locale from accounts.users where id = $1 for update"};
+
+constexpr db::statement update_language{"accounts.change_own_language",
+    "update accounts.users set locale = $2, locale_known = true, changed_at = now() where id = $1"};
+
+constexpr db::statement select_notices{"accounts.notices_of",
+    "select notice_telegram, notice_email, to_char(quiet_from, 'HH24:MI') as quiet_from,"
+    " to_char(quiet_to, 'HH24:MI') as quiet_to from accounts.users where id = $1"};
+
+constexpr db::statement lock_user{
+    "accounts.lock_own_user", "select 1 from accounts.users where id = $1 for update"};
+
+constexpr db::statement update_notices{"accounts.change_notices",
+    "update accounts.users set notice_telegram = $2, notice_email = $3, quiet_from = $4::time,"
+    " quiet_to = $5::time, changed_at = now() where id = $1"};
+
+// $2: what other slices' parts are called, for those that have nothing to say, too.
+// What others did is told without who they are, and without what they wrote for each other. '0' is the character after '/'.
+constexpr db::statement select_all{"accounts.all_about", R"(
+    with me as (select * from accounts.users where id = $1)
+    select jsonb_pretty((select coalesce(jsonb_object_agg(p.part, (select coalesce(jsonb_agg(d.data), '[]')
+            from accounts.v_personal_data d where d.part = p.part and d.user_id = $1)), '{}')
+          from unnest($2::text[]) as p (part)) || jsonb_build_object(
+        'made_at', now(),
+          'user', (select jsonb_build_object('id', id, 'email', case when email not like '%.invalid' then email end, 'first_name', first_name, 'last_name',
+              last_name,
+              'stepik_user_id', stepik_user_id, 'telegram_id', telegram_id, 'google_sub', google_sub,
+              'telegram_username', telegram_username, 'google_email', google_email, 'phone', phone,
+              'language', locale,
+              'time_zone', time_zone, 'has_password',
+              exists (select 1 from accounts.password_hashes where user_id = $1), 'has_second_factor',
+              exists (select 1 from accounts.second_factors where user_id = $1 and confirmed_at is not null),
+              'created_at', created_at,
+              'changed_at', changed_at) from me),
+          'notices', (select jsonb_build_object('by_telegram', notice_telegram, 'by_email', notice_email,
+              'quiet_from', quiet_from, 'quiet_to', quiet_to) from me),
+          'roles', (select coalesce(jsonb_agg(jsonb_build_object('role', role, 'course_id', course_id,
+                  'given_at', given_at)), '[]') from accounts.user_roles where user_id = $1),
+          'sessions', (select coalesce(jsonb_agg(jsonb_build_object('signed_in_by', signed_in_by,
+                  'created_at', created_at, 'last_seen_at', last_seen_at, 'expires_at', expires_at,
+                  'user_agent', user_agent, 'address', address)), '[]') from accounts.sessions
+          where user_id = $1),'api_keys',
+          (select coalesce(jsonb_agg(jsonb_build_object('name', name, 'hint', hint, 'scopes', scopes,
+                  'created_at', created_at, 'expires_at', expires_at, 'last_used_at', last_used_at)), '[]')
+          from accounts.api_keys where user_id = $1),
+          'enrolments', (select coalesce(jsonb_agg(to_jsonb(e)), '[]') from learning.v_enrolments e
+          join me on me.stepik_user_id = e.stepik_user_id
+            and (me.stepik_courses is null or e.course_id = any (me.stepik_courses))),
+          'progress', (select coalesce(jsonb_agg(to_jsonb(s)), '[]') from learning.v_lesson_state s
+          join me on me.stepik_user_id = s.stepik_user_id
+            and (me.stepik_courses is null or s.course_id = any (me.stepik_courses))),
+          'grants', (select coalesce(jsonb_agg(to_jsonb(g) - 'buyer_ref' - 'revoked_by' - 'revoke_reason'), '[]')
+          from access.v_grants g where g.user_id = $1),
+          'told', (select coalesce(jsonb_agg(to_jsonb(n) - 'user_id'), '[]') from telegram.v_notices n
+          where n.user_id = $1),
+          'watched', (select coalesce(jsonb_agg(to_jsonb(w) - 'user_id'), '[]') from accounts.watched w
+          where w.user_id = $1),
+          'watching', (select coalesce(jsonb_agg(to_jsonb(w) - 'user_id'), '[]') from accounts.watching w
+          where w.user_id = $1),
+          'requests', (select coalesce(jsonb_agg(jsonb_build_object('request_id', request_id, 'kind', kind,
+                  'course_id', course_id, 'lesson_id', lesson_id, 'requested_at', requested_at)), '[]')
+          from accounts.requests where user_id = $1),
+          'audit', (select coalesce(jsonb_agg(jsonb_build_object('at', at, 'what', what, 'target', target,
+                  'before', case when is_own then before end, 'after', case when is_own then after end, 'why', case when a.who = 'user/' || $1::text then why end,
+                  'by_yourself', a.who = 'user/' || $1::text,
+                  'address', case when a.who = 'user/' || $1::text then address end) order by id), '[]')
+          from accounts.audit_log a
+          -- what staff did to others has these others in it
+          cross join lateral (select a.target = 'user/' || $1::text or a.target like 'user/' || $1::text || '/%' as is_own) o
+          where a.who = 'user/' || $1::text or a.target = 'user/' || $1::text
+            or (a.target ~>=~ ('user/' || $1::text || '/') and a.target ~<~ ('user/' || $1::text || '0')))
+    )) as all_about)"};
+
+constexpr db::statement select_for_deletion{
+    "accounts.user_to_delete", "select from accounts.users where id = $1 and deleted_at is null for update"};
+
+constexpr db::statement select_open_lessons{"accounts.lessons_to_close",
+    "select distinct course_id, lesson_id from access.v_grants where user_id = $1 and state <> 'revoked'"
+    " order by course_id, lesson_id"};
+
+constexpr db::statement empty_user{"accounts.empty_user", R"(
+    update accounts.users set email = 'deleted-' || id || '@deleted.invalid', first_name = '', last_name = '',
+      code_version = code_version + 1, first_code_hmac = null,
+      first_code_until = null, telegram_proved_at = null, stepik_courses = null, stepik_user_id = null,
+      stepik_proved_at = null, buyer_email = null, telegram_id = null, google_sub = null, phone = null, telegram_username = '', google_email = '',
+      role = 'student',
+      locale = 'ru', time_zone = 'UTC',
+      notice_telegram = false, notice_email = false, quiet_from = null, quiet_to = null,
+      changed_at = now(), deleted_at = now() where id = $1)"};
+
+// What is written down for good says nothing of who has left.
+constexpr db::statement select_named_in{"accounts.named_in", R"(
+    select from accounts.users, unnest(array[email, first_name, last_name, phone]) as name,
+      regexp_split_to_table(lower(name), '\s+') as word
+    where id = $1 and length(word) > 2 and word in (select btrim(said, '.-')
+      from regexp_split_to_table(lower($2), '[^[:alnum:]@._+-]+') as said) limit 1)"};
+
+// The rows stay: an import tells how many it had.
+constexpr db::statement empty_import_rows{"accounts.empty_import_rows_of", R"(
+    update accounts.import_rows r set email = '', first_name = '', last_name = '', phone = null, code_box = null,
+      outcome = case when r.outcome in ('new', 'fills') then 'known' else r.outcome end
+    from accounts.users u where u.id = $1
+      and (lower(r.email) = lower(u.email) or r.phone = u.phone or r.stepik_user_id = u.stepik_user_id))"};
+
+// Reasons stand there, and what students were told.
+constexpr db::statement delete_events{"accounts.delete_events_of",
+    "delete from accounts.feed where user_id = any"
+    " (array(select id from accounts.users where id = $1 or joined_to = $1))"}; // of two accounts that were joined, both
+
+constexpr db::statement note_left_chat{"accounts.note_left_chat", R"(
+    insert into accounts.left_chats (telegram_id) select telegram_id from accounts.users
+    where id = $1 and telegram_proved_at is not null on conflict (telegram_id) do update set left_at = now())"};
+
+constexpr db::statement delete_left_chats{"accounts.purge_left_chats",
+    "delete from accounts.left_chats where telegram_id in (select telegram_id from accounts.left_chats"
+    " where left_at < now() - interval '1 day' limit $1)"};
+
+constexpr db::statement delete_app_sign_ins{
+    "accounts.delete_app_sign_ins_of", "delete from accounts.mini_app_sign_ins where user_id = $1"};
+
+constexpr db::statement delete_roles{
+    "accounts.delete_roles_of", "delete from accounts.user_roles where user_id = $1"};
+
+constexpr db::statement delete_imports{
+    "accounts.delete_imports_of", "delete from accounts.imports where user_id = $1"};
+
+constexpr db::statement delete_email_links{
+    "accounts.delete_email_links_of", "delete from accounts.email_links where user_id = $1"};
+
+constexpr db::statement delete_finds{
+    "accounts.delete_stepik_finds_of", "delete from accounts.stepik_finds where user_id = $1"};
+
+constexpr db::statement delete_letters{
+    "accounts.delete_letters_of", "delete from accounts.mail_queue where user_id = $1"};
+
+constexpr db::statement delete_watched{
+    "accounts.delete_watched_of", "delete from accounts.watched where user_id = $1"};
+
+constexpr db::statement delete_watching{
+    "accounts.delete_watching_of", "delete from accounts.watching where user_id = $1"};
+
+constexpr db::statement forget_reasons{"accounts.forget_reasons_of",
+    "update accounts.requests set reason = '', for_student = null where user_id = $1"};
+
+// That something was done stays; what stood in it about the person, and from where they did it, goes. An
+// account that somebody else's word created (`sign-in/google`) was created from where the person sat. Nobody's login may
+// change the log; this function does just that, for accounts that are deleted.
+constexpr db::statement empty_audit{"accounts.empty_audit_of", "select accounts.forget_in_audit_log($1)"};
+
+nlohmann::json audit_view(const own_profile& p)
+{
+    return {{"first_name", p.first_name}, {"last_name", p.last_name}, {"locale", p.language},
+        {"time_zone", p.time_zone}};
+}
+
+nlohmann::json audit_view(const notice_settings& n)
+{
+    const auto quiet =
+        n.quiet_from ? nlohmann::json(*n.quiet_from + "-" + n.quiet_to.value_or("")) : nlohmann::json();
+    return {{"by_telegram", n.by_telegram}, {"by_email", n.by_email}, {"quiet", quiet}};
+}
+
+} // namespace
+
+void lock_person(db::transaction& tx, const base::uuid& user_id)
+{
+    tx.exec(lock_user, user_id);
+}
+
+std::optional<own_profile> profile_of(db::transaction& tx, const base::uuid& user_id)
+{
+    const auto rows = tx.exec(select_profile, user_id);
+    if (rows.empty())
+        return std::nullopt;
+    auto out = db::read<own_profile>(rows[0]);
+    out.language = db::get<std::string>(rows[0], "locale");
+    return out;
+}
+
+notice_settings notices_of(db::transaction& tx, const base::uuid& user_id)
+{
+    notice_settings out;
+    for (const auto& r : tx.exec(select_notices, user_id)) {
+        out.by_telegram = db::get<bool>(r, "notice_telegram");
+        out.by_email = db::get<bool>(r, "notice_email");
+        out.quiet_from = db::get_optional<std::string>(r, "quiet_from");
+        out.quiet_to = db::get_optional<std::string>(r, "quiet_to");
+    }
+    return out;
+}
+
+void change_profile(db::transaction& tx, const actor& by, const base::uuid& user_id, const own_profile& wish)
+{
+    lock_person(tx, user_id); // of two changes at once, the second sees what the first has left
+    const auto before = profile_of(tx, user_id);
+    if (!before || audit_view(*before) == audit_view(wish))
+        return; // gone at this very moment, and the session with it; or nothing is different
+    tx.exec(update_profile, user_id, wish.first_name, wish.last_name, wish.language, wish.time_zone);
+    write_audit(tx, by, "user.change", name_in_log(user_id), audit_view(*before), audit_view(wish));
+}
+
+void change_language(
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const std::string& language)
+{
+    const auto rows = tx.exec(select_language, user_id);
+    if (rows.empty())
+        return; // gone at this very moment, and the session with it
+    const auto before = db::get<std::string>(rows[0], "locale");
+    if (before == language)
+        return;
+    tx.exec(update_language, user_id, language);
+    write_audit(tx, by, "user.change", name_in_log(user_id), {{"locale", before}}, {{"locale", language}});
+}
+
+void change_notices(
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const notice_settings& wish)
+{
+    lock_person(tx, user_id);
+    const auto before = notices_of(tx, user_id);
+    if (before == wish)
+        return;
+    tx.exec(update_notices, user_id, wish.by_telegram, wish.by_email, wish.quiet_from, wish.quiet_to);
+    write_audit(tx, by, "user.notices", name_in_log(user_id), audit_view(before), audit_view(wish));
+}
+
+std::string all_about(db::transaction& tx, const base::uuid& user_id)
+{
+    return db::get<std::string>(tx.exec(select_all, user_id, slices::personal_data_parts())[0], "all_about");
+}
+
+void delete_account(db::transaction& tx, actor by, const base::uuid& user_id)
+{
+    if (tx.exec(select_for_deletion, user_id).empty())
+        return;         // by another tab a moment ago
+    by.address.clear(); // would be the first thing we learn of somebody who has left
+    const bool is_by_others = by.why.has_value();
+    if (!is_by_others)
+        by.why = "The account was deleted by its owner.";
+    tx.exec(note_left_chat, user_id);
+    tx.exec(empty_import_rows, user_id);
+    tx.exec(delete_events, user_id);
+    auto closing = by;
+    if (is_by_others) // their own words would stand at each lesson, and may tell of the person
+        closing.why = "The account was deleted.";
+    const auto gone = empty_account(tx, closing, user_id);
+    write_audit(tx, by, "user.delete", name_in_log(user_id), nullptr,
+        {{"lessons_closed", gone.lessons}, {"sessions_ended", gone.sessions}});
+    tell_linked(tx, by, user_id, std::nullopt); // every slice forgets them
+}
+
+int purge_left_chats(db::transaction& tx, int most)
+{
+    return static_cast<int>(tx.exec(delete_left_chats, most).affected_rows());
+}
+
+bool is_named_in(db::transaction& tx, const base::uuid& user_id, const std::string& text)
+{
+    return !tx.exec(select_named_in, user_id, text).empty();
+}
+
+emptied empty_account(db::transaction& tx, const actor& by, const base::uuid& user_id)
+{
+    emptied out;
+    tx.exec(forget_reasons, user_id);
+    for (const auto& r : tx.exec(select_open_lessons, user_id)) {
+        request_revoke(
+            tx, by, user_id, db::get<std::int64_t>(r, "course_id"), db::get<std::int64_t>(r, "lesson_id"));
+        ++out.lessons;
+    }
+    out.sessions = end_all_sessions(tx, by, user_id);
+    tx.exec(delete_roles, user_id);
+    drop_api_keys(tx, user_id);
+    tx.exec(delete_imports, user_id);
+    drop_password(tx, user_id);
+    drop_factor(tx, by, user_id, "second_factor.off");
+    tx.exec(delete_email_links, user_id);
+    tx.exec(delete_finds, user_id);
+    tx.exec(delete_letters, user_id);
+    tx.exec(delete_app_sign_ins, user_id);
+    tx.exec(delete_watched, user_id);
+    tx.exec(delete_watching, user_id);
+    tx.exec(empty_user, user_id);
+    tx.exec(empty_audit, user_id);
+    return out;
+}
+
+} // namespace coursegate::web_gateway

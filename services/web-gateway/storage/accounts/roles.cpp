@@ -1,0 +1,132 @@
+#include "storage/accounts/roles.hpp"
+
+#include "domain/refused.hpp"
+#include "storage/accounts/api_keys.hpp"
+#include "storage/accounts/first_codes.hpp"
+#include "storage/accounts/passwords.hpp"
+#include "storage/accounts/sessions.hpp"
+#include "storage/accounts/users.hpp"
+#include "storage/audit_log.hpp"
+#include "storage/student_scope.hpp"
+
+#include "coursegate/db/transaction.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr db::statement insert_role{"accounts.give_role",
+    "insert into accounts.user_roles (user_id, role, course_id) values ($1, $2, $3) on conflict do nothing"};
+
+constexpr db::statement delete_role{"accounts.take_role",
+    "delete from accounts.user_roles where user_id = $1 and role = $2"
+    " and coalesce(course_id, 0) = coalesce($3::bigint, 0)"};
+
+constexpr db::statement select_roles{"accounts.roles_of",
+    "select role, course_id from accounts.user_roles where user_id = $1 order by role, course_id"};
+
+constexpr db::statement select_everybody{"accounts.everybody_with_role", R"(
+    select coalesce(jsonb_agg(jsonb_build_object('email', email, 'role', r.role, 'course_id', course_id,
+      'given_at', given_at, 'user_id', user_id) order by r.role, course_id, email), '[]')::text as roles
+    from accounts.user_roles r join accounts.users u on u.id = user_id)"};
+
+constexpr db::statement select_admins{"accounts.lock_admins",
+    "select user_id from accounts.user_roles where role = 'admin' order by user_id for update"};
+
+constexpr db::statement select_author_made{
+    "accounts.is_made_by_author", "select 1 from accounts.users u where u.id = $1 and " IS_MADE_BY_AUTHOR};
+
+constexpr db::statement empty_google{
+    "accounts.unlink_google", "update accounts.users set google_sub = null, google_email = '' where id = $1"};
+
+// The author was given the code for it, and may have come in by it and linked accounts of their own.
+void close_ways_in(db::transaction& tx, const base::keyring& keys, const actor& by, const base::uuid& user_id)
+{
+    user_changes none;
+    none.stepik_user_id.emplace();
+    none.telegram_id.emplace();
+    none.phone.emplace();
+    change_user(tx, by, user_id, none);
+    tx.exec(empty_google, user_id);
+    drop_password(tx, user_id);
+    drop_api_keys(tx, user_id);
+    rotate_code(tx, keys, by, user_id);
+    end_first_code(tx, user_id); // nobody was shown the new one
+    end_all_sessions(tx, by, user_id);
+}
+
+void must_be_there(db::transaction& tx, const base::uuid& user_id)
+{
+    if (!find_user(tx, user_id))
+        throw refused(refusal::not_found, slug::user_not_found, "There is no such user.", "id");
+}
+
+nlohmann::json audit_view(const given_role& r)
+{
+    nlohmann::json out{{"role", r.role}};
+    if (r.course_id)
+        out["course_id"] = *r.course_id;
+    return out;
+}
+
+// They were good for days, and let in whoever has kept them.
+constexpr db::statement end_links_made_by{"accounts.end_links_made_by", R"(
+    with whose as (select distinct substr(target, 6)::uuid as user_id from accounts.audit_log
+        where who = 'user/' || $1::text and what in ('sign_in_link.create', 'telegram_link.create')
+          and at > now() - interval '7 days' and target ~ '^user/[0-9a-f-]{36}$'),
+      invitations as (delete from accounts.telegram_links where user_id in (select user_id from whose))
+    delete from accounts.sign_in_links where user_id in (select user_id from whose))"};
+
+} // namespace
+
+std::vector<given_role> give_role(db::transaction& tx, const base::keyring& keys, const actor& by,
+    const base::uuid& user_id, const given_role& role)
+{
+    must_be_there(tx, user_id);
+    const bool is_first = roles_of(tx, user_id).empty();
+    if (tx.exec(insert_role, user_id, role.role, role.course_id).affected_rows() > 0) {
+        write_audit(tx, by, "role.give", name_in_log(user_id), nullptr, audit_view(role));
+        if (role.course_id)
+            widen_stepik_notes(tx, by, user_id, *role.course_id);
+        if (is_first && !tx.exec(select_author_made, user_id).empty())
+            close_ways_in(tx, keys, by, user_id);
+    }
+    return roles_of(tx, user_id);
+}
+
+std::vector<given_role> take_role(
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const given_role& role)
+{
+    must_be_there(tx, user_id);
+    if (tx.exec(delete_role, user_id, role.role, role.course_id).affected_rows() > 0) {
+        tx.exec(end_links_made_by, user_id);
+        write_audit(tx, by, "role.take", name_in_log(user_id), audit_view(role), nullptr);
+    }
+    return roles_of(tx, user_id);
+}
+
+bool is_only_admin(db::transaction& tx, const base::uuid& user_id)
+{
+    const auto rows = tx.exec(select_admins);
+    return rows.size() == 1 && db::get<base::uuid>(rows[0], "user_id") == user_id;
+}
+
+nlohmann::json everybody_with_role(db::transaction& tx)
+{
+    return nlohmann::json::parse(db::get<std::string>(tx.exec(select_everybody)[0], "roles"));
+}
+
+std::vector<given_role> roles_of(db::transaction& tx, const base::uuid& user_id)
+{
+    std::vector<given_role> out;
+    for (const auto& r : tx.exec(select_roles, user_id)) {
+        given_role one;
+        one.role = db::get<std::string>(r, "role");
+        one.course_id = db::get_optional<std::int64_t>(r, "course_id");
+        out.push_back(std::move(one));
+    }
+    return out;
+}
+
+} // namespace coursegate::web_gateway

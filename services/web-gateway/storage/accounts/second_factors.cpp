@@ -1,0 +1,139 @@
+#include "storage/accounts/second_factors.hpp"
+
+#include "domain/sign_in/proof.hpp"
+#include "storage/audit_log.hpp"
+
+#include "coursegate/db/transaction.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <stdexcept>
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr db::statement select_factor{"accounts.second_factor_of", R"(
+    select secret_box, confirmed_at, bot_until, (select count(*) from accounts.recovery_codes c
+      where c.user_id = f.user_id and c.used_at is null) as recovery_codes
+    from accounts.second_factors f where f.user_id = $1 for update)"};
+
+constexpr db::statement offer_factor{"accounts.offer_second_factor", R"(
+    insert into accounts.second_factors as f (user_id, secret_box) values ($1, $2)
+    on conflict (user_id) do update set secret_box = excluded.secret_box, made_at = now()
+      where f.confirmed_at is null and f.made_at < now() - interval '1 hour')"};
+
+constexpr db::statement confirm_factor{"accounts.turn_on_second_factor",
+    "update accounts.second_factors set confirmed_at = now(), last_step = $2 where user_id = $1"};
+
+constexpr db::statement delete_codes{
+    "accounts.delete_recovery_codes", "delete from accounts.recovery_codes where user_id = $1"};
+
+constexpr db::statement insert_codes{"accounts.set_recovery_codes",
+    "insert into accounts.recovery_codes (user_id, code_hmac) select $1, unnest($2::bytea[])"};
+
+constexpr db::statement update_step{"accounts.take_factors_step",
+    "update accounts.second_factors set last_step = $2 where user_id = $1 and last_step < $2"};
+
+constexpr db::statement use_code{"accounts.take_recovery_code",
+    "update accounts.recovery_codes set used_at = now() where user_id = $1 and code_hmac = $2 and used_at is null"};
+
+constexpr db::statement delete_factor{"accounts.drop_second_factor",
+    "delete from accounts.second_factors where user_id = $1 returning confirmed_at is not null as was_on"};
+
+constexpr db::statement update_session{
+    "accounts.note_factor_shown", "update accounts.sessions set factor_at = now() where session_id = $1"};
+
+constexpr db::statement select_session{"accounts.has_just_shown_factor",
+    "select 1 from accounts.sessions where session_id = $1 and factor_at > now() - interval '1 minute'"};
+
+constexpr db::statement open_bot{"accounts.open_bots_staff_commands",
+    "update accounts.second_factors set bot_until = now() + make_interval(hours => $2) where user_id = $1"};
+
+base::box_owner owner_of(const std::string& row)
+{
+    return {"accounts.second_factors", "secret_box", row};
+}
+
+} // namespace
+
+std::optional<second_factor> second_factor_of(
+    db::transaction& tx, const base::keyring& keys, const base::uuid& user_id)
+{
+    const auto rows = tx.exec(select_factor, user_id);
+    if (rows.empty())
+        return std::nullopt;
+    const auto row = base::to_string(user_id);
+    auto secret = keys.open(owner_of(row), db::get_bytes(rows[0], "secret_box"));
+    if (!secret.has_value())
+        throw std::runtime_error("the second factor of " + row + " does not open with SECRET_KEY");
+    second_factor out;
+    out.secret = std::move(*secret);
+    out.since = db::get_optional<base::time_point>(rows[0], "confirmed_at");
+    out.bot_until = db::get_optional<base::time_point>(rows[0], "bot_until");
+    out.recovery_codes = db::get<int>(rows[0], "recovery_codes");
+    return out;
+}
+
+base::secret offered_secret(
+    db::transaction& tx, const base::keyring& keys, const base::uuid& user_id, const base::secret& otherwise)
+{
+    const auto row = base::to_string(user_id);
+    tx.exec(offer_factor, user_id, db::bytes(keys.seal(owner_of(row), otherwise)));
+    return second_factor_of(tx, keys, user_id)->secret;
+}
+
+void turn_on_factor(db::transaction& tx, const actor& by, const base::uuid& user_id, std::int64_t step)
+{
+    tx.exec(confirm_factor, user_id, step);
+    write_audit(tx, by, "second_factor.on", name_in_log(user_id), nullptr, nullptr);
+}
+
+void set_recovery_codes(
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const std::vector<std::string>& hmacs)
+{
+    tx.exec(delete_codes, user_id);
+    tx.exec(insert_codes, user_id, db::byte_arrays(hmacs));
+    write_audit(tx, by, "second_factor.codes", name_in_log(user_id), nullptr, nullptr);
+}
+
+bool take_step(db::transaction& tx, const base::uuid& user_id, std::int64_t step)
+{
+    return tx.exec(update_step, user_id, step).affected_rows() > 0;
+}
+
+bool take_recovery_code(
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const std::string& hmac)
+{
+    if (tx.exec(use_code, user_id, db::bytes(hmac)).affected_rows() == 0)
+        return false;
+    write_audit(tx, by, "second_factor.recover", name_in_log(user_id), nullptr, nullptr);
+    return true;
+}
+
+bool drop_factor(db::transaction& tx, const actor& by, const base::uuid& user_id, std::string_view what)
+{
+    const auto gone = tx.exec(delete_factor, user_id);
+    tx.exec(delete_codes, user_id);
+    const bool was_on = !gone.empty() && db::get<bool>(gone[0], "was_on");
+    if (was_on)
+        write_audit(tx, by, what, name_in_log(user_id), nullptr, nullptr);
+    return was_on;
+}
+
+void note_factor_shown(db::transaction& tx, const base::uuid& session_id)
+{
+    tx.exec(update_session, session_id);
+}
+
+bool has_just_shown_factor(db::transaction& tx, const base::uuid& session_id)
+{
+    return !tx.exec(select_session, session_id).empty();
+}
+
+void open_bots_staff_commands(db::transaction& tx, const actor& by, const base::uuid& user_id)
+{
+    tx.exec(open_bot, user_id, second_factor_lasts.count());
+    write_audit(tx, by, "second_factor.bot", name_in_log(user_id), nullptr, nullptr);
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,214 @@
+#include "storage/accounts/sessions.hpp"
+
+#include "storage/accounts/known_person_columns.hpp"
+#include "storage/accounts/owner_proofs.hpp"
+#include "storage/accounts/passwords.hpp"
+#include "storage/accounts/stepik_arrivals.hpp"
+#include "storage/accounts/telegram_links.hpp"
+#include "storage/audit_log.hpp"
+
+#include "coursegate/db/rows.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(
+    listed_session, (), (session_id, signed_in_by, created_at, last_seen_at, expires_at, user_agent, address))
+
+namespace {
+
+constexpr db::statement insert_session{"accounts.start_session", R"(
+    insert into accounts.sessions (session_id, token_hash, user_id, signed_in_by, user_agent, address,
+        expires_at, factor_at)
+    values ($1, $2, $3, $4, $5, $6, now() + make_interval(hours => $7), $8))"};
+
+constexpr db::statement delete_by_token{
+    "accounts.replace_session", "delete from accounts.sessions where token_hash = $1 returning session_id"};
+
+#define LIVE_SESSION                                                                                         \
+    "select s.token_hash, s.session_id, s.signed_in_by, s.created_at, s.factor_at, s.last_seen_at,"          \
+    " statement_timestamp() as now, " KNOWN_PERSON_COLUMNS                                                   \
+    " from accounts.sessions s join accounts.users u on u.id = s.user_id"                                    \
+    " where s.expires_at > statement_timestamp()"
+
+// With a list that the planner can't see into, it plans once.
+constexpr db::statement select_live{
+    "accounts.find_sessions", LIVE_SESSION " and s.token_hash = any (array(select unnest($1::bytea[])))"};
+
+constexpr db::statement select_live_of_link{"accounts.find_app_session_of_link",
+    LIVE_SESSION " and s.signed_in_by = 'mini_app' and s.session_id ="
+                 " (select session_id from accounts.play_links where id_hash = $1)"};
+
+#undef LIVE_SESSION
+
+constexpr db::statement update_seen{"accounts.note_session_seen", R"(
+    update accounts.sessions set last_seen_at = now(), expires_at = least(now() +
+      case signed_in_by when 'mini_app' then make_interval(hours => $4) else make_interval(hours => $2) end,
+      created_at + make_interval(hours => $5))
+    where session_id = $1 and expires_at > now() and last_seen_at <= now() - make_interval(hours => $3))"};
+
+// Only what nobody has chosen.
+constexpr db::statement settle_in{"accounts.take_browsers_settings", R"(
+    update accounts.users set locale = case when locale_known or $2 = '' then locale else $2 end,
+      locale_known = locale_known or $2 <> '',
+      time_zone = case when time_zone_known or $3 = '' then time_zone else $3 end,
+      time_zone_known = time_zone_known or $3 <> ''
+    where id = $1 and (not locale_known and $2 <> '' or not time_zone_known and $3 <> ''))"};
+
+constexpr db::statement settle_zone{"accounts.take_browsers_zone", R"(
+    update accounts.users set time_zone = $2, time_zone_known = true
+    where id = (select user_id from accounts.sessions where session_id = $1) and not time_zone_known)"};
+
+#define OWN_SESSIONS                                                                                         \
+    "select session_id, signed_in_by, created_at, last_seen_at, expires_at, user_agent, address"             \
+    " from accounts.sessions where user_id = $1 and expires_at > now()"
+
+constexpr db::statement select_own{
+    "accounts.sessions_of", OWN_SESSIONS " order by last_seen_at desc, session_id desc"};
+
+constexpr db::statement select_own_page{"accounts.page_of_sessions",
+    OWN_SESSIONS " and ($2::uuid is null or session_id < $2) order by session_id desc limit $3"};
+
+#undef OWN_SESSIONS
+
+constexpr db::statement delete_one{"accounts.end_session",
+    "delete from accounts.sessions where session_id = $1 and user_id = $2 returning signed_in_by"};
+
+constexpr db::statement delete_all{
+    "accounts.end_all_sessions", "delete from accounts.sessions where user_id = $1"};
+
+constexpr db::statement delete_by_way{"accounts.end_sessions_by_way",
+    "delete from accounts.sessions where user_id = $1 and ($3::uuid is null or session_id <> $3)"
+    " and (signed_in_by = $2 or ($2 = 'telegram' and signed_in_by in ('mini_app', 'bot_link')))"};
+
+constexpr db::statement delete_sign_in_links{
+    "accounts.delete_sign_in_links", "delete from accounts.sign_in_links where user_id = $1"};
+
+constexpr db::statement purge_expired{"accounts.purge_sessions",
+    "delete from accounts.sessions where session_id in"
+    " (select session_id from accounts.sessions where expires_at < now() limit $1)"};
+
+live_session read_live(const pqxx::row& r)
+{
+    live_session out;
+    static_cast<known_person&>(out) = read_person(r);
+    out.session_id = db::get<base::uuid>(r, "session_id");
+    out.signed_in_by = db::get<std::string>(r, "signed_in_by");
+    out.created_at = db::get<base::time_point>(r, "created_at");
+    out.factor_at = db::get_optional<base::time_point>(r, "factor_at");
+    out.last_seen_at = db::get<base::time_point>(r, "last_seen_at");
+    out.now = db::get<base::time_point>(r, "now");
+    return out;
+}
+
+std::vector<listed_session> listed(const pqxx::result& rows)
+{
+    return db::read_all<listed_session>(rows);
+}
+
+} // namespace
+
+void start_session(db::transaction& tx, const actor& by, const new_session& s)
+{
+    nlohmann::json after{{"session_id", base::to_string(s.session_id)}, {"signed_in_by", s.signed_in_by}};
+    if (s.replaces) {
+        const auto gone = tx.exec(delete_by_token, db::bytes(*s.replaces));
+        if (!gone.empty())
+            after["replaces"] = base::to_string(db::get<base::uuid>(gone[0], "session_id"));
+    }
+    tx.exec(insert_session, s.session_id, db::bytes(s.token_hash), s.user_id, s.signed_in_by, s.user_agent,
+        s.address, s.lasts.count(), s.factor_at);
+    write_audit(tx, by, "session.start", name_in_log(s.user_id), nullptr, after);
+    if (!s.language.empty() || !s.time_zone.empty())
+        tx.exec(settle_in, s.user_id, s.language, s.time_zone);
+    if (s.stepik_proof) {
+        link_proved_stepik(tx, by, s.user_id, *s.stepik_proof);
+        end_ways_of_others(tx, by, s.user_id, s.session_id);
+    }
+}
+
+std::map<std::string, live_session> find_sessions(
+    db::transaction& tx, const std::vector<std::string>& token_hashes)
+{
+    std::map<std::string, live_session> out;
+    for (const auto& r : tx.exec(select_live, db::byte_arrays(token_hashes)))
+        out.emplace(db::get_bytes(r, "token_hash"), read_live(r));
+    return out;
+}
+
+std::optional<live_session> find_session(db::transaction& tx, const std::string& token_hash)
+{
+    auto found = find_sessions(tx, {token_hash});
+    return found.empty() ? std::nullopt : std::optional(std::move(found.begin()->second));
+}
+
+std::optional<live_session> find_app_session_of_link(db::transaction& tx, const std::string& link_hash)
+{
+    const auto rows = tx.exec(select_live_of_link, db::bytes(link_hash));
+    return rows.empty() ? std::nullopt : std::optional(read_live(rows[0]));
+}
+
+void take_time_zone(db::transaction& tx, const base::uuid& session_id, const std::string& time_zone)
+{
+    if (!time_zone.empty())
+        tx.exec(settle_zone, session_id, time_zone);
+}
+
+void note_seen(db::transaction& tx, const base::uuid& session_id)
+{
+    tx.exec(update_seen, session_id, session_lasts.count(), session_seen_every.count(),
+        app_session_lasts.count(), session_ends_after.count());
+}
+
+std::vector<listed_session> sessions_of(db::transaction& tx, const base::uuid& user_id)
+{
+    return listed(tx.exec(select_own, user_id));
+}
+
+std::vector<listed_session> sessions_of(
+    db::transaction& tx, const base::uuid& user_id, const std::optional<base::uuid>& before, int limit)
+{
+    return listed(tx.exec(select_own_page, user_id, before, limit));
+}
+
+bool end_session(
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const base::uuid& session_id)
+{
+    const auto gone = tx.exec(delete_one, session_id, user_id);
+    if (gone.empty())
+        return false;
+    write_audit(tx, by, "session.end", name_in_log(user_id),
+        {{"session_id", base::to_string(session_id)},
+            {"signed_in_by", db::get<std::string>(gone[0], "signed_in_by")}},
+        nullptr);
+    return true;
+}
+
+int end_all_sessions(db::transaction& tx, const actor& by, const base::uuid& user_id)
+{
+    // One of those who are out now may have made the links. They go first: a session that one of them begins
+    // at this moment is ended, too.
+    tx.exec(delete_sign_in_links, user_id);
+    forget_telegram_links(tx, user_id);
+    forget_password_links(tx, user_id);
+    const auto gone = static_cast<int>(tx.exec(delete_all, user_id).affected_rows());
+    if (gone > 0)
+        write_audit(tx, by, "session.end_all", name_in_log(user_id), {{"sessions", gone}}, nullptr);
+    return gone;
+}
+
+int end_sessions_by_way(db::transaction& tx, const base::uuid& user_id, identity_provider w,
+    const std::optional<base::uuid>& keeps)
+{
+    if (w == identity_provider::telegram)
+        tx.exec(delete_sign_in_links, user_id);
+    return static_cast<int>(tx.exec(delete_by_way, user_id, std::string(name_of(w)), keeps).affected_rows());
+}
+
+int purge_sessions(db::transaction& tx, int most)
+{
+    return static_cast<int>(tx.exec(purge_expired, most).affected_rows());
+}
+
+} // namespace coursegate::web_gateway

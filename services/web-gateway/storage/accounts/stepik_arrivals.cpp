@@ -1,0 +1,248 @@
+#include "storage/accounts/stepik_arrivals.hpp"
+
+#include "domain/user.hpp"
+#include "storage/accounts/identities.hpp"
+#include "storage/accounts/newcomers.hpp"
+#include "storage/accounts/sessions.hpp"
+#include "storage/accounts/users.hpp"
+#include "storage/audit_log.hpp"
+#include "storage/requests.hpp"
+#include "storage/student_scope.hpp"
+
+#include "coursegate/base/encoding.hpp"
+#include "coursegate/base/text.hpp"
+#include "coursegate/db/rows.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr db::statement select_proved{"accounts.is_proved_stepik_account",
+    "select 1 from accounts.users where stepik_user_id = $1 and stepik_proved_at is not null"};
+
+// The number comes before the e-mails, and these in Stepik's order.
+constexpr db::statement select_account{"accounts.account_of_stepik", R"(
+    select u.id, u.email, u.stepik_user_id = $1 and u.stepik_proved_at is not null as is_proved,
+      lower(u.email) = any ($2::text[]) as has_its_email, u.stepik_courses is not null as is_authors_note, )" HAS_COME_IN
+                                                                     R"( as has_come_in,
+      exists (select from accounts.user_roles r where r.user_id = u.id) as has_role
+    from accounts.users u where u.deleted_at is null
+      and (u.stepik_user_id = $1 or lower(u.email) = any ($2::text[]))
+    order by u.stepik_user_id is distinct from $1, array_position($2::text[], lower(u.email)) limit 1)"};
+
+constexpr db::statement claim_account{"accounts.claim_by_stepik", R"(
+    update accounts.users set stepik_user_id = $2, stepik_proved_at = now(), stepik_courses = null,
+      first_code_hmac = null, first_code_until = null, telegram_id = null, telegram_username = '',
+      telegram_proved_at = null,
+      first_name = case when first_name || last_name = '' then $3 else first_name end,
+      last_name = case when first_name || last_name = '' then $4 else last_name end, changed_at = now()
+    where id = $1)"};
+
+constexpr db::statement prove_account{"accounts.prove_new_stepik",
+    "update accounts.users set stepik_proved_at = now(), stepik_courses = null where id = $1"};
+
+constexpr db::statement select_listed{"accounts.is_listed_on_stepik",
+    "select 1 from learning.v_enrolments where stepik_user_id = $1 and left_at is null"
+    " limit 1"};
+
+constexpr db::statement select_unread{"accounts.courses_without_student", R"(
+    select c.course_id from unnest($2::bigint[]) as c (course_id) where not exists
+      (select from learning.v_enrolments e where e.course_id = c.course_id
+        and e.stepik_user_id = $1 and e.left_at is null))"};
+
+constexpr db::statement insert_proof{"accounts.remember_stepik_proof", R"(
+    insert into accounts.stepik_proofs (cookie_hash, stepik_user_id, first_name, last_name, emails, courses,
+        next, expires_at)
+    values ($1, $2, $3, $4, $5, $6, $7, now() + make_interval(mins => $8)))"};
+
+#define PROOF "stepik_user_id, first_name, last_name, emails, courses, next"
+constexpr db::statement select_proof{"accounts.find_stepik_proof",
+    "select " PROOF " from accounts.stepik_proofs where cookie_hash = $1 and expires_at > now()"};
+constexpr db::statement take_proof{"accounts.take_stepik_proof",
+    "delete from accounts.stepik_proofs where cookie_hash = $1 and expires_at > now() returning " PROOF};
+#undef PROOF
+
+constexpr db::statement purge_proofs{"accounts.purge_stepik_proofs",
+    "delete from accounts.stepik_proofs where cookie_hash in"
+    " (select cookie_hash from accounts.stepik_proofs where expires_at < now() limit $1)"};
+
+std::vector<std::string> lowered_emails(const stepik_account& who)
+{
+    std::vector<std::string> out;
+    for (const auto& email : who.emails)
+        out.push_back(base::lowered(email));
+    return out;
+}
+
+struct found_account
+{
+    base::uuid id{};
+    std::string email;
+    bool is_proved = false;
+    bool has_its_email = false;
+    bool is_authors_note = false; // the number
+    bool may_be_claimed = false;
+};
+BOOST_DESCRIBE_STRUCT(found_account, (), (id, email, has_its_email, is_authors_note))
+
+std::optional<found_account> account_of(db::transaction& tx, const stepik_account& who)
+{
+    const auto rows = tx.exec(select_account, who.id, lowered_emails(who));
+    if (rows.empty())
+        return std::nullopt;
+    auto out = db::read<found_account>(rows[0]);
+    out.is_proved = db::get_optional<bool>(rows[0], "is_proved").value_or(false);
+    out.may_be_claimed = !db::get<bool>(rows[0], "has_come_in") && !db::get<bool>(rows[0], "has_role");
+    return out;
+}
+
+stepik_arrival arrival_at(const found_account& a)
+{
+    stepik_arrival out;
+    out.how = a.is_proved || a.may_be_claimed ? stepik_standing::comes_in : stepik_standing::has_account;
+    out.user_id = a.id;
+    if (a.has_its_email)
+        out.email = a.email;
+    out.is_theirs = a.has_its_email || !a.is_authors_note;
+    return out;
+}
+
+// Codes, links and invitations that others were given for it open nothing any more, nor does a Telegram account that
+// others wrote down.
+void claim(db::transaction& tx, const actor& by, const base::uuid& id, const stepik_account& who)
+{
+    forget_stepik_note(tx, by, who.id, id);
+    tx.exec(claim_account, id, who.id, who.first_name, who.last_name);
+    end_all_sessions(tx, by, id);
+    write_audit(tx, by, "identity.claim", name_in_log(id), nullptr,
+        {{"way", name_of(identity_provider::stepik)}, {"subject", std::to_string(who.id)}});
+    tell_linked(tx, by, id, who.id);
+}
+
+base::uuid create(db::transaction& tx, const base::keyring& keys, const actor& by, const stepik_account& who,
+    const stepik_newcomer& n)
+{
+    forget_stepik_note(tx, by, who.id);
+    new_user wish;
+    wish.first_name = who.first_name;
+    wish.last_name = who.last_name;
+    wish.stepik_user_id = who.id;
+    wish.locale = n.language;
+    const auto id =
+        create_newcomer(tx, keys, by, wish, {who.emails, "stepik-" + std::to_string(who.id), n.mail_domain});
+    tx.exec(prove_account, id);
+    return id;
+}
+
+// Somebody who has just enrolled is read at once, and not with the next sweep.
+void read_new_enrolments(
+    db::transaction& tx, const actor& by, const stepik_account& who, const base::uuid& user_id)
+{
+    for (const auto& r : tx.exec(select_unread, who.id, who.courses))
+        request_sync(tx, by, db::get<std::int64_t>(r, "course_id"), who.id, user_id);
+}
+
+std::optional<stepik_proof> proof_in(const pqxx::result& rows)
+{
+    if (rows.empty())
+        return std::nullopt;
+    const auto& r = rows[0];
+    stepik_proof out;
+    out.who.id = db::get<std::int64_t>(r, "stepik_user_id");
+    out.who.first_name = db::get<std::string>(r, "first_name");
+    out.who.last_name = db::get<std::string>(r, "last_name");
+    out.who.emails = db::get<std::vector<std::string>>(r, "emails");
+    out.who.courses = db::get<std::vector<std::int64_t>>(r, "courses");
+    out.next = db::get<std::string>(r, "next");
+    return out;
+}
+
+} // namespace
+
+identity identity_of(const stepik_account& who)
+{
+    identity out;
+    out.provider = identity_provider::stepik;
+    out.subject = std::to_string(who.id);
+    out.shown = out.subject;
+    return out;
+}
+
+bool is_proved_stepik_account(db::transaction& tx, std::int64_t stepik_user_id)
+{
+    return !tx.exec(select_proved, stepik_user_id).empty();
+}
+
+bool is_listed(db::transaction& tx, std::int64_t stepik_user_id)
+{
+    return !tx.exec(select_listed, stepik_user_id).empty();
+}
+
+stepik_arrival look_at_stepik_arrival(db::transaction& tx, const stepik_account& who)
+{
+    if (const auto account = account_of(tx, who))
+        return arrival_at(*account);
+    stepik_arrival out;
+    if (!who.courses.empty() || is_listed(tx, who.id))
+        out.how = stepik_standing::comes_in;
+    return out;
+}
+
+stepik_arrival arrive_by_stepik(db::transaction& tx, const base::keyring& keys, const actor& by,
+    const stepik_account& who, const stepik_newcomer& n)
+{
+    owner_of(tx, identity_of(who)); // from here on nobody else comes as this one
+    auto account = account_of(tx, who);
+    const bool is_student = !who.courses.empty() || is_listed(tx, who.id);
+    if (account && !account->is_proved && !account->may_be_claimed && n.starts_anew && is_student)
+        account.reset();
+    auto out = account ? arrival_at(*account) : stepik_arrival{};
+    if (!account && (is_student || n.needs_no_course)) {
+        out.how = stepik_standing::comes_in;
+        out.user_id = create(tx, keys, by, who, n);
+    }
+    else if (account && !account->is_proved && out.how == stepik_standing::comes_in)
+        claim(tx, by, account->id, who);
+    if (out.how == stepik_standing::comes_in)
+        read_new_enrolments(tx, by, who, out.user_id);
+    return out;
+}
+
+void remember_stepik_proof(db::transaction& tx, const std::string& cookie_hash, const stepik_proof& p)
+{
+    tx.exec(insert_proof, db::bytes(cookie_hash), p.who.id, p.who.first_name, p.who.last_name, p.who.emails,
+        p.who.courses, p.next, static_cast<int>(stepik_proof_lasts.count()));
+}
+
+std::optional<stepik_proof> find_stepik_proof(db::transaction& tx, const std::string& cookie_hash)
+{
+    return proof_in(tx.exec(select_proof, db::bytes(cookie_hash)));
+}
+
+bool is_proved_owner(db::transaction& tx, const base::uuid& user_id, const std::string& cookie_hash)
+{
+    const auto proof = find_stepik_proof(tx, cookie_hash);
+    const auto account = proof ? account_of(tx, proof->who) : std::nullopt;
+    return account && account->id == user_id && arrival_at(*account).is_theirs;
+}
+
+void link_proved_stepik(
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const std::string& cookie_hash)
+{
+    const auto proof = proof_in(tx.exec(take_proof, db::bytes(cookie_hash)));
+    if (!proof)
+        return;
+    const auto account = account_of(tx, proof->who);
+    if (account && account->id == user_id)
+        link_identity(tx, by, user_id, identity_of(proof->who));
+}
+
+int purge_stepik_proofs(db::transaction& tx, int most)
+{
+    return static_cast<int>(tx.exec(purge_proofs, most).affected_rows());
+}
+
+} // namespace coursegate::web_gateway

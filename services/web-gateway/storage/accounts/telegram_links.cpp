@@ -1,0 +1,157 @@
+#include "storage/accounts/telegram_links.hpp"
+
+#include "storage/audit_log.hpp"
+#include "storage/student_scope.hpp"
+
+#include "coursegate/db/transaction.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr db::statement delete_invitations{
+    "accounts.forget_telegram_links", "delete from accounts.telegram_links where user_id = $1"};
+
+constexpr db::statement insert_invitation{"accounts.invite_to_telegram",
+    "insert into accounts.telegram_links (token_hash, user_id, only_newcomer, expires_at)"
+    " values ($1, $2, $3, now() + make_interval(mins => $4))"};
+
+constexpr db::statement take_invitation{"accounts.take_telegram_invitation", R"(
+    delete from accounts.telegram_links l using accounts.users u where l.token_hash = $1
+      and l.expires_at > now() and u.id = l.user_id and u.deleted_at is null
+      and not (l.only_newcomer and )" HAS_COME_IN R"() returning l.user_id)"};
+
+constexpr db::statement insert_page{"accounts.remember_telegram_page", R"(
+    insert into accounts.telegram_links (token_hash, telegram_id, telegram_username, expires_at)
+    values ($1, $2, $3, now() + make_interval(mins => $4))
+    on conflict (token_hash) do update set expires_at = excluded.expires_at returning expires_at)"};
+
+constexpr db::statement select_page{"accounts.telegram_of_page",
+    "select telegram_id, telegram_username from accounts.telegram_links"
+    " where token_hash = $1 and telegram_id is not null and expires_at > now()"};
+
+constexpr db::statement upsert_code{"accounts.remember_telegram_code", R"(
+    insert into accounts.telegram_codes (telegram_id, user_id, code_hmac, expires_at)
+    values ($1, $2, $3, now() + make_interval(mins => $4)) on conflict (telegram_id) do update set
+      user_id = excluded.user_id, code_hmac = excluded.code_hmac, expires_at = excluded.expires_at, tries = 0
+    returning expires_at)"};
+
+constexpr db::statement count_try{"accounts.try_telegram_code", R"(
+    update accounts.telegram_codes set tries = tries + 1
+    where telegram_id = $1 and expires_at > now() and tries < $3
+    returning case when code_hmac = $2 then user_id end as user_id)"};
+
+constexpr db::statement delete_code{
+    "accounts.forget_telegram_code", "delete from accounts.telegram_codes where telegram_id = $1"};
+
+constexpr db::statement delete_codes{
+    "accounts.forget_telegram_codes_of", "delete from accounts.telegram_codes where user_id = $1"};
+
+// Somebody else wrote it down, perhaps their own: it lets in whoever has not come yet, and nobody afterwards.
+constexpr db::statement select_by_phone{"accounts.user_by_phone",
+    "select id from accounts.users u where phone = $1 and deleted_at is null and not " HAS_COME_IN};
+
+constexpr db::statement select_any_phone{"accounts.has_phones",
+    "select exists (select 1 from accounts.users where phone is not null) as there_are"};
+
+constexpr db::statement purge_links{"accounts.purge_telegram_links",
+    "delete from accounts.telegram_links where token_hash in"
+    " (select token_hash from accounts.telegram_links where expires_at < now() limit $1)"};
+
+constexpr db::statement purge_codes{"accounts.purge_telegram_codes",
+    "delete from accounts.telegram_codes where telegram_id in"
+    " (select telegram_id from accounts.telegram_codes where expires_at < now() limit $1)"};
+
+std::optional<telegram_account> account_in(const pqxx::result& rows)
+{
+    if (rows.empty())
+        return std::nullopt;
+    telegram_account out;
+    out.id = db::get<std::int64_t>(rows[0], "telegram_id");
+    out.username = db::get<std::string>(rows[0], "telegram_username");
+    return out;
+}
+
+} // namespace
+
+void invite_to_telegram(db::transaction& tx, const actor& by, const telegram_invitation& i)
+{
+    tx.exec(delete_invitations, i.user_id);
+    tx.exec(insert_invitation, db::bytes(i.token_hash), i.user_id, i.only_newcomer, i.lasts.count());
+    write_audit(
+        tx, by, "telegram_link.create", name_in_log(i.user_id), nullptr, {{"minutes", i.lasts.count()}});
+}
+
+std::optional<base::uuid> take_telegram_invitation(db::transaction& tx, const std::string& token_hash)
+{
+    const auto rows = tx.exec(take_invitation, db::bytes(token_hash));
+    return rows.empty() ? std::nullopt : std::optional(db::get<base::uuid>(rows[0], "user_id"));
+}
+
+base::time_point remember_telegram_page(
+    db::transaction& tx, const telegram_account& who, const std::string& token_hash)
+{
+    const auto rows =
+        tx.exec(insert_page, db::bytes(token_hash), who.id, who.username, telegram_page_lasts.count());
+    return db::get<base::time_point>(rows[0], "expires_at");
+}
+
+std::optional<telegram_account> telegram_of_page(db::transaction& tx, const std::string& token_hash)
+{
+    return account_in(tx.exec(select_page, db::bytes(token_hash)));
+}
+
+base::time_point remember_telegram_code(db::transaction& tx, std::int64_t telegram_id,
+    const std::optional<base::uuid>& user_id, const std::string& code_hmac)
+{
+    const auto rows =
+        tx.exec(upsert_code, telegram_id, user_id, db::bytes(code_hmac), telegram_code_lasts.count());
+    return db::get<base::time_point>(rows[0], "expires_at");
+}
+
+tried_code try_telegram_code(db::transaction& tx, std::int64_t telegram_id, const std::string& code_hmac)
+{
+    tried_code out;
+    const auto rows = tx.exec(count_try, telegram_id, db::bytes(code_hmac), telegram_code_tries);
+    out.is_open = !rows.empty();
+    if (out.is_open)
+        out.user_id = db::get_optional<base::uuid>(rows[0], "user_id");
+    if (out.user_id)
+        tx.exec(delete_code, telegram_id);
+    return out;
+}
+
+std::optional<base::uuid> user_of_phone(db::transaction& tx, const std::string& phone)
+{
+    const auto rows = tx.exec(select_by_phone, phone);
+    return rows.empty() ? std::nullopt : std::optional(db::get<base::uuid>(rows[0], "id"));
+}
+
+bool has_phones(db::transaction& tx)
+{
+    return db::get<bool>(tx.exec(select_any_phone)[0], "there_are");
+}
+
+void forget_telegram_codes(db::transaction& tx, const base::uuid& user_id)
+{
+    tx.exec(delete_codes, user_id);
+}
+
+void forget_telegram_links(db::transaction& tx, const base::uuid& user_id)
+{
+    tx.exec(delete_invitations, user_id);
+    forget_telegram_codes(tx, user_id);
+}
+
+int purge_telegram_links(db::transaction& tx, int most)
+{
+    return static_cast<int>(tx.exec(purge_links, most).affected_rows());
+}
+
+int purge_telegram_codes(db::transaction& tx, int most)
+{
+    return static_cast<int>(tx.exec(purge_codes, most).affected_rows());
+}
+
+} // namespace coursegate::web_gateway

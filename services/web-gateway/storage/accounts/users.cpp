@@ -1,0 +1,359 @@
+#include "storage/accounts/users.hpp"
+
+#include "domain/refused.hpp"
+#include "storage/accounts/first_codes.hpp"
+#include "storage/accounts/identities.hpp"
+#include "storage/accounts/passwords.hpp"
+#include "storage/accounts/sessions.hpp"
+#include "storage/accounts/telegram_links.hpp"
+#include "storage/accounts/way_in_notices.hpp"
+#include "storage/audit_log.hpp"
+
+#include "coursegate/base/encoding.hpp"
+#include "coursegate/db/rows.hpp"
+#include "coursegate/events/boom_code_rotated.hpp"
+#include "coursegate/outbox/outbox.hpp"
+#include "coursegate/site/input.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <map>
+#include <stdexcept>
+
+namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(user, (),
+    (id, email, first_name, last_name, stepik_user_id, telegram_id, phone, role, locale, has_code,
+        code_version, created_at))
+
+namespace {
+
+#define USER_COLUMNS                                                                                         \
+    "id, email, first_name, last_name, stepik_user_id, telegram_id, phone, role, locale,"                    \
+    " deleted_at is null as has_code,"                                                                       \
+    " code_version, created_at"
+
+// Where a Stepik number counts that `who` writes down: an author's word is good for their own courses.
+#define COURSES_OF_NOTE(who)                                                                                 \
+    "case when " who " like 'user/%' and not exists (select from accounts.user_roles a"                      \
+    "   where 'user/' || a.user_id = " who " and a.role = 'admin')"                                          \
+    " then array(select a.course_id from accounts.user_roles a where 'user/' || a.user_id = " who            \
+    "   and a.role = 'author' order by 1) end"
+
+constexpr db::statement insert_user{"accounts.insert_user", R"(
+    insert into accounts.users (id, email, first_name, last_name, stepik_user_id, locale, created_by, phone,
+        locale_known, first_code_hmac, first_code_until, stepik_courses)
+    values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, now() + make_interval(days => $11),
+      case when $5::bigint is not null then )" COURSES_OF_NOTE("$7::text") R"( end) on conflict do nothing
+    returning )" USER_COLUMNS};
+
+constexpr db::statement select_user{
+    "accounts.user_by_id", "select " USER_COLUMNS " from accounts.users where id = $1"};
+
+constexpr db::statement select_user_for_change{
+    "accounts.user_for_change", "select " USER_COLUMNS " from accounts.users where id = $1 for update"};
+
+constexpr db::statement select_user_by_email{
+    "accounts.user_by_email", "select " USER_COLUMNS " from accounts.users where lower(email) = lower($1)"};
+
+constexpr db::statement select_user_by_stepik_id{
+    "accounts.user_by_stepik_id", "select " USER_COLUMNS " from accounts.users where stepik_user_id = $1"};
+
+constexpr db::statement select_user_by_telegram_id{
+    "accounts.user_by_telegram_id", "select " USER_COLUMNS " from accounts.users where telegram_id = $1"};
+
+constexpr db::statement select_user_by_phone{
+    "accounts.whole_user_by_phone", "select " USER_COLUMNS " from accounts.users where phone = $1"};
+
+constexpr db::statement update_user{"accounts.update_user", R"(
+    update accounts.users set email = $2, first_name = $3, last_name = $4, stepik_user_id = $5,
+      stepik_proved_at = case when stepik_user_id = $5 then stepik_proved_at end,
+      stepik_courses = case when stepik_user_id = $5 then stepik_courses
+        when $5::bigint is not null then )" COURSES_OF_NOTE("$9::text") R"( end,
+      locale_known = locale_known or locale <> $6, locale = $6,
+      telegram_username = case when telegram_id is not distinct from $7 then telegram_username else '' end,
+      telegram_proved_at = case when telegram_id = $7 then telegram_proved_at end,
+      telegram_id = $7, phone = $8, changed_at = now() where id = $1 returning )" USER_COLUMNS};
+
+constexpr db::statement update_code{"accounts.update_code",
+    "update accounts.users set code_version = code_version + 1, first_code_hmac = $2, first_code_until = null,"
+    " changed_at = now() where id = $1 returning " USER_COLUMNS};
+
+constexpr db::statement confirm_note{"accounts.confirm_stepik_note",
+    "update accounts.users set stepik_courses = null, changed_at = now()"
+    " where id = $1 and stepik_courses is not null and (" COURSES_OF_NOTE("$2::text") ") is null"};
+
+constexpr db::statement confine_note{
+    "accounts.confine_stepik_note", "update accounts.users set stepik_courses = " COURSES_OF_NOTE(
+                                        "created_by") " where id = $1 and stepik_proved_at is null"};
+
+constexpr db::statement select_counts{"accounts.stepik_counts_in",
+    "select 1 from accounts.users where id = $1 and (stepik_courses is null or $2 = any (stepik_courses))"};
+
+constexpr db::statement widen_notes{"accounts.widen_stepik_notes",
+    "update accounts.users set stepik_courses = stepik_courses || $2::bigint, changed_at = now()"
+    " where created_by = 'user/' || $1::uuid and stepik_courses is not null and $2 <> all (stepik_courses)"
+    " returning id, stepik_user_id"};
+
+// Whoever signed in with the old code may be the reason why there is a new one.
+constexpr db::statement end_sessions_by_code{"accounts.end_sessions_by_code",
+    "delete from accounts.sessions where user_id = $1 and signed_in_by = 'code'"};
+
+// An author who wrote a Stepik id of somebody else's student to an account of their own making would see by
+// it what that student has opened elsewhere.
+constexpr db::statement select_others_students{"accounts.others_students", R"(
+    select distinct e.stepik_user_id from learning.v_enrolments e where e.stepik_user_id = any ($2::bigint[])
+      and $1 like 'user/%' and not exists (select from accounts.user_roles r where 'user/' || r.user_id = $1
+        and (r.role = 'admin' or (r.role = 'author' and r.course_id = e.course_id))))"};
+
+#undef COURSES_OF_NOTE
+#undef USER_COLUMNS
+
+// It survives a spreadsheet, which takes zeros away from the front.
+base::secret new_code()
+{
+    for (;;)
+        if (const auto digits = base::random_digits(9); digits.front() != '0')
+            return base::secret(digits);
+}
+
+std::optional<user> only(const pqxx::result& rows)
+{
+    if (rows.empty())
+        return std::nullopt;
+    return db::read<user>(rows[0]);
+}
+
+nlohmann::json audit_view(const user& u)
+{
+    return {{"email", u.email}, {"first_name", u.first_name}, {"last_name", u.last_name},
+        {"stepik_user_id", u.stepik_user_id ? nlohmann::json(*u.stepik_user_id) : nlohmann::json()},
+        {"telegram_id", u.telegram_id ? nlohmann::json(*u.telegram_id) : nlohmann::json()},
+        {"phone", u.phone ? nlohmann::json(*u.phone) : nlohmann::json()}, {"locale", u.locale},
+        {"code_version", u.code_version}};
+}
+
+// Nothing for whom nobody is handed a code.
+std::optional<base::secret> first_code_of(const new_user& wish)
+{
+    if (!wish.is_code_given)
+        return std::nullopt;
+    return wish.first_code ? wish.first_code : new_code();
+}
+
+db::param kept_code(const base::keyring& keys, const base::uuid& id, const std::optional<base::secret>& code)
+{
+    return code ? db::param(db::bytes(first_code_hmac(keys, id, *code))) : db::param(nullptr);
+}
+
+refused duplicate(const std::string& field)
+{
+    static const std::map<std::string, std::string> sentences{
+        {"email", "Another user has this e-mail."},
+        {"stepik_user_id", "Another user is linked to this Stepik account."},
+        {"telegram_id", "Another user is linked to this Telegram account."},
+        {"phone", "Another user has this phone number."},
+    };
+    return refused(refusal::conflict, slug::duplicate, sentences.at(field), field);
+}
+
+// Why inserting `wish` met a row that is there.
+[[noreturn]] void explain_taken(db::transaction& tx, const new_user& wish)
+{
+    if (find_user_by_email(tx, wish.email))
+        throw duplicate("email");
+    if (wish.stepik_user_id && find_user_by_stepik_id(tx, *wish.stepik_user_id))
+        throw duplicate("stepik_user_id");
+    if (wish.phone && !tx.exec(select_user_by_phone, *wish.phone).empty())
+        throw duplicate("phone");
+    throw refused(
+        refusal::conflict, slug::duplicate, "Somebody was changed at this moment: try again.", "email");
+}
+
+// An admin who writes down what an author has written before says that it is right.
+void confirm_stepik_note(
+    db::transaction& tx, const actor& by, const base::uuid& id, std::int64_t stepik_user_id)
+{
+    if (tx.exec(confirm_note, id, by.name()).affected_rows() == 0)
+        return;
+    write_audit(tx, by, "user.change", name_in_log(id), nullptr, {{"stepik_user_id", stepik_user_id}});
+    tell_linked(tx, by, id, stepik_user_id);
+}
+
+void must_be_own_student(
+    db::transaction& tx, const actor& by, const std::optional<std::int64_t>& stepik_user_id)
+{
+    if (stepik_user_id && !others_students(tx, by.name(), {*stepik_user_id}).empty())
+        throw others_student();
+}
+
+} // namespace
+
+std::set<std::int64_t> others_students(
+    db::transaction& tx, const std::string& actor, const std::vector<std::int64_t>& stepik_user_ids)
+{
+    std::set<std::int64_t> out;
+    for (const auto& r : tx.exec(select_others_students, actor, stepik_user_ids))
+        out.insert(db::get<std::int64_t>(r, "stepik_user_id"));
+    return out;
+}
+
+created_user create_user(
+    db::transaction& tx, const base::keyring& keys, const actor& by, const new_user& wish)
+{
+    must_be_own_student(tx, by, wish.stepik_user_id);
+    const auto id = base::new_uuid();
+    const auto code = first_code_of(wish);
+    const auto days = wish.first_code ? std::optional(known_codes_last.count()) : std::nullopt;
+    // Insert first, explain afterwards: whoever else writes the same at this moment is waited for here.
+    const auto inserted = tx.exec(insert_user, id, wish.email, wish.first_name, wish.last_name,
+        wish.stepik_user_id, wish.locale, by.name(), wish.phone,
+        wish.is_locale_given || wish.locale != new_user().locale, kept_code(keys, id, code), days);
+    if (inserted.empty())
+        explain_taken(tx, wish);
+    created_user out;
+    out.user = db::read<user>(inserted[0]);
+    if (!wish.first_code)
+        out.generated_code = code;
+    write_audit(tx, by, "user.create", name_in_log(id), nullptr, audit_view(out.user));
+    tell_linked(tx, by, id, out.user.stepik_user_id);
+    return out;
+}
+
+user change_user(db::transaction& tx, const actor& by, const base::uuid& id, const user_changes& changes)
+{
+    const auto before = only(tx.exec(select_user_for_change, id));
+    if (!before)
+        throw refused(refusal::not_found, slug::user_not_found, "There is no such user.", "id");
+
+    auto wish = *before;
+    wish.email = changes.email.value_or(before->email);
+    wish.first_name = changes.first_name.value_or(before->first_name);
+    wish.last_name = changes.last_name.value_or(before->last_name);
+    wish.stepik_user_id = changes.stepik_user_id.value_or(before->stepik_user_id);
+    wish.telegram_id = changes.telegram_id.value_or(before->telegram_id);
+    wish.phone = changes.phone.value_or(before->phone);
+    wish.locale = changes.locale.value_or(before->locale);
+    if (audit_view(wish) == audit_view(*before)) {
+        if (changes.stepik_user_id && *changes.stepik_user_id)
+            confirm_stepik_note(tx, by, id, **changes.stepik_user_id);
+        return *before;
+    }
+
+    if (const auto other = find_user_by_email(tx, wish.email); other && other->id != id)
+        throw duplicate("email");
+    if (wish.stepik_user_id != before->stepik_user_id)
+        must_be_own_student(tx, by, wish.stepik_user_id);
+    if (wish.stepik_user_id)
+        if (const auto other = find_user_by_stepik_id(tx, *wish.stepik_user_id); other && other->id != id)
+            throw duplicate("stepik_user_id");
+    if (wish.telegram_id)
+        if (const auto other = only(tx.exec(select_user_by_telegram_id, *wish.telegram_id));
+            other && other->id != id)
+            throw duplicate("telegram_id");
+    if (wish.phone)
+        if (const auto other = only(tx.exec(select_user_by_phone, *wish.phone)); other && other->id != id)
+            throw duplicate("phone");
+
+    if (wish.email != before->email &&
+        by.who != name_in_log(id)) // who does it themselves gets a letter of its own
+        tell_of_way_in(tx, id, way_in::added, texts::say("Your account was given another e-mail: {email}"),
+            {{"email", wish.email}});
+    const auto after = db::read<user>(tx.exec(update_user, id, wish.email, wish.first_name, wish.last_name,
+        wish.stepik_user_id, wish.locale, wish.telegram_id, wish.phone, by.name())[0]);
+    write_audit(tx, by, "user.change", name_in_log(id), audit_view(*before), audit_view(after));
+    // Whoever came in by what is not theirs any more is out.
+    if (after.email != before->email) {
+        forget_password_links(tx, id);
+        forget_telegram_codes(tx, id);
+    }
+    if (before->stepik_user_id && after.stepik_user_id != before->stepik_user_id)
+        end_sessions_by_way(tx, id, identity_provider::stepik);
+    if (before->telegram_id && after.telegram_id != before->telegram_id)
+        end_sessions_by_way(tx, id, identity_provider::telegram);
+    if (after.stepik_user_id != before->stepik_user_id || after.email != before->email)
+        tell_linked(tx, by, id, after.stepik_user_id);
+    return after;
+}
+
+void confine_stepik_note(db::transaction& tx, const base::uuid& id)
+{
+    tx.exec(confine_note, id);
+}
+
+bool stepik_counts_in(db::transaction& tx, const base::uuid& id, std::int64_t course_id)
+{
+    return !tx.exec(select_counts, id, course_id).empty();
+}
+
+void widen_stepik_notes(
+    db::transaction& tx, const actor& by, const base::uuid& author, std::int64_t course_id)
+{
+    for (const auto& r : tx.exec(widen_notes, author, course_id))
+        tell_linked(
+            tx, by, db::get<base::uuid>(r, "id"), db::get_optional<std::int64_t>(r, "stepik_user_id"));
+}
+
+created_user rotate_code(
+    db::transaction& tx, const base::keyring& keys, const actor& by, const base::uuid& id)
+{
+    const auto before = only(tx.exec(select_user_for_change, id));
+    if (!before)
+        throw refused(refusal::not_found, slug::user_not_found, "There is no such user.", "id");
+    created_user out;
+    if (!has_lasting_way(tx, id))
+        out.generated_code = new_code();
+    out.user = db::read<user>(tx.exec(update_code, id, kept_code(keys, id, out.generated_code))[0]);
+    const auto ended = static_cast<int>(tx.exec(end_sessions_by_code, id).affected_rows());
+    write_audit(tx, by, "user.rotate_code", name_in_log(id), {{"code_version", before->code_version}},
+        {{"code_version", out.user.code_version}, {"sessions_ended", ended}});
+    events::boom_code_rotated rotated;
+    rotated.user_id = id;
+    outbox::add(tx, service_name, rotated, cause_of(by));
+    return out;
+}
+
+std::optional<user> find_user(db::transaction& tx, const base::uuid& id)
+{
+    return only(tx.exec(select_user, id));
+}
+
+std::optional<user> find_user_by_email(db::transaction& tx, const std::string& email)
+{
+    return only(tx.exec(select_user_by_email, email));
+}
+
+std::optional<user> find_user_by_stepik_id(db::transaction& tx, std::int64_t stepik_user_id)
+{
+    return only(tx.exec(select_user_by_stepik_id, stepik_user_id));
+}
+
+user user_named(db::transaction& tx, const std::string& who, const std::string& field)
+{
+    std::optional<user> found;
+    if (const auto id = base::parse_uuid(who); id.has_value())
+        found = find_user(tx, *id);
+    else if (who.find('@') != who.npos)
+        found = find_user_by_email(tx, checked_email(who, field));
+    else
+        throw invalid(field, "A user is named by id or by e-mail.");
+    if (!found)
+        throw refused(refusal::not_found, slug::user_not_found, "There is no such user.", field);
+    return *found;
+}
+
+std::optional<std::string> field_of_constraint(const std::string& constraint)
+{
+    if (constraint == "users_email_key")
+        return "email";
+    if (constraint == "users_stepik_user_id_key")
+        return "stepik_user_id";
+    if (constraint == "users_telegram_id_key")
+        return "telegram_id";
+    if (constraint == "users_phone_key")
+        return "phone";
+    return std::nullopt;
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,358 @@
+#include "storage/catalog/catalog.hpp"
+
+#include "domain/refused.hpp"
+#include "storage/audit_log.hpp"
+#include "storage/catalog/media.hpp"
+
+#include "coursegate/db/transaction.hpp"
+#include "coursegate/events/access_ended.hpp"
+#include "coursegate/events/course_connected.hpp"
+#include "coursegate/outbox/outbox.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::web_gateway {
+namespace {
+
+#define COURSE_COLUMNS                                                                                       \
+    "course_id, title, state, source, stepik_client_id, boomstream_api_key_box is not null as "              \
+    "has_boomstream_key,"                                                                                    \
+    " default_subscription, access_until, sweep_seconds, connected_at, changed_at, stepik_keys_at,"          \
+    " boomstream_key_at, contact"
+
+constexpr db::statement select_courses{
+    "catalog.list_courses", "select " COURSE_COLUMNS " from catalog.courses order by course_id"};
+
+constexpr db::statement select_course{
+    "catalog.course", "select " COURSE_COLUMNS " from catalog.courses where course_id = $1"};
+
+constexpr db::statement select_course_for_change{"catalog.course_for_change",
+    "select " COURSE_COLUMNS ", stepik_client_secret_box, boomstream_api_key_box"
+    " from catalog.courses where course_id = $1 for update"};
+
+constexpr db::statement insert_course{"catalog.insert_course", R"(
+    insert into catalog.courses (course_id, title, state, source, stepik_client_id, stepik_client_secret_box,
+        boomstream_api_key_box, default_subscription, access_until, sweep_seconds, stepik_keys_at,
+        boomstream_key_at, contact)
+    values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13) on conflict do nothing
+    returning )" COURSE_COLUMNS};
+
+constexpr db::statement update_course{"catalog.update_course", R"(
+    update catalog.courses set title = $2, state = $3, source = $4, stepik_client_id = $5,
+      stepik_client_secret_box = $6, boomstream_api_key_box = $7, default_subscription = $8,
+      access_until = $9,
+      sweep_seconds = $10, stepik_keys_at = $11, boomstream_key_at = $12, contact = $13, changed_at = now()
+    where course_id = $1 returning )" COURSE_COLUMNS};
+
+#undef COURSE_COLUMNS
+
+constexpr db::statement count_open{"catalog.people_with_open_videos", R"(
+    select count(distinct g.user_id)::int as people from access.v_grants g join catalog.courses c using (course_id)
+    where course_id = $1 and g.state = 'confirmed' and coalesce(c.access_until > now(), true))"};
+
+constexpr db::statement take_ended{"catalog.take_ended_access", R"(
+    update catalog.courses set end_told = access_until
+    where access_until <= now() and end_told is distinct from access_until returning course_id, access_until)"};
+
+constexpr db::statement select_boxes{"catalog.course_boxes",
+    "select stepik_client_secret_box, boomstream_api_key_box from catalog.courses where course_id = $1"};
+
+constexpr db::statement take_course{
+    "catalog.lock_course", "select 1 from catalog.courses where course_id = $1 for update"};
+
+constexpr std::string_view courses_table = "catalog.courses";
+
+course read_course(const pqxx::row& r)
+{
+    course out;
+    out.id = db::get<std::int64_t>(r, "course_id");
+    out.title = db::get<std::string>(r, "title");
+    out.state = db::get<std::string>(r, "state");
+    out.source = db::get<std::string>(r, "source");
+    out.stepik_client_id = db::get<std::string>(r, "stepik_client_id");
+    out.has_boomstream_key = db::get<bool>(r, "has_boomstream_key");
+    out.default_subscription = db::get_optional<std::string>(r, "default_subscription");
+    out.access_until = db::get_optional<base::time_point>(r, "access_until");
+    out.sweep_seconds = db::get_optional<int>(r, "sweep_seconds");
+    out.connected_at = db::get<base::time_point>(r, "connected_at");
+    out.changed_at = db::get<base::time_point>(r, "changed_at");
+    out.stepik_keys_at = db::get_optional<base::time_point>(r, "stepik_keys_at");
+    out.boomstream_key_at = db::get_optional<base::time_point>(r, "boomstream_key_at");
+    out.contact = db::get<std::string>(r, "contact");
+    return out;
+}
+
+// A course's row with its keys, and the same after a wish.
+struct keyed_course
+{
+    web_gateway::course course;
+    std::string secret_box;
+    std::optional<std::string> api_key_box;
+};
+
+std::optional<keyed_course> read_for_change(db::transaction& tx, std::int64_t id)
+{
+    const auto rows = tx.exec(select_course_for_change, id);
+    if (rows.empty())
+        return std::nullopt;
+    keyed_course out;
+    out.course = read_course(rows[0]);
+    out.secret_box = db::get_bytes(rows[0], "stepik_client_secret_box");
+    if (!rows[0]["boomstream_api_key_box"].is_null())
+        out.api_key_box = db::get_bytes(rows[0], "boomstream_api_key_box");
+    return out;
+}
+
+std::string seal(
+    const base::keyring& keys, const char* column, std::int64_t course_id, const base::secret& value)
+{
+    const auto row = std::to_string(course_id);
+    return keys.seal({courses_table, column, row}, value);
+}
+
+// The same secret as the one in the box? A box that does not open counts as another.
+bool holds(const base::keyring& keys, const char* column, std::int64_t course_id, const std::string& box,
+    const base::secret& value)
+{
+    const auto row = std::to_string(course_id);
+    const auto opened = keys.open({courses_table, column, row}, box);
+    return opened.has_value() && *opened == value;
+}
+
+nlohmann::json audit_view(const keyed_course& k)
+{
+    const auto& c = k.course;
+    nlohmann::json out{{"title", c.title}, {"state", c.state}, {"source", c.source},
+        {"stepik_client_id", c.stepik_client_id}};
+    out["sweep_seconds"] = c.sweep_seconds ? nlohmann::json(*c.sweep_seconds) : nlohmann::json();
+    out["default_subscription"] =
+        c.default_subscription ? nlohmann::json(*c.default_subscription) : nlohmann::json();
+    out["access_until"] =
+        c.access_until ? nlohmann::json(base::to_iso8601(*c.access_until)) : nlohmann::json();
+    out["boomstream_api_key"] = k.api_key_box ? "set" : "none";
+    out["contact"] = c.contact;
+    return out;
+}
+
+// Applies the wish to what is there; keys that are the same keep their boxes.
+keyed_course wished(const base::keyring& keys, const keyed_course& before, const course_settings& wish,
+    const std::string& source)
+{
+    auto out = before;
+    auto& c = out.course;
+    c.id = wish.id;
+    c.source = source;
+    c.title = wish.title.value_or(c.title);
+    c.state = wish.state.value_or(c.state);
+    c.stepik_client_id = wish.stepik_client_id.value_or(c.stepik_client_id);
+    c.default_subscription = wish.default_subscription.value_or(c.default_subscription);
+    c.access_until = wish.access_until.value_or(c.access_until);
+    c.sweep_seconds = wish.sweep_seconds.value_or(c.sweep_seconds);
+    c.contact = wish.contact.value_or(c.contact);
+    constexpr auto secret_column = "stepik_client_secret_box";
+    constexpr auto key_column = "boomstream_api_key_box";
+    if (const auto& secret = wish.stepik_client_secret;
+        secret && !holds(keys, secret_column, wish.id, before.secret_box, *secret))
+        out.secret_box = seal(keys, secret_column, wish.id, *secret);
+    if (wish.boomstream_api_key) {
+        const auto& key = *wish.boomstream_api_key;
+        if (!key)
+            out.api_key_box.reset();
+        else if (!before.api_key_box || !holds(keys, key_column, wish.id, *before.api_key_box, *key))
+            out.api_key_box = seal(keys, key_column, wish.id, *key);
+    }
+    if (out.secret_box != before.secret_box)
+        c.stepik_keys_at = base::now();
+    if (out.api_key_box != before.api_key_box)
+        c.boomstream_key_at = out.api_key_box ? std::optional(base::now()) : std::nullopt;
+    return out;
+}
+
+db::param box_param(const std::optional<std::string>& box)
+{
+    return box ? db::bytes(*box) : db::param(std::nullopt);
+}
+
+pqxx::result write_course(db::transaction& tx, const db::statement& how, const keyed_course& k)
+{
+    const auto& c = k.course;
+    return tx.exec(how, c.id, c.title, c.state, c.source, c.stepik_client_id, db::bytes(k.secret_box),
+        box_param(k.api_key_box), c.default_subscription, c.access_until, c.sweep_seconds, c.stepik_keys_at,
+        c.boomstream_key_at, c.contact);
+}
+
+std::string target_of(const course& c)
+{
+    return "course/" + std::to_string(c.id);
+}
+
+// People whose open videos would close earlier.
+int closed_earlier(db::transaction& tx, const course& before, const course& after)
+{
+    const bool is_earlier =
+        after.access_until && (!before.access_until || *after.access_until < *before.access_until);
+    return is_earlier ? db::get<int>(tx.exec(count_open, before.id)[0], "people") : 0;
+}
+
+refused not_told_for_how_many(int people)
+{
+    const auto n = std::to_string(people);
+    return invalid("closes_earlier_for",
+        "With this end of access " + n + (people == 1 ? " person loses" : " people lose") +
+            " open videos earlier than now. Nothing was changed. Send \"closes_earlier_for\": " + n +
+            " with it to say that you know; \"dry_run\": true tells the number and changes nothing.");
+}
+
+void tell_connected(db::transaction& tx, const actor& by, const course& c)
+{
+    events::course_connected connected;
+    connected.course_id = c.id;
+    connected.source = c.source;
+    outbox::add(tx, service_name, connected, cause_of(by));
+}
+
+} // namespace
+
+put_course_result put_course(db::transaction& tx, const base::keyring& keys, const actor& by,
+    const course_settings& wish, const std::string& source, bool dry_run)
+{
+    auto before = read_for_change(tx, wish.id);
+    if (!before) {
+        const auto missing = [](const char* field) {
+            return refused(refusal::invalid, slug::missing_field,
+                "There is no such course here. A new one needs the client id and secret of its Stepik application.",
+                field);
+        };
+        if (!wish.stepik_client_id)
+            throw missing("stepik_client_id");
+        if (!wish.stepik_client_secret)
+            throw missing("stepik_client_secret");
+        keyed_course blank;
+        blank.course.state = "connected";
+        const auto fresh = wished(keys, blank, wish, source);
+        if (dry_run)
+            return {fresh.course, true, true};
+        const auto inserted = write_course(tx, insert_course, fresh);
+        if (!inserted.empty()) {
+            put_course_result out;
+            out.course = read_course(inserted[0]);
+            out.created = out.changed = true;
+            if (out.course.default_subscription)
+                note_subscriptions(tx, wish.id, {*out.course.default_subscription});
+            write_audit(tx, by, "course.connect", target_of(out.course), nullptr, audit_view(fresh));
+            tell_connected(tx, by, out.course);
+            return out;
+        }
+        // Somebody else connected it between the two statements: it is a change of theirs.
+        before = read_for_change(tx, wish.id);
+        if (!before)
+            throw std::runtime_error(
+                "course " + std::to_string(wish.id) + " came and went within a transaction");
+    }
+
+    if (wish.stepik_client_id && *wish.stepik_client_id != before->course.stepik_client_id &&
+        !wish.stepik_client_secret)
+        throw refused(refusal::invalid, slug::missing_field,
+            "Another Stepik application needs its own secret.", "stepik_client_secret");
+
+    const auto after = wished(keys, *before, wish, source);
+    const bool new_secret = after.secret_box != before->secret_box;
+    const bool new_key = after.api_key_box != before->api_key_box;
+    auto before_view = audit_view(*before);
+    auto after_view = audit_view(after);
+    if (new_secret)
+        after_view["stepik_client_secret"] = "changed";
+    if (new_key && after.api_key_box && before->api_key_box)
+        after_view["boomstream_api_key"] = "changed";
+
+    put_course_result out;
+    out.course = before->course;
+    out.changed = before_view != after_view;
+    if (!out.changed)
+        return out;
+    out.closes_earlier_for = closed_earlier(tx, before->course, after.course);
+    if (dry_run) {
+        out.course = after.course;
+        return out;
+    }
+    if (out.closes_earlier_for > wish.closes_earlier_for)
+        throw not_told_for_how_many(out.closes_earlier_for);
+    out.course = read_course(write_course(tx, update_course, after)[0]);
+    if (out.course.default_subscription)
+        note_subscriptions(tx, wish.id, {*out.course.default_subscription});
+    write_audit(tx, by, "course.change", target_of(out.course), before_view, after_view);
+    for (const auto* told_to_nobody : {"title", "contact"}) {
+        before_view.erase(told_to_nobody);
+        after_view.erase(told_to_nobody);
+    }
+    if (before_view != after_view)
+        tell_connected(tx, by, out.course);
+    return out;
+}
+
+void request_sweep(db::transaction& tx, const actor& by, std::int64_t course_id)
+{
+    const auto c = course_named(tx, course_id, "course_id");
+    write_audit(tx, by, "course.sweep", target_of(c), nullptr, nullptr);
+    tell_connected(tx, by, c);
+}
+
+void tell_ended_access(db::transaction& tx)
+{
+    for (const auto& r : tx.exec(take_ended)) {
+        events::access_ended ended;
+        ended.course_id = db::get<std::int64_t>(r, "course_id");
+        ended.access_until = db::get<base::time_point>(r, "access_until");
+        outbox::add(tx, service_name, ended);
+    }
+}
+
+std::vector<course> list_courses(db::transaction& tx)
+{
+    std::vector<course> out;
+    for (const auto& r : tx.exec(select_courses))
+        out.push_back(read_course(r));
+    return out;
+}
+
+std::optional<course> find_course(db::transaction& tx, std::int64_t course_id)
+{
+    const auto rows = tx.exec(select_course, course_id);
+    if (rows.empty())
+        return std::nullopt;
+    return read_course(rows[0]);
+}
+
+course course_named(db::transaction& tx, std::int64_t course_id, const std::string& field)
+{
+    const auto found = find_course(tx, course_id);
+    if (!found)
+        throw refused(refusal::not_found, slug::course_not_found,
+            "Course " + std::to_string(course_id) + " is not connected here.", field);
+    return *found;
+}
+
+course_keys keys_of(db::transaction& tx, const base::keyring& keys, std::int64_t course_id)
+{
+    course_keys out;
+    const auto rows = tx.exec(select_boxes, course_id);
+    if (rows.empty())
+        return out;
+    const auto row = std::to_string(course_id);
+    const auto open = [&](const char* column) -> std::optional<base::secret> {
+        if (rows[0][column].is_null())
+            return std::nullopt;
+        const auto opened = keys.open({courses_table, column, row}, db::get_bytes(rows[0], column));
+        return opened.has_value() ? std::optional(*opened) : std::nullopt;
+    };
+    out.stepik_client_secret = open("stepik_client_secret_box");
+    out.boomstream_api_key = open("boomstream_api_key_box");
+    return out;
+}
+
+void lock_course(db::transaction& tx, std::int64_t course_id)
+{
+    tx.exec(take_course, course_id);
+}
+
+} // namespace coursegate::web_gateway

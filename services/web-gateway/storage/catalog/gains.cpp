@@ -1,0 +1,111 @@
+#include "storage/catalog/gains.hpp"
+
+#include "domain/catalog/gains.hpp"
+
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/courses/entitlements.hpp"
+#include "coursegate/db/transaction.hpp"
+
+#include <optional>
+#include <unordered_map>
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr int at_once = 2000;
+
+constexpr db::statement select_people{"gains.people", R"(
+    with page as (select id, email, first_name, last_name,
+        case when stepik_courses is null or $1 = any (stepik_courses) then stepik_user_id end as stepik_user_id
+      from accounts.users
+      where deleted_at is null and ($2::uuid is null or id > $2) order by id limit $3)
+    select p.*, e.stepik_user_id is not null and not e.is_teacher as enrolled, e.left_at is not null as has_left,
+      coalesce(e.is_teacher, false) as teaches, coalesce(e.date_joined, e.first_seen_at, now()) as joined_at,
+      (select array_agg(l.lesson_id) from learning.v_lesson_state l where l.course_id = $1
+        and l.stepik_user_id = p.stepik_user_id and l.passed) as passed,
+      (select array_agg(g.lesson_id) from access.v_grants g where g.course_id = $1 and g.user_id = p.id
+        and g.state in ('asked', 'confirmed') and g.entitled_by is null) as held,
+      (select array_agg(g.lesson_id) from access.v_grants g where g.course_id = $1 and g.user_id = p.id
+        and g.state in ('asked', 'confirmed') and g.entitled_by is not null and not g.has_lapsed) as lent,
+      (select array_agg(g.lesson_id) from access.v_grants g where g.course_id = $1 and g.user_id = p.id
+        and g.state = 'revoked' and not g.has_lapsed) as revoked,
+      (select )" ENTITLEMENTS R"( from access.v_entitlements where user_id = p.id and course_id = $1
+        and)" ENTITLEMENT_COUNTS R"() as entitlements,
+      (select array_agg(d.lesson_id) from access.v_lesson_decision d where d.course_id = $1
+        and d.user_id = p.id and d.reason = 'closed_by_hand') as closed
+    from page p left join learning.v_enrolments e on e.course_id = $1 and e.stepik_user_id = p.stepik_user_id
+    order by p.id)"};
+
+standing standing_of(const pqxx::row& r, const std::unordered_map<std::int64_t, std::size_t>& places)
+{
+    standing out;
+    out.has_stepik = !r["stepik_user_id"].is_null();
+    out.has_left = db::get<bool>(r, "has_left");
+    out.teaches = db::get<bool>(r, "teaches");
+    if (db::get<bool>(r, "enrolled"))
+        out.joined_at = db::get<base::time_point>(r, "joined_at");
+    out.lessons.resize(places.size());
+    const auto each = [&](const char* column, const auto& note) {
+        for (const auto id :
+            db::get_optional<std::vector<std::int64_t>>(r, column).value_or(std::vector<std::int64_t>()))
+            if (const auto place = places.find(id); place != places.end())
+                note(out.lessons[place->second]);
+    };
+    each("passed", [](lesson_standing& l) { l.passed = true; });
+    each("held", [](lesson_standing& l) { l.granted = true; });
+    each("lent", [](lesson_standing& l) { l.lent = true; });
+    // A lesson that is closed in one subscription and open in another was opened again by hand.
+    each("revoked", [](lesson_standing& l) {
+        if (!l.granted && !l.lent)
+            l.manual = false;
+    });
+    each("closed", [](lesson_standing& l) { l.manual = false; });
+    if (const auto all = db::get_optional<std::string>(r, "entitlements"))
+        out.entitlements = courses::parse_entitlements(*all);
+    return out;
+}
+
+} // namespace
+
+rule_gains who_would_gain(db::transaction& tx, const course& c, const media_world& world,
+    const std::vector<access_rule>& before, const std::vector<access_rule>& after, bool names_everybody,
+    std::size_t most)
+{
+    const auto now = base::now();
+    courses::course sold = c;
+    sold.reserved = courses::reservation_of(tx, c.id);
+    const auto old_terms = terms_of(world.structure, before, world.existing);
+    const auto new_terms = terms_of(world.structure, after, world.existing);
+    std::unordered_map<std::int64_t, std::size_t> places;
+    for (std::size_t i = 0; i < old_terms.size(); ++i)
+        places.emplace(old_terms[i].lesson_id, i);
+    rule_gains out;
+    std::optional<base::uuid> last;
+    for (;;) {
+        const auto rows = tx.exec(select_people, c.id, last, at_once);
+        for (const auto& r : rows) {
+            const auto who = standing_of(r, places);
+            auto gained = gains_of(sold, old_terms, new_terms, who, now);
+            if (gained.empty())
+                continue;
+            ++out.people_count;
+            for (const auto id : gained)
+                ++out.per_lesson[id];
+            const bool outside = is_outside(who);
+            if (outside)
+                ++out.outsiders;
+            if (out.people.size() == most || (outside && !names_everybody))
+                continue;
+            gaining_person one;
+            one.email = db::get<std::string>(r, "email");
+            one.name = db::get<std::string>(r, "first_name") + " " + db::get<std::string>(r, "last_name");
+            one.lessons = std::move(gained);
+            out.people.push_back(std::move(one));
+        }
+        if (rows.size() < at_once)
+            return out;
+        last = db::get<base::uuid>(rows[at_once - 1], "id");
+    }
+}
+
+} // namespace coursegate::web_gateway

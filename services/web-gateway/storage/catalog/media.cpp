@@ -1,0 +1,171 @@
+#include "storage/catalog/media.hpp"
+
+#include "domain/refused.hpp"
+#include "storage/audit_log.hpp"
+#include "storage/catalog/catalog.hpp"
+#include "storage/learning.hpp"
+
+#include "coursegate/courses/syllabus.hpp"
+#include "coursegate/db/transaction.hpp"
+#include "coursegate/events/lesson_media_changed.hpp"
+#include "coursegate/outbox/outbox.hpp"
+#include "coursegate/site/json_of.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <set>
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr db::statement delete_media{"catalog.delete_media",
+    "delete from catalog.lesson_media m using unnest($2::bigint[], $3::bigint[]) as gone(lesson_id, part)"
+    " where m.course_id = $1 and m.lesson_id = gone.lesson_id and m.part = gone.part"};
+
+constexpr db::statement insert_media{"catalog.insert_media", R"(
+    insert into catalog.lesson_media (course_id, lesson_id, part, boom_media, subscription_code, title)
+    select $1, lesson_id, part, boom_media, nullif(subscription_code, ''), title
+    from unnest($2::bigint[], $3::bigint[], $4::text[], $5::text[], $6::text[])
+      as new(lesson_id, part, boom_media, subscription_code, title))"};
+
+constexpr db::statement select_kinds{"catalog.subscription_kinds",
+    "select subscription_code, kind from catalog.subscriptions where course_id = $1"};
+
+constexpr db::statement insert_subscriptions{"catalog.note_subscriptions",
+    "insert into catalog.subscriptions (course_id, subscription_code) select $1, unnest($2::text[])"
+    " on conflict do nothing"};
+
+constexpr db::statement upsert_subscription{"catalog.upsert_subscription",
+    "insert into catalog.subscriptions (course_id, subscription_code, kind) values ($1, $2, $3)"
+    " on conflict (course_id, subscription_code) do update set kind = excluded.kind, set_at = now()"};
+
+void tell_media_changed(
+    db::transaction& tx, const actor& by, const course& c, const std::vector<std::int64_t>& lessons)
+{
+    if (lessons.empty())
+        return;
+    events::lesson_media_changed changed;
+    changed.course_id = c.id;
+    changed.lesson_ids = lessons;
+    outbox::add(tx, service_name, changed, cause_of(by));
+}
+
+nlohmann::json audit_view(const std::vector<media_part>& parts)
+{
+    auto out = nlohmann::json::array();
+    for (const auto& m : parts)
+        out.push_back({{"lesson_id", m.lesson_id}, {"part", m.part}, {"boom_media", m.boom_media},
+            {"subscription_code", json_of(m.subscription_code)}, {"title", m.title}});
+    return out;
+}
+
+} // namespace
+
+void note_subscriptions(db::transaction& tx, std::int64_t course_id, const std::set<std::string>& codes)
+{
+    tx.exec(insert_subscriptions, course_id, std::vector<std::string>(codes.begin(), codes.end()));
+}
+
+media_world read_media_world(db::transaction& tx, const courses::course& c)
+{
+    media_world out;
+    out.default_subscription = c.default_subscription;
+    out.existing = media_of(tx, c.id);
+    for (const auto& r : tx.exec(select_kinds, c.id))
+        out.kinds.emplace(db::get<std::string>(r, "subscription_code"), db::get<std::string>(r, "kind"));
+    out.structure = structure_of(tx, c.id);
+    return out;
+}
+
+void require_structure(
+    db::transaction& tx, const media_world& world, const courses::course& c, const std::string& field)
+{
+    if (!world.structure.empty())
+        return;
+    const auto health = health_of_course(tx, c.id);
+    auto sentence = std::string("The lessons of this course have not been read from Stepik yet. ");
+    if (health && !health->ok && !health->problems.empty())
+        sentence += "What stands in the way: " + health->problems.front();
+    else
+        sentence += "That usually takes less than a minute after connecting it: try again then.";
+    throw refused(refusal::conflict, slug::structure_unknown, sentence, field);
+}
+
+media_plan put_media(db::transaction& tx, const actor& by, const course& c,
+    const std::vector<media_part>& rows, std::optional<std::int64_t> whole_lesson, bool dry_run,
+    bool whole_course)
+{
+    lock_course(tx, c.id);
+    const auto world = read_media_world(tx, c);
+    // Taking videos away must work whatever became of the lesson; everything else needs it to be there.
+    const bool takes_away =
+        rows.empty() && std::any_of(world.existing.begin(), world.existing.end(),
+                            [&](const media_part& m) { return m.lesson_id == whole_lesson; });
+    if (!takes_away) {
+        require_structure(tx, world, c, "course_id");
+        const bool there = !whole_lesson || std::any_of(world.structure.begin(), world.structure.end(),
+                                                [&](const lesson& l) { return l.id == *whole_lesson; });
+        if (!there)
+            throw refused(refusal::not_found, slug::lesson_not_found,
+                "The course has no lesson " + std::to_string(*whole_lesson) + ".", "lesson_id");
+    }
+    auto plan = plan_media(world, rows, whole_lesson, whole_course);
+    if (dry_run || plan.first_refused() || plan.changed_lessons.empty())
+        return plan;
+
+    std::vector<std::int64_t> lessons, parts;
+    for (const auto& m : plan.to_remove)
+        lessons.push_back(m.lesson_id), parts.push_back(m.part);
+    tx.exec(delete_media, c.id, lessons, parts);
+
+    lessons.clear(), parts.clear();
+    std::vector<std::string> media, subscriptions, titles;
+    std::set<std::string> named;
+    for (const auto& m : plan.to_write) {
+        lessons.push_back(m.lesson_id);
+        parts.push_back(m.part);
+        media.push_back(m.boom_media);
+        subscriptions.push_back(m.subscription_code.value_or(""));
+        titles.push_back(m.title);
+        if (m.subscription_code)
+            named.insert(*m.subscription_code);
+    }
+    tx.exec(insert_media, c.id, lessons, parts, media, subscriptions, titles);
+    note_subscriptions(tx, c.id, named);
+
+    auto target = "course/" + std::to_string(c.id);
+    if (whole_lesson)
+        target += "/lesson/" + std::to_string(*whole_lesson);
+    write_audit(tx, by, "media.change", target, audit_view(plan.to_remove), audit_view(plan.to_write));
+    tell_media_changed(tx, by, c, plan.changed_lessons);
+    return plan;
+}
+
+bool put_subscription(
+    db::transaction& tx, const actor& by, const course& c, const std::string& code, const std::string& kind)
+{
+    lock_course(tx, c.id);
+    auto world = read_media_world(tx, c);
+    const auto before = world.kinds.find(code);
+    const bool is_new = before == world.kinds.end();
+    if (!is_new && before->second == kind)
+        return false;
+    const auto old_kind = is_new ? nlohmann::json() : nlohmann::json(before->second);
+
+    world.kinds[code] = kind;
+    const auto uses = subscription_uses(world);
+    const auto use = std::find_if(uses.begin(), uses.end(), [&](const auto& u) { return u.code == code; });
+    if (kind == "single" && use->lessons.size() > 1)
+        throw refused(refusal::conflict, slug::single_subscription,
+            "Subscription " + code + " holds " + std::to_string(use->lessons.size()) +
+                " lessons: a single one can hold one. Give the others their own first.",
+            "kind");
+    tx.exec(upsert_subscription, c.id, code, kind);
+    write_audit(tx, by, "subscription.set", "course/" + std::to_string(c.id) + "/subscription/" + code,
+        is_new ? nlohmann::json() : nlohmann::json{{"kind", old_kind}}, nlohmann::json{{"kind", kind}});
+    tell_media_changed(tx, by, c, use->lessons);
+    return is_new;
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,41 @@
+// Which video belongs to which lesson, and in which subscription. A write is one change with its audit row and its events, in the
+// caller's transaction.
+#pragma once
+
+#include "domain/catalog/media_map.hpp"
+#include "domain/course.hpp"
+
+#include "coursegate/db/pool.hpp"
+#include "coursegate/site/principal.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace coursegate::web_gateway {
+
+// Those that are new are groups: the careful assumption.
+void note_subscriptions(db::transaction& tx, std::int64_t course_id, const std::set<std::string>& codes);
+
+// The course with its media, its structure and its subscriptions, as plan_media wants them.
+media_world read_media_world(db::transaction& tx, const courses::course& c);
+
+// Throws `refused` (structure_unknown, naming `field`) when Stepik's structure of the course was never read.
+void require_structure(
+    db::transaction& tx, const media_world& world, const courses::course& c, const std::string& field);
+
+// Plans and, unless a row is refused or it is a dry run, carries out a change of the media map: one writer of
+// a course at a time (its row is locked). Emits lesson_media_changed with the lessons that changed.
+media_plan put_media(db::transaction& tx, const actor& by, const course& c,
+    const std::vector<media_part>& rows, std::optional<std::int64_t> whole_lesson, bool dry_run,
+    bool whole_course = false);
+
+// Returns true when the subscription is new. Throws `refused` (single_subscription, naming kind) when a
+// subscription that holds several lessons is to be single. Emits lesson_media_changed for its lessons when
+// the kind changed.
+bool put_subscription(
+    db::transaction& tx, const actor& by, const course& c, const std::string& code, const std::string& kind);
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,92 @@
+#include "storage/operations/audit_search.hpp"
+
+#include "storage/person_search.hpp"
+
+#include "coursegate/db/rows.hpp"
+
+#include <map>
+
+namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(audit_row, (),
+    (id, at, who, on_behalf_of, what, target, course_id, before, after, why, request_id, address, api_key_id,
+        through))
+
+namespace {
+
+constexpr db::statement select_rows{"accounts.find_audit_rows", R"(
+    select id, at, who, on_behalf_of, what, target, course_id, before::text as before, after::text as after,
+      why, request_id, case when $1::bigint[] is null or who = $2 then address end as address,
+      api_key_id, through
+    from accounts.audit_log a
+    where ($1::bigint[] is null or course_id = any ($1) or who = $2)
+      and ($3::text is null or who = $3 or (on_behalf_of is not null and ' ' || on_behalf_of ilike $11)
+        or who = any (array(
+        select 'user/' || p.id from accounts.users p where )" PERSON_WORDS("p") R"( ilike $11)))
+      and ($4::text is null or what = $4 or (what ~>=~ ($4 || '.') and what ~<~ ($4 || '/')))
+      and ($5::text is null or target = $5 or (target ~>=~ ($5 || '/') and target ~<~ ($5 || '0')))
+      and ($6::bigint is null or course_id = $6)
+      and ($7::timestamptz is null or at >= $7) and ($8::timestamptz is null or at < $8)
+      and ($9::bigint is null or id < $9)
+    order by id desc limit $10)",
+    false}; // planned for what is asked
+
+constexpr db::statement select_id{"accounts.id_of_email",
+    "select 'user/' || id as target from accounts.users where lower(email) = lower($1)"};
+
+constexpr db::statement select_emails{
+    "accounts.emails_of", "select id::text as id, email from accounts.users where id = any ($1::uuid[])"};
+
+// The id in "user/<id>" and "user/<id>/…"; nothing in what does not speak of a user.
+std::optional<base::uuid> user_in(const std::string& text)
+{
+    constexpr std::string_view before = "user/";
+    if (!text.starts_with(before))
+        return std::nullopt;
+    const auto id = text.substr(before.size(), text.find('/', before.size()) - before.size());
+    const auto parsed = base::parse_uuid(id);
+    return parsed.has_value() ? std::optional(*parsed) : std::nullopt;
+}
+
+void name_people(db::transaction& tx, std::vector<audit_row>& rows)
+{
+    std::vector<base::uuid> ids;
+    for (const auto& r : rows)
+        for (const auto* text : {&r.who, &r.target})
+            if (const auto id = user_in(*text))
+                ids.push_back(*id);
+    if (ids.empty())
+        return;
+    std::map<std::string, std::string> emails;
+    for (const auto& r : tx.exec(select_emails, ids))
+        emails.emplace(db::get<std::string>(r, "id"), db::get<std::string>(r, "email"));
+    const auto email_in = [&](const std::string& text) {
+        const auto id = user_in(text);
+        const auto found = id ? emails.find(base::to_string(*id)) : emails.end();
+        return found == emails.end() ? std::string() : found->second;
+    };
+    for (auto& r : rows) {
+        r.who_email = email_in(r.who);
+        r.target_email = email_in(r.target);
+    }
+}
+
+} // namespace
+
+std::vector<audit_row> find_audit_rows(
+    db::transaction& tx, const audit_filter& f, const std::optional<std::int64_t>& before, int limit)
+{
+    limit_search(tx);
+    auto target = f.target;
+    if (target && target->find('@') != std::string::npos) {
+        const auto rows = tx.exec(select_id, *target);
+        if (!rows.empty())
+            target = db::get<std::string>(rows[0], "target");
+    }
+    auto out = db::read_all<audit_row>(tx.exec(select_rows, f.only, f.own, f.person, f.what, target,
+        f.course_id, f.from, f.to, before, limit, pattern_of_person(f.person.value_or(""))));
+    name_people(tx, out);
+    return out;
+}
+
+} // namespace coursegate::web_gateway

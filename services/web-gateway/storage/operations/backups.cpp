@@ -1,0 +1,22 @@
+#include "storage/operations/backups.hpp"
+
+#include "coursegate/db/transaction.hpp"
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr db::statement select_backups{"accounts.read_backups", R"(
+    select what, coalesce(extract(epoch from now() - succeeded_at), 1e9) as age, problem <> '' as has_failed from accounts.backups)"};
+
+} // namespace
+
+std::vector<backup_state> read_backups(db::transaction& tx)
+{
+    std::vector<backup_state> out;
+    for (const auto& r : tx.exec(select_backups))
+        out.push_back(
+            {db::get<std::string>(r, "what"), db::get<double>(r, "age"), db::get<bool>(r, "has_failed")});
+    return out;
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,102 @@
+#include "storage/operations/buyers.hpp"
+
+#include "coursegate/db/rows.hpp"
+
+namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(used_up_devices, (), (user_id, email, name, course_id, since))
+BOOST_DESCRIBE_STRUCT(finding, (), (kind, course_id, subscription_code, buyers, detail, since))
+BOOST_DESCRIBE_STRUCT(
+    foreign_buyer, (), (email, subscription_code, lesson_titles, lessons, ends_at, user_id, name))
+
+namespace {
+
+constexpr db::statement select_used_up{"access.students_without_devices", R"(
+    select d.user_id, d.course_id, min(d.used_up_at) as since, bool_and(d.renew) as renew,
+      coalesce(u.email, '') as email, concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name
+    from access.v_used_up d left join accounts.users u on u.id = d.user_id
+    where $1::bigint[] is null or d.course_id = any ($1)
+    group by d.user_id, d.course_id, u.email, u.first_name, u.last_name order by since, d.user_id limit $2)"};
+
+constexpr db::statement look_up_part{"access.lacks_devices", R"(
+    select exists (select from access.v_used_up d join catalog.lesson_media m on m.course_id = d.course_id
+        join catalog.courses c on c.course_id = m.course_id
+      where d.user_id = $1 and d.course_id = $2 and m.lesson_id = $3 and m.part = $4
+        and d.subscription_code = coalesce(m.subscription_code, c.default_subscription)) as lacks)"};
+
+constexpr db::statement select_findings{"access.findings", R"(
+    select kind, course_id, subscription_code, buyers, detail, since from access.v_findings
+    where $1::bigint[] is null or course_id = any ($1) order by course_id, kind, subscription_code)"};
+
+#define FOREIGN_BUYERS                                                                                       \
+    " from access.v_foreign_buyers f left join accounts.users u on lower(u.email) = lower(f.email)"          \
+    "   and u.deleted_at is null and " STUDENT_IN_SCOPE("$2", "$3", "$4") " where f.course_id = $1"
+
+constexpr db::statement select_foreign{"access.foreign_buyers", R"(
+    select f.foreign_id, f.email, f.subscription_code, f.ends_at, f.left_alone, u.id as user_id,
+      concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name,
+      (select count(distinct m.lesson_id)::int from catalog.lesson_media m join catalog.courses c using (course_id)
+        where m.course_id = f.course_id
+          and coalesce(m.subscription_code, c.default_subscription) = f.subscription_code) as lessons,
+      coalesce((select string_agg(t.lesson_title, ', ') from (select distinct s.lesson_title, s.lesson_position
+            from catalog.lesson_media m join catalog.courses c using (course_id)
+            join learning.v_structure s on s.course_id = m.course_id and s.lesson_id = m.lesson_id
+          where m.course_id = f.course_id
+            and coalesce(m.subscription_code, c.default_subscription) = f.subscription_code
+          order by s.lesson_position limit 3) t), '') as lesson_titles)" FOREIGN_BUYERS R"(
+      and ($7::uuid is null or f.foreign_id = $7)
+    order by u.id is null, lower(f.email), f.subscription_code offset $5 limit $6)"};
+
+constexpr db::statement count_foreign{"access.count_foreign_buyers", R"(
+    select count(*)::int as n, count(u.id)::int as of_students,
+      (count(*) filter (where f.left_alone))::int as left_alone)" FOREIGN_BUYERS};
+
+#undef FOREIGN_BUYERS
+
+} // namespace
+
+std::vector<used_up_devices> students_without_devices(
+    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& courses, int most)
+{
+    std::vector<used_up_devices> out;
+    for (const auto& r : tx.exec(select_used_up, courses, most)) {
+        auto d = db::read<used_up_devices>(r);
+        d.is_renewed = db::get<bool>(r, "renew");
+        out.push_back(std::move(d));
+    }
+    return out;
+}
+
+bool lacks_devices(
+    db::transaction& tx, const base::uuid& user_id, std::int64_t course_id, std::int64_t lesson_id, int part)
+{
+    return db::get<bool>(tx.exec(look_up_part, user_id, course_id, lesson_id, part)[0], "lacks");
+}
+
+std::vector<finding> findings_in(db::transaction& tx, const std::optional<std::vector<std::int64_t>>& courses)
+{
+    return db::read_all<finding>(tx.exec(select_findings, courses));
+}
+
+std::vector<foreign_buyer> foreign_buyers_of(db::transaction& tx, const student_scope& scope,
+    std::int64_t course_id, int skip, int limit, const std::optional<base::uuid>& id)
+{
+    std::vector<foreign_buyer> out;
+    for (const auto& r :
+        tx.exec(select_foreign, course_id, scope.everybody, scope.courses, scope.creator, skip, limit, id))
+    {
+        auto b = db::read<foreign_buyer>(r);
+        b.id = db::get<base::uuid>(r, "foreign_id");
+        b.is_left_alone = db::get<bool>(r, "left_alone");
+        out.push_back(std::move(b));
+    }
+    return out;
+}
+
+foreign_count count_foreign_buyers(db::transaction& tx, const student_scope& scope, std::int64_t course_id)
+{
+    const auto r = tx.exec(count_foreign, course_id, scope.everybody, scope.courses, scope.creator);
+    return {db::get<int>(r[0], "n"), db::get<int>(r[0], "of_students"), db::get<int>(r[0], "left_alone")};
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,160 @@
+#include "storage/operations/dead_letters.hpp"
+
+#include "domain/names.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/site/person.hpp"
+
+#include <algorithm>
+#include <map>
+
+namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(redrive, (), (queue, who, at, sent, done_before))
+
+namespace {
+
+constexpr db::statement select_handled{"accounts.handled_messages", R"(
+    select distinct message_id from accounts.v_handled_messages
+    where slice = $1 and (handler, message_id) in (select * from unnest($2::text[], $3::text[])))"};
+
+// All its grants: one lesson may have several.
+constexpr db::statement select_opened{"access.opened_all_the_same", R"(
+    select m.nth from unnest($1::bigint[], $2::bigint[], $3::bigint[]) with ordinality
+      m(stepik_user_id, course_id, lesson_id, nth) join accounts.users u using (stepik_user_id)
+    where (select bool_and(g.state = 'confirmed') from access.v_grants g
+      where g.user_id = u.id and g.course_id = m.course_id and g.lesson_id = m.lesson_id))"};
+
+constexpr db::statement select_names{"accounts.names_in_letters", R"(
+    select coalesce(u.email, '') as email, concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name,
+      coalesce(nullif(s.lesson_title, ''), nullif(m.lesson_id, 0)::text, '') as lesson,
+      coalesce(nullif(c.title, ''), nullif(m.course_id, 0)::text, '') as course
+    from unnest($1::text[], $2::bigint[], $3::bigint[], $4::bigint[]) with ordinality
+      m(user_id, stepik_user_id, course_id, lesson_id, nth)
+    left join lateral (select * from accounts.users where id = nullif(m.user_id, '')::uuid union all
+      select * from accounts.users where m.user_id = '' and stepik_user_id = m.stepik_user_id) u on true
+    left join catalog.courses c on c.course_id = m.course_id
+    left join learning.v_structure s on s.course_id = m.course_id and s.lesson_id = m.lesson_id order by m.nth)"};
+
+constexpr db::statement select_events{"accounts.events_of_letters", R"(
+    select event_id, type, course_id, lesson_id, stepik_user_id, user_id from accounts.feed
+    where event_id = any ($1::uuid[]))"};
+
+constexpr db::statement insert_redrive{"accounts.keep_redrive", R"(
+    with old as (delete from accounts.redrives where at < now() - interval '30 days')
+    insert into accounts.redrives (redrive_id, queue, who, sent, done_before) values ($1, $2, $3, $4, $5))"};
+
+constexpr db::statement select_redrive{"accounts.find_redrive",
+    "select redrive_id, queue, who, at, sent, done_before from accounts.redrives where redrive_id = $1"};
+
+std::string slice_of(const std::string& queue)
+{
+    return queue.substr(0, queue.find('.'));
+}
+
+std::set<std::string> handled_by(db::transaction& tx, const std::string& queue,
+    const std::vector<std::string>& handlers, const std::vector<std::string>& ids)
+{
+    std::set<std::string> out;
+    for (const auto& r : tx.exec(select_handled, slice_of(queue), handlers, ids))
+        out.insert(db::get<std::string>(r, "message_id"));
+    return out;
+}
+
+// A pass is to open a video, and that may have happened by another way: the next look at the student's lessons.
+void mark_opened(db::transaction& tx, std::vector<parked_letter>& letters)
+{
+    std::vector<std::size_t> passes;
+    std::vector<std::int64_t> people, courses, lessons;
+    for (std::size_t i = 0; i < letters.size(); ++i) {
+        const auto& m = letters[i];
+        if (m.type != "lesson_passed" || !m.stepik_user_id || !m.course_id || !m.lesson_id)
+            continue;
+        passes.push_back(i);
+        people.push_back(*m.stepik_user_id);
+        courses.push_back(*m.course_id);
+        lessons.push_back(*m.lesson_id);
+    }
+    for (const auto& r : tx.exec(select_opened, people, courses, lessons))
+        letters[passes.at(static_cast<std::size_t>(db::get<std::int64_t>(r, "nth") - 1))].is_done = true;
+}
+
+} // namespace
+
+void mark_done(db::transaction& tx, const std::string& queue, std::vector<parked_letter>& letters)
+{
+    std::vector<std::string> handlers, ids;
+    for (const auto& m : letters)
+        for (const auto& handler : {m.handler, queue}) {
+            handlers.push_back(handler);
+            ids.push_back(m.message_id);
+        }
+    const auto handled = handled_by(tx, queue, handlers, ids);
+    for (auto& m : letters)
+        m.is_done = handled.contains(m.message_id);
+    if (slice_of(queue) == "boomstream-grant")
+        mark_opened(tx, letters);
+}
+
+std::set<std::string> handled_after_redrive(
+    db::transaction& tx, const std::string& queue, const std::vector<std::string>& ids)
+{
+    return handled_by(tx, queue, std::vector<std::string>(ids.size(), queue), ids);
+}
+
+std::vector<letter_names> names_in(db::transaction& tx, const std::vector<parked_letter>& letters)
+{
+    std::vector<std::string> users;
+    std::vector<std::int64_t> people, courses, lessons;
+    for (const auto& m : letters) {
+        users.push_back(m.user_id ? base::to_string(*m.user_id) : std::string());
+        people.push_back(m.stepik_user_id.value_or(0));
+        courses.push_back(m.course_id.value_or(0));
+        lessons.push_back(m.lesson_id.value_or(0));
+    }
+    std::vector<letter_names> out;
+    for (const auto& r : tx.exec(select_names, users, people, courses, lessons))
+        out.push_back({name_or_email(db::get<std::string>(r, "name"), db::get<std::string>(r, "email")),
+            db::get<std::string>(r, "lesson"), db::get<std::string>(r, "course")});
+    return out;
+}
+
+std::vector<parked_letter> letters_of(db::transaction& tx, const std::vector<std::string>& ids)
+{
+    std::vector<parked_letter> out(ids.size());
+    std::map<std::string, parked_letter*> by_id;
+    std::vector<base::uuid> events;
+    for (std::size_t i = 0; i < ids.size(); ++i) {
+        out[i].message_id = ids[i];
+        if (const auto id = base::parse_uuid(ids[i]); id.has_value()) {
+            by_id[base::to_string(*id)] = &out[i];
+            events.push_back(*id);
+        }
+    }
+    for (const auto& r : tx.exec(select_events, events)) {
+        auto& m = *by_id.at(base::to_string(db::get<base::uuid>(r, "event_id")));
+        m.type = db::get<std::string>(r, "type");
+        m.course_id = db::get_optional<std::int64_t>(r, "course_id");
+        m.lesson_id = db::get_optional<std::int64_t>(r, "lesson_id");
+        m.stepik_user_id = db::get_optional<std::int64_t>(r, "stepik_user_id");
+        m.user_id = db::get_optional<base::uuid>(r, "user_id");
+    }
+    return out;
+}
+
+void keep_redrive(db::transaction& tx, const redrive& r)
+{
+    tx.exec(insert_redrive, r.id, r.queue, r.who, r.sent, r.done_before);
+}
+
+std::optional<redrive> find_redrive(db::transaction& tx, const base::uuid& id)
+{
+    const auto rows = tx.exec(select_redrive, id);
+    if (rows.empty())
+        return std::nullopt;
+    auto out = db::read<redrive>(rows[0]);
+    out.id = db::get<base::uuid>(rows[0], "redrive_id");
+    return out;
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,127 @@
+#include "storage/operations/live_grants.hpp"
+
+#include "storage/person_search.hpp"
+
+#include "coursegate/db/rows.hpp"
+
+namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(live_grant, (),
+    (grant_id, user_id, email, name, course_id, course_title, lesson_id, lesson_title, state, provider_reason,
+        revoke_reason, passed_after, seen_at, wanted_at, asked_at, confirmed_at, told_at, changed_at))
+BOOST_DESCRIBE_STRUCT(access_times, (), (hour, count, p50, p95, p99))
+
+namespace {
+
+#define GRANT_ROWS                                                                                           \
+    "select g.grant_id, g.user_id, coalesce(u.email, '') as email,"                                          \
+    " concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name, g.course_id,"               \
+    " coalesce(c.title, '') as course_title, g.lesson_id, coalesce(s.lesson_title, '') as lesson_title,"     \
+    " g.state, g.cause, g.lane, g.provider_reason, g.revoke_reason, g.passed_after, g.seen_at, g.wanted_at," \
+    " g.asked_at, g.confirmed_at, g.changed_at,"                                                             \
+    " (select min(told_at) from telegram.v_notices n where n.user_id = g.user_id"                            \
+    "   and n.course_id = g.course_id and n.lesson_id = g.lesson_id) as told_at"                             \
+    " from access.v_grants g left join accounts.users u on u.id = g.user_id"                                 \
+    " left join catalog.courses c on c.course_id = g.course_id"                                              \
+    " left join learning.v_structure s on s.course_id = g.course_id and s.lesson_id = g.lesson_id"           \
+    " where ($1::bigint[] is null or g.course_id = any ($1)) and ($2::bigint is null or g.course_id = $2)"   \
+    "   and ($3::bigint is null or g.lesson_id = $3) and ($4::text is null or g.user_id = any (array("       \
+    "     select p.id from accounts.users p where" PERSON_WORDS(                                             \
+        "p") "ilike $4 or p.stepik_user_id ="                                                                \
+             "       case when $4 ~ '^% ?[0-9]{1,18}%$' then translate($4, '% ', '')::bigint end)))"         \
+             "   and ($5::text is null or g.state = $5) and ($6::text is null or g.cause = $6)"              \
+             "   and ($7::timestamptz is null or g.confirmed_at >= $7)"                                      \
+             "   and ($8::timestamptz is null or g.confirmed_at < $8)"
+
+constexpr db::statement select_grants{"access.watch_grants",
+    GRANT_ROWS " and ($9::uuid is null or g.grant_id < $9) order by g.grant_id desc limit $10",
+    false}; // planned for what is asked
+
+constexpr db::statement select_touched{"access.touched_grants", GRANT_ROWS
+    " and g.grant_id in (select unnest($9::uuid[]) union all"
+    "   select t.grant_id from unnest($10::bigint[], $11::bigint[], $12::bigint[])"
+    "       as p(course_id, lesson_id, stepik_user_id)"
+    "     join accounts.users who on who.stepik_user_id = p.stepik_user_id"
+    "     join access.v_grants t on t.user_id = who.id and t.course_id = p.course_id"
+    "       and t.lesson_id = p.lesson_id"
+    "   union all select t.grant_id from unnest($13::uuid[], $14::bigint[], $15::bigint[])"
+    "       as n(user_id, course_id, lesson_id) join access.v_grants t using (user_id, course_id, lesson_id))"
+    " order by g.changed_at desc nulls last, g.grant_id desc"};
+
+#undef GRANT_ROWS
+
+// Of the event log: it is indexed by time, so a day costs what happened in it.
+constexpr db::statement select_times{"accounts.access_times", R"(
+    with today as (select (event->'data'->>'confirmed_at')::timestamptz as confirmed_at,
+        (event->'data'->>'passed_after')::timestamptz as passed_after
+      from accounts.feed where recorded_at >= ($1::timestamptz[])[1] and type = 'grant_issued'
+        and ($2::bigint[] is null or course_id = any ($2)) and ($3::bigint is null or course_id = $3)
+        and event->'data'->>'lane' = 'fresh'),
+      took as (select width_bucket(confirmed_at, $1) - 1 as hour,
+        extract(epoch from confirmed_at - passed_after)::double precision as seconds
+      from today where passed_after is not null and confirmed_at >= ($1::timestamptz[])[1])
+    select coalesce(hour, -1) as hour, count(*)::int as count,
+      percentile_disc(0.5) within group (order by seconds) as p50,
+      percentile_disc(0.95) within group (order by seconds) as p95,
+      percentile_disc(0.99) within group (order by seconds) as p99
+    from took group by grouping sets ((), (hour)) having count(*) > 0 order by 1)"};
+
+std::vector<live_grant> read_grants(const pqxx::result& rows)
+{
+    std::vector<live_grant> out;
+    for (const auto& r : rows) {
+        auto g = db::read<live_grant>(r);
+        g.cause = db::get_optional<std::string>(r, "cause").value_or("");
+        g.lane = db::get_optional<std::string>(r, "lane").value_or("");
+        out.push_back(std::move(g));
+    }
+    return out;
+}
+
+std::optional<std::string> pattern_in(const live_filter& f)
+{
+    return f.student ? std::optional(pattern_of_person(*f.student)) : std::nullopt;
+}
+
+db::param times_of(const std::vector<base::time_point>& all)
+{
+    return db::times({all.begin(), all.end()});
+}
+
+} // namespace
+
+std::vector<live_grant> find_grants(
+    db::transaction& tx, const live_filter& f, const std::optional<base::uuid>& before, int limit)
+{
+    if (f.student)
+        limit_search(tx);
+    return read_grants(tx.exec(select_grants, f.only, f.course_id, f.lesson_id, pattern_in(f), f.state,
+        f.cause, f.from, f.to, before, limit));
+}
+
+std::vector<live_grant> find_touched(db::transaction& tx, const live_filter& f, const touched_grants& which)
+{
+    std::vector<std::int64_t> courses, lessons, students;
+    for (const auto& p : which.passes) {
+        courses.push_back(p.course_id);
+        lessons.push_back(p.lesson_id);
+        students.push_back(p.stepik_user_id);
+    }
+    std::vector<base::uuid> told;
+    std::vector<std::int64_t> told_courses, told_lessons;
+    for (const auto& n : which.notices) {
+        told.push_back(n.user_id);
+        told_courses.push_back(n.course_id);
+        told_lessons.push_back(n.lesson_id);
+    }
+    return read_grants(tx.exec(select_touched, f.only, f.course_id, f.lesson_id, pattern_in(f), f.state,
+        f.cause, f.from, f.to, which.ids, courses, lessons, students, told, told_courses, told_lessons));
+}
+
+std::vector<access_times> access_times_of(
+    db::transaction& tx, const live_filter& f, const std::vector<base::time_point>& hours)
+{
+    return db::read_all<access_times>(tx.exec(select_times, times_of(hours), f.only, f.course_id));
+}
+
+} // namespace coursegate::web_gateway

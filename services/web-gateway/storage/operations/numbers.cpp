@@ -1,0 +1,160 @@
+#include "storage/operations/numbers.hpp"
+
+#include "coursegate/db/rows.hpp"
+
+#include <algorithm>
+#include <numeric>
+
+namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(lesson_numbers, (), (lesson_id, passable, has_video, passed, opened, watched, finished))
+BOOST_DESCRIBE_STRUCT(
+    counted_student, (), (stepik_user_id, user_id, email, name, date_joined, last_viewed, passed_before))
+BOOST_DESCRIBE_STRUCT(last_passed, (), (lesson_id, people, gone))
+
+namespace {
+
+constexpr db::statement select_people{"learning.count_people", R"(
+    select count(*)::int as enrolled,
+      count(*) filter (where last_viewed > now() - interval '7 days')::int as active
+    from learning.v_enrolments where course_id = $1 and left_at is null and not is_teacher)"};
+
+// Who has left or teaches is in no number, and nothing is open when access has ended.
+#define NO_STUDENTS                                                                                          \
+    "with others as materialized (select e.stepik_user_id, u.id as user_id from learning.v_enrolments e"     \
+    "   left join accounts.users u on u.stepik_user_id = e.stepik_user_id"                                   \
+    "   where e.course_id = $1 and (e.left_at is not null or e.is_teacher)) "
+
+constexpr db::statement select_lessons{"learning.count_lessons", NO_STUDENTS R"(
+    select s.lesson_id, s.lesson_title, s.module_title, s.gradable_steps > 0 as passable,
+      exists (select 1 from catalog.lesson_media m where m.course_id = s.course_id
+        and m.lesson_id = s.lesson_id) as has_video,
+      coalesce(p.people, 0) as passed, coalesce(g.people, 0) as opened, coalesce(w.people, 0) as watched,
+      coalesce(f.people, 0) as finished
+    from learning.v_structure s
+    left join (select lesson_id, count(*)::int as people from learning.v_lesson_state l
+      where course_id = $1 and passed
+        and not exists (select from others o where o.stepik_user_id = l.stepik_user_id)
+      group by lesson_id) p on p.lesson_id = s.lesson_id
+    left join (select lesson_id, count(distinct user_id)::int as people from access.v_grants g
+      where course_id = $1 and state = 'confirmed' and not exists (select from others o where o.user_id = g.user_id)
+        and not exists (select from catalog.courses c where c.course_id = $1 and c.access_until <= now())
+      group by lesson_id) g on g.lesson_id = s.lesson_id
+    left join (select lesson_id, count(*)::int as people from accounts.watched a
+      where course_id = $1 and not exists (select from others o where o.user_id = a.user_id)
+      group by lesson_id) w on w.lesson_id = s.lesson_id
+    left join (select lesson_id, count(distinct user_id)::int as people from accounts.watching a
+      where course_id = $1 and ended_at is not null and not exists (select from others o where o.user_id = a.user_id)
+      group by lesson_id) f on f.lesson_id = s.lesson_id
+    where s.course_id = $1 and not s.vanished
+    order by s.module_position, s.lesson_position, s.lesson_id)"};
+
+#undef NO_STUDENTS
+
+constexpr db::statement select_days{"access.grants_per_day", R"(
+    select width_bucket(confirmed_at, $2::timestamptz[]) as nth, count(*)::int as grants
+    from access.v_grants where course_id = $1 and confirmed_at >= ($2::timestamptz[])[1]
+    group by nth)"};
+
+#define STUDENT_COLUMNS                                                                                      \
+    " u.id as user_id, coalesce(u.email, '') as email,"                                                      \
+    " concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name, e.date_joined, "            \
+    "e.last_viewed"
+
+constexpr db::statement select_enrolled{"learning.people_of_course", R"(
+    select e.stepik_user_id, null::timestamptz as passed_before,)" STUDENT_COLUMNS R"(
+    from learning.v_enrolments e left join accounts.users u on u.stepik_user_id = e.stepik_user_id
+      and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))
+    where e.course_id = $1 and e.left_at is null and not e.is_teacher
+      and (not $2::boolean or e.last_viewed > now() - interval '7 days')
+      and ($3::bigint is null or e.stepik_user_id > $3) order by e.stepik_user_id limit $4)"};
+
+constexpr db::statement select_passed{"learning.people_who_passed", R"(
+    select s.stepik_user_id, s.passed_before,)" STUDENT_COLUMNS R"( from learning.v_lesson_state s
+    left join learning.v_enrolments e on e.course_id = s.course_id and e.stepik_user_id = s.stepik_user_id
+    left join accounts.users u on u.stepik_user_id = s.stepik_user_id
+      and (u.stepik_courses is null or s.course_id = any (u.stepik_courses))
+    where s.course_id = $1 and s.lesson_id = $2 and s.passed and e.left_at is null and not coalesce(e.is_teacher, false)
+      and ($3::bigint is null or s.stepik_user_id > $3) order by s.stepik_user_id limit $4)"};
+
+// Each student's last passed lesson, by its place in the course.
+#define FURTHEST                                                                                             \
+    "with places as materialized (select s.lesson_id, row_number() over (order by s.module_position,"        \
+    "     s.lesson_position, s.lesson_id) as nth from learning.v_structure s"                                \
+    "   where s.course_id = $1 and not s.vanished and s.gradable_steps > 0),"                                \
+    " far as materialized (select l.stepik_user_id, max(p.nth) as nth from learning.v_lesson_state l"        \
+    "   join places p using (lesson_id) where l.course_id = $1 and l.passed group by l.stepik_user_id) "
+
+#define IS_GONE " coalesce(e.last_viewed, e.date_joined, e.first_seen_at) < now() - interval '14 days' "
+
+constexpr db::statement select_furthest{"learning.furthest_lessons", FURTHEST R"(
+    select coalesce(p.lesson_id, 0) as lesson_id, count(*)::int as people,
+      (count(*) filter (where)" IS_GONE R"())::int as gone
+    from learning.v_enrolments e left join far f using (stepik_user_id) left join places p on p.nth = f.nth
+    where e.course_id = $1 and e.left_at is null and not e.is_teacher group by 1)"};
+
+constexpr db::statement select_gone{"learning.people_gone", FURTHEST R"(
+    select e.stepik_user_id, null::timestamptz as passed_before,)" STUDENT_COLUMNS R"(
+    from learning.v_enrolments e left join far f using (stepik_user_id) left join places p on p.nth = f.nth
+    left join accounts.users u on u.stepik_user_id = e.stepik_user_id
+      and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))
+    where e.course_id = $1 and e.left_at is null and not e.is_teacher and)" IS_GONE R"(
+      and coalesce(p.lesson_id, 0) = any ($2::bigint[])
+      and ($3::bigint is null or e.stepik_user_id > $3) order by e.stepik_user_id limit $4)"};
+
+#undef IS_GONE
+#undef FURTHEST
+#undef STUDENT_COLUMNS
+
+db::param times_of(const std::vector<base::time_point>& all)
+{
+    return db::times({all.begin(), all.end()});
+}
+
+} // namespace
+
+int course_numbers::opened() const
+{
+    return std::accumulate(
+        lessons.begin(), lessons.end(), 0, [](int sum, const lesson_numbers& l) { return sum + l.opened; });
+}
+
+course_numbers numbers_of(
+    db::transaction& tx, std::int64_t course_id, const std::vector<base::time_point>& days)
+{
+    course_numbers out;
+    const auto people_row = tx.exec(select_people, course_id)[0];
+    out.enrolled = db::get<int>(people_row, "enrolled");
+    out.active = db::get<int>(people_row, "active");
+    for (const auto& r : tx.exec(select_lessons, course_id)) {
+        auto l = db::read<lesson_numbers>(r);
+        l.title = db::get_optional<std::string>(r, "lesson_title").value_or("");
+        l.module_title = db::get_optional<std::string>(r, "module_title").value_or("");
+        out.lessons.push_back(std::move(l));
+    }
+    out.days.assign(days.size() - 1, 0);
+    for (const auto& r : tx.exec(select_days, course_id, times_of(days))) {
+        const auto nth = static_cast<std::size_t>(db::get<int>(r, "nth")); // from 1
+        if (nth >= 1 && nth <= out.days.size())
+            out.days[nth - 1] = db::get<int>(r, "grants");
+    }
+    return out;
+}
+
+std::vector<last_passed> furthest_lessons(db::transaction& tx, std::int64_t course_id)
+{
+    return db::read_all<last_passed>(tx.exec(select_furthest, course_id));
+}
+
+std::vector<counted_student> people_of(db::transaction& tx, std::int64_t course_id, counted which,
+    const std::vector<std::int64_t>& lessons, const std::optional<std::int64_t>& after, int limit)
+{
+    const auto rows = which == counted::passed
+                          ? tx.exec(select_passed, course_id, lessons.at(0), after, limit)
+                      : which == counted::gone
+                          ? tx.exec(select_gone, course_id, lessons, after, limit)
+                          : tx.exec(select_enrolled, course_id, which == counted::active, after, limit);
+    return db::read_all<counted_student>(rows);
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,79 @@
+#include "storage/operations/today.hpp"
+
+#include "coursegate/db/rows.hpp"
+
+namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(
+    latest_pass, (), (event_id, stepik_user_id, user_id, email, name, lesson_title, course_title))
+
+namespace {
+
+constexpr db::statement count_studied{"learning.studied_since", R"(
+    select count(distinct stepik_user_id)::int as people from learning.v_enrolments
+    where course_id = any ($1::bigint[]) and last_viewed >= $2 and left_at is null and not is_teacher)"};
+
+// As the index feed_passes has it.
+#define PASSES " from accounts.feed where type = 'lesson_passed' and event->'data'->>'backfill' = 'false' "
+
+constexpr db::statement count_passed{"accounts.passed_since",
+    "select count(distinct stepik_user_id)::int as people" PASSES
+    "and recorded_at >= $2 and course_id = any ($1::bigint[])"};
+
+constexpr db::statement select_days{"accounts.passes_per_day",
+    "select width_bucket(recorded_at, $2::timestamptz[]) as nth, count(*)::int as passes" PASSES
+    "and recorded_at >= ($2::timestamptz[])[1] and course_id = any ($1::bigint[]) group by nth"};
+
+constexpr db::statement select_latest{"accounts.latest_passes", R"(
+    select f.event_id, f.stepik_user_id, f.recorded_at, u.id as user_id, coalesce(u.email, '') as email,
+      concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name,
+      coalesce(nullif(s.lesson_title, ''), f.lesson_id::text) as lesson_title, coalesce(c.title, '') as course_title,
+      coalesce((select g.state from access.v_grants g where g.user_id = u.id and g.course_id = f.course_id
+        and g.lesson_id = f.lesson_id order by g.state = 'confirmed' desc limit 1), '') as video
+    from (select event_id, stepik_user_id, course_id, lesson_id, recorded_at)" PASSES R"(
+      and course_id = any ($1::bigint[]) order by recorded_at desc limit $2) f
+    left join accounts.users u on u.stepik_user_id = f.stepik_user_id
+      and (u.stepik_courses is null or f.course_id = any (u.stepik_courses))
+    left join catalog.courses c on c.course_id = f.course_id
+    left join learning.v_structure s on s.course_id = f.course_id and s.lesson_id = f.lesson_id
+    order by f.recorded_at desc, f.event_id)"};
+
+#undef PASSES
+
+db::param beginnings_of(const std::vector<base::time_point>& all)
+{
+    return db::times({all.begin(), all.end()});
+}
+
+} // namespace
+
+day_so_far read_today(
+    db::transaction& tx, const std::vector<std::int64_t>& courses, const std::vector<base::time_point>& days)
+{
+    const auto today = days.at(days.size() - 2);
+    day_so_far out;
+    out.studied = db::get<int>(tx.exec(count_studied, courses, today)[0], "people");
+    out.passed = db::get<int>(tx.exec(count_passed, courses, today)[0], "people");
+    out.passes.assign(days.size() - 1, 0);
+    for (const auto& r : tx.exec(select_days, courses, beginnings_of(days))) {
+        const auto nth = static_cast<std::size_t>(db::get<int>(r, "nth")); // from 1
+        if (nth >= 1 && nth <= out.passes.size())
+            out.passes[nth - 1] = db::get<int>(r, "passes");
+    }
+    return out;
+}
+
+std::vector<latest_pass> latest_passes(
+    db::transaction& tx, const std::vector<std::int64_t>& courses, int limit)
+{
+    std::vector<latest_pass> out;
+    for (const auto& r : tx.exec(select_latest, courses, limit)) {
+        auto p = db::read<latest_pass>(r);
+        p.at = db::get<base::time_point>(r, "recorded_at");
+        p.video = db::get<std::string>(r, "video");
+        out.push_back(std::move(p));
+    }
+    return out;
+}
+
+} // namespace coursegate::web_gateway

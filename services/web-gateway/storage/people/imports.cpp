@@ -1,0 +1,423 @@
+#include "storage/people/imports.hpp"
+
+#include "domain/refused.hpp"
+#include "storage/accounts/users.hpp"
+#include "storage/audit_log.hpp"
+#include "storage/people/lacking_accounts.hpp"
+
+#include "coursegate/base/text.hpp"
+#include "coursegate/db/rows.hpp"
+#include "coursegate/site/input.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <map>
+#include <set>
+#include <stdexcept>
+
+namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(import_view, (),
+    (import_id, file_name, unused, encoding, separator, state, created_at, total, waiting, created, known,
+        fills, filled, refused, people, linked))
+BOOST_DESCRIBE_STRUCT(new_user, (), (email, first_name, last_name, stepik_user_id, phone, locale))
+BOOST_DESCRIBE_STRUCT(
+    import_row, (), (line, email, first_name, last_name, outcome, fills, at_stepik, user_id))
+
+namespace {
+
+using texts::say;
+
+constexpr db::statement insert_import{"accounts.keep_import",
+    "insert into accounts.imports (import_id, user_id, file_name, unused, encoding, separator)"
+    " values ($1, $2, $3, $4, $5, $6)"};
+
+// Lists of equal length, a row for each place; 0 and empty stand for NULL.
+constexpr db::statement insert_rows{"accounts.keep_import_rows", R"(
+    insert into accounts.import_rows (import_id, line, email, first_name, last_name, stepik_user_id,
+        code_box, locale, outcome, fault_column, fault_reason, phone, fault_said, fills)
+    select $1, line, email, first_name, last_name, nullif(stepik_user_id, 0),
+      case when octet_length(code_box) > 0 then code_box end, locale, outcome, fault_column, fault_reason,
+      nullif(phone, ''), nullif(fault_said, '')::jsonb,
+      coalesce(string_to_array(nullif(fills, ''), ','), '{}')
+    from unnest($2::bigint[], $3::text[], $4::text[], $5::text[], $6::bigint[], $7::bytea[], $8::text[],
+        $9::text[], $10::text[], $11::text[], $12::text[], $13::text[], $14::text[]) as t (line, email, first_name, last_name,
+        stepik_user_id, code_box, locale, outcome, fault_column, fault_reason, phone, fault_said, fills))"};
+
+constexpr db::statement select_stepik_ids{"accounts.stepik_ids_that_are_taken",
+    "select stepik_user_id from accounts.users where stepik_user_id = any ($1::bigint[])"};
+
+constexpr db::statement select_phones{
+    "accounts.phones_that_are_taken", "select phone from accounts.users where phone = any ($1::text[])"};
+
+// Whoever mends a table uploads it a few times; nobody needs all of these.
+constexpr db::statement delete_left{"accounts.drop_left_imports", R"(
+    delete from accounts.imports where import_id in (select import_id from accounts.imports
+      where user_id = $1 and state = 'looked_at' order by import_id desc offset $2))"};
+
+// The accounts u that the importer has made, for the rows r.
+#define ACCOUNTS                                                                                             \
+    " left join accounts.users u on lower(u.email) = lower(r.email) and u.created_by = 'user/' || i.user_id" \
+    "   and r.outcome in ('created', 'filled', 'known') and i.state <> 'looked_at'"
+
+// How each stands with Stepik. What was found out before the account changed last says nothing about it.
+#define AT_STEPIK                                                                                             \
+    " cross join lateral (select case when u.id is null then ''"                                              \
+    "   when u.stepik_user_id is not null then 'linked' else coalesce("                                       \
+    "     (select f.outcome from accounts.stepik_finds f where f.user_id = u.id and f.outcome <> 'linked'"    \
+    "        and f.found_at >= u.changed_at),"                                                                \
+    "     (select case when bool_or(l.outcome = 'several' and l.looked_up_at >= u.changed_at) then 'several'" \
+    "        when bool_and(coalesce(l.outcome = 'not_found' and l.looked_up_at >= u.changed_at, false))"      \
+    "        then 'not_found' end from learning.v_email_lookups l where l.user_id = u.id), 'awaited')"        \
+    "   end as at_stepik) s"
+
+#define IMPORT_VIEW                                                                                          \
+    "select i.import_id, i.file_name, i.unused, i.encoding, i.separator, i.state, i.created_at,"             \
+    " count(r.line) as total,"                                                                               \
+    " count(r.line) filter (where r.outcome = 'new') as waiting,"                                            \
+    " count(r.line) filter (where r.outcome = 'created') as created,"                                        \
+    " count(r.line) filter (where r.outcome = 'known') as known,"                                            \
+    " count(r.line) filter (where r.outcome = 'fills') as fills,"                                            \
+    " count(r.line) filter (where r.outcome = 'filled') as filled,"                                          \
+    " count(r.line) filter (where r.outcome = 'refused') as refused,"                                        \
+    " count(u.id) as people, count(u.stepik_user_id) as linked"                                              \
+    " from accounts.imports i left join accounts.import_rows r on r.import_id = i.import_id" ACCOUNTS
+
+constexpr db::statement select_import{
+    "accounts.find_import", IMPORT_VIEW " where i.user_id = $1 and i.import_id = $2 group by i.import_id"};
+
+constexpr db::statement select_own{"accounts.imports_of",
+    IMPORT_VIEW " where i.user_id = $1 and ($2::uuid is null or i.import_id < $2)"
+                " group by i.import_id order by i.import_id desc limit $3"};
+
+#undef IMPORT_VIEW
+
+constexpr db::statement select_rows{"accounts.rows_of_import",
+    "select r.line, r.email, r.first_name, r.last_name, r.outcome, r.fills, r.fault_column, r.fault_reason,"
+    " r.fault_said, r.code_box, u.id as user_id, s.at_stepik"
+    " from accounts.imports i join accounts.import_rows r on r.import_id = i.import_id" ACCOUNTS AT_STEPIK
+    " where i.import_id = $1 and r.line > $3 and ($2 = '' or r.outcome = $2"
+    "   or ($2 = 'not_linked' and s.at_stepik not in ('', 'linked')))"
+    " order by r.line limit $4"};
+
+#undef AT_STEPIK
+#undef ACCOUNTS
+
+constexpr db::statement select_staff_lines{"accounts.staff_of_import", R"(
+    select distinct r.line from accounts.import_rows r join accounts.users u
+      on lower(u.email) = lower(r.email)
+    join accounts.user_roles s on s.user_id = u.id where r.import_id = $1)"};
+
+constexpr db::statement update_started{"accounts.start_import",
+    "update accounts.imports set state = 'running', started_at = now(), request_id = $3, address = $4"
+    " where user_id = $1 and import_id = $2 and state = 'looked_at' returning file_name"};
+
+constexpr db::statement lock_running{"accounts.lock_running_import",
+    "select import_id, user_id, file_name, request_id, address from accounts.imports"
+    " where state = 'running' order by started_at limit 1 for update skip locked"};
+
+constexpr db::statement select_waiting{"accounts.waiting_import_rows", R"(
+    select line, email, first_name, last_name, stepik_user_id, code_box, locale, phone, outcome, fault_column,
+      fault_reason
+    from accounts.import_rows
+    where import_id = $1 and outcome in ('new', 'fills') order by line limit $2)"};
+
+constexpr db::statement update_row{"accounts.settle_import_row",
+    "update accounts.import_rows set outcome = $3, fault_column = $4, fault_reason = $5, code_box = $6,"
+    " fault_said = case when fault_column = $4 then fault_said end"
+    " where import_id = $1 and line = $2"};
+
+constexpr db::statement update_done{"accounts.finish_import",
+    "update accounts.imports set state = 'done', finished_at = now() where import_id = $1"};
+
+constexpr db::statement delete_old{"accounts.purge_imports",
+    "delete from accounts.imports where import_id in (select import_id from accounts.imports"
+    " where created_at < now() - interval '1 day' and state <> 'running' limit $1)"};
+
+std::string sealed_code(
+    const base::keyring& keys, const base::uuid& import_id, int line, const base::secret& code)
+{
+    const auto row = base::to_string(import_id) + "/" + std::to_string(line);
+    return keys.seal({"accounts.import_rows", "code_box", row}, code);
+}
+
+base::secret opened_code(
+    const base::keyring& keys, const base::uuid& import_id, int line, const std::string& box)
+{
+    const auto row = base::to_string(import_id) + "/" + std::to_string(line);
+    auto code = keys.open({"accounts.import_rows", "code_box", row}, box);
+    if (!code.has_value())
+        throw std::runtime_error("the code of import row " + row + " does not open with SECRET_KEY");
+    return std::move(*code);
+}
+
+// What is wrong with a row is said when somebody looks, in their language: ["text", [["letter", "а"]]].
+std::string kept(const input::sentence& s)
+{
+    return s.empty() ? std::string() : nlohmann::json{s.text, nlohmann::json(s.with)}.dump();
+}
+
+input::sentence told_again(const std::optional<std::string>& text)
+{
+    input::sentence out;
+    if (text) {
+        const auto all = nlohmann::json::parse(*text);
+        all.at(0).get_to(out.text);
+        all.at(1).get_to(out.with);
+    }
+    return out;
+}
+
+// What other accounts have already of a table.
+struct taken
+{
+    std::map<std::string, lacking_account> accounts; // by their e-mails in small letters
+    std::set<std::int64_t> stepik_ids;
+    std::set<std::int64_t> others_students;
+    std::set<std::string> phones;
+};
+
+taken look_up(db::transaction& tx, const staff_member& by, const student_table& table)
+{
+    std::vector<std::string> emails;
+    std::vector<std::int64_t> ids;
+    std::vector<std::string> phones;
+    for (const auto& r : table.rows) {
+        if (r.fault)
+            continue;
+        emails.push_back(r.wish.email);
+        if (r.wish.stepik_user_id)
+            ids.push_back(*r.wish.stepik_user_id);
+        if (r.wish.phone)
+            phones.push_back(*r.wish.phone);
+    }
+    taken out;
+    out.accounts = accounts_with(tx, by, emails);
+    for (const auto& r : tx.exec(select_stepik_ids, ids))
+        out.stepik_ids.insert(db::get<std::int64_t>(r, "stepik_user_id"));
+    out.others_students = others_students(tx, by.name, ids);
+    for (const auto& r : tx.exec(select_phones, phones))
+        out.phones.insert(db::get<std::string>(r, "phone"));
+    return out;
+}
+
+struct verdict
+{
+    std::string outcome;
+    row_fault fault{};
+    std::string fills{}; // "phone,last_name"
+};
+
+// What of a wish somebody else has, or the importer may not link.
+std::optional<row_fault> clash_of(const taken& others, const std::optional<std::int64_t>& stepik_user_id)
+{
+    if (stepik_user_id && others.stepik_ids.contains(*stepik_user_id))
+        return row_fault{"stepik_user_id", std::string(slug::duplicate)};
+    if (stepik_user_id && others.others_students.contains(*stepik_user_id))
+        return row_fault{"stepik_user_id", std::string(slug::others_student)};
+    return std::nullopt;
+}
+
+// A family may share a phone, and an account is found by it: whoever comes later does without.
+row_fault without_phone()
+{
+    return {"phone", std::string(slug::duplicate),
+        {std::string(say("The phone number is left out: somebody else has it."))}};
+}
+
+verdict verdict_for(const taken& others, const lacking_account& known, const new_user& wish)
+{
+    auto changes = gaps_filled(known, wish);
+    verdict out{"fills"};
+    if (const auto phone = changes.phone.value_or(std::nullopt); phone && others.phones.contains(*phone)) {
+        changes.phone.reset();
+        out.fault = without_phone();
+    }
+    if (changes.empty())
+        return {"known", out.fault};
+    if (auto clash = clash_of(others, changes.stepik_user_id.value_or(std::nullopt)))
+        return {"refused", std::move(*clash)};
+    for (const auto& field : fields_of(changes))
+        out.fills += (out.fills.empty() ? "" : ",") + field;
+    return out;
+}
+
+verdict verdict_of(const taken& others, const student_row& r)
+{
+    if (r.fault)
+        return {"refused", *r.fault};
+    if (const auto known = others.accounts.find(base::lowered(r.wish.email)); known != others.accounts.end())
+        return verdict_for(others, known->second, r.wish);
+    if (auto clash = clash_of(others, r.wish.stepik_user_id))
+        return {"refused", std::move(*clash)};
+    if (r.is_phone_taken || (r.wish.phone && others.phones.contains(*r.wish.phone)))
+        return {"new", without_phone()};
+    return {"new"};
+}
+
+new_user wish_of(const base::keyring& keys, const base::uuid& import_id, const pqxx::row& r)
+{
+    auto out = db::read<new_user>(r);
+    if (!r["code_box"].is_null())
+        out.first_code = opened_code(keys, import_id, db::get<int>(r, "line"), db::get_bytes(r, "code_box"));
+    return out;
+}
+
+// What an account lacks by now; nothing where somebody else was faster, or the account is gone.
+std::string fill(db::transaction& tx, const actor& by, const staff_member& importer, const new_user& wish)
+{
+    const auto found = accounts_with(tx, importer, {wish.email});
+    if (found.empty())
+        return "known";
+    const auto changes = gaps_filled(found.begin()->second, wish);
+    if (changes.empty())
+        return "known";
+    change_user(tx, by, found.begin()->second.who.id, changes);
+    return "filled";
+}
+
+// Creates the account or fills it, or says why not: whatever others did since it was looked at counts.
+void settle(db::transaction& tx, const base::keyring& keys, const actor& by, const staff_member& importer,
+    const base::uuid& import_id, const pqxx::row& r)
+{
+    const auto line = db::get<int>(r, "line");
+    const auto wish = wish_of(keys, import_id, r);
+    verdict v{"created"};
+    std::optional<db::param> kept_code;
+    try {
+        if (db::get<std::string>(r, "outcome") == "fills")
+            v.outcome = fill(tx, by, importer, wish);
+        else {
+            if (const auto made = create_user(tx, keys, by, wish); made.generated_code)
+                kept_code = db::bytes(sealed_code(keys, import_id, line, *made.generated_code));
+            v.fault = {db::get<std::string>(r, "fault_column"), db::get<std::string>(r, "fault_reason")};
+        }
+    }
+    catch (const refused& no) { // before it wrote anything
+        if (no.field() == "email")
+            v = {"known"};
+        else
+            v = {"refused", {no.field(), no.slug()}};
+    }
+    tx.exec(update_row, import_id, line, v.outcome, v.fault.column, v.fault.reason,
+        kept_code ? *kept_code : db::param(nullptr));
+}
+
+} // namespace
+
+void keep_import(db::transaction& tx, const base::keyring& keys, const actor& by, const new_import& i)
+{
+    const auto others = look_up(tx, importer_of(tx, i.user_id), i.table);
+    std::vector<std::int64_t> lines;
+    std::vector<std::int64_t> stepik_ids;
+    std::vector<std::string> emails, first_names, last_names, boxes, locales, outcomes, columns, reasons,
+        phones, said, fills;
+    for (const auto& r : i.table.rows) {
+        const auto v = verdict_of(others, r);
+        const bool is_new = v.outcome == "new";
+        lines.push_back(r.line);
+        emails.push_back(r.fault ? r.email : r.wish.email);
+        first_names.push_back(r.wish.first_name);
+        last_names.push_back(r.wish.last_name);
+        stepik_ids.push_back(r.wish.stepik_user_id.value_or(0));
+        // A code that will not be used is not kept.
+        boxes.push_back(is_new && r.wish.first_code
+                            ? sealed_code(keys, i.import_id, r.line, *r.wish.first_code)
+                            : std::string());
+        locales.push_back(r.wish.locale);
+        outcomes.push_back(v.outcome);
+        columns.push_back(v.fault.column);
+        reasons.push_back(v.fault.reason);
+        phones.push_back(v.fault.column == "phone" ? "" : r.wish.phone.value_or(""));
+        said.push_back(kept(v.fault.said));
+        fills.push_back(v.fills);
+    }
+    const auto separator = i.table.separator == 0 ? std::string() : std::string(1, i.table.separator);
+    tx.exec(insert_import, i.import_id, i.user_id, i.file_name, i.table.unused, i.table.encoding, separator);
+    tx.exec(insert_rows, i.import_id, lines, emails, first_names, last_names, stepik_ids,
+        db::byte_arrays(boxes), locales, outcomes, columns, reasons, phones, said, fills);
+    tx.exec(delete_left, i.user_id, most_looked_at);
+    write_audit(tx, by, "import.upload", name_in_log(i.user_id) + "/import/" + base::to_string(i.import_id),
+        nullptr, {{"file", i.file_name}, {"rows", lines.size()}});
+}
+
+std::optional<import_view> find_import(
+    db::transaction& tx, const base::uuid& user_id, const base::uuid& import_id)
+{
+    const auto rows = tx.exec(select_import, user_id, import_id);
+    return rows.empty() ? std::nullopt : std::optional(db::read<import_view>(rows[0]));
+}
+
+std::vector<import_view> imports_of(
+    db::transaction& tx, const base::uuid& user_id, const std::optional<base::uuid>& before, int limit)
+{
+    return db::read_all<import_view>(tx.exec(select_own, user_id, before, limit));
+}
+
+std::vector<import_row> rows_of_import(db::transaction& tx, const base::keyring& keys,
+    const base::uuid& import_id, const std::string& outcome, int after, int limit)
+{
+    std::vector<import_row> out;
+    for (const auto& r : tx.exec(select_rows, import_id, outcome, after, limit)) {
+        auto one = db::read<import_row>(r);
+        // What an account gets, and how it stands with Stepik, says more than what was left out.
+        if (auto column = db::get<std::string>(r, "fault_column");
+            !column.empty() && one.outcome != "fills" && outcome != "not_linked")
+            one.fault = row_fault{std::move(column), db::get<std::string>(r, "fault_reason"),
+                told_again(db::get_optional<std::string>(r, "fault_said"))};
+        if (one.outcome == "created" && !r["code_box"].is_null())
+            one.made_code = opened_code(keys, import_id, one.line, db::get_bytes(r, "code_box"));
+        out.push_back(std::move(one));
+    }
+    return out;
+}
+
+std::set<int> lines_of_staff(db::transaction& tx, const base::uuid& import_id)
+{
+    std::set<int> out;
+    for (const auto& r : tx.exec(select_staff_lines, import_id))
+        out.insert(db::get<int>(r, "line"));
+    return out;
+}
+
+bool start_import(
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const base::uuid& import_id)
+{
+    const auto started = tx.exec(update_started, user_id, import_id, by.request_id, by.address);
+    if (started.empty())
+        return false;
+    const auto view = find_import(tx, user_id, import_id);
+    write_audit(tx, by, "import.start", name_in_log(user_id) + "/import/" + base::to_string(import_id),
+        nullptr,
+        {{"file", db::get<std::string>(started[0], "file_name")}, {"new", view->waiting},
+            {"known", view->known}, {"fills", view->fills}, {"refused", view->refused}});
+    return true;
+}
+
+bool carry_out_slice(db::transaction& tx, const base::keyring& keys, int most_rows)
+{
+    const auto found = tx.exec(lock_running);
+    if (found.empty())
+        return false;
+    const auto import_id = db::get<base::uuid>(found[0], "import_id");
+    actor by;
+    by.who = name_in_log(db::get<base::uuid>(found[0], "user_id"));
+    by.request_id = db::get<std::string>(found[0], "request_id");
+    by.address = db::get<std::string>(found[0], "address");
+    by.why = "import of " + db::get<std::string>(found[0], "file_name");
+    const auto importer = importer_of(tx, db::get<base::uuid>(found[0], "user_id"));
+    const auto rows = tx.exec(select_waiting, import_id, most_rows);
+    for (const auto& r : rows)
+        settle(tx, keys, by, importer, import_id, r);
+    if (static_cast<int>(rows.size()) < most_rows)
+        tx.exec(update_done, import_id);
+    return true;
+}
+
+int purge_imports(db::transaction& tx, int most)
+{
+    return static_cast<int>(tx.exec(delete_old, most).affected_rows());
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,86 @@
+#include "storage/people/lacking_accounts.hpp"
+
+#include "storage/accounts/roles.hpp"
+#include "storage/audit_log.hpp"
+#include "storage/student_scope.hpp"
+
+#include "coursegate/db/transaction.hpp"
+#include "coursegate/site/role.hpp"
+
+#include <set>
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr db::statement select_accounts{"accounts.accounts_with_emails", R"(
+    select u.id, lower(u.email) as email, u.first_name, u.last_name, u.stepik_user_id, u.phone,
+      coalesce(u.created_by, '') as created_by,
+      exists (select 1 from accounts.user_roles r where r.user_id = u.id) as is_staff,
+      )" HAS_COME_IN R"( as has_come_in
+    from accounts.users u where lower(u.email) in (select lower(e) from unnest($1::text[]) as e))"};
+
+} // namespace
+
+std::map<std::string, lacking_account> accounts_with(
+    db::transaction& tx, const staff_member& by, const std::vector<std::string>& emails)
+{
+    std::map<std::string, lacking_account> out;
+    for (const auto& r : tx.exec(select_accounts, emails)) {
+        lacking_account one;
+        one.who.id = db::get<base::uuid>(r, "id");
+        one.who.email = db::get<std::string>(r, "email");
+        one.who.first_name = db::get<std::string>(r, "first_name");
+        one.who.last_name = db::get<std::string>(r, "last_name");
+        one.who.stepik_user_id = db::get_optional<std::int64_t>(r, "stepik_user_id");
+        one.who.phone = db::get_optional<std::string>(r, "phone");
+        const bool is_staff = db::get<bool>(r, "is_staff");
+        const auto created_by = db::get<std::string>(r, "created_by");
+        one.takes_names = by.may_change_account(is_staff, created_by);
+        one.takes_ways_in = by.may_change_ways_in(is_staff, created_by, db::get<bool>(r, "has_come_in"));
+        auto email = one.who.email;
+        out.emplace(std::move(email), std::move(one));
+    }
+    return out;
+}
+
+user_changes gaps_filled(const lacking_account& a, const new_user& wish)
+{
+    user_changes out;
+    if (a.takes_names && a.who.first_name.empty() && !wish.first_name.empty())
+        out.first_name = wish.first_name;
+    if (a.takes_names && a.who.last_name.empty() && !wish.last_name.empty())
+        out.last_name = wish.last_name;
+    if (a.takes_ways_in && !a.who.stepik_user_id && wish.stepik_user_id)
+        out.stepik_user_id.emplace(wish.stepik_user_id);
+    if (a.takes_ways_in && !a.who.phone && wish.phone)
+        out.phone.emplace(wish.phone);
+    return out;
+}
+
+std::vector<std::string> fields_of(const user_changes& changes)
+{
+    std::vector<std::string> out;
+    if (changes.first_name)
+        out.emplace_back("first_name");
+    if (changes.last_name)
+        out.emplace_back("last_name");
+    if (changes.stepik_user_id)
+        out.emplace_back("stepik_user_id");
+    if (changes.phone)
+        out.emplace_back("phone");
+    return out;
+}
+
+staff_member importer_of(db::transaction& tx, const base::uuid& user_id)
+{
+    std::set<std::string> roles;
+    std::set<std::int64_t> courses;
+    for (const auto& r : roles_of(tx, user_id)) {
+        roles.insert(r.role);
+        if (r.course_id)
+            courses.insert(*r.course_id);
+    }
+    return {rights_of(roles, courses), name_in_log(user_id), user_id, true};
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,274 @@
+#include "storage/people/merges.hpp"
+
+#include "domain/refused.hpp"
+#include "storage/accounts/first_codes.hpp"
+#include "storage/accounts/identities.hpp"
+#include "storage/accounts/profile.hpp"
+#include "storage/accounts/roles.hpp"
+#include "storage/accounts/users.hpp"
+#include "storage/accounts/way_in_notices.hpp"
+#include "storage/audit_log.hpp"
+#include "storage/requests.hpp"
+#include "storage/student_scope.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <optional>
+#include <utility>
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr db::statement lock_both{"accounts.lock_for_merge",
+    "select id from accounts.users where id in ($1, $2) and deleted_at is null order by id for update"};
+
+constexpr db::statement select_belongings{"accounts.belongings_of",
+    R"(
+    select email, stepik_user_id, stepik_proved_at is not null as is_stepik_proved, stepik_courses, telegram_id,
+      telegram_username, telegram_proved_at is not null as is_telegram_proved, google_sub, google_email, phone, )" HAS_COME_IN
+    R"( as has_come_in, )" IS_MADE_BY_AUTHOR R"( as is_authors,
+      array(select r.course_id from accounts.user_roles r where 'user/' || r.user_id = u.created_by and r.role = 'author') as makers_courses,
+      exists (select from accounts.second_factors f where f.user_id = u.id and f.confirmed_at is not null) as has_factor,
+      (select hash from accounts.password_hashes p where p.user_id = u.id) as password_hash,
+      (select count(*) from accounts.sessions s where s.user_id = u.id and s.expires_at > now())::int as sessions
+    from accounts.users u where id = $1)"};
+
+// What was bought, given or won is moved by the slice that says so.
+constexpr db::statement select_open{"accounts.open_in_other", R"(
+    select distinct course_id, lesson_id from access.v_grants g where user_id = $2 and state <> 'revoked' and revoked_by is null
+      and entitled_by is null
+      and not exists (select from access.v_grants o where o.user_id = $1 and o.course_id = g.course_id
+        and o.lesson_id = g.lesson_id)
+    order by 1, 2)"};
+
+constexpr db::statement select_closed{"accounts.closed_in_other", R"(
+    select course_id, lesson_id from access.v_lesson_decision d where user_id = $2 and reason = 'closed_by_hand'
+      and not exists (select from access.v_grants o where o.user_id = $1 and o.course_id = d.course_id
+        and o.lesson_id = d.lesson_id)
+    order by 1, 2)"};
+
+// NULL: it does not move.
+constexpr db::statement move_in{"accounts.move_belongings", R"(
+    update accounts.users set email = coalesce($2, email),
+      stepik_user_id = coalesce($3::bigint, stepik_user_id),
+      stepik_proved_at = case when $3::bigint is null then stepik_proved_at when $4::boolean then now() end,
+      stepik_courses = case when $3::bigint is null then stepik_courses else $12::bigint[] end,
+      telegram_id = coalesce($5::bigint, telegram_id),
+      telegram_proved_at = case when $5::bigint is null then telegram_proved_at when $13::boolean then now() end,
+      telegram_username = case when $5::bigint is null then telegram_username else $6 end,
+      google_sub = coalesce($7, google_sub),
+      google_email = case when $7::text is null then google_email else $8 end,
+      phone = coalesce($9, phone),
+      first_name = case when first_name || last_name = '' then $10 else first_name end,
+      last_name = case when first_name || last_name = '' then $11 else last_name end, changed_at = now()
+    where id = $1)"};
+
+// Also of those that had been joined to it before.
+constexpr db::statement note_joined{
+    "accounts.note_joined", "update accounts.users set joined_to = $2 where id = $1 or joined_to = $1"};
+
+constexpr db::statement move_password{
+    "accounts.move_password", "insert into accounts.password_hashes (user_id, hash) values ($1, $2)"};
+
+constexpr db::statement move_watched{"accounts.move_watched", R"(
+    insert into accounts.watched as w (course_id, lesson_id, user_id, first_at, last_at, plays)
+    select course_id, lesson_id, $1, first_at, last_at, plays from accounts.watched where user_id = $2
+    on conflict (course_id, lesson_id, user_id) do update set first_at = least(w.first_at, excluded.first_at),
+      last_at = greatest(w.last_at, excluded.last_at), plays = w.plays + excluded.plays)"};
+
+constexpr db::statement move_watching{"accounts.move_watching", R"(
+    insert into accounts.watching as w (user_id, course_id, lesson_id, part, position, played, ended_at, first_at, last_at)
+    select $1, course_id, lesson_id, part, position, played, ended_at, first_at, last_at from accounts.watching
+    where user_id = $2
+    on conflict (user_id, course_id, lesson_id, part) do update set played = w.played + excluded.played,
+      position = case when excluded.last_at > w.last_at then excluded.position else w.position end,
+      ended_at = least(w.ended_at, excluded.ended_at), first_at = least(w.first_at, excluded.first_at),
+      last_at = greatest(w.last_at, excluded.last_at))"};
+
+struct belongings
+{
+    std::optional<std::string> email{};
+    std::optional<std::int64_t> stepik{};
+    bool is_stepik_proved = false;
+    std::optional<std::vector<std::int64_t>> stepik_courses{}; // where a note of it counts
+    std::optional<std::int64_t> telegram{};
+    bool is_telegram_proved = false;
+    std::string telegram_username;
+    std::optional<std::string> google{};
+    std::string google_email;
+    std::optional<std::string> phone{};
+    std::optional<std::string> password{};
+    int sessions = 0;
+    bool has_come_in = false;
+    bool is_authors = false; // an author has made it
+    std::vector<std::int64_t> makers_courses{};
+    bool has_factor = false;
+};
+BOOST_DESCRIBE_STRUCT(belongings, (),
+    (email, is_stepik_proved, stepik_courses, is_telegram_proved, telegram_username, google_email, phone,
+        sessions, has_come_in, is_authors, makers_courses, has_factor))
+
+belongings belongings_of(db::transaction& tx, const base::uuid& id)
+{
+    const auto r = tx.exec(select_belongings, id)[0];
+    auto out = db::read<belongings>(r);
+    if (is_nobodys(*out.email))
+        out.email.reset();
+    out.stepik = db::get_optional<std::int64_t>(r, "stepik_user_id");
+    out.telegram = db::get_optional<std::int64_t>(r, "telegram_id");
+    out.google = db::get_optional<std::string>(r, "google_sub");
+    out.password = db::get_optional<std::string>(r, "password_hash");
+    return out;
+}
+
+// Leaves in `theirs` what moves, and notes both.
+class sorter
+{
+public:
+    explicit sorter(merge_plan& p) : plan_(p) {}
+
+    template <class T>
+    void sort(
+        const char* word, const std::optional<T>& here, std::optional<T>& theirs, bool gives_way = false)
+    {
+        if (!theirs)
+            return;
+        const bool moves = !here || gives_way;
+        (moves ? plan_.moves : plan_.ends).emplace_back(word);
+        if (!moves)
+            theirs.reset();
+    }
+
+private:
+    merge_plan& plan_;
+};
+
+// Into an account that they have made an author may have set a way, or written an address of their own. Joined to one that its student
+// uses, that would lead into everything there. So the student's own one stays, with its own ways.
+void keep_authors_out(merge_plan& p, const belongings& here, belongings& theirs)
+{
+    if (here.is_authors && theirs.has_come_in) {
+        input::sentence why;
+        why.text =
+            theirs.is_authors && here.has_come_in
+                ? texts::say(
+                      "An author has made both accounts, and both are used: ask an admin to join them.")
+                : texts::say(
+                      "Its student uses the other account, and an author has made this one: join them on the page of the other one.");
+        refused no(refusal::conflict, slug::forbidden, why.in_english(), "from");
+        no.explain(why);
+        throw no;
+    }
+    if (!theirs.is_authors || !here.has_come_in)
+        return;
+    const auto end = [&](const char* word, auto& way) {
+        if (std::exchange(way, std::nullopt))
+            p.ends.emplace_back(word);
+    };
+    end("email", theirs.email);
+    end("phone", theirs.phone);
+    end("google", theirs.google);
+    if (theirs.is_telegram_proved)
+        end("telegram", theirs.telegram);
+    // It moves as if the author had written it down: results count, and it lets nobody in.
+    if (std::exchange(theirs.is_stepik_proved, false))
+        theirs.stepik_courses = theirs.makers_courses;
+}
+
+// What moves is left in `theirs`.
+void sort_out(merge_plan& p, const belongings& here, belongings& theirs)
+{
+    sorter s(p);
+    s.sort("email", here.email, theirs.email);
+    s.sort("stepik", here.stepik, theirs.stepik, !here.is_stepik_proved && theirs.is_stepik_proved);
+    s.sort("telegram", here.telegram, theirs.telegram, !here.is_telegram_proved && theirs.is_telegram_proved);
+    s.sort("google", here.google, theirs.google);
+    s.sort("phone", here.phone, theirs.phone);
+    // It goes with the e-mail that it is typed with, and never without its second factor, which stays behind.
+    if (theirs.email && !theirs.has_factor)
+        s.sort("password", here.password, theirs.password);
+    else if (std::exchange(theirs.password, std::nullopt))
+        p.ends.emplace_back("password");
+}
+
+std::vector<lesson_place> places(const pqxx::result& rows)
+{
+    std::vector<lesson_place> out;
+    for (const auto& r : rows)
+        out.emplace_back(db::get<std::int64_t>(r, "course_id"), db::get<std::int64_t>(r, "lesson_id"));
+    return out;
+}
+
+merge_plan planned(
+    db::transaction& tx, const base::uuid& stays, const base::uuid& leaves, bool by_admin, belongings& theirs)
+{
+    if (stays == leaves)
+        throw invalid("from", "This is the same account.");
+    if (tx.exec(lock_both, stays, leaves).size() != 2)
+        throw refused(refusal::not_found, slug::user_not_found, "There is no such user.", "from");
+    if (!roles_of(tx, leaves).empty())
+        throw refused(refusal::conflict, slug::forbidden,
+            "That account has a role: take it away first, or let that account be the one that stays.",
+            "from");
+    merge_plan out;
+    out.stays = *find_user(tx, stays);
+    out.leaves = *find_user(tx, leaves);
+    theirs = belongings_of(tx, leaves);
+    out.sessions = theirs.sessions;
+    const auto here = belongings_of(tx, stays);
+    if (!by_admin)
+        keep_authors_out(out, here, theirs);
+    sort_out(out, here, theirs);
+    out.opens = places(tx.exec(select_open, stays, leaves));
+    out.closes = places(tx.exec(select_closed, stays, leaves));
+    return out;
+}
+
+} // namespace
+
+merge_plan plan_merge(db::transaction& tx, const base::uuid& stays, const base::uuid& leaves, bool by_admin)
+{
+    belongings theirs;
+    return planned(tx, stays, leaves, by_admin, theirs);
+}
+
+merge_plan merge_accounts(
+    db::transaction& tx, const actor& by, const base::uuid& stays, const base::uuid& leaves, bool by_admin)
+{
+    belongings theirs;
+    auto out = planned(tx, stays, leaves, by_admin, theirs);
+    for (const auto& whose : {stays, leaves}) // where they were reached before, in either
+        tell_of_way_in(tx, whose, way_in::changed, texts::say("Two of your accounts were joined into one"));
+    for (const auto& [course_id, lesson_id] : out.opens)
+        request_grant(tx, by, stays, course_id, lesson_id);
+    for (const auto& [course_id, lesson_id] : out.closes)
+        request_revoke(tx, by, stays, course_id, lesson_id);
+    tx.exec(move_watched, stays, leaves);
+    tx.exec(move_watching, stays, leaves);
+    auto emptying = by;
+    emptying.why = "The account was joined to another.";
+    empty_account(tx, emptying, leaves); // before its numbers can be this one's
+    tx.exec(note_joined, leaves, stays);
+    tx.exec(move_in, stays, theirs.email, theirs.stepik, theirs.is_stepik_proved, theirs.telegram,
+        theirs.telegram_username, theirs.google, theirs.google_email, theirs.phone, out.leaves.first_name,
+        out.leaves.last_name, theirs.stepik_courses, theirs.is_telegram_proved);
+    if (theirs.password)
+        tx.exec(move_password, stays, *theirs.password);
+    if (has_lasting_way(tx, stays))
+        end_first_code(tx, stays);
+    const auto target = name_in_log(stays);
+    const auto other = name_in_log(leaves);
+    write_audit(tx, by, "user.merge", target, nullptr, {{"from", other}, {"moves", out.moves}});
+    write_audit(tx, by, "user.merge", other, nullptr, {{"into", target}});
+    // Nobody else may open this account any more as if it was never used.
+    if (theirs.has_come_in)
+        write_audit(tx, by, "identity.link", target, nullptr, {{"way", "merge"}, {"subject", other}});
+    tell_linked(tx, by, leaves, std::nullopt, stays);
+    tell_linked(tx, by, stays, find_user(tx, stays)->stepik_user_id);
+    return out;
+}
+
+} // namespace coursegate::web_gateway

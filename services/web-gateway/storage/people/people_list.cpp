@@ -1,0 +1,237 @@
+#include "storage/people/people_list.hpp"
+
+#include "storage/person_search.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/input/address.hpp"
+
+namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(listed_pace, (), (passed, lessons, last_viewed))
+BOOST_DESCRIBE_STRUCT(listed_person, (), (name, email, stepik_user_id))
+BOOST_DESCRIBE_STRUCT(people_counts, (), (stuck, away, without_account))
+BOOST_DESCRIBE_STRUCT(stuck_student, (),
+    (email, name, course_id, module_id, lesson_id, lesson_title, steps_passed, steps_total, last_viewed))
+
+namespace {
+
+#define STUDIES " e.left_at is null and not e.is_teacher "
+
+// Of accounts.users u, in the courses $2.
+#define ENROLLED                                                                                             \
+    " from learning.v_enrolments e where e.course_id = any ($2::bigint[])"                                   \
+    " and e.stepik_user_id = u.stepik_user_id"                                                               \
+    " and (u.stepik_courses is null or e.course_id = any (u.stepik_courses)) and" STUDIES
+
+#define LESSONS_OF_E                                                                                         \
+    " learning.v_lesson_state l where l.course_id = e.course_id and l.stepik_user_id = e.stepik_user_id "
+
+#define IS_STUCK                                                                                             \
+    " (coalesce(e.last_viewed > now() - interval '14 days', false)"                                          \
+    " and coalesce(e.date_joined, e.first_seen_at) < now() - interval '7 days'"                              \
+    " and exists (select from" LESSONS_OF_E "and not l.passed and l.steps_passed > 0)"                       \
+    " and not exists (select from" LESSONS_OF_E                                                              \
+    "and l.passed and l.passed_before > now() - interval '7 days')) "
+
+// Of accounts.people_in_need p: as it was noted last, a minute ago at most.
+#define NEEDY(what, courses) " p.need = '" what "' and p.course_id = any (" courses "::bigint[]) "
+
+#define SEEN_LATELY " e.last_viewed >= now() - interval '14 days' "
+
+#define HAS_ACCOUNT                                                                                          \
+    " exists (select from accounts.users u where u.stepik_user_id = e.stepik_user_id"                        \
+    "   and u.deleted_at is null and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))) "
+
+// How far they are in the course of c.
+#define LESSONS_PASSED                                                                                       \
+    " left join lateral (select count(*)::int as lessons, (count(*) filter (where l.passed))::int as passed" \
+    "   from learning.v_structure s left join learning.v_lesson_state l on l.course_id = s.course_id"        \
+    "     and l.lesson_id = s.lesson_id and l.stepik_user_id = c.stepik_user_id"                             \
+    "   where s.course_id = c.course_id and not s.vanished and s.gradable_steps > 0) p on true "
+
+constexpr db::statement select_people{"accounts.list_people", R"(
+    select u.id, u.email, u.name, u.stepik_user_id, c.course_id, c.last_viewed, p.passed, p.lessons,
+      s.lesson_title, s.steps_passed, s.steps_total
+    from (select u.id, u.email, concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name,
+        u.stepik_user_id, u.stepik_courses
+      from accounts.users u where u.deleted_at is null and)" STUDENT_IN_SCOPE("$1", "$2", "$3") R"(
+        and ($4::text is null or )" PERSON_WORDS("u") R"( ilike $4 or u.stepik_user_id = $5)
+        and ($6::uuid is null or u.id < $6)
+        and (not $7::boolean or exists (select from accounts.people_in_need p where)" NEEDY("stuck", "$2") R"(
+          and p.stepik_user_id = u.stepik_user_id))
+        and (not $8::boolean or exists (select from accounts.people_in_need p where)" NEEDY("away", "$2") R"(
+          and p.stepik_user_id = u.stepik_user_id) and not exists (select)" ENROLLED "and" SEEN_LATELY R"())
+      order by u.id desc limit $9) u
+    left join lateral (select e.course_id, e.stepik_user_id, e.last_viewed, )" IS_STUCK R"( as is_stuck
+      )" ENROLLED R"( order by is_stuck desc, e.last_viewed desc nulls last limit 1) c on true
+    )" LESSONS_PASSED R"(
+    left join lateral (select s.lesson_title, l.steps_passed, l.steps_total from learning.v_lesson_state l
+      join learning.v_structure s on s.course_id = l.course_id and s.lesson_id = l.lesson_id
+      where l.course_id = c.course_id and l.stepik_user_id = c.stepik_user_id and not l.passed and l.steps_passed > 0
+      order by s.module_position, s.lesson_position limit 1) s on c.is_stuck
+    order by u.id desc)",
+    false}; // planned for what is asked: most of these conditions say nothing
+
+constexpr db::statement select_strangers{"learning.people_without_account",
+    R"(
+    select c.stepik_user_id, c.course_id, c.last_viewed, p.passed, p.lessons
+    from (select distinct on (e.stepik_user_id) e.stepik_user_id, e.course_id, e.last_viewed
+      from accounts.people_in_need p
+      join learning.v_enrolments e on e.course_id = p.course_id and e.stepik_user_id = p.stepik_user_id
+      where)" NEEDY(
+        "no_account", "$1") R"(and ($2::bigint is null or p.stepik_user_id > $2) and not)" HAS_ACCOUNT R"(
+      order by e.stepik_user_id, e.last_viewed desc nulls last limit $3) c
+    )" LESSONS_PASSED R"( order by c.stepik_user_id)"};
+
+#define COUNTED(what, more)                                                                                    \
+    "(select count(distinct stepik_user_id)::int from (select p.stepik_user_id from accounts.people_in_need p" \
+    " where" NEEDY(what, "$2") more " limit $1) x)"
+
+constexpr db::statement select_counts{"accounts.count_people",
+    "select " COUNTED("stuck", "") " as stuck, " COUNTED("no_account", "") " as without_account, " COUNTED(
+        "away", "and not exists (select from learning.v_enrolments e where e.course_id = any ($2::bigint[])"
+                " and e.stepik_user_id = p.stepik_user_id and" STUDIES "and" SEEN_LATELY ")") " as away"};
+
+constexpr db::statement select_stuck{"accounts.stuck_students", R"(
+    with stuck as materialized (select p.course_id, p.stepik_user_id, p.last_viewed from accounts.people_in_need p
+      where)" NEEDY("stuck", "$2") R"()
+    select (select count(distinct stepik_user_id)::int from stuck) as people, u.id, u.email,
+      concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name, s.course_id, s.last_viewed,
+      l.lesson_id, l.module_id, l.lesson_title, l.steps_passed, l.steps_total
+    from (select * from stuck order by last_viewed desc, stepik_user_id limit $1) s
+    join accounts.users u on u.stepik_user_id = s.stepik_user_id and u.deleted_at is null
+    cross join lateral (select t.lesson_id, t.module_id, coalesce(nullif(t.lesson_title, ''), t.lesson_id::text) as lesson_title,
+        l.steps_passed, l.steps_total
+      from learning.v_lesson_state l
+      join learning.v_structure t on t.course_id = l.course_id and t.lesson_id = l.lesson_id
+      where l.course_id = s.course_id and l.stepik_user_id = s.stepik_user_id and not l.passed and l.steps_passed > 0
+      order by t.module_position, t.lesson_position limit 1) l
+    order by s.last_viewed desc, u.id)"};
+
+constexpr db::statement take_needs_turn{"accounts.turn_for_people_in_need",
+    "select pg_try_advisory_xact_lock(hashtextextended('people_in_need', $1::bigint)) as is_mine"};
+
+constexpr db::statement note_needs{"accounts.note_people_in_need", R"(
+    with progress as materialized (
+      select l.stepik_user_id, bool_or(not l.passed and l.steps_passed > 0) as has_begun,
+        coalesce(max(l.passed_before) filter (where l.passed) > now() - interval '7 days', false) as gets_on,
+        count(s.lesson_id) filter (where l.passed) as passed
+      from learning.v_lesson_state l left join learning.v_structure s on s.course_id = l.course_id
+        and s.lesson_id = l.lesson_id and not s.vanished and s.gradable_steps > 0
+      where l.course_id = $1 group by l.stepik_user_id),
+    found as materialized (
+      select e.stepik_user_id, e.last_viewed, case when u.id is null then 'no_account'
+          when e.last_viewed > now() - interval '14 days' and p.has_begun and not p.gets_on
+            and coalesce(e.date_joined, e.first_seen_at) < now() - interval '7 days' then 'stuck'
+          when e.last_viewed < now() - interval '14 days' and coalesce(p.passed, 0) < (select count(*)
+              from learning.v_structure where course_id = $1 and not vanished and gradable_steps > 0) then 'away'
+        end as need
+      from learning.v_enrolments e left join progress p on p.stepik_user_id = e.stepik_user_id
+      left join accounts.users u on u.stepik_user_id = e.stepik_user_id and u.deleted_at is null
+        and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))
+      where e.course_id = $1 and)" STUDIES R"(),
+    gone as (
+      delete from accounts.people_in_need n where course_id = $1
+        and not exists (select from found f where f.need = n.need and f.stepik_user_id = n.stepik_user_id))
+    insert into accounts.people_in_need as n (need, course_id, stepik_user_id, last_viewed)
+    select need, $1, stepik_user_id, last_viewed from found where need is not null
+    on conflict (need, course_id, stepik_user_id) do update set last_viewed = excluded.last_viewed
+      where n.last_viewed is distinct from excluded.last_viewed)",
+    false};
+
+constexpr db::statement select_all_courses{
+    "catalog.all_courses", "select course_id from catalog.courses order by course_id"};
+
+#undef COUNTED
+#undef LESSONS_PASSED
+#undef HAS_ACCOUNT
+#undef SEEN_LATELY
+#undef NEEDY
+#undef IS_STUCK
+#undef LESSONS_OF_E
+#undef ENROLLED
+#undef STUDIES
+
+std::optional<listed_pace> read_pace(const pqxx::row& r)
+{
+    const auto course_id = db::get_optional<std::int64_t>(r, "course_id");
+    if (!course_id)
+        return std::nullopt;
+    auto out = db::read<listed_pace>(r);
+    out.course_id = *course_id;
+    return out;
+}
+
+std::vector<listed_person> list_strangers(
+    db::transaction& tx, const std::vector<std::int64_t>& courses, const people_filter& wish)
+{
+    std::vector<listed_person> out;
+    for (const auto& r : tx.exec(select_strangers, courses, wish.after, wish.limit)) {
+        listed_person p;
+        p.stepik_user_id = db::get<std::int64_t>(r, "stepik_user_id");
+        p.pace = read_pace(r);
+        out.push_back(std::move(p));
+    }
+    return out;
+}
+
+} // namespace
+
+std::vector<listed_person> list_people(db::transaction& tx, const student_scope& scope,
+    const std::vector<std::int64_t>& courses, const people_filter& wish)
+{
+    if (wish.shown == people_shown::without_account)
+        return list_strangers(tx, courses, wish);
+    std::optional<std::string> pattern;
+    if (!wish.words.empty()) {
+        limit_search(tx);
+        pattern = pattern_of_person(wish.words);
+    }
+    std::vector<listed_person> out;
+    for (const auto& r : tx.exec(select_people, scope.everybody, courses, scope.creator, pattern,
+             input::stepik_id_in(wish.words, input::stepik_thing::user).value, wish.before,
+             wish.shown == people_shown::stuck, wish.shown == people_shown::away, wish.limit))
+    {
+        auto p = db::read<listed_person>(r);
+        p.user_id = db::get<base::uuid>(r, "id");
+        p.pace = read_pace(r);
+        if (const auto title = db::get_optional<std::string>(r, "lesson_title"); p.pace && title) {
+            p.pace->stuck_at = *title;
+            p.pace->steps_passed = db::get<int>(r, "steps_passed");
+            p.pace->steps_total = db::get<int>(r, "steps_total");
+        }
+        out.push_back(std::move(p));
+    }
+    return out;
+}
+
+void note_people_in_need(db::transaction& tx, std::int64_t course_id)
+{
+    if (db::get<bool>(tx.exec(take_needs_turn, course_id)[0], "is_mine"))
+        tx.exec(note_needs, course_id);
+}
+
+std::vector<std::int64_t> all_courses(db::transaction& tx)
+{
+    return db::column<std::int64_t>(tx.exec(select_all_courses), "course_id");
+}
+
+people_counts count_people(db::transaction& tx, const std::vector<std::int64_t>& courses)
+{
+    const auto row = tx.exec(select_counts, most_counted, courses)[0];
+    return db::read<people_counts>(row);
+}
+
+stuck_students find_stuck(db::transaction& tx, const std::vector<std::int64_t>& courses, int limit)
+{
+    stuck_students out;
+    for (const auto& r : tx.exec(select_stuck, limit, courses)) {
+        out.people = db::get<int>(r, "people");
+        auto s = db::read<stuck_student>(r);
+        s.user_id = db::get<base::uuid>(r, "id");
+        out.last_seen.push_back(std::move(s));
+    }
+    return out;
+}
+
+} // namespace coursegate::web_gateway

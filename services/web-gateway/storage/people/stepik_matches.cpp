@@ -1,0 +1,60 @@
+#include "storage/people/stepik_matches.hpp"
+
+#include "storage/accounts/users.hpp"
+
+#include "coursegate/db/transaction.hpp"
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr db::statement select_found{"accounts.found_on_stepik", R"(
+    select coalesce(u.created_by, '') as created_by,
+      exists (select 1 from accounts.users o where o.stepik_user_id = $2) as is_taken,
+      exists (select 1 from accounts.users o where o.id <> u.id and position(lower(u.email) in lower(o.email)) > 0)
+        as is_part_of_another,
+      exists (select 1 from learning.v_email_lookups l
+        where l.user_id = u.id and l.course_id = $4 and l.stepik_user_id = $2) as is_written_down
+    from accounts.users u
+    where u.id = $1 and u.stepik_user_id is null and u.deleted_at is null and u.changed_at <= $3
+      and not exists (select 1 from accounts.user_roles r where r.user_id = u.id)
+    for update of u)"};
+
+constexpr db::statement upsert_find{"accounts.note_find", R"(
+    insert into accounts.stepik_finds (user_id, course_id, stepik_user_id, outcome) values ($1, $2, $3, $4)
+    on conflict (user_id) do update set course_id = excluded.course_id, stepik_user_id = excluded.stepik_user_id,
+      outcome = excluded.outcome, found_at = now())"};
+
+std::string outcome_of(db::transaction& tx, const pqxx::row& account, std::int64_t stepik_user_id)
+{
+    if (db::get<bool>(account, "is_taken"))
+        return "somebody_elses";
+    if (!others_students(tx, db::get<std::string>(account, "created_by"), {stepik_user_id}).empty())
+        return "others_student";
+    return db::get<bool>(account, "is_part_of_another") ? "unclear" : "linked";
+}
+
+} // namespace
+
+std::string take_find(db::transaction& tx, const events::stepik_account_found& found)
+{
+    const auto accounts =
+        tx.exec(select_found, found.user_id, found.stepik_user_id, found.account_as_of, found.course_id);
+    if (accounts.empty())
+        return "";
+    if (!db::get<bool>(accounts[0], "is_written_down"))
+        return "unwritten";
+    const auto outcome = outcome_of(tx, accounts[0], found.stepik_user_id);
+    if (outcome == "linked") {
+        actor by;
+        by.who = "stepik-sync";
+        by.why = "found by e-mail among the learners of course " + std::to_string(found.course_id);
+        user_changes link;
+        link.stepik_user_id = found.stepik_user_id;
+        change_user(tx, by, found.user_id, link);
+        confine_stepik_note(tx, found.user_id);
+    }
+    tx.exec(upsert_find, found.user_id, found.course_id, found.stepik_user_id, outcome);
+    return outcome;
+}
+
+} // namespace coursegate::web_gateway

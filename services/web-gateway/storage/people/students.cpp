@@ -1,0 +1,198 @@
+#include "storage/people/students.hpp"
+
+#include "domain/refused.hpp"
+#include "storage/accounts/users.hpp"
+#include "storage/person_search.hpp"
+
+#include "coursegate/db/transaction.hpp"
+#include "coursegate/input/address.hpp"
+
+#include <algorithm>
+
+namespace coursegate::web_gateway {
+namespace {
+
+#define STUDENT_COLUMNS                                                                                          \
+    "u.id, u.email, u.first_name, u.last_name, u.stepik_user_id, u.telegram_id, u.phone, u.role, u.locale,"      \
+    " u.deleted_at is null as has_code, u.code_version, u.created_at, u.telegram_username,"                      \
+    " u.telegram_proved_at is not null as has_linked_telegram,"                                                  \
+    " coalesce(u.created_by, '') as created_by,"                                                                 \
+    " exists (select 1 from accounts.user_roles r where r.user_id = u.id) as is_staff,"                          \
+    " " HAS_COME_IN " as has_signed_in," IS_OWN_STUDENT("$1", "$2",                                              \
+        "$3") " as is_own,"                                                                                      \
+              " array(select e.course_id from learning.v_enrolments e where e.stepik_user_id = u.stepik_user_id" \
+              "   and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))"                        \
+              "   and ($1::boolean or e.course_id = any ($2::bigint[])) order by 1) as courses"
+
+constexpr db::statement select_matching{"accounts.search_students", R"(
+    select )" STUDENT_COLUMNS R"(
+    from accounts.users u where u.deleted_at is null and)" STUDENT_IN_SCOPE("$1", "$2", "$3") R"(
+      and ($4::text is null or )" PERSON_WORDS("u") R"( ilike $4 or u.stepik_user_id = $5)
+      and ($6::text is null or lower(u.email) = lower($6))
+      and ($7::bigint is null or u.stepik_user_id = $7)
+      and ($8::uuid is null or u.id < $8) order by u.id desc limit $9)",
+    false}; // planned for what is asked: most of these conditions say nothing
+
+constexpr db::statement select_one{"accounts.student_in_scope",
+    "select " STUDENT_COLUMNS " from accounts.users u where u.deleted_at is null and" STUDENT_IN_SCOPE(
+        "$1", "$2", "$3") " and u.id = $4"};
+
+// Courses with the same authors count as one.
+constexpr db::statement select_shared{"accounts.is_shared_student", R"(
+    with theirs as (select t.course_id from accounts.users u cross join lateral)" COURSES_OF_STUDENT
+                                                                    R"(t where u.id = $1)
+    select case when $2::boolean then (select count(distinct array(select r.user_id from accounts.user_roles r
+          where r.role = 'author' and r.course_id = t.course_id order by 1)) > 1 from theirs t)
+      else exists (select from theirs where course_id <> all ($3::bigint[])) end as is_shared)"};
+
+// '0' is the character after '/'. A session's rows are the person's own.
+// Of many lessons that were opened or closed at one press the audit log has one row: what came of it for each is left out.
+constexpr db::statement select_timeline{"accounts.timeline_of", R"(
+    (select recorded_at as at, false as by_somebody, f.seq as id, type as what, '' as who,
+        coalesce(event->'data'->>'reason', '') as why, f.course_id, f.lesson_id,
+        coalesce(s.lesson_title, '') as lesson_title, 1 as lessons
+      from accounts.feed f left join learning.v_structure s on s.course_id = f.course_id
+        and s.lesson_id = f.lesson_id
+      where (f.user_id = $3 or f.stepik_user_id = $4::bigint)
+        and ($1::boolean or (f.course_id is null and $10::boolean) or f.course_id = any ($2::bigint[]))
+        and ($6::timestamptz is null or (recorded_at, false, f.seq) < ($6, $7::boolean, $8::bigint))
+        and not (type in ('grant_requested', 'grant_revoke_requested', 'undo_requested', 'grant_issued',
+            'grant_revoked') and exists (select 1 from accounts.requests r
+            where r.user_id = $3 and r.batch_id is not null and r.course_id = f.course_id
+              and r.lesson_id = f.lesson_id and f.recorded_at >= r.requested_at
+              and (r.request_id::text = event->'data'->>'request_id' or (event->'data'->>'request_id' is null
+                and f.recorded_at < coalesce(r.undone_at, r.requested_at) + interval '10 minutes'))))
+      order by recorded_at desc, f.seq desc limit $5)
+    union all
+      -- What others did to the account itself says neither who they are nor why: they may be another course's.
+      (select at, true, id, what, case when is_ours then coalesce(on_behalf_of, case when who ~ '^user/[0-9a-f-]{36}$' then
+          (select w.email from accounts.users w where w.id = substr(who, 6)::uuid) end, who) else '' end,
+        case when is_ours then coalesce(why, '') else '' end, a.course_id, (a.after->'lessons'->>0)::bigint, coalesce(s.lesson_title, ''),
+        coalesce(jsonb_array_length(a.after->'lessons'), 0)
+      from accounts.audit_log a
+      cross join lateral (select $1::boolean or a.course_id is not null or who in ($9, 'user/' || $3::text) as is_ours) o
+      left join learning.v_structure s on jsonb_array_length(a.after->'lessons') = 1
+        and s.course_id = a.course_id and s.lesson_id = (a.after->'lessons'->>0)::bigint
+      where ($1::boolean or (a.course_id is null and $10::boolean) or a.course_id = any ($2::bigint[]))
+        and (target = 'user/' || $3::text or (target ~>=~ ('user/' || $3::text || '/') and
+            target ~<~ ('user/' || $3::text || '0')))
+        and ($6::timestamptz is null or (at, true, id) < ($6, $7::boolean, $8::bigint))
+      order by at desc, id desc limit $5)
+    order by at desc, by_somebody desc, id desc limit $5)"};
+
+found_student read_student(const pqxx::row& r)
+{
+    found_student out;
+    out.user.id = db::get<base::uuid>(r, "id");
+    out.user.email = db::get<std::string>(r, "email");
+    out.user.first_name = db::get<std::string>(r, "first_name");
+    out.user.last_name = db::get<std::string>(r, "last_name");
+    out.is_own = db::get<bool>(r, "is_own");
+    if (out.is_own) {
+        out.user.stepik_user_id = db::get_optional<std::int64_t>(r, "stepik_user_id");
+        out.user.telegram_id = db::get_optional<std::int64_t>(r, "telegram_id");
+        out.user.phone = db::get_optional<std::string>(r, "phone");
+        out.telegram_username = db::get<std::string>(r, "telegram_username");
+    }
+    out.user.role = db::get<std::string>(r, "role");
+    out.user.locale = db::get<std::string>(r, "locale");
+    out.user.has_code = db::get<bool>(r, "has_code");
+    out.user.code_version = db::get<int>(r, "code_version");
+    out.user.created_at = db::get<base::time_point>(r, "created_at");
+    out.has_linked_telegram = db::get<bool>(r, "has_linked_telegram");
+    out.created_by = db::get<std::string>(r, "created_by");
+    out.is_staff = db::get<bool>(r, "is_staff");
+    out.has_signed_in = db::get<bool>(r, "has_signed_in");
+    out.courses = db::get<std::vector<std::int64_t>>(r, "courses");
+    return out;
+}
+
+std::optional<std::string> pattern_of(const std::string& words)
+{
+    return words.empty() ? std::nullopt : std::optional(pattern_of_person(words));
+}
+
+} // namespace
+
+student_scope scope_of(const staff_member& who)
+{
+    student_scope out;
+    out.everybody = who.rights.sees_all;
+    out.courses = {who.rights.own.begin(), who.rights.own.end()};
+    out.creator = who.name;
+    return out;
+}
+
+std::vector<found_student> search_students(
+    db::transaction& tx, const student_scope& scope, const student_filter& filter)
+{
+    if (!filter.words.empty())
+        limit_search(tx);
+    std::vector<found_student> out;
+    for (const auto& r : tx.exec(select_matching, scope.everybody, scope.courses, scope.creator,
+             pattern_of(filter.words), input::stepik_id_in(filter.words, input::stepik_thing::user).value,
+             filter.email, filter.stepik_user_id, filter.before, filter.limit))
+        out.push_back(read_student(r));
+    return out;
+}
+
+std::optional<found_student> student_in(db::transaction& tx, const student_scope& scope, const base::uuid& id)
+{
+    const auto rows = tx.exec(select_one, scope.everybody, scope.courses, scope.creator, id);
+    return rows.empty() ? std::nullopt : std::optional(read_student(rows[0]));
+}
+
+found_student student_named(db::transaction& tx, const student_scope& scope, const base::uuid& id)
+{
+    auto found = student_in(tx, scope, id);
+    if (!found)
+        throw refused(refusal::not_found, slug::user_not_found, "There is no such user.", "id");
+    return std::move(*found);
+}
+
+bool is_shared(db::transaction& tx, const student_scope& scope, const base::uuid& id)
+{
+    return db::get<bool>(tx.exec(select_shared, id, scope.everybody, scope.courses)[0], "is_shared");
+}
+
+user student_named(
+    db::transaction& tx, const student_scope& scope, const std::string& who, const std::string& field)
+{
+    auto found = user_named(tx, who, field);
+    if (!scope.everybody && !student_in(tx, scope, found.id))
+        throw refused(refusal::not_found, slug::user_not_found, "There is no such user.", field);
+    return found;
+}
+
+std::vector<timeline_item> timeline_of(db::transaction& tx, const student_scope& scope,
+    const found_student& who, const std::optional<timeline_place>& before, int limit)
+{
+    std::optional<base::time_point> at;
+    const auto place = before.value_or(timeline_place());
+    if (before)
+        at = place.at;
+    std::vector<timeline_item> out;
+    for (const auto& r : tx.exec(select_timeline, scope.everybody, scope.courses, who.user.id,
+             who.user.stepik_user_id, limit, at, place.by_somebody, place.id, scope.creator, who.is_own))
+    {
+        timeline_item i;
+        i.at = db::get<base::time_point>(r, "at");
+        i.what = db::get<std::string>(r, "what");
+        i.by_somebody = db::get<bool>(r, "by_somebody");
+        i.id = db::get<std::int64_t>(r, "id");
+        i.who = db::get<std::string>(r, "who");
+        i.why = db::get<std::string>(r, "why");
+        i.course_id = db::get_optional<std::int64_t>(r, "course_id");
+        i.lesson_id = db::get_optional<std::int64_t>(r, "lesson_id");
+        i.lesson_title = db::get<std::string>(r, "lesson_title");
+        i.lessons = db::get<int>(r, "lessons");
+        if (i.lessons != 1)
+            i.lesson_id.reset();
+        out.push_back(std::move(i));
+    }
+    return out;
+}
+
+#undef STUDENT_COLUMNS
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,41 @@
+// What the database knows about one try to sign in by e-mail and code: whether another try is allowed, and
+// what the code should be. The same statements run whether the e-mail is known here or not.
+#pragma once
+
+#include "domain/sign_in/identity_provider.hpp"
+#include "domain/sign_in/sign_in.hpp"
+
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+
+#include <optional>
+#include <set>
+#include <string>
+
+namespace coursegate::web_gateway {
+
+struct attempt_keys
+{
+    std::string account;   // HMAC of whom a try is aimed at
+    bool is_known = false; // a browser that has signed in to this account before: it is counted for itself
+};
+
+struct sign_in_standing
+{
+    base::time_point now{}; // the database's
+    web_gateway::failures failures;
+    std::optional<base::uuid> user_id{}; // nothing: no such e-mail
+    std::string first_code; // as storage/accounts/first_codes keeps it; empty: no such e-mail, or no code
+    std::set<identity_provider> linked{}; // and proved
+};
+
+// Tries at one account take turns from here to the end of the transaction: a hundred guesses at the same moment
+// count like a hundred in a row. `email` in any case; it may be empty (nobody).
+sign_in_standing sign_in_standing_of(db::transaction& tx, const attempt_keys& keys, const std::string& email);
+
+void note_failure(db::transaction& tx, const attempt_keys& keys);
+
+// Forgets up to `most` failures that no longer count; returns how many.
+int purge_sign_in_failures(db::transaction& tx, int most);
+
+} // namespace coursegate::web_gateway

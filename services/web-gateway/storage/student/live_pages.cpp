@@ -1,0 +1,75 @@
+#include "storage/student/live_pages.hpp"
+
+#include "coursegate/db/rows.hpp"
+
+#include <algorithm>
+
+namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(reader_facts, (), (stepik_user_id, courses, has_news))
+
+namespace {
+
+const std::vector<std::string> of_no_page{
+    "audit_requested", "audit_completed", "boom_code_rotated", "notice_sent", "notice_wanted"};
+
+// A page's age is counted from before its request: a few seconds more bear what the way here may have taken.
+// What is older than ten minutes is out of date without looking.
+constexpr db::statement select_facts{"accounts.facts_of_readers", R"(
+    select u.stepik_user_id, its.courses,
+      r.age > 600 or r.age > 0 and exists (select from accounts.feed f
+        where (f.user_id = r.user_id or f.stepik_user_id = u.stepik_user_id
+            or f.course_id = any (its.courses) and f.stepik_user_id is null and f.user_id is null)
+          and f.recorded_at > now() - make_interval(secs => r.age + 5) and f.type <> all ($3::text[])
+      ) as has_news
+    from unnest($1::uuid[], $2::bigint[]) with ordinality as r (user_id, age, nth)
+    left join accounts.v_students u on u.user_id = r.user_id
+    cross join lateral (select array(select c.course_id from catalog.courses c
+      where exists (select from learning.v_enrolments e
+          where e.course_id = c.course_id and e.stepik_user_id = u.stepik_user_id
+            and not exists (select from accounts.v_stepik_notes n
+              where n.user_id = u.user_id and e.course_id <> all (n.courses)))
+        or exists (select from access.v_grants g where g.course_id = c.course_id and g.user_id = r.user_id)
+    ) as courses) its
+    order by r.nth)"};
+
+constexpr db::statement select_ended{"accounts.ended_sessions", R"(
+    select asked.session_id from unnest($1::uuid[]) as asked (session_id)
+    where not exists (select from accounts.sessions s
+      where s.session_id = asked.session_id and s.expires_at > now()))"};
+
+constexpr db::statement upsert_lookers{"accounts.note_lookers", R"(
+    with gone as (delete from accounts.lookers where until < now() - interval '1 minute' and gateway <> $1)
+    insert into accounts.lookers values ($1, $2, now() + interval '15 seconds')
+    on conflict (gateway) do update set stepik_user_ids = excluded.stepik_user_ids, until = excluded.until)"};
+
+} // namespace
+
+std::vector<reader_facts> facts_of_readers(db::transaction& tx, const std::vector<page_reader>& all)
+{
+    std::vector<base::uuid> users;
+    std::vector<std::int64_t> ages;
+    for (const auto& one : all) {
+        users.push_back(one.user_id);
+        ages.push_back(one.age);
+    }
+    return db::read_all<reader_facts>(tx.exec(select_facts, users, ages, of_no_page));
+}
+
+bool changes_pages(std::string_view event_type)
+{
+    return std::find(of_no_page.begin(), of_no_page.end(), event_type) == of_no_page.end();
+}
+
+std::vector<base::uuid> ended_sessions(db::transaction& tx, const std::vector<base::uuid>& sessions)
+{
+    return db::column<base::uuid>(tx.exec(select_ended, sessions), "session_id");
+}
+
+void note_lookers(
+    db::transaction& tx, const std::string& gateway, const std::vector<std::int64_t>& stepik_user_ids)
+{
+    tx.exec(upsert_lookers, gateway, stepik_user_ids);
+}
+
+} // namespace coursegate::web_gateway

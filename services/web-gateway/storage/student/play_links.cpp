@@ -1,0 +1,108 @@
+#include "storage/student/play_links.hpp"
+
+#include "domain/student/watching.hpp"
+#include "storage/audit_log.hpp"
+
+#include "coursegate/db/rows.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(
+    play_link, (), (link_id, session_id, user_id, course_id, lesson_id, part, is_used, look_request))
+
+namespace {
+
+#define LINK_COLUMNS                                                                                         \
+    "link_id, session_id, user_id, course_id, lesson_id, part, used_at is not null as is_used, look_request"
+
+constexpr db::statement delete_waiting{"accounts.forget_waiting_play_links",
+    "delete from accounts.play_links"
+    " where session_id = $1 and course_id = $2 and lesson_id = $3 and used_at is null"};
+
+constexpr db::statement insert_link{"accounts.add_play_link", R"(
+    insert into accounts.play_links (link_id, id_hash, session_id, user_id, course_id, lesson_id, part,
+        expires_at)
+    values ($1, $2, $3, $4, $5, $6, $7, now() + make_interval(secs => $8)))"};
+
+constexpr db::statement select_waiting{"accounts.waiting_play_link",
+    "select " LINK_COLUMNS " from accounts.play_links where session_id = $1 and course_id = $2"
+    "   and lesson_id = $3 and used_at is null and expires_at > now() order by created_at desc limit 1"};
+
+constexpr db::statement use_link{"accounts.use_play_link", R"(
+    update accounts.play_links set used_at = now()
+    where session_id = $1 and id_hash = $2 and used_at is null and expires_at > now()
+    returning )" LINK_COLUMNS};
+
+constexpr db::statement select_link{"accounts.find_play_link",
+    "select " LINK_COLUMNS " from accounts.play_links where session_id = $1 and id_hash = $2"};
+
+constexpr db::statement update_look{
+    "accounts.note_look_at_devices", "update accounts.play_links set look_request = $2 where link_id = $1"};
+
+constexpr db::statement upsert_watched{"accounts.note_watched",
+    "insert into accounts.watched as w (course_id, lesson_id, user_id) values ($1, $2, $3)"
+    " on conflict (course_id, lesson_id, user_id) do update set last_at = now(), plays = w.plays + 1"};
+
+constexpr db::statement purge_old{"accounts.purge_play_links",
+    "delete from accounts.play_links where link_id in (select link_id from accounts.play_links"
+    " where expires_at < now() - case when used_at is null then interval '1 hour' else interval '1 day' end limit $1)"};
+
+#undef LINK_COLUMNS
+
+std::optional<play_link> only(const pqxx::result& rows)
+{
+    if (rows.empty())
+        return std::nullopt;
+    const auto& r = rows[0];
+    return db::read<play_link>(r);
+}
+
+} // namespace
+
+void add_play_link(db::transaction& tx, const actor& by, const play_link& link, const std::string& id_hash)
+{
+    tx.exec(delete_waiting, link.session_id, link.course_id, link.lesson_id);
+    tx.exec(insert_link, link.link_id, db::bytes(id_hash), link.session_id, link.user_id, link.course_id,
+        link.lesson_id, link.part, play_link_lasts.count());
+    write_audit(tx, by, "video.watch",
+        name_in_log(link.user_id) + "/course/" + std::to_string(link.course_id) + "/lesson/" +
+            std::to_string(link.lesson_id),
+        nullptr, {{"part", link.part}});
+}
+
+std::optional<play_link> waiting_play_link(
+    db::transaction& tx, const base::uuid& session_id, std::int64_t course_id, std::int64_t lesson_id)
+{
+    return only(tx.exec(select_waiting, session_id, course_id, lesson_id));
+}
+
+std::optional<play_link> use_play_link(
+    db::transaction& tx, const base::uuid& session_id, const std::string& id_hash)
+{
+    return only(tx.exec(use_link, session_id, db::bytes(id_hash)));
+}
+
+std::optional<play_link> find_play_link(
+    db::transaction& tx, const base::uuid& session_id, const std::string& id_hash)
+{
+    return only(tx.exec(select_link, session_id, db::bytes(id_hash)));
+}
+
+void note_look(db::transaction& tx, const base::uuid& link_id, const base::uuid& request_id)
+{
+    tx.exec(update_look, link_id, request_id);
+}
+
+void note_watched(db::transaction& tx, const play_link& link)
+{
+    tx.exec(upsert_watched, link.course_id, link.lesson_id, link.user_id);
+}
+
+int purge_play_links(db::transaction& tx, int most)
+{
+    return static_cast<int>(tx.exec(purge_old, most).affected_rows());
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,32 @@
+#include "storage/student/posters.hpp"
+
+#include "coursegate/db/transaction.hpp"
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr db::statement select_poster{
+    "access.poster", "select course_id, poster as jpeg from access.v_posters where poster_id = $1"};
+constexpr db::statement select_cover{
+    "learning.cover_picture", "select course_id, cover as jpeg from learning.v_covers where cover_id = $1"};
+
+std::optional<kept_picture> only_picture(const pqxx::result& rows)
+{
+    if (rows.empty())
+        return std::nullopt;
+    return kept_picture{db::get<std::int64_t>(rows[0], "course_id"), db::get_bytes(rows[0], "jpeg")};
+}
+
+} // namespace
+
+std::optional<kept_picture> find_poster(db::transaction& tx, const base::uuid& poster_id)
+{
+    return only_picture(tx.exec(select_poster, poster_id));
+}
+
+std::optional<kept_picture> find_cover(db::transaction& tx, const base::uuid& cover_id)
+{
+    return only_picture(tx.exec(select_cover, cover_id));
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,24 @@
+// accounts.watching: how far each student has watched the parts of a lesson.
+#pragma once
+
+#include "domain/student/watch_history.hpp"
+
+#include "coursegate/db/pool.hpp"
+
+#include <string>
+#include <vector>
+
+namespace coursegate::web_gateway {
+
+struct reported_beat
+{
+    std::string id_hash; // of the play link that the player was opened by
+    heart_beat beat{};
+    bool is_known = false; // set: the link is there, and its player was opened
+    int go_on_at = 0;      // set: where the video goes on, in seconds; 0: at its beginning
+};
+
+// Many players' reports at once.
+void note_beats(db::transaction& tx, const std::vector<reported_beat*>& all);
+
+} // namespace coursegate::web_gateway
