@@ -130,13 +130,13 @@ TEST_CASE_METHOD(fixture, "starts are spaced by the rate, over all instances")
     auto& first = add(20, 8);
     auto& second = add(20, 8);
     std::vector<caller> callers(6);
-    const auto began = std::chrono::steady_clock::now();
+    const auto began = std::chrono::system_clock::now(); // as the database, which keeps the pause
     for (std::size_t i = 0; i < callers.size(); ++i)
         begin(loop, i % 2 == 0 ? first : second, usual, callers[i]);
     until(
         [&] { return std::all_of(callers.begin(), callers.end(), [](const caller& c) { return c.is_in; }); });
     // Five gaps of 50 ms; lateness of 50 ms may be made up for once.
-    CHECK(std::chrono::steady_clock::now() - began >= 195ms);
+    CHECK(std::chrono::system_clock::now() - began >= 195ms);
 }
 
 TEST_CASE_METHOD(fixture, "instances that always want more take turns")
@@ -225,11 +225,11 @@ TEST_CASE_METHOD(fixture, "a pause holds for everybody")
 {
     auto& first = add(10'000, 4);
     auto& second = add(10'000, 4);
-    const auto began = std::chrono::steady_clock::now();
+    const auto began = std::chrono::system_clock::now(); // as the database, which keeps the pause
     testkit::run(loop, [&]() { return first.pause(300ms); });
     testkit::run(loop, [&]() { return second.pause(10ms); }); // a shorter one takes nothing away
     auto a = enter(second, urgent);
-    CHECK(std::chrono::steady_clock::now() - began >= 290ms);
+    CHECK(std::chrono::system_clock::now() - began >= 290ms);
 }
 
 TEST_CASE_METHOD(fixture, "the places of a killed instance come free with their lease")

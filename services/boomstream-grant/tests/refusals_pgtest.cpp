@@ -217,10 +217,10 @@ TEST_CASE("too many requests pauses the calls and is no failure")
     const auto anna = w.add_user(101);
     w.stub.next = {ugly::too_many};
     w.play([&]() -> async::task<void> {
-        const auto began = std::chrono::steady_clock::now();
+        const auto began = std::chrono::system_clock::now(); // as the database, which keeps the pause
         co_await w.pass(101, 11);
         co_await w.until_state(anna, 11, "confirmed");
-        CHECK(std::chrono::steady_clock::now() - began > 900ms); // it asked for a second
+        CHECK(std::chrono::system_clock::now() - began > 900ms); // it asked for a second
     });
     CHECK(w.stub.calls["addbuyer"] == 2);
     CHECK(w.outbox("grant_failed") == 0);

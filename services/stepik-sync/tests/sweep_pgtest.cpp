@@ -527,9 +527,9 @@ TEST_CASE_METHOD(world, "a 429 pauses everybody, then the sweep goes on")
     stub.add_student(ann);
     first_contact();
     stub.instead["/api/course-grades"] = {stub_stepik::throttled(1)};
-    const auto begin = std::chrono::steady_clock::now();
+    const auto begin = std::chrono::system_clock::now(); // as the database, which keeps the pause
     sweep();
-    CHECK(std::chrono::steady_clock::now() - begin >= 950ms);
+    CHECK(std::chrono::system_clock::now() - begin >= 950ms);
     CHECK(value("select count(*) from sweeps where outcome = 'good'") == "2");
     CHECK(value("select paused_until > now() - interval '30 seconds' from call_budgets") == "t");
 }
