@@ -91,19 +91,13 @@ struct product_offer
     std::optional<std::int64_t> price; // in the buyer's currency
     std::string terms;                 // JSON
 };
+BOOST_DESCRIBE_STRUCT(product_offer, (), (is_on_sale, has_ended, is_empty, is_owned, price, terms))
 
 product_offer read_offer(db::transaction& tx, const order_wish& w)
 {
-    product_offer out;
-    for (const auto& r : tx.exec(select_offer, w.product_id, w.user_id, to_string(w.currency))) {
-        out.is_on_sale = db::get<bool>(r, "is_on_sale");
-        out.has_ended = db::get<bool>(r, "has_ended");
-        out.is_empty = db::get<bool>(r, "is_empty");
-        out.is_owned = db::get<bool>(r, "is_owned");
-        out.price = db::get_optional<std::int64_t>(r, "price");
-        out.terms = db::get<std::string>(r, "terms");
-    }
-    return out;
+    return db::read_first<product_offer>(
+        tx.exec(select_offer, w.product_id, w.user_id, to_string(w.currency)))
+        .value_or(product_offer{});
 }
 
 void apply_code(db::transaction& tx, const order_wish& w, quote& price)

@@ -119,13 +119,6 @@ provider_health read_provider_health(const pqxx::row& r)
     return out;
 }
 
-std::optional<request_state> read_request(const pqxx::result& rows)
-{
-    if (rows.empty())
-        return std::nullopt;
-    return db::read<request_state>(rows[0]);
-}
-
 audit_state read_audit(const pqxx::row& r)
 {
     audit_state out;
@@ -214,12 +207,12 @@ std::optional<provider_health> provider_health_of(db::transaction& tx, std::int6
 
 std::optional<request_state> grant_request(db::transaction& tx, const base::uuid& request_id)
 {
-    return read_request(tx.exec(select_request, request_id));
+    return db::read_first<request_state>(tx.exec(select_request, request_id));
 }
 
 std::optional<request_state> buyer_request(db::transaction& tx, const base::uuid& request_id)
 {
-    return read_request(tx.exec(select_buyer_request, request_id));
+    return db::read_first<request_state>(tx.exec(select_buyer_request, request_id));
 }
 
 std::optional<audit_state> audit_request(db::transaction& tx, const base::uuid& request_id)

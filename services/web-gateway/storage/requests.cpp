@@ -203,11 +203,7 @@ base::uuid request_leaving_alone(db::transaction& tx, const actor& by, std::int6
 
 std::optional<work_request> find_request(db::transaction& tx, const base::uuid& request_id)
 {
-    const auto rows = tx.exec(select_request, request_id);
-    if (rows.empty())
-        return std::nullopt;
-    const auto& r = rows[0];
-    return db::read<work_request>(r);
+    return db::read_first<work_request>(tx.exec(select_request, request_id));
 }
 
 int purge_requests(db::transaction& tx, int most)

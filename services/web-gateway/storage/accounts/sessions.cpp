@@ -102,11 +102,6 @@ live_session read_live(const pqxx::row& r)
     return out;
 }
 
-std::vector<listed_session> listed(const pqxx::result& rows)
-{
-    return db::read_all<listed_session>(rows);
-}
-
 } // namespace
 
 void start_session(db::transaction& tx, const actor& by, const new_session& s)
@@ -163,13 +158,13 @@ void note_seen(db::transaction& tx, const base::uuid& session_id)
 
 std::vector<listed_session> sessions_of(db::transaction& tx, const base::uuid& user_id)
 {
-    return listed(tx.exec(select_own, user_id));
+    return db::read_all<listed_session>(tx.exec(select_own, user_id));
 }
 
 std::vector<listed_session> sessions_of(
     db::transaction& tx, const base::uuid& user_id, const std::optional<base::uuid>& before, int limit)
 {
-    return listed(tx.exec(select_own_page, user_id, before, limit));
+    return db::read_all<listed_session>(tx.exec(select_own_page, user_id, before, limit));
 }
 
 bool end_session(

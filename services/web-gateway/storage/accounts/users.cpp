@@ -118,13 +118,6 @@ base::secret new_code()
             return base::secret(digits);
 }
 
-std::optional<user> only(const pqxx::result& rows)
-{
-    if (rows.empty())
-        return std::nullopt;
-    return db::read<user>(rows[0]);
-}
-
 nlohmann::json audit_view(const user& u)
 {
     return {{"email", u.email}, {"first_name", u.first_name}, {"last_name", u.last_name},
@@ -223,7 +216,7 @@ created_user create_user(
 
 user change_user(db::transaction& tx, const actor& by, const base::uuid& id, const user_changes& changes)
 {
-    const auto before = only(tx.exec(select_user_for_change, id));
+    const auto before = db::read_first<user>(tx.exec(select_user_for_change, id));
     if (!before)
         throw refused(refusal::not_found, slug::user_not_found, "There is no such user.", "id");
 
@@ -249,11 +242,12 @@ user change_user(db::transaction& tx, const actor& by, const base::uuid& id, con
         if (const auto other = find_user_by_stepik_id(tx, *wish.stepik_user_id); other && other->id != id)
             throw duplicate("stepik_user_id");
     if (wish.telegram_id)
-        if (const auto other = only(tx.exec(select_user_by_telegram_id, *wish.telegram_id));
+        if (const auto other = db::read_first<user>(tx.exec(select_user_by_telegram_id, *wish.telegram_id));
             other && other->id != id)
             throw duplicate("telegram_id");
     if (wish.phone)
-        if (const auto other = only(tx.exec(select_user_by_phone, *wish.phone)); other && other->id != id)
+        if (const auto other = db::read_first<user>(tx.exec(select_user_by_phone, *wish.phone));
+            other && other->id != id)
             throw duplicate("phone");
 
     if (wish.email != before->email &&
@@ -298,7 +292,7 @@ void widen_stepik_notes(
 created_user rotate_code(
     db::transaction& tx, const base::keyring& keys, const actor& by, const base::uuid& id)
 {
-    const auto before = only(tx.exec(select_user_for_change, id));
+    const auto before = db::read_first<user>(tx.exec(select_user_for_change, id));
     if (!before)
         throw refused(refusal::not_found, slug::user_not_found, "There is no such user.", "id");
     created_user out;
@@ -316,17 +310,17 @@ created_user rotate_code(
 
 std::optional<user> find_user(db::transaction& tx, const base::uuid& id)
 {
-    return only(tx.exec(select_user, id));
+    return db::read_first<user>(tx.exec(select_user, id));
 }
 
 std::optional<user> find_user_by_email(db::transaction& tx, const std::string& email)
 {
-    return only(tx.exec(select_user_by_email, email));
+    return db::read_first<user>(tx.exec(select_user_by_email, email));
 }
 
 std::optional<user> find_user_by_stepik_id(db::transaction& tx, std::int64_t stepik_user_id)
 {
-    return only(tx.exec(select_user_by_stepik_id, stepik_user_id));
+    return db::read_first<user>(tx.exec(select_user_by_stepik_id, stepik_user_id));
 }
 
 user user_named(db::transaction& tx, const std::string& who, const std::string& field)

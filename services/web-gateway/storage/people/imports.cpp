@@ -345,8 +345,7 @@ void keep_import(db::transaction& tx, const base::keyring& keys, const actor& by
 std::optional<import_view> find_import(
     db::transaction& tx, const base::uuid& user_id, const base::uuid& import_id)
 {
-    const auto rows = tx.exec(select_import, user_id, import_id);
-    return rows.empty() ? std::nullopt : std::optional(db::read<import_view>(rows[0]));
+    return db::read_first<import_view>(tx.exec(select_import, user_id, import_id));
 }
 
 std::vector<import_view> imports_of(

@@ -218,8 +218,7 @@ std::vector<std::int64_t> all_courses(db::transaction& tx)
 
 people_counts count_people(db::transaction& tx, const std::vector<std::int64_t>& courses)
 {
-    const auto row = tx.exec(select_counts, most_counted, courses)[0];
-    return db::read<people_counts>(row);
+    return db::read<people_counts>(tx.exec(select_counts, most_counted, courses)[0]);
 }
 
 stuck_students find_stuck(db::transaction& tx, const std::vector<std::int64_t>& courses, int limit)

@@ -82,11 +82,6 @@ events::envelope request_of(
     return events::wrap(service_name, e, cause_of(by));
 }
 
-std::vector<undoable_batch> read_batches(const pqxx::result& rows)
-{
-    return db::read_all<undoable_batch>(rows);
-}
-
 } // namespace
 
 made_batch request_batch(db::transaction& tx, const actor& by, bool opens, std::int64_t course_id,
@@ -114,12 +109,12 @@ made_batch request_batch(db::transaction& tx, const actor& by, bool opens, std::
 
 std::vector<undoable_batch> undoable_for(db::transaction& tx, const base::uuid& user_id)
 {
-    return read_batches(tx.exec(select_of_student, user_id));
+    return db::read_all<undoable_batch>(tx.exec(select_of_student, user_id));
 }
 
 std::vector<undoable_batch> undoable_in(db::transaction& tx, std::int64_t course_id)
 {
-    return read_batches(tx.exec(select_in_course, course_id));
+    return db::read_all<undoable_batch>(tx.exec(select_in_course, course_id));
 }
 
 int undo_batch(db::transaction& tx, const actor& by, const staff_rights& may, const base::uuid& batch_id)

@@ -51,14 +51,6 @@ constexpr db::statement purge_old{"accounts.purge_play_links",
 
 #undef LINK_COLUMNS
 
-std::optional<play_link> only(const pqxx::result& rows)
-{
-    if (rows.empty())
-        return std::nullopt;
-    const auto& r = rows[0];
-    return db::read<play_link>(r);
-}
-
 } // namespace
 
 void add_play_link(db::transaction& tx, const actor& by, const play_link& link, const std::string& id_hash)
@@ -75,19 +67,19 @@ void add_play_link(db::transaction& tx, const actor& by, const play_link& link, 
 std::optional<play_link> waiting_play_link(
     db::transaction& tx, const base::uuid& session_id, std::int64_t course_id, std::int64_t lesson_id)
 {
-    return only(tx.exec(select_waiting, session_id, course_id, lesson_id));
+    return db::read_first<play_link>(tx.exec(select_waiting, session_id, course_id, lesson_id));
 }
 
 std::optional<play_link> use_play_link(
     db::transaction& tx, const base::uuid& session_id, const std::string& id_hash)
 {
-    return only(tx.exec(use_link, session_id, db::bytes(id_hash)));
+    return db::read_first<play_link>(tx.exec(use_link, session_id, db::bytes(id_hash)));
 }
 
 std::optional<play_link> find_play_link(
     db::transaction& tx, const base::uuid& session_id, const std::string& id_hash)
 {
-    return only(tx.exec(select_link, session_id, db::bytes(id_hash)));
+    return db::read_first<play_link>(tx.exec(select_link, session_id, db::bytes(id_hash)));
 }
 
 void note_look(db::transaction& tx, const base::uuid& link_id, const base::uuid& request_id)

@@ -43,7 +43,7 @@ void read_members(const pqxx::row& row, T& out, List<Member...>)
 template <class T>
 T read(const pqxx::row& row)
 {
-    T out;
+    T out{};
     detail::read_members(row, out, boost::describe::describe_members<T, boost::describe::mod_public>());
     return out;
 }
