@@ -1,4 +1,5 @@
 """What the benchmarks have in common: bounds that are said and kept count of, what a process used, and how two answers differ."""
+import math
 import os
 import pathlib
 import re
@@ -11,6 +12,11 @@ misses = []
 def usual(full, short):
     """How much of it, by the form that runs."""
     return short if SHORT else full
+
+
+def ratio(figure, other):
+    """NaN, which meets no bound, where `other` is 0: in the short form a busy machine may get nothing done in a round."""
+    return figure / other if other else math.nan
 
 
 def verdict(what, value, bound, unit="", at_least=False):
