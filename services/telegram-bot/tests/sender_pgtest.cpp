@@ -200,10 +200,9 @@ TEST_CASE("what waited in the evening does not go out in the night")
     CHECK(p.heard(ann) == texts_heard{"late"});
     // By the database's clock alone, which may be set forward meanwhile.
     CHECK(
-        p.one(
-            "select late.done_at >= late.quiet_until and other.not_before < late.quiet_until - interval '8 s'"
-            " from telegram.messages late, telegram.messages other"
-            " where late.key = 'late' and other.key = 'other'") == "t");
+        p.one("select late.done_at >= late.quiet_until and other.done_at < late.quiet_until - interval '5 s'"
+              " from telegram.messages late, telegram.messages other"
+              " where late.key = 'late' and other.key = 'other'") == "t");
 }
 
 TEST_CASE("of several changes of a message the last one is made, and one that is gone is sent anew")
