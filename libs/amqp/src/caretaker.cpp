@@ -89,8 +89,10 @@ std::vector<std::string> caretaker::unbound()
 
 void caretaker::rebind_unread()
 {
+    // A queue that was deleted is left to missing(): events are held back before it is restored.
     for (const auto& q : impl_->wanted.queues)
-        if (impl_->unread.contains(q.name))
+        if (impl_->unread.contains(q.name) &&
+            impl_->link->ready(full_name(impl_->configuration.prefix, q.name)))
             bind_to_events(*impl_->link, impl_->configuration, q);
 }
 

@@ -155,6 +155,11 @@ TEST_CASE("a queue with a backlog and no reader is probed once, and is bound aga
     care.rebind_unread();
     caretaker another(f.broker.settings(), f.wanted);
     CHECK(another.unbound().empty());
+
+    by_hand(f)->delete_queue(f.name());
+    care.rebind_unread();
+    CHECK(care.missing() == std::vector{f.name()});
+    care.restore();
 }
 
 TEST_CASE("what a queue misses before anybody notices that it has no binding is sent anew")
