@@ -10,7 +10,7 @@ namespace coursegate::webhook_sender {
 namespace {
 
 constexpr db::statement select_events{"webhooks.read_log", R"(
-    select xid::text as xid, seq, case when event->>'type' = any ($4) then event end as event
+    select xid, seq, case when event->>'type' = any ($4) then event end as event
     from accounts.v_feed
     where (xid, seq) > ($1::xid8, $2::bigint) and xid < pg_snapshot_xmin(pg_current_snapshot())
     order by xid, seq limit $3)"};

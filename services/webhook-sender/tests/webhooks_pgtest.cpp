@@ -113,6 +113,21 @@ TEST_CASE("two instances at once send each event once, in order, and four at a t
     }
 }
 
+TEST_CASE("no event is skipped or overtaken where the numbers of transactions get one digit more")
+{
+    office o;
+    o.make(o.there);
+    const auto first = o.happens(900);
+    const auto second = o.happens(900);
+    o.sql("update accounts.feed set xid = (case event_id when '" + first + "' then '9' else '10' end)::xid8");
+    o.sql("update webhooks.place_in_log set xid = '0', seq = 0");
+    o.sql("insert into accounts.feed (xid, event_id, type, event)" // more than one page
+          " select '10', gen_random_uuid(), 'other', '{}' from generate_series(1, 500)");
+    sending now(o);
+    now.until([&] { return o.deliveries("state = 'delivered'") == 2; });
+    CHECK(ids_of(o.there.requests) == std::vector{first, second});
+}
+
 TEST_CASE("an event whose sender died before the answer was written down is sent again, under the same id")
 {
     office o;
