@@ -81,7 +81,8 @@ public:
     std::chrono::milliseconds latency{0};
     int most_at_once = 0;             // calls in flight for one (subscription, code)
     std::map<std::string, int> added; // addbuyer calls by subscription/code
-    std::map<std::string, std::vector<std::chrono::steady_clock::time_point>> listed; // by subscription
+    // By subscription. The pause between lists is kept in the database, so these are times of the wall clock.
+    std::map<std::string, std::vector<std::chrono::system_clock::time_point>> listed;
     async::signal release;
     std::vector<std::string> unexpected;
     std::optional<int> shape;          // of lists: 0 array, 1 {"Item": …}
@@ -158,7 +159,7 @@ private:
         const auto place = code + "/" + hash;
 
         if (method == "listbuyers")
-            listed[code].push_back(std::chrono::steady_clock::now());
+            listed[code].push_back(std::chrono::system_clock::now());
 
         std::optional<ugly> how;
         auto& plan = method == "listbuyers" ? next_lists : next;
