@@ -31,8 +31,8 @@ struct caretaker::impl
     topology wanted;
     std::unique_ptr<connection> link;
     inspector messages;
-    std::set<std::string> unread; // queues that had messages and no reader at the last look
-    std::uint64_t left = 0;       // in the queue of the unheard: nobody is to get these
+    std::set<std::string> unread; // queues that had messages and no consumer at the last check
+    std::uint64_t left = 0;       // events left in the `unheard` queue because no queue subscribes to them
 };
 
 caretaker::caretaker(settings s, topology t) : impl_(std::make_unique<impl>(std::move(s), std::move(t))) {}
@@ -89,7 +89,7 @@ std::vector<std::string> caretaker::unbound()
 
 void caretaker::rebind_unread()
 {
-    // A queue that was deleted is left to missing(): events are held back before it is restored.
+    // missing() handles a deleted queue, because events must be held back before the queue is restored.
     for (const auto& q : impl_->wanted.queues)
         if (impl_->unread.contains(q.name) &&
             impl_->link->ready(full_name(impl_->configuration.prefix, q.name)))
@@ -109,7 +109,7 @@ void caretaker::hold_back()
 void caretaker::restore()
 {
     declare_all(*impl_->link, impl_->configuration, impl_->wanted);
-    impl_->link->delete_queue(impl_->configuration.prefix + ".missed"); // of an earlier version
+    impl_->link->delete_queue(impl_->configuration.prefix + ".missed"); // left by an earlier version
 }
 
 void caretaker::rebind()

@@ -37,7 +37,7 @@ timeval as_timeval(std::chrono::milliseconds d)
     return tv;
 }
 
-// Why the last handshake of this thread did not trust the other side's certificate.
+// Why this thread's last TLS handshake rejected the peer's certificate.
 thread_local int last_verify_error = X509_V_OK;
 
 int remember_verify_error(int ok, X509_STORE_CTX* store)
@@ -55,7 +55,7 @@ bool is_address(const std::string& host)
 
 void set_option(int fd, int level, int name, int value)
 {
-    // Best effort: without it a dead peer is noticed by the heartbeat, later.
+    // Best effort: if the call fails, the heartbeat still detects a dead peer, only later.
     ::setsockopt(fd, level, name, &value, sizeof value);
 }
 
@@ -108,8 +108,8 @@ void connection::open_socket(const broker_address& to, const settings& s)
             throw connection_lost(
                 fmt::format("RabbitMQ: {} holds no certificates that can be read", ca_file));
         amqp_ssl_socket_set_ssl_versions(socket, AMQP_TLSv1_2, AMQP_TLSvLATEST);
-        // The name is checked by OpenSSL during the handshake instead of by librabbitmq after it: 0.11 does
-        // not know addresses in certificates, and its own check was repaired in 0.14 only.
+        // OpenSSL checks the host name during the handshake, instead of librabbitmq after it: 0.11 does not
+        // support IP addresses in certificates, and the library's own check was fixed only in 0.14.
         amqp_ssl_socket_set_verify_peer(socket, 1);
         amqp_ssl_socket_set_verify_hostname(socket, 0);
         auto* const context = static_cast<SSL_CTX*>(amqp_ssl_socket_get_context(socket));
@@ -145,8 +145,8 @@ void connection::open_socket(const broker_address& to, const settings& s)
     set_option(socket_fd, IPPROTO_TCP, TCP_KEEPIDLE, seconds);
     set_option(socket_fd, IPPROTO_TCP, TCP_KEEPINTVL, seconds);
     set_option(socket_fd, IPPROTO_TCP, TCP_KEEPCNT, 2);
-    // A publish that found the socket's buffer full waits inside the library without a limit of its own; this
-    // one ends it when the other side takes nothing for so long.
+    // When the socket buffer is full, a publish blocks inside the library with no timeout. TCP_USER_TIMEOUT
+    // ends that wait when the peer has accepted no data for this long.
     const auto taken_within = std::max<std::chrono::milliseconds>(s.confirm_deadline, s.heartbeat);
     set_option(socket_fd, IPPROTO_TCP, TCP_USER_TIMEOUT, static_cast<int>(taken_within.count()));
 }
@@ -157,8 +157,8 @@ void connection::log_in(const broker_address& to, const settings& s, const std::
     amqp_set_handshake_timeout(state_, &patience);
     amqp_set_rpc_timeout(state_, &patience);
 
-    // Without these the broker does not tell: a consumer whose queue was deleted would wait for ever, and a
-    // publisher under an alarm would not know why no confirm comes.
+    // Without these capabilities the broker sends no notifications: a consumer whose queue was deleted would
+    // wait forever, and a publisher under an alarm would not know why no confirm comes.
     std::vector<amqp_table_entry_t> capabilities{flag("consumer_cancel_notify"), flag("connection.blocked"),
         flag("publisher_confirms"), flag("authentication_failure_close")};
     const std::string name = s.connection_name.empty() ? role : s.connection_name + " " + role;
@@ -198,7 +198,7 @@ void connection::check_reply(const Reply& reply, const char* what)
     }
 }
 
-// The broker has closed the channel or the connection: the closing is acknowledged, as the protocol wants it.
+// The broker has closed the channel or the connection. Acknowledges the close, as the protocol requires.
 void connection::closed_by_broker(const void* method, unsigned id, const char* what)
 {
     if (id == AMQP_CHANNEL_CLOSE_METHOD) {
@@ -224,7 +224,7 @@ void connection::drain(incoming& to)
 {
     const timeval at_once{};
     for (;;) {
-        // Frames are copied as they come: nothing of them is needed any more.
+        // take() copies each frame, so the library's buffers are no longer needed.
         amqp_maybe_release_buffers(state_);
         amqp_frame_t frame;
         const int status = amqp_simple_wait_frame_noblock(state_, &frame, &at_once);
@@ -301,7 +301,7 @@ void connection::take(const amqp_frame_t& frame, incoming& to)
     case AMQP_CONNECTION_CLOSE_METHOD:
         closed_by_broker(method.decoded, method.id, "go on");
     default:
-        return; // nothing else is sent to a client that did not ask
+        return; // the broker sends no other method unasked
     }
 }
 
@@ -482,7 +482,7 @@ bool connection::has_exchange(const std::string& name)
 
 void connection::open_looking_channel()
 {
-    amqp_maybe_release_buffers(state_); // what earlier answers left: who only looks never drains
+    amqp_maybe_release_buffers(state_); // frees earlier replies: an inspecting caller never calls drain()
     if (second_channel_)
         return;
     amqp_channel_open(state_, looking_channel);

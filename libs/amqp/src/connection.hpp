@@ -25,7 +25,7 @@ struct amqp_frame_t_;
 
 namespace coursegate::amqp {
 
-// The connection is gone or was never there (socket, heartbeat, time-out, login, connection.close).
+// The connection was lost or could not be opened (socket, heartbeat, timeout, login, connection.close).
 class connection_lost : public base::dependency_down
 {
 public:
@@ -33,7 +33,7 @@ public:
 };
 
 // The broker refused a request and closed the channel: a queue that exists with other arguments (406), no
-// permission (403), no such exchange (404). The connection is of no use afterwards.
+// permission (403), no such exchange (404). The connection is unusable afterwards.
 class refused_by_broker : public std::runtime_error
 {
 public:
@@ -48,7 +48,7 @@ struct properties
 {
     std::string content_type{}, message_id{}, type{}, correlation_id{}, user_id{};
     std::int64_t timestamp = 0;                   // seconds since 1970; 0: none
-    std::map<std::string, std::string> headers{}; // received ones that are no strings: as JSON text
+    std::map<std::string, std::string> headers{}; // received non-string values become JSON text
 };
 
 struct message
@@ -60,13 +60,13 @@ struct message
     std::string body{};
 };
 
-// What the broker sends without being asked for it. drain() calls these on the owner's thread.
+// Callbacks for what the broker sends unasked. drain() calls them on the owner's thread.
 class incoming
 {
 public:
     virtual ~incoming() = default;
     virtual void on_delivery(message) {}
-    virtual void on_return(message) {} // mandatory, and no queue: its confirm follows
+    virtual void on_return(message) {} // unroutable mandatory message; its confirm follows
     virtual void on_confirm(std::uint64_t /*tag*/, bool /*multiple*/, bool /*accepted*/) {}
     virtual void on_cancel(const std::string& /*consumer_tag*/) {} // the queue was deleted under the consumer
     virtual void on_blocked(bool /*blocked*/, const std::string& /*reason*/) {}
@@ -74,8 +74,8 @@ public:
 
 struct standing
 {
-    std::uint64_t ready = 0;   // messages that nobody has
-    std::uint32_t readers = 0; // consumers, and those that are gone and whose messages are not back yet
+    std::uint64_t ready = 0;   // messages not delivered to any consumer
+    std::uint32_t readers = 0; // consumers, including disconnected ones whose messages are not yet requeued
 };
 
 using arguments = std::vector<std::pair<std::string, std::variant<std::string, std::int64_t>>>;
@@ -85,37 +85,38 @@ class connection
 public:
     // Connects, logs in and opens the channel. Throws connection_lost.
     connection(const broker_address& to, const settings& s, const std::string& role);
-    ~connection(); // drops the socket: the broker takes back what was not acked
+    ~connection(); // drops the socket: the broker requeues unacked messages
     connection(const connection&) = delete;
     connection& operator=(const connection&) = delete;
 
-    void close() noexcept; // says goodbye first; waits 1 s for the answer at most
+    void close() noexcept; // graceful close; waits at most 1 s for the broker's reply
 
     int fd() const;
     const std::string& user() const { return user_; }
     std::chrono::milliseconds heartbeat() const { return heartbeat_; } // as agreed with the broker
 
-    // Takes in everything that has arrived, and returns when there is no more. Sends a heartbeat when one is
-    // due. Throws connection_lost, refused_by_broker.
+    // Reads all frames that have arrived, then returns. Sends a heartbeat when one is due. Throws
+    // connection_lost, refused_by_broker.
     void drain(incoming& to);
 
-    // False: the next publish would block in the library until the broker reads on.
+    // False if the next publish would block in the library until the broker resumes reading.
     bool writable() const;
 
     // Between cork(true) and cork(false) the kernel fills whole packets: librabbitmq writes each message in
     // three pieces, and a batch costs half the CPU this way.
     void cork(bool on);
 
-    // Mandatory and persistent. No answer is waited for: see on_confirm. Throws connection_lost.
+    // Publishes a mandatory, persistent message. Does not wait for the confirm: see on_confirm. Throws
+    // connection_lost.
     void publish(const std::string& exchange, const std::string& routing_key, const properties& p,
         std::string_view body);
     void ack(std::uint64_t tag, bool multiple);
     void requeue(std::uint64_t tag, bool multiple);
 
-    // Requests wait for their answer, at most the connect time-out; what arrives meanwhile is kept for
-    // drain(). All throw connection_lost and refused_by_broker.
+    // Each request waits for its reply, at most for the connect timeout. Frames that arrive meanwhile are
+    // kept for drain(). All requests throw connection_lost and refused_by_broker.
     void confirm_select();
-    void set_prefetch(int count); // for the consumers started after it
+    void set_prefetch(int count); // applies to consumers started after this call
     void consume(const std::string& queue, const std::string& consumer_tag);
     void cancel(const std::string& consumer_tag);
     void declare_queue(const std::string& name, const arguments& a);
@@ -129,10 +130,10 @@ public:
     void delete_queue(const std::string& name);
     void delete_exchange(const std::string& name);
 
-    // How a queue stands; nullopt when there is none. Everybody may ask. On a channel of its own, which the broker closes
-    // for what it does not know.
+    // A queue's message and consumer counts; nullopt if the queue does not exist. Needs no permission. Uses a
+    // separate channel, because the broker closes the channel when the name is unknown.
     std::optional<standing> look_at(const std::string& queue);
-    std::optional<std::uint64_t> ready(const std::string& queue); // only its messages
+    std::optional<std::uint64_t> ready(const std::string& queue); // only the message count
     bool has_exchange(const std::string& name);
 
 private:
@@ -145,7 +146,7 @@ private:
     void check_reply(const Reply& reply, const char* what);
     [[noreturn]] void closed_by_broker(const void* method, unsigned id, const char* what);
     void open_looking_channel();
-    void must_be_unknown(const char* what); // no answer came: because there is no such thing, or throws
+    void must_be_unknown(const char* what); // after a failed request: throws unless the cause is 404
 
     // A message arrives as method, header and body frames; nothing else comes between them on a channel.
     enum class content
@@ -165,8 +166,8 @@ private:
     std::uint64_t partial_missing_ = 0; // bytes of the body still to come
 };
 
-// For tools that connect once: the first address of the list that answers. Throws base::dependency_down with
-// the last address's reason.
+// For tools that connect once: connects to the first address in the list that answers. Throws
+// base::dependency_down with the last address's error.
 std::unique_ptr<connection> connect_to_any(const settings& s, const std::string& role);
 
 } // namespace coursegate::amqp

@@ -31,11 +31,12 @@ namespace {
 using steady = std::chrono::steady_clock;
 
 constexpr std::chrono::seconds handlers_limit{20};
-// While no probe has come back to this instance: another instance of the daemon may have taken them all.
+// The probe interval until a probe reaches this instance: other instances may have consumed all earlier
+// probes.
 constexpr std::chrono::milliseconds probe_while_unproven{2'000};
-constexpr std::chrono::milliseconds probe_again{200}; // after some that did not get through
+constexpr std::chrono::milliseconds probe_again{200}; // after a failed round of probes
 
-// The figures of one handler; looked up once.
+// The metrics of one handler. Each metric is looked up once and cached.
 class handler_metrics
 {
 public:
@@ -68,14 +69,14 @@ private:
 struct outcome
 {
     std::optional<events::verdict> verdict{};
-    std::string down{};       // base::dependency_down: what it said
+    std::string down{};       // the message of a base::dependency_down
     std::string failed{};     // any other exception
     bool interrupted = false; // cancelled because the consumer stops
 };
 
 } // namespace
 
-// Everything here runs on the executor; the thread is inside `thread`.
+// Everything here runs on the executor; the broker thread lives in the member `thread`.
 struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
 {
     impl(async::executor ex, settings s, topology t, const events::subscriptions& subs, publisher& p,
@@ -101,18 +102,18 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
     pause waiting;
     async::gate handlers, chores;
     async::signal finished;  // a handler ended
-    async::signal probe_now; // health has to be proven anew
+    async::signal probe_now; // triggers a probe at once
     std::string unbound;     // a queue that has lost a binding; "" when none has
-    async::workers redrives; // each with a connection of its own
+    async::workers redrives; // each redrive opens its own connection
     bool stopping = false;
     bool started = false;
     std::unordered_map<std::string, handler_metrics> figures;
     metrics::gauge& in_flight =
         metrics::get_gauge("coursegate_handlers_in_flight", "Messages being handled now");
-    intake thread; // last: it calls into the rest
+    intake thread; // declared last, because it calls into the other members
 
-    // The message comes again by itself, or is about to be handed back: this copy of it is of no use any
-    // more.
+    // True if this delivery is obsolete: the broker redelivers the message, or the consumer is about to
+    // requeue it.
     bool is_over(const item& i) const { return stopping || !thread.is_current(i); }
 
     void begin_handling(const item_ptr& i)
@@ -142,8 +143,8 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
             done = co_await decide(i);
         }
         catch (const std::exception& e) {
-            // Interrupted because stopping took too long, or a fault of this class: the message must not be
-            // forgotten.
+            // Either stop() timed out and interrupted the handler, or this class has a bug. In both cases the
+            // message is requeued below.
             if (!stopping)
                 log::error("a message could not be settled",
                     {{"event_id", i->content.props.message_id}, {"error", e.what()}});
@@ -151,7 +152,7 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
         thread.settle(*i, !done);
     }
 
-    // True: the message is done with (ack); false: hand it back.
+    // Returns true to ack the message, false to requeue it.
     async::task<bool> decide(item_ptr i)
     {
         const auto& from = *i->from;
@@ -182,7 +183,7 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
         auto& m = figures.try_emplace(entry->handler_name, entry->handler_name).first->second;
         const bool is_noted =
             !from.wanted.leaves_traces || i->content.props.headers.contains(header::redriven);
-        // Whoever need not wait is handled, even while we stop.
+        // A message that need not wait for a pause is handled even during shutdown.
         const std::function<bool()> over = [this, &i] {
             return (stopping && waiting.on()) || !thread.is_current(*i);
         };
@@ -202,7 +203,7 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
             if (!o.down.empty()) {
                 m.count("paused", took);
                 waiting.begin(o.down);
-                continue; // the same message, when the dependency is back; not an attempt
+                continue; // retries this message when the dependency is back; does not count as an attempt
             }
             if (!o.verdict) {
                 m.count("error", took);
@@ -237,7 +238,7 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
                i.content.routing_key == redrive_key(i.from->wanted.name);
     }
 
-    // Crash in the middle: the wish comes again, and finds what has not gone back yet.
+    // After a crash in the middle, the request is redelivered and redrives the remaining dead letters.
     async::task<bool> redrive(item_ptr i)
     {
         const auto work = [s = thread.configuration(), queue = i->from->wanted.name,
@@ -249,12 +250,11 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
             log::info(
                 "dead letters went back into their queue", {{"queue", i->from->full}, {"messages", moved}});
         }
-        catch (const base::dependency_down& e)
-        { // somebody else looks at them, and for long: the wish comes again
+        catch (const base::dependency_down& e) { // e.g. another reader holds the queue: requeue the request
             fault = e.what();
             is_done = false;
         }
-        catch (const async::busy&) { // many wishes at once
+        catch (const async::busy&) { // too many redrives at once
             has_no_thread = true;
         }
         catch (const std::exception& e) {
@@ -271,7 +271,8 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
         co_return is_done;
     }
 
-    // What the one that tried found out. No probe went out during the pause, and none came through.
+    // Reports the result of the trial run during a pause. No probe was sent or received during the pause, so
+    // success resets the silence timers and triggers a probe.
     void told(const std::string& down)
     {
         waiting.told(down.empty(), down);
@@ -302,7 +303,7 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
         return out;
     }
 
-    // For a message that is no event.
+    // A logger for a message that is not a valid event.
     static log::logger log_of(const item& i, int attempt)
     {
         const auto& props = i.content.props;
@@ -319,7 +320,7 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
             auto verdict = co_await entry.handler(context);
             if (is_noted && note && verdict.what() == events::verdict::kind::ack)
                 co_await note(context.queue, context.message_id());
-            o.verdict = std::move(verdict); // only now: without its note it comes again
+            o.verdict = std::move(verdict); // set last: if `note` throws, the message is retried
         }
         catch (const base::dependency_down& e) {
             o.down = *e.what() == '\0' ? "a dependency is down" : e.what();
@@ -339,7 +340,7 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
 
     async::task<void> hold(item_ptr i, std::chrono::milliseconds d)
     {
-        // A handler that asks for no pause at all must not spin.
+        // A handler that asks for a zero delay must not cause a busy loop.
         const auto until = steady::now() + std::max(d, std::chrono::milliseconds(100));
         for (auto now = steady::now(); now < until && !is_over(*i); now = steady::now())
             co_await waiting.nap(until - now);
@@ -381,9 +382,9 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
         co_return co_await publish_copy(i, std::move(c));
     }
 
-    // The original is acked only after the copy's confirm. Crash between the two: both exist, and the inbox
-    // absorbs the second. Not confirmed: the message stays here and the copy is sent again, until the
-    // consumer stops.
+    // The original is acked only after the copy's confirm. After a crash between the two both messages exist,
+    // and the inbox drops the duplicate. Without a confirm the original stays unacked and the copy is resent
+    // until the consumer stops.
     async::task<bool> publish_copy(item_ptr i, copy c)
     {
         base::backoff backoff;
@@ -408,8 +409,9 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
             co_await probe_now.wait_for(next);
             next = interval;
             if (waiting.on())
-                continue; // told() rings
-            // After an outage either of the two may come back first: not a whole interval for that.
+                continue; // told() sets probe_now when the pause ends
+            // After an outage the consumer and the publisher reconnect in any order: retry soon instead of
+            // waiting a whole interval.
             bool through = thread.current().connected && copies.check().ok;
             if (through)
                 through = co_await probe();
@@ -420,7 +422,7 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
         }
     }
 
-    // One by each binding of each queue. True: all are in their queues.
+    // Sends one probe through each binding of each queue. Returns true if all probes reached their queues.
     async::task<bool> probe()
     {
         std::vector<events::outgoing> all;
@@ -475,7 +477,7 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
         co_await chores.close();
         co_await thread.cancel();
 
-        // Messages that wait for something go back at once; running handlers get their time.
+        // Waiting messages are requeued at once; running handlers get up to handlers_limit to finish.
         stopping = true;
         waiting.wake();
         const auto deadline = steady::now() + handlers_limit;

@@ -11,7 +11,7 @@ namespace coursegate::amqp {
 
 namespace {
 
-// That are there now: one that fails again at once must not go round and round.
+// All dead letters present at the start of the scan: a message that fails again at once must not loop.
 constexpr std::size_t all = 1'000'000;
 
 } // namespace

@@ -1,4 +1,4 @@
-// Declaring on a connection that is there already; see topology.hpp for what is declared.
+// Declares the topology on an existing connection; see topology.hpp for what is declared.
 #pragma once
 
 #include "connection.hpp"
@@ -7,16 +7,15 @@
 
 namespace coursegate::amqp {
 
-// Throws std::runtime_error naming the queue that has no dead-letter route, is there twice or has impossible
-// limits.
+// Throws runtime_error naming the queue that has no dead-letter route, is listed twice or has invalid limits.
 void check_topology(const topology& t);
 
 // All throw connection_lost, refused_by_broker (a queue that exists with other arguments, no permission).
 void declare_all(connection& c, const settings& s, const topology& t);
-void bind_all(connection& c, const settings& s, const topology& t); // what declare_all ends with
+void bind_all(connection& c, const settings& s, const topology& t); // the last step of declare_all
 void bind_to_events(connection& c, const settings& s, const queue& q);
 
-// The headers that lead into a queue by one of `bindings_of_a_queue`.
+// The binding arguments (headers) for one of a queue's `bindings_of_a_queue`.
 arguments binding_headers(const queue& q, const std::string& binding);
 
 // Full names: a queue with its retry and dead queues, and the exchanges that a daemon with this topology needs.

@@ -1,4 +1,4 @@
-// Texts, headers and tables on their way between librabbitmq and us.
+// Converts strings, headers and tables between librabbitmq's types and ours.
 #pragma once
 
 #include "connection.hpp"
@@ -13,12 +13,12 @@
 
 namespace coursegate::amqp {
 
-amqp_bytes_t bytes(std::string_view s); // of `s` itself, which the library only reads
+amqp_bytes_t bytes(std::string_view s); // points into `s`; the library only reads it
 std::string text(amqp_bytes_t b);
 
 properties read_properties(const amqp_basic_properties_t& p);
 
-// What they are made of must outlive them.
+// The results point into the arguments, so the arguments must outlive them.
 amqp_table_entry_t entry(std::string_view key, std::string_view value);
 amqp_table_entry_t entry(std::string_view key, std::int64_t value);
 amqp_table_entry_t entry(std::string_view key, amqp_table_t value);

@@ -18,13 +18,14 @@ namespace {
 
 using steady = std::chrono::steady_clock;
 
-// Exchanges and the queues that have a gauge are looked at every probe interval. Each question costs the broker
-// processor time, and most queues are retry queues: those are part of every third look.
+// Exchanges and the queues that have a gauge are checked every probe interval. Each check costs the broker
+// CPU time, and most queues are retry queues, so retry queues are checked only every third time.
 constexpr std::size_t looks_between_whole_ones = 3;
 constexpr std::chrono::seconds look_while_missing{1};
 
-// An ack waits this long for company, as long as most of the prefetch is free. The broker writes each ack to its disk, just when
-// somebody waits for what the handler has published. Crash meanwhile: the messages come again, as after any crash before an ack.
+// An ack is delayed this long for batching, provided most of the prefetch is free. The broker writes each ack
+// to disk, just when another daemon waits for the event that the handler has published. After a crash during
+// the delay the messages are redelivered, as after any crash before an ack.
 constexpr std::chrono::milliseconds acks_wait{20};
 
 metrics::gauge& ready_gauge(const std::string& queue)
@@ -123,8 +124,8 @@ async::task<void> intake::cancel()
 {
     cancel_wanted_ = true;
     wake();
-    // The state goes into a variable of its own: g++ 12.2 makes a trap of a condition whose temporary has a
-    // destructor when the loop's body awaits.
+    // The state needs its own variable: g++ 12.2 compiles a loop condition into a trap if the condition has a
+    // temporary with a destructor and the loop's body awaits.
     for (;;) {
         const bool connected = current().connected;
         if (!connected)
@@ -150,8 +151,8 @@ void intake::serve(connection& c)
     begun_();
     bool consuming = true;
     for (;;) {
-        // Requests first: they may take in frames, which then don't make the socket readable, and drain()
-        // finds them.
+        // Send requests first: they may buffer frames, which then don't make the socket readable, and drain()
+        // must find those frames.
         if (consuming && !cancel_wanted_) {
             look_around(c);
             revive(c);
@@ -163,7 +164,7 @@ void intake::serve(connection& c)
             cancel_all(c, mine);
         if (stopping()) {
             settle_all(c, mine);
-            return; // the broker takes back what is still open when the connection closes
+            return; // the broker requeues unsettled messages when the connection closes
         }
         if (!anything_to_settle())
             wait_for_work(c.fd(), false, wake_source(), patience(c));
@@ -195,14 +196,15 @@ void intake::cancel_all(connection& c, std::uint64_t mine)
     for (auto& s : sources_)
         if (std::exchange(s->consuming_, false))
             c.cancel(s->tag);
-    // What came before the broker heard of it is handled: handed back, it would come again to somebody else.
+    // Handle the messages that arrived before the cancel: if requeued, they would be redelivered to another
+    // consumer.
     c.drain(*this);
     hand_over();
     settle_all(c, mine);
     cancelled_.set();
 }
 
-// Queues that nobody consumes yet, or that were deleted under their consumer.
+// Starts consuming the queues that are not consumed yet, or that were deleted under their consumer.
 void intake::revive(connection& c)
 {
     bool any = false;
@@ -223,7 +225,8 @@ void intake::revive(connection& c)
     begun_();
 }
 
-// Is all there that this daemon needs, and how much waits in it? It may declare nothing itself.
+// Checks that this daemon's exchanges and queues exist, and updates the depth gauges. The daemon may not
+// declare anything itself.
 void intake::look_around(connection& c)
 {
     if (steady::now() < next_look_)
@@ -264,7 +267,7 @@ void intake::tell_what_is_missing()
     if (now == before)
         return;
     if (now.empty()) {
-        // Ready again when something came the whole way.
+        // The consumer is ready again only after a message or probe has passed end to end.
         for (auto& s : sources_)
             s->proven_ = false;
         log::info("everything is there again at RabbitMQ");
@@ -284,7 +287,7 @@ void intake::settle_all(connection& c, std::uint64_t mine)
         if (!may_wait())
             taken.swap(settlements_);
     }
-    // Tags of an earlier connection mean nothing here: the broker delivers those messages again.
+    // Tags of an earlier connection are invalid here: the broker redelivers those messages.
     for (const auto& s : taken)
         if (s.generation == mine)
             open_.settle(s.tag, s.requeue);
@@ -353,8 +356,8 @@ void intake::on_delivery(message m)
     delivered_.push_back(std::move(i));
 }
 
-// Proves that an event published now comes out of the queue now. An old one (left by an instance that is gone, or
-// from behind a long backlog) proves nothing.
+// A probe proves that an event published now comes out of the queue now. An old probe (left by a stopped
+// instance, or delayed by a long backlog) proves nothing.
 void intake::take_probe(source& s, const message& m)
 {
     open_.settle(m.tag, false);

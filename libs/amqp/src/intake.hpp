@@ -1,5 +1,5 @@
-// The consumer's thread: it consumes the queues, hands messages over, and settles them when it is told to. It
-// never runs a handler.
+// The consumer's thread: consumes the queues, passes messages to the executor, and acks or requeues them on
+// request. It never runs a handler.
 #pragma once
 
 #include "unsettled.hpp"
@@ -16,7 +16,7 @@
 
 namespace coursegate::amqp {
 
-// A queue that is read.
+// A consumed queue.
 struct source
 {
     source(queue q, const std::string& prefix);
@@ -31,7 +31,7 @@ struct source
     // Any thread.
     void touch();                           // a message came
     void prove();                           // a message or a fresh probe came through and was acked
-    bool proven() const { return proven_; } // on this connection, with everything in its place
+    bool proven() const { return proven_; } // on this connection, with the topology complete
     std::chrono::steady_clock::duration silence() const;
 
 private:
@@ -39,14 +39,14 @@ private:
     std::atomic<std::chrono::steady_clock::rep> seen_{0};
     std::atomic<bool> proven_{false};
 
-    // The thread's:
+    // Used only by the thread:
     bool consuming_ = false;
     base::backoff search_;
     std::chrono::steady_clock::time_point try_again_{};
 };
 
-// One message between its delivery and its settlement. Its delivery tag means something on its own connection
-// only, hence the generation.
+// One message between its delivery and its settlement. A delivery tag is valid only on the connection that
+// issued it; `generation` identifies that connection.
 struct item
 {
     source* from = nullptr;
@@ -58,8 +58,8 @@ using item_ptr = std::shared_ptr<const item>;
 class intake final : public worker, incoming
 {
 public:
-    // `deliver`, `begun` (queues are consumed, from now on or again) and `lost` are called on the thread.
-    // Throws std::logic_error when a queue of `names` is not in the topology or has no dead-letter route.
+    // `deliver`, `begun` (consuming has started or resumed) and `lost` are called on the thread. Throws
+    // logic_error when a queue of `names` is not in the topology or has no dead-letter route.
     intake(async::executor ex, settings s, topology t, const std::vector<std::string>& names,
         std::function<void(std::vector<item_ptr>)> deliver, std::function<void()> begun,
         std::function<void()> lost);
@@ -68,16 +68,13 @@ public:
 
     const std::vector<std::unique_ptr<source>>& sources() const { return sources_; }
 
-    void settle(const item& i, bool requeue); // false: ack
-    bool is_current(const item& i) const
-    {
-        return i.generation == generation_;
-    } // false: it will be delivered again
+    void settle(const item& i, bool requeue);                                    // false: ack
+    bool is_current(const item& i) const { return i.generation == generation_; } // false: will be redelivered
     std::optional<base::time_point> last_work() const;
-    // An exchange or a queue that this daemon needs and that is not there; "" when all are.
+    // A missing exchange or queue that this daemon needs; "" when none is missing.
     std::string missing() const;
 
-    // The executor: no new messages after it returns.
+    // Call on the executor. No new messages arrive after this returns.
     async::task<void> cancel();
 
 private:
@@ -113,28 +110,28 @@ private:
     const std::function<void(std::vector<item_ptr>)> deliver_;
     const std::function<void()> begun_;
     const std::function<void()> lost_;
-    std::atomic<std::uint64_t> generation_{0}; // one more with each connection, and with each loss of one
+    std::atomic<std::uint64_t> generation_{0}; // incremented on each connect and each disconnect
     std::atomic<bool> cancel_wanted_{false};
     async::signal cancelled_;
     metrics::gauge& unheard_;
 
     mutable std::mutex mutex_; // settlements_, settled_at_, room_, missing_, last_work_
     std::vector<settlement> settlements_;
-    std::chrono::steady_clock::time_point settled_at_; // the first of them
-    std::size_t room_ = 0;                             // so many may wait
+    std::chrono::steady_clock::time_point settled_at_; // when the oldest of settlements_ was added
+    std::size_t room_ = 0;                             // how many settlements may wait in a batch
     std::string missing_;
     std::optional<base::time_point> last_work_;
 
-    // The thread's:
+    // Used only by the thread:
     unsettled open_;
-    std::vector<item_ptr> delivered_; // by this drain(), about to be handed over
+    std::vector<item_ptr> delivered_; // read by the current drain(), about to be handed over
     std::chrono::steady_clock::time_point next_look_{};
     struct watched_queue
     {
         std::string name;
         metrics::gauge* ready;
     };
-    std::vector<watched_queue> watched_; // all that this daemon needs
+    std::vector<watched_queue> watched_; // all queues that this daemon needs
     std::size_t looks_ = 0;
     std::set<std::string> gone_;
 };

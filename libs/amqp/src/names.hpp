@@ -1,4 +1,4 @@
-// The names of exchanges and queues on the broker; written down once, public.
+// The names of exchanges and queues on the broker. They are defined only here and are public.
 #pragma once
 
 #include "coursegate/amqp/topology.hpp"
@@ -17,16 +17,17 @@ inline std::string unheard_exchange(const std::string& prefix)
 {
     return prefix + ".unheard";
 } // and its queue
-// Something waits in this queue for a while after events passed by a queue that had lost its bindings: publishers send anew what
-// they have sent a moment ago.
+// After events have bypassed a queue that had lost its bindings, a marker message stays in this queue for a
+// while. The marker makes publishers resend their recent events.
 inline std::string missed_queue(const std::string& prefix)
 {
     return prefix + ".events-missed";
 }
 inline constexpr std::chrono::seconds missed_is_told_for{15};
-// Publishers write to the events exchange, queues are bound to this one, and one binding joins the two: whoever
-// puts bindings back makes them whole before any event passes. It looks at headers, not at routing keys, so that
-// one binding is for all that a queue is to get: an event has a header that is named like its routing key.
+// Publishers write to the events exchange, queues are bound to this exchange, and one binding joins the two.
+// So a repair can restore all queue bindings before any event passes. This exchange routes by headers, not by
+// routing keys, so that one binding covers all events of a queue: each event has a header named after its
+// routing key.
 inline std::string listeners_exchange(const std::string& prefix)
 {
     return prefix + ".listeners";
@@ -40,18 +41,18 @@ inline std::string dead_queue(const std::string& full_queue)
     return full_queue + ".dead";
 }
 
-// What a slice writes into its own queues goes through an exchange of its own, because the default one leads into
-// everybody's. "p.boomstream-grant.passes.retry.1s" → "p.boomstream-grant.copies"
+// A slice writes to its own queues through its own exchange, because the default exchange reaches every
+// slice's queues. "p.boomstream-grant.passes.retry.1s" → "p.boomstream-grant.copies"
 inline std::string copies_exchange(const std::string& prefix, const std::string& full_queue)
 {
     return full_queue.substr(0, full_queue.find('.', prefix.size() + 1)) + ".copies";
 }
 inline constexpr auto header_is_there = "1";
-// Each queue has two such bindings: whoever takes one away takes no event. They differ in the probe that they let
-// through. What RabbitMQ has no queue for it returns, so a lost binding shows with the next probe.
+// Each queue has two bindings, so removing one binding loses no event. The two differ only in the probe that
+// they accept. RabbitMQ returns unroutable messages, so the next probe detects a lost binding.
 inline constexpr std::array<const char*, 2> bindings_of_a_queue{"a", "b"};
 
-// Keys of messages that libs/amqp sends to itself, by the same way as events.
+// Routing keys of the messages that libs/amqp sends to itself, along the same route as events.
 inline std::string probe_key(const std::string& queue, const std::string& binding)
 {
     return "probe." + queue + "." + binding;
@@ -73,8 +74,7 @@ inline std::string retry_queue(const std::string& full_queue, const retry_delay&
 {
     return full_queue + ".retry." + d.name;
 }
-// The retry queue for the shortest delay that is not shorter than `wanted` (the longest one for more than
-// that).
+// The retry queue with the shortest delay of at least `wanted`, or with the longest delay if none is enough.
 std::string retry_queue(const std::string& full_queue, std::chrono::milliseconds wanted);
 
 } // namespace coursegate::amqp

@@ -40,7 +40,7 @@ async::task<pause::turn> pause::wait_for_turn(std::function<bool()> is_over)
 void pause::begin(const std::string& why)
 {
     if (on_)
-        return; // others that were running find out too
+        return; // other running handlers report the same outage
     log::warning("consuming pauses: a dependency is down", {{"reason", why}});
     hold(why);
 }

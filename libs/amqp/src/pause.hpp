@@ -1,6 +1,6 @@
-// Waiting while a dependency of ours is down. Nobody runs until one of those that wait has tried again with
-// success; the messages stay with their handlers, unacked, so that neither they nor the broker turn in
-// circles. The prefetch limits how many.
+// Pauses handlers while a dependency is down. No handler runs until one waiting handler has retried
+// successfully. The messages stay with their handlers, unacked, so that neither the handlers nor the broker
+// loop. The prefetch limits the number of waiting messages.
 #pragma once
 
 #include "coursegate/async/task.hpp"
@@ -19,7 +19,7 @@ class gauge;
 
 namespace coursegate::amqp {
 
-// One executor.
+// Use on one executor only.
 class pause
 {
 public:
@@ -28,11 +28,11 @@ public:
     enum class turn
     {
         go,
-        go_and_tell, // the one that tries whether the dependency is back: calls told() when it knows
+        go_and_tell, // this caller tests whether the dependency is back, and must then call told()
         over,        // is_over() became true
     };
 
-    // Waits for the end of a pause, if there is one. wake() makes it ask is_over() again.
+    // Waits for the end of the current pause, if any. wake() makes the waiter call is_over() again.
     async::task<turn> wait_for_turn(std::function<bool()> is_over);
 
     void begin(const std::string& why); // a dependency was found to be down

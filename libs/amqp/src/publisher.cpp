@@ -22,17 +22,17 @@ namespace {
 using steady = std::chrono::steady_clock;
 
 constexpr std::size_t most_outstanding = 1'000;
-// Events stay here for a while after they were confirmed. A queue that somebody took the bindings of has missed some before the
-// caretaker noticed: then all go out anew, under the same ids.
+// How long confirmed events are kept. A queue whose bindings were removed misses events until the caretaker
+// notices; then all kept events are resent under the same ids.
 constexpr std::chrono::seconds sent_kept_for = caretaker::look_interval + std::chrono::seconds(15);
-constexpr std::size_t most_sent_kept = 25'000; // 1,250 a second, until the caretaker has told of it
+constexpr std::size_t most_sent_kept = 25'000; // enough for 1,250 a second until the caretaker reports
 constexpr std::chrono::seconds between_looks_for_missed{5};
 constexpr std::chrono::seconds refused_for{5};
 
 constexpr auto event_content_type = "application/cloudevents+json";
 
-// The messages of one publish() call and who waits for them. `outcomes` is written by the publisher's thread,
-// one element for each message, and read by the coroutine after `left` became 0.
+// The messages of one publish() call and the signal that their caller waits on. `outcomes` is written by the
+// publisher's thread, one element for each message, and read by the coroutine after `left` became 0.
 struct batch
 {
     batch(const async::executor& ex, std::size_t count)
@@ -50,7 +50,7 @@ struct item
     std::size_t index = 0;
     std::string exchange{}, routing_key{}, body{};
     properties props{};
-    steady::time_point since{}; // handed over, or sent
+    steady::time_point since{}; // when the item was handed over or sent
     bool returned = false;
 };
 
@@ -70,7 +70,7 @@ struct publisher::impl final : worker, incoming
 
     mutable std::mutex mutex;
     std::vector<item> handed_over; // not yet seen by the thread
-    bool closed = true;            // nobody takes them any more
+    bool closed = true;            // the thread accepts no more items
     std::optional<base::time_point> last_confirm;
 
     async::task<void> wait_for(std::shared_ptr<batch> b, std::vector<item> items)
@@ -97,12 +97,13 @@ struct publisher::impl final : worker, incoming
 
     std::deque<item> waiting;
     window<item> outstanding{most_outstanding};
-    bool careful = false; // a deadline passed: one message at a time until the broker confirms again
+    bool careful = false; // a confirm timed out: send one message at a time until the broker confirms again
     bool socket_full = false;
-    std::string refusal; // why the broker closed the channel; it names the routing key that we may not use
-    // By routing key: each try would close the channel again.
+    std::string refusal; // why the broker closed the channel; names the forbidden routing key
+    // By routing key. Until then the key is refused locally, because each attempt would close the channel
+    // again.
     std::map<std::string, steady::time_point> refused_until;
-    std::deque<item> confirmed_lately; // nobody waits for these any more
+    std::deque<item> confirmed_lately; // kept for resending; no caller waits for them
     steady::time_point next_look{};
 
     metrics::counter& confirmed = outcome_counter("confirmed");
@@ -131,7 +132,7 @@ struct publisher::impl final : worker, incoming
             break;
         }
         if (!i.owner)
-            return; // sent anew
+            return; // a resent event has no caller
         i.owner->outcomes[i.index] = outcome;
         if (i.owner->left.fetch_sub(1, std::memory_order_acq_rel) == 1)
             i.owner->done.set();
@@ -177,7 +178,8 @@ struct publisher::impl final : worker, incoming
         std::move(taken.begin(), taken.end(), std::back_inserter(waiting));
     }
 
-    // Messages that were never sent for a whole confirm deadline: their caller has waited long enough.
+    // Gives up on messages that stayed unsent for a whole confirm deadline, so that their callers stop
+    // waiting.
     void expire_waiting()
     {
         const auto limit = steady::now() - configuration().confirm_deadline;
@@ -189,7 +191,7 @@ struct publisher::impl final : worker, incoming
 
     void serve(connection& c) override
     {
-        // Publishing to an exchange that is not there closes the channel: its messages would be tried in a circle.
+        // Publishing to a missing exchange closes the channel, and the messages would be retried endlessly.
         for (const auto& name : exchanges_of(configuration(), wanted))
             if (!c.has_exchange(name))
                 throw connection_lost(
@@ -247,8 +249,8 @@ struct publisher::impl final : worker, incoming
                 socket_full = true;
                 break;
             }
-            // Into the window first: when the library throws half-way, its outcome is unknown like the
-            // others'.
+            // Add the message to the window before publishing: if the library throws half-way, the message's
+            // outcome is `unknown`, like that of the other outstanding messages.
             auto next = std::move(waiting.front());
             waiting.pop_front();
             if (const auto no = refused_until.find(next.routing_key);
@@ -267,8 +269,7 @@ struct publisher::impl final : worker, incoming
             c.cork(false);
     }
 
-    // RabbitMQ under a memory alarm takes messages from the socket, or leaves them there, and confirms
-    // nothing.
+    // Under a memory alarm RabbitMQ may or may not read messages from the socket, but it confirms nothing.
     void check_deadline()
     {
         if (outstanding.empty() ||
@@ -309,7 +310,7 @@ struct publisher::impl final : worker, incoming
         });
     }
 
-    // Carries no tag, but comes before its confirm.
+    // A returned message carries no tag, but arrives before its confirm.
     void on_return(message m) override
     {
         auto* const i = outstanding.find([&](const item& o) {
@@ -319,7 +320,7 @@ struct publisher::impl final : worker, incoming
         if (i != nullptr)
             i->returned = true;
         if (m.props.type == probe_type)
-            return; // the consumer says what that means
+            return; // the consumer reports the lost binding
         log::warning("RabbitMQ has no queue for a message",
             {{"event_id", m.props.message_id}, {"exchange", m.exchange}, {"routing_key", m.routing_key}});
     }
@@ -334,7 +335,7 @@ struct publisher::impl final : worker, incoming
     {
         blocked = false;
         socket_full = false;
-        // Who may not send one kind of event goes on with the others.
+        // If the broker forbids one routing key, refuse only that key and keep publishing the others.
         outstanding.clear([this](item& i) {
             const bool is_refused = refusal.find("'" + i.routing_key + "'") != refusal.npos;
             if (is_refused)

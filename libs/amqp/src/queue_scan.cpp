@@ -17,10 +17,10 @@ namespace {
 using steady = std::chrono::steady_clock;
 
 constexpr std::size_t sent_at_once = 500;
-constexpr std::size_t told_together = 200;        // messages that are done with
+constexpr std::size_t told_together = 200;        // acks per batch
 constexpr std::size_t most_in_a_reading = 65'535; // the protocol has no larger prefetch
-constexpr std::chrono::seconds patience{20};      // with others who read this queue
-// Then somebody has taken messages away: the unheard are only so many.
+constexpr std::chrono::seconds patience{20};      // how long to wait for other readers of this queue
+// After this long without a delivery, the expected messages were removed: `unheard` has a length limit.
 constexpr std::chrono::seconds longest_silence{5};
 constexpr int no_such_exchange = 404;
 
@@ -46,8 +46,8 @@ private:
     std::size_t expected_ = 0, seen_ = 0, untold_ = 0;
 };
 
-// Two that read one queue would get a part of it each. Who sees another one steps back for a moment. A queue that is busy is said to have
-// neither messages nor readers: only who hears that again and again believes it.
+// Two readers of one queue would each get a part of it, so a reader that sees another reader backs off. A
+// busy queue reports zero messages and zero consumers, so that answer is trusted only after several repeats.
 reading::reading(const settings& s, const std::string& queue, std::size_t limit) : queue_(queue)
 {
     const auto watch = connect_to_any(s, "reader by hand");
@@ -78,8 +78,9 @@ reading::reading(const settings& s, const std::string& queue, std::size_t limit)
     throw base::dependency_down("somebody else reads queue " + queue);
 }
 
-// A busy broker puts acks off, and forgets those when the connection ends. So it is asked for something that it answers after them: once for
-// those on their way, once for those put off. What it is not told of is there still, and its copy where it should be.
+// A busy broker defers acks and drops them when the connection ends. So send requests that the broker answers
+// only after the acks: one for acks in flight, one for deferred acks. If an ack is still lost, the original
+// stays in the queue and its copy is at the destination.
 reading::~reading()
 {
     try {
@@ -114,7 +115,7 @@ void reading::on_delivery(message m)
 {
     open_.delivered(m.tag);
     if (seen_ == expected_)
-        return; // it came when others had gone
+        return; // an extra delivery, after acks freed prefetch slots
     ++seen_;
     look_(m);
 }
@@ -177,7 +178,8 @@ void sender::finish()
         wait_for_confirms();
 }
 
-// Which one came back is not known; the others that are confirmed with it count as lost, too, and will be there twice.
+// We don't know which copy was returned. The other copies confirmed with it also count as lost, and will be
+// duplicated.
 void sender::on_confirm(std::uint64_t tag, bool multiple, bool accepted)
 {
     on_their_way_.settle(tag, multiple, [&](const one& o) {

@@ -1,5 +1,6 @@
-// Going through a queue by hand, from its front, as fast as the broker has its messages: none is kept here. Reading and writing have a
-// connection each, because under an alarm the broker takes nothing from one that publishes.
+// Scans a queue from its front, as fast as the broker delivers, without buffering messages. Reading and
+// publishing use separate connections, because under an alarm the broker stops reading from a connection that
+// publishes.
 #pragma once
 
 #include "connection.hpp"
@@ -16,21 +17,22 @@
 
 namespace coursegate::amqp {
 
-// Where a copy of a message goes. No exchange: nowhere, the message is only taken away.
+// Where a copy of a message goes. With an empty exchange the message is only removed.
 struct parcel
 {
     std::string exchange{}, routing_key{};
     copy content{};
 };
 
-// A copy found no queue, or was refused.
+// A copy was unroutable, or the broker refused it.
 class not_taken : public std::runtime_error
 {
 public:
     using std::runtime_error::runtime_error;
 };
 
-// Sends copies, hundreds of them on their way at once. All calls throw not_taken, and connection_lost when no confirm comes.
+// Sends copies, with hundreds in flight at once. All calls throw not_taken, and connection_lost when no
+// confirm comes.
 class sender final : private incoming
 {
 public:
@@ -38,8 +40,8 @@ public:
     ~sender() override;
 
     void send(
-        const parcel& p, std::function<void()> arrived); // `arrived`: later, when the copy is in a queue
-    void finish();                                       // waits for all of them
+        const parcel& p, std::function<void()> arrived); // `arrived` runs later, when the copy is in a queue
+    void finish();                                       // waits for all confirms
 
 private:
     struct one
@@ -54,19 +56,20 @@ private:
 
     settings settings_;
     std::unique_ptr<connection> link_;
-    wake_up nobody_; // only to wait on the socket with a limit
+    wake_up nobody_; // never rung; only lets us wait on the socket with a timeout
     window<one> on_their_way_;
     bool returned_ = false;
-    std::optional<std::string> lost_{}; // where it should have gone
+    std::optional<std::string> lost_{}; // the destination of a copy that was not taken
 };
 
-// Shows `where_to` the first `limit` messages of a queue, in their order; it may take out of them what it likes. Those that it has no
-// answer for stay. The others go where it says, and are taken away when they have arrived there; returns how many. Waits until nobody else
-// goes through this queue.
+// Calls `where_to` for the first `limit` messages of a queue, in order; `where_to` may move from the message.
+// A message for which it returns nullopt stays. Every other message is sent to the returned destination and
+// removed after it has arrived there. Returns the number of removed messages. Waits until no other caller
+// scans this queue.
 //
-// Those that stay are back at the front of the queue, in their order, when this returns, throws, or dies: that is what the broker does for
-// a reader that is gone. A crash between a copy's arrival and its original's end leaves both, of a few hundred messages at most: the reader's
-// inbox absorbs the second.
+// When this function returns or throws, or the process dies, the remaining messages are back at the front of
+// the queue, in order: the broker requeues them when a consumer disconnects. A crash between a copy's arrival
+// and the ack of its original leaves duplicates, a few hundred at most; the consumer's inbox drops them.
 std::size_t sort_out(const settings& s, const std::string& queue, std::size_t limit,
     const std::function<std::optional<parcel>(message&)>& where_to);
 

@@ -19,15 +19,14 @@ namespace {
 
 constexpr std::size_t longest_text = 1'000;
 
-// Written by the broker on its own dead-lettering path; carried along as text they would grow with each
-// round.
+// Headers that the broker writes when it dead-letters a message. Copied as text, they would grow each round.
 bool is_brokers_own(const std::string& name)
 {
     return name == "x-death" || name == "x-delivery-count" || name.starts_with("x-first-death-") ||
            name.starts_with("x-last-death-");
 }
 
-// From the events exchange. Out of a retry queue it comes by the default one.
+// True if the message came from the events exchange. Retry queues deliver through the default exchange.
 bool is_no_copy(const message& m)
 {
     return !m.exchange.empty() && !m.exchange.ends_with(".copies");
@@ -165,7 +164,7 @@ std::string header_text(std::string_view s)
     const auto clean = log::without_secrets(s); // headers are shown to people, as log lines are
     std::string out = clean.substr(0, longest_text);
     if (out.size() < clean.size()) {
-        // Not in the middle of a UTF-8 sequence.
+        // Don't cut in the middle of a UTF-8 sequence.
         while (!out.empty() && (static_cast<unsigned char>(out.back()) & 0xC0U) == 0x80U)
             out.pop_back();
         if (!out.empty() && (static_cast<unsigned char>(out.back()) & 0x80U) != 0)

@@ -16,7 +16,7 @@ namespace {
 // x-attempts.
 constexpr std::int64_t delivery_limit = 100;
 constexpr std::int64_t unheard_kept = 10'000;
-// Nodes that have just become a cluster take ten seconds for the first change that they agree on.
+// Nodes that have just formed a cluster need ten seconds to agree on the first change.
 constexpr std::chrono::seconds first_change_limit{60};
 
 arguments quorum()
@@ -24,8 +24,8 @@ arguments quorum()
     return {{"x-queue-type", "quorum"}};
 }
 
-// At-least-once dead-lettering needs all of these together; without one of them RabbitMQ silently does it at
-// most once.
+// At-least-once dead-lettering needs all these arguments. If one is missing, RabbitMQ silently falls back to
+// at-most-once.
 arguments dead_letters_to(const std::string& queue)
 {
     auto a = quorum();
@@ -128,7 +128,7 @@ void bind_all(connection& c, const settings& s, const topology& t)
             c.bind(name, copies_exchange(s.prefix, full), name);
         bind_to_events(c, s, q);
     }
-    c.bind_exchange(listeners_exchange(s.prefix), events_exchange(s.prefix), "#"); // last: now events pass
+    c.bind_exchange(listeners_exchange(s.prefix), events_exchange(s.prefix), "#"); // last: lets events pass
 }
 
 void declare_all(connection& c, const settings& s, const topology& t)
@@ -140,11 +140,12 @@ void declare_all(connection& c, const settings& s, const topology& t)
     a.emplace_back("x-max-length", unheard_kept);
     a.emplace_back("x-overflow", "drop-head");
     c.declare_queue(unheard, a);
-    // A classic queue would be gone with the node that it stands on, and everybody would look for it.
+    // A quorum queue, because a classic queue would vanish with its node and every publisher checks this
+    // queue.
     a = quorum();
     a.emplace_back("x-message-ttl", std::int64_t{std::chrono::milliseconds(missed_is_told_for).count()});
     c.declare_queue(missed_queue(s.prefix), a);
-    c.bind(unheard, unheard, "*.*"); // events; a probe that finds no queue is returned to its sender
+    c.bind(unheard, unheard, "*.*"); // events only; an unroutable probe is returned to its sender
     c.declare_exchange(listeners_exchange(s.prefix), "headers", {{"alternate-exchange", unheard}});
     c.declare_exchange(events_exchange(s.prefix), "topic", {{"alternate-exchange", unheard}});
     for (const auto& q : t.queues)
@@ -158,12 +159,13 @@ void declare(const settings& s, const topology& t)
     auto patient = s;
     patient.connect_timeout = first_change_limit;
     auto c = connect_to_any(patient, "topology");
-    // With them go the bindings of earlier versions, for which nobody can ask the broker. An event waits meanwhile:
-    // in its outbox, or with the unheard.
+    // Deleting these exchanges also removes the bindings of earlier versions, which AMQP can't list.
+    // Meanwhile events wait in their outbox or in the `unheard` queue.
     for (const auto& name : {listeners_exchange(s.prefix), unheard_exchange(s.prefix)})
         c->delete_exchange(name);
     declare_all(*c, s, t);
-    // Queues were bound to the events exchange itself once, and then to one that looked at routing keys.
+    // Earlier versions bound queues directly to the events exchange, and later to an exchange that routed by
+    // key.
     c->delete_exchange(s.prefix + ".routes");
     for (const auto& q : t.queues)
         for (const auto& key : q.bindings)

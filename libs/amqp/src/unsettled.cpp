@@ -51,7 +51,7 @@ std::vector<unsettled::command> unsettled::commands()
     if (count > 0)
         out.push_back({last, count > 1, false});
 
-    // Behind an open one: one by one, so that a slow handler does not hold up the prefetch of the others.
+    // Ack the tags behind an open tag one by one, so that a slow handler does not use up the prefetch.
     for (auto tag = std::max(lowest_acked_, first_); tag <= last_acked_ && lowest_acked_ != 0; ++tag) {
         auto& s = states_[static_cast<std::size_t>(tag - first_)];
         if (s != state::acked)

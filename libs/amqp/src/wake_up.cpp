@@ -25,7 +25,7 @@ wake_up::~wake_up()
 void wake_up::ring() noexcept
 {
     const std::uint64_t one = 1;
-    [[maybe_unused]] const auto written = ::write(fd_, &one, sizeof one); // full: it rings already
+    [[maybe_unused]] const auto written = ::write(fd_, &one, sizeof one); // if full, a wake-up is pending
 }
 
 void wake_up::clear() noexcept

@@ -1,4 +1,4 @@
-// How a thread waits for its socket and for others at once.
+// Lets a thread wait for its socket and for a wake-up from other threads at once.
 #pragma once
 
 #include <chrono>
@@ -22,8 +22,8 @@ private:
     int fd_;
 };
 
-// Returns when `socket` (may be -1) can be read (or written, where asked for), `wake` rang, or the time is
-// over.
+// Returns when `socket` (may be -1) is readable (or writable, if `for_writing`), `wake` rang, or `longest`
+// passed.
 void wait_for_work(int socket, bool for_writing, wake_up& wake, std::chrono::milliseconds longest);
 
 } // namespace coursegate::amqp

@@ -1,4 +1,4 @@
-// Messages on the way to the broker, by the number their confirm will carry: a sliding window.
+// A sliding window of unconfirmed messages, indexed by the tag that their confirm will carry.
 #pragma once
 
 #include <cstddef>
@@ -15,13 +15,13 @@ class window
 public:
     explicit window(std::size_t limit) : limit_(limit) {}
 
-    // Open messages; also full when one that the broker does not confirm holds up a long row of confirmed
-    // ones.
+    // Full at `limit` open messages, or when one unconfirmed message holds up a long run of confirmed
+    // messages.
     bool full() const { return open_ >= limit_ || slots_.size() >= 4 * limit_; }
     bool empty() const { return open_ == 0; }
     std::size_t size() const { return open_; }
 
-    std::uint64_t push(T value) // its tag
+    std::uint64_t push(T value) // returns the tag
     {
         slots_.push_back({std::move(value), true});
         ++open_;
@@ -41,7 +41,7 @@ public:
         trim();
     }
 
-    // The open message that waits longest. Not empty.
+    // The oldest open message. The window must not be empty.
     T& oldest() { return slots_.front().value; }
     const T& oldest() const { return slots_.front().value; }
     T& newest() { return slots_.back().value; } // the one pushed last
@@ -56,7 +56,7 @@ public:
         return nullptr;
     }
 
-    // A new connection counts from 1 again: done(T&) for everything open.
+    // Calls done(T&) for every open message and restarts the tags at 1, as a new connection does.
     template <class F>
     void clear(F done)
     {

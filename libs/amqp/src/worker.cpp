@@ -13,8 +13,8 @@ namespace coursegate::amqp {
 
 namespace {
 
-// Signals belong to the program's main thread; SIGPIPE, which a write into a cut TLS connection may raise, to
-// nobody.
+// Starts a thread with signals blocked. The main thread handles signals, and SIGPIPE, which a write to a
+// broken TLS connection may raise, is never delivered.
 std::thread start_without_signals(const std::string& name, std::function<void()> body)
 {
     sigset_t none{};
@@ -150,7 +150,7 @@ void worker::lost(const std::string& why, const std::exception_ptr& refused)
         if (!was_ready_)
             refused_ = refused;
     }
-    // Once as a warning; each further try of a long outage only for those who look closely.
+    // Log the first failure as a warning, and further attempts during the outage at debug level.
     log::write(was_connected || backoff_.failures() == 0 ? log::level::warning : log::level::debug,
         "no connection to RabbitMQ", {{"role", role_}, {"reason", why}, {"tries", backoff_.failures() + 1}});
     changed_.set();
@@ -177,7 +177,7 @@ void worker::run()
         without_connection(false);
         if (stopping_)
             break;
-        // The next address at once; a pause only after all of them have failed.
+        // Try the next address at once; pause only after all addresses have failed.
         next_address_ = addresses.empty() ? 0 : (next_address_ + 1) % addresses.size();
         if (next_address_ == 0)
             pause(backoff_.next());
@@ -198,7 +198,7 @@ void worker::pause(std::chrono::milliseconds d)
     for (auto now = std::chrono::steady_clock::now(); now < until && !stopping_;
          now = std::chrono::steady_clock::now())
     {
-        // In slices, because the deadlines of messages that wait go on meanwhile.
+        // Sleep in short intervals, because the deadlines of waiting messages can expire meanwhile.
         const auto left = std::chrono::ceil<std::chrono::milliseconds>(until - now);
         wait_for_work(
             -1, false, wake_, std::min<std::chrono::milliseconds>(left, std::chrono::milliseconds(500)));

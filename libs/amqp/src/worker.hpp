@@ -1,5 +1,5 @@
 // The thread behind a publisher or a consumer: it owns the connection, tries the addresses in order, and
-// reconnects for ever with backoff. What it does with a connection is serve() of the class derived from it.
+// reconnects for ever with backoff. The derived class uses the connection in serve().
 #pragma once
 
 #include "connection.hpp"
@@ -32,15 +32,15 @@ public:
     worker(const worker&) = delete;
     worker& operator=(const worker&) = delete;
 
-    // Starts the thread; returns when serve() called ready() for the first time. Throws base::dependency_down
-    // when every address had its connect_timeout (and there was one more to spare), std::runtime_error at
-    // once when the broker refuses the topology; the thread has ended then.
+    // Starts the thread; returns when serve() first calls ready(). Throws base::dependency_down after one
+    // connect_timeout per address plus one more, and runtime_error at once when the broker refuses the
+    // topology. After a throw the thread has ended.
     async::task<void> start_thread();
 
-    // Asks the thread to end and waits for it. The last thing the thread does is over when this returns.
+    // Asks the thread to end and waits until it has finished completely.
     async::task<void> stop_thread();
 
-    // The same for destructors: blocks.
+    // The blocking form of stop_thread(), for destructors.
     void join() noexcept;
 
     struct status
@@ -54,15 +54,15 @@ public:
     const settings& configuration() const { return settings_; }
 
 protected:
-    // On the thread. serve() returns when stopping() and everything is done; an exception means the
-    // connection is lost and another one is made.
+    // Runs on the thread. serve() returns when stopping() is true and all work is done. An exception means
+    // that the connection is lost; the worker then reconnects.
     virtual void serve(connection& c) = 0;
-    // On the thread, when a connection failed or was lost, when its loss begins to last (again and again),
-    // and once at the end.
+    // Runs on the thread: when a connection failed or was lost, repeatedly during an outage, and once at the
+    // end.
     virtual void without_connection(bool at_the_end) = 0;
 
-    // The broker has confirmed or taken something: only now is a connection worth the next one's short
-    // backoff. One that is closed again and again right after its beginning must not be tried in a circle.
+    // Call when the broker has confirmed or accepted something. Only progress resets the backoff, so a
+    // connection that keeps closing right after it opens does not cause a tight reconnect loop.
     void progressed() { backoff_.reset(); }
     void ready(); // serve() has declared, consumes, may publish
     void set_blocked(bool blocked, const std::string& reason);

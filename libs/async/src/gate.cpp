@@ -35,7 +35,7 @@ struct gate::impl
     bool cancelled = false;
     std::list<std::shared_ptr<entry>> entries;
     std::vector<std::shared_ptr<asio::steady_timer>>
-        waiting; // close() calls, each until the last entry is gone
+        waiting; // pending close() calls; each waits for the last entry
 
     void ended(const std::shared_ptr<entry>& e, const std::exception_ptr& failure)
     {
@@ -56,7 +56,7 @@ struct gate::impl
         }
         catch (const std::exception& caught) {
             if (cancelled && is_cancellation(caught))
-                return; // it was asked to stop and did
+                return; // the expected end after a cancellation
             what = caught.what();
         }
         catch (...) {
@@ -72,7 +72,7 @@ gate::gate(executor ex) : impl_(std::make_shared<impl>(std::move(ex))) {}
 
 gate::~gate()
 {
-    // During unwinding the first exception is the story to tell.
+    // During stack unwinding, don't hide the original exception behind this assertion.
     if (impl_->entries.empty() || std::uncaught_exceptions() > 0)
         return;
     log::error("a gate was destroyed while work was running behind it",

@@ -87,7 +87,7 @@ task<void> loop::run()
 void loop::note_failure(const std::exception& e)
 {
     if (is_stopping_)
-        return; // what it needs may be stopping, too
+        return; // the step's dependencies may be stopping, too
     metrics::get_counter(
         "coursegate_loop_failures_total", "Steps of a loop that ended with an exception", {{"loop", name_}})
         .increment();
@@ -105,7 +105,7 @@ task<void> loop::pause()
     const auto until = steady::now() + pause_.next();
     for (auto now = steady::now(); !is_stopping_ && now < until; now = steady::now())
         co_await woken_->wait_for(std::chrono::ceil<std::chrono::microseconds>(until - now));
-    was_woken_ = true; // it may have been
+    was_woken_ = true; // a wake-up may have arrived during the pause
 }
 
 loop& loops::add(std::string name, loop::step s)
@@ -121,7 +121,7 @@ task<void> loops::start()
 
 task<void> loops::stop()
 {
-    for (auto& one : all_) // none begins anything while another one ends
+    for (auto& one : all_) // no loop starts a step while another loop is stopping
         one.is_stopping_ = true;
     for (auto& one : all_)
         co_await one.stop();

@@ -40,8 +40,7 @@ void signal::set()
 {
     if (impl_->is_set.exchange(true) || !impl_->is_waited_for)
         return;
-    // May arrive when that wait is over already; wait_for() takes it for what it is then, a look at the
-    // clock.
+    // The cancel may arrive after that wait has ended; a later wait_for() treats it as a spurious wake-up.
     asio::post(impl_->timer.get_executor(), [self = impl_] { self->timer.cancel(); });
 }
 
@@ -98,8 +97,8 @@ struct semaphore::impl : std::enable_shared_from_this<semaphore::impl>
         std::shared_ptr<impl> owner;
     };
 
-    // Takes its waiter out of the queue, or passes on a permit nobody took, when the waiting coroutine is
-    // destroyed.
+    // When the waiting coroutine is destroyed, removes its waiter from the queue or passes on the unused
+    // permit.
     struct place
     {
         place(impl& o, std::shared_ptr<waiter> w) : owner(o), mine(std::move(w))

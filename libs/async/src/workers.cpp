@@ -21,7 +21,7 @@ namespace {
 // Linux counts niceness by thread.
 void give_way()
 {
-    constexpr int nicer = 3; // half as much as others, not a tenth: somebody waits for it
+    constexpr int nicer = 3; // half the CPU share of other threads, not a tenth: a caller is waiting
     static thread_local const int done = ::setpriority(PRIO_PROCESS, 0, nicer);
     static_cast<void>(done);
 }
@@ -118,7 +118,7 @@ task<void> workers::submit(std::function<void()> work)
             catch (...) {
                 fault = std::current_exception();
             }
-            work = nullptr; // its captures are gone before the coroutine goes on
+            work = nullptr; // destroys the captures before the coroutine resumes
             asio::post(ex, [resume, fault]() mutable { std::move (*resume)(std::move(fault)); });
             self->leave();
         });

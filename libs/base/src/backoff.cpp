@@ -7,7 +7,7 @@ namespace coursegate::base {
 
 std::chrono::milliseconds backoff::next()
 {
-    // Not a secret, only spread: a small generator per thread is enough.
+    // Jitter needs no secure randomness: a small generator per thread is enough.
     thread_local std::minstd_rand random{std::random_device{}()};
     const int doublings = std::min(failures_, 30);
     failures_ = std::min(failures_ + 1, 1'000'000);

@@ -97,7 +97,7 @@ std::string additional_data(const box_owner& owner, std::string_view head)
 
 struct master_key
 {
-    std::string id; // 4 bytes, derived: the same key has the same id wherever it stands in the list
+    std::string id; // 4 bytes, derived from the key, so independent of the key's position in the list
     secret raw;
     secret box;
 };

@@ -16,7 +16,7 @@ bool hyphen_before(std::size_t byte)
 
 constexpr std::size_t random_part = 10;
 
-// Asked of the system for a hundred at a time: every HTTP request has an id.
+// Fetches random bytes from the system for a hundred ids at a time, because every HTTP request needs an id.
 void fill_random(std::uint8_t* to)
 {
     thread_local std::string pool;

@@ -1,9 +1,9 @@
-// Keeps exchanges, queues and bindings whole (coursegate-ctl keep-queues): the daemons' logins may declare nothing.
-// Synchronous, on a connection of its own; every call throws base::dependency_down when that is lost,
-// std::runtime_error when the broker refuses.
+// Restores missing exchanges, queues and bindings (coursegate-ctl keep-queues), because the daemons' logins
+// may not declare anything. Synchronous, on its own connection. Every call throws base::dependency_down when
+// the connection is lost, and runtime_error when the broker refuses.
 //
-// Crash anywhere: declaring again changes nothing, and an event is taken from the queue of the unheard only after
-// its copy was confirmed.
+// A crash is safe at any point: declarations are idempotent, and an event leaves the `unheard` queue
+// (unroutable events) only after the broker has confirmed its copy.
 #pragma once
 
 #include "coursegate/amqp/settings.hpp"
@@ -21,7 +21,7 @@ namespace coursegate::amqp {
 class caretaker
 {
 public:
-    // How often missing() and unbound() are to be asked. Publishers keep what they sent for longer than this.
+    // How often to call missing() and unbound(). Publishers keep sent events for longer than this interval.
     static constexpr std::chrono::seconds look_interval{15};
 
     caretaker(settings s, topology t);
@@ -30,26 +30,27 @@ public:
     enum class scope
     {
         everything,
-        way_of_events, // without retry and dead queues, which are six in seven: a copy for them waits and is sent again
+        way_of_events, // skips retry and dead queues (six in seven): copies for them wait and are resent
     };
-    // Exchanges and queues that are not there, by full name.
+    // The full names of the exchanges and queues that do not exist.
     std::vector<std::string> missing(scope of = scope::everything);
 
-    // Queues that have lost a binding, by full name; those that have lost both would miss events for ever, which are
-    // held back then. Nobody can ask the broker for bindings: what is sent through each shows it. A queue in which
-    // something waits and that nobody reads is probed once and then left out: the probes would pile up there.
+    // The full names of the queues that have lost a binding. A queue that has lost both bindings would miss
+    // events for good, so this function then holds events back. AMQP can't list bindings, so a probe is sent
+    // through each binding. A queue with waiting messages and no consumer is probed once and then skipped,
+    // because probes would pile up in it.
     std::vector<std::string> unbound();
 
-    // Binds the queues again that unbound() leaves out, since nobody would notice a binding that they lose.
+    // Rebinds the queues that unbound() skips, because no probe would detect a lost binding there.
     void rebind_unread();
 
-    // From now on events wait in the queue of the unheard: a queue that is not there would miss them for ever. Publishers are told to
-    // send those of the last seconds once more.
+    // Diverts new events to the `unheard` queue, because a missing queue would lose them for good. Also tells
+    // publishers to resend the events of the last seconds.
     void hold_back();
     void restore(); // declares and binds everything, and lets events pass again
-    void rebind();  // bindings only: those that are there stay as they are
+    void rebind();  // bindings only; existing bindings stay unchanged
 
-    // Events that found no binding although a queue is to get them are published again; returns how many.
+    // Republishes the unroutable events that some queue subscribes to. Returns their number.
     std::size_t bring_back_unheard();
 
 private:

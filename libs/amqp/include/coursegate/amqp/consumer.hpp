@@ -1,12 +1,13 @@
 // Consumes the queues that `subscriptions` names. One thread owns one connection and one channel; it never
 // runs a handler: it posts deliveries to the daemon's executor, and verdicts come back through a queue.
 //
-// For every message, once, for all handlers: parse the envelope; unknown type or a payload that does not
-// parse → dead letter; an exception → retry until the attempts run out (our own header x-attempts);
-// base::dependency_down → not an attempt: consuming pauses with backoff and the message is handed back. Dead
-// letters and retries are *published* as copies with reason, handler, attempts, first and last error,
-// x-origin-user; only after their confirm is the original acked. Crash in between: both exist, and the inbox
-// absorbs the second. An event that came under another's routing key is a dead letter, however often it is redriven.
+// Error handling for all handlers lives here. The consumer parses the envelope. An unknown type or a payload
+// that does not parse → dead letter. An exception → retry until the attempts run out (our own header
+// x-attempts). base::dependency_down → does not count as an attempt: consuming pauses with backoff, and the
+// message stays unacked until its handler can run again. Dead letters and retries are *published* as copies
+// with reason, handler, attempts, first and last error and x-origin-user; the original is acked only after
+// the copy's confirm. After a crash in between both messages exist, and the inbox drops the duplicate. An
+// event that arrived under another event's routing key is a dead letter, however often it is redriven.
 #pragma once
 
 #include "coursegate/amqp/publisher.hpp"
@@ -21,8 +22,9 @@
 
 namespace coursegate::amqp {
 
-// Called when a message has been handled, before it is acked; of a queue that leaves traces only when it was a dead letter. What it
-// throws counts as thrown by the handler, and both come again.
+// Called after a message has been handled and before it is acked. For a queue with `leaves_traces`, called
+// only for redriven dead letters. An exception from this callback counts as the handler's, and the retry runs
+// both the handler and the callback again.
 using note_handled = std::function<async::task<void>(std::string queue, std::string message_id)>;
 
 class consumer final : public async::component
@@ -36,14 +38,15 @@ public:
 
     std::string_view name() const override { return "rabbitmq-consumer"; }
 
-    // Waits for the first connection (throws dependency_down after 10 s), consumes, sends the first probe.
+    // Waits for the first connection, starts consuming and sends the first probe. Throws dependency_down
+    // after one connect_timeout per address plus one more (10 s for one address).
     async::task<void> start() override;
 
-    // Cancel (no new messages), wait for handlers in flight (at most 20 s), settle their verdicts, hand the
-    // rest back.
+    // Cancels consuming (no new messages), waits for running handlers (at most 20 s), settles their verdicts
+    // and requeues the remaining messages.
     async::task<void> stop() override;
 
-    // Not ok: not connected, blocked, an exchange or a queue is not there, paused for a dependency, or no probe
+    // Not ok: not connected, blocked, an exchange or a queue is missing, paused for a dependency, or no probe
     // and no message came through a queue for 3 × probe_interval. last_work is the last completed message or
     // probe.
     async::health check() const override;

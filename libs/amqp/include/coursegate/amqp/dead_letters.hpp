@@ -1,8 +1,9 @@
-// Dead letters, messages that no daemon could handle: a look at them, and the way back into their queue or out of it.
+// Lists, redrives and drops dead letters: messages that no daemon could handle.
 //
-// Synchronous, on connections of its own: for people who look, not for a path that messages take. Queues go by their
-// names without prefix ("boomstream-grant.passes"). One at a time goes through a queue's dead letters, the others wait. Everything
-// throws base::dependency_down when no broker answers, or when somebody else reads them for 20 seconds.
+// Synchronous, with its own connections: meant for operators, not for the message path. Queue names have no
+// prefix ("boomstream-grant.passes"). Only one caller at a time scans a queue's dead letters; the others
+// wait. Every method throws base::dependency_down when no broker answers, or when another reader holds the
+// dead letters for 20 seconds.
 #pragma once
 
 #include "coursegate/amqp/inspect.hpp"
@@ -21,23 +22,25 @@ class dead_letters
 public:
     explicit dead_letters(const settings& s);
 
-    // The queues of `t` that have some, each with their number. While somebody goes through a queue it looks empty: that is waited
-    // for, a second at most.
+    // The queues of `t` that have dead letters, each with their count. A queue looks empty during a scan, so
+    // this method waits up to a second for the scan to end.
     std::vector<std::pair<std::string, std::size_t>> list(const topology& t);
 
-    // Shows `look` the first `most` of them, in their order. They stay where they are, whatever happens to who looks.
+    // Calls `look` for the first `most` dead letters, in order. The messages stay in the queue even if the
+    // caller throws or crashes.
     void go_through(
         const std::string& queue, std::size_t most, const std::function<void(const dead_letter&)>& look);
 
-    // Puts those with these ids back into their queue, attempts counted from 0 again; returns how many. For a login that may
-    // write there: the queue's reader, and the administrator. A crash in the middle leaves some of them in both queues, and the
-    // reader's inbox absorbs those.
+    // Moves the dead letters with these ids back into their queue, resets their attempts to 0 and returns the
+    // count. Needs a login that may write to the queue: the queue's consumer or the administrator. A crash in
+    // the middle leaves some messages in both queues, and the consumer's inbox drops the duplicates.
     std::size_t redrive(const std::string& queue, const std::set<std::string>& ids);
 
-    // For everybody else: asks the daemon that reads the queue to do that; one that is down does it when it is back.
+    // For all other logins: asks the daemon that consumes the queue to redrive. A daemon that is down
+    // redrives when it is back.
     void ask_to_redrive(const std::string& queue, const std::set<std::string>& ids);
 
-    // Forgets them; returns how many.
+    // Deletes the dead letters with these ids and returns the count.
     std::size_t drop(const std::string& queue, const std::set<std::string>& ids);
 
 private:

@@ -1,4 +1,4 @@
-// Looking into queues by hand: synchronous, own connections. Dead letters: dead_letters.hpp.
+// Manual inspection of queues: synchronous, with its own connections. For dead letters see dead_letters.hpp.
 #pragma once
 
 #include "coursegate/amqp/publisher.hpp"
@@ -21,17 +21,17 @@ struct dead_letter
         headers; // ours (x-reason, x-handler, …) and the broker's x-death, as text
     std::string body;
 
-    std::string header(const std::string& name) const; // empty: there is none
+    std::string header(const std::string& name) const; // empty if the header is absent
 
-    // Why it is there: our own word, or the broker's when the broker itself put it there (delivery limit: no handler
-    // then).
+    // Why the message is a dead letter: our own reason, or the broker's if the broker dead-lettered the
+    // message (delivery limit; no handler is named then).
     std::string reason() const;
 };
 
 struct queue_state
 {
-    std::uint64_t ready = 0; // messages that nobody has in hand
-    int readers = 0;         // consumers, and those that are gone and whose messages are not back yet
+    std::uint64_t ready = 0; // messages not delivered to any consumer
+    int readers = 0;         // consumers, including disconnected ones whose messages are not yet requeued
 };
 
 class inspector
@@ -44,17 +44,18 @@ public:
     std::optional<std::uint64_t> depth(const std::string& queue);
     std::optional<queue_state> look_at(const std::string& queue);
 
-    // Reads up to `limit` messages and leaves them where they are (they are back a moment after this returns).
+    // Reads up to `limit` messages without removing them (the broker requeues them shortly after this
+    // returns).
     std::vector<dead_letter> peek(const std::string& queue, std::size_t limit);
 
-    // Takes up to `limit` messages from the queue of the unheard; those with one of these routing keys are
-    // published again, the others stay. Returns how many are gone from there.
+    // Scans up to `limit` messages of the `unheard` queue and republishes those with one of these routing
+    // keys; the others stay. Returns the number of messages removed from the queue.
     std::size_t publish_unheard(const std::set<std::string>& keys, std::size_t limit);
 
-    // Takes up to `limit` messages away (tests).
+    // Removes and returns up to `limit` messages (tests).
     std::vector<dead_letter> drain(const std::string& queue, std::size_t limit);
 
-    // Publishes one message to the events exchange (tests, probes by hand); true when confirmed and routed.
+    // Publishes one message to the events exchange (tests, manual probes); true when confirmed and routed.
     bool publish(const std::string& routing_key, const copy& c);
 
 private:

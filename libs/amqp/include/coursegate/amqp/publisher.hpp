@@ -14,8 +14,8 @@
 
 namespace coursegate::amqp {
 
-// A copy made by a consumer or by coursegate-ctl (retry, dead letter, redrive): sent by the exchange for copies of
-// that queue's service, with the queue's name as routing key, so that only that queue sees it.
+// A copy made by a consumer or by coursegate-ctl (retry, dead letter, redrive): sent through the copies
+// exchange of that queue's service, with the queue's name as routing key, so that only that queue sees it.
 struct copy
 {
     std::string queue; // full name with prefix
@@ -33,7 +33,7 @@ public:
 
     std::string_view name() const override { return "rabbitmq-publisher"; }
     async::task<void> start()
-        override; // waits for the first connection; throws dependency_down after 10 s without
+        override; // waits for the first connection; throws dependency_down if none comes in time
     async::task<void> stop() override;    // waits for confirms in flight, at most their deadline
     async::health check() const override; // not ok: not connected, or connection.blocked (says which alarm)
 

@@ -1,13 +1,12 @@
 // Exchanges and queues as a value. Declared by `coursegate-ctl migrate` (which then waits 3 s, because a
-// quorum queue needs seconds of peace after its first declaration) and kept whole by `coursegate-ctl
+// quorum queue needs a few idle seconds after its first declaration) and repaired by `coursegate-ctl
 // keep-queues` (caretaker.hpp). Daemons declare nothing; their logins may not.
 //
-// Names on the broker, with prefix p:  p.events (topic, all publish to it), p.listeners (headers, queues are bound to
-// it, each twice; gets all of p.events), p.unheard (alternate exchange of both: topic, events only, and its one
-// quorum queue, max-length 10,000, drop-head), p.<service>.copies (direct: the way of a service into its own
-// queues), p.<queue>,
-// p.<queue>.retry.<delay> (message TTL, dead-letters back to p.<queue>), p.<queue>.dead. All queues are quorum
-// queues; at-least-once dead-lettering, reject-publish.
+// Names on the broker, with prefix p:  p.events (topic, all publish to it), p.listeners (headers, queues are
+// bound to it, each twice; gets all of p.events), p.unheard (alternate exchange of both: topic, events only,
+// and its one quorum queue, max-length 10,000, drop-head), p.<service>.copies (direct: a service publishes to
+// its own queues through it), p.<queue>, p.<queue>.retry.<delay> (message TTL, dead-letters back to
+// p.<queue>), p.<queue>.dead. All queues are quorum queues; at-least-once dead-lettering, reject-publish.
 #pragma once
 
 #include "coursegate/amqp/settings.hpp"
@@ -23,8 +22,8 @@ struct queue
     std::vector<std::string> bindings; // routing keys: "lesson_passed.v1"
     int prefetch = 100;                // messages in flight, and how many handlers run at once
     int max_attempts = 8;              // then the message is a dead letter, in <queue>.dead
-    bool dead_letter_route = true;     // start-up refuses a queue without one
-    bool leaves_traces = false; // other tables tell what became of a message: nobody has to note each one
+    bool dead_letter_route = true;     // start-up refuses a queue without this route
+    bool leaves_traces = false;        // other tables record each message's outcome, so no note is needed
 };
 
 struct topology
@@ -32,7 +31,7 @@ struct topology
     std::vector<queue> queues;
 };
 
-// Where messages of a queue wait until they are tried again: a queue for each delay, the shortest first. Full names, with prefix.
+// The retry queues of a queue, one for each delay, the shortest first. Full names, with prefix.
 std::vector<std::string> retry_queues(const std::string& full_queue);
 
 // Declares everything on a connection of its own and returns. Throws base::dependency_down when no broker can

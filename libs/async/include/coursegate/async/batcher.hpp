@@ -1,5 +1,5 @@
-// Gathers what several coroutines want of the database at the same moment, for one transaction or one
-// statement: whoever comes while it runs is in the next one. No timer: alone, one waits for nobody.
+// Batches the database work of concurrent coroutines into one transaction or one statement. Items that arrive
+// while a batch runs go into the next batch. There is no timer, so a single item never waits.
 #pragma once
 
 #include "coursegate/async/signal.hpp"
@@ -15,15 +15,15 @@
 
 namespace coursegate::async {
 
-// Lives on one executor, longer than every add() that runs.
+// Lives on one executor and must outlive every running add().
 template <class Item>
 class batcher
 {
 public:
     using worker = std::function<task<void>(std::vector<Item>)>;
 
-    // `work` does it for all items or throws; at most `most` of them at once. It runs up to `side_by_side`
-    // times at the same moment: with one, those who ask and the database wait for each other in turn.
+    // `work` processes all items of a batch or throws; a batch has at most `most` items. Up to `side_by_side`
+    // batches run concurrently; with 1, the callers and the database take turns waiting for each other.
     batcher(executor ex, std::size_t most, worker work, std::size_t side_by_side = 1)
         : executor_(std::move(ex)), most_(most), work_(std::move(work)), free_(side_by_side)
     {}
@@ -54,13 +54,13 @@ private:
         seat(const executor& ex, Item i) : item(std::move(i)), called(ex) {}
         Item item;
         signal called;
-        bool leads = false; // is in the batch that it begins, and in no other
+        bool leads = false; // this caller starts a batch, and its item is in that batch only
         bool finished = false;
         std::exception_ptr error;
     };
     using seats = std::deque<std::shared_ptr<seat>>;
 
-    // Whoever goes takes the unfinished item along and hands the lead on, whatever the reason.
+    // However add() exits, removes the caller's unfinished item and passes the lead to the next waiter.
     struct leaver
     {
         batcher& owner;
@@ -117,7 +117,7 @@ private:
     std::size_t most_;
     worker work_;
     seats waiting_;
-    std::size_t free_; // that may still lead
+    std::size_t free_; // how many more batches may start now
 };
 
 } // namespace coursegate::async

@@ -1,4 +1,4 @@
-// The start/stop contract of everything a daemon is made of, and what it says about its health.
+// The start, stop and health contract of every part of a daemon.
 #pragma once
 
 #include "coursegate/async/task.hpp"
@@ -13,7 +13,7 @@ namespace coursegate::async {
 struct health
 {
     bool ok = true;
-    std::string detail;                          // one sentence when not ok; may inform when ok
+    std::string detail;                          // one sentence when not ok; optional information when ok
     std::optional<base::time_point> last_work{}; // when it last completed a unit of work
 };
 

@@ -1,5 +1,5 @@
-// A gate counts the coroutines that run in the background of one owner, so that stop() can wait for them:
-// nothing in this project is started that nobody waits for.
+// A gate counts the background coroutines of one owner, so that stop() can wait for them. This project starts
+// no detached coroutines.
 #pragma once
 
 #include "coursegate/async/task.hpp"
@@ -19,8 +19,8 @@ public:
     gate(const gate&) = delete;
     gate& operator=(const gate&) = delete;
 
-    // Starts `body()` on the executor. An exception that leaves it is logged under `name` (log::error) and
-    // counted, never lost. After close() began nothing starts and false is returned.
+    // Starts `body()` on the executor. An exception that escapes `body` is logged under `name` (log::error)
+    // and counted, never lost. After close() began nothing starts and false is returned.
     bool spawn(std::string name, std::function<task<void>()> body);
 
     bool is_closing() const;

@@ -1,5 +1,5 @@
-// Work that is done again and again: at once when something wakes it, and at the latest when its rest is over,
-// since a wake-up may be lost with the connection that carried it.
+// Repeats a step: at once when woken, and at the latest when the rest interval ends, because a wake-up may be
+// lost with the connection that carried it.
 //
 //   async::loop tidying{ex, "tidying", [&]() -> async::task<std::chrono::microseconds> {
 //       const bool more = co_await tidy();
@@ -23,31 +23,31 @@ namespace coursegate::async {
 
 // Lives on one executor; only wake() and waker() are for any thread.
 //
-// What a step throws is logged once until a step succeeds again (a fault that is no dependency_down: once for
-// each text), and counted in coursegate_loop_failures_total{loop}. Then the loop pauses, longer each time up to
-// two seconds and however often it is woken, so that a bug does not become a storm.
+// An exception from a step is logged once until a step succeeds again (other than dependency_down: once for
+// each distinct message), and counted in coursegate_loop_failures_total{loop}. The loop then backs off for up
+// to two seconds and ignores wake-ups meanwhile, so that a bug does not cause a retry storm.
 class loop final : public component
 {
 public:
-    // Returns how long to rest before the next one, unless woken; zero: there is more to do.
+    // Returns how long to rest before the next step, unless woken. Zero means that more work is waiting.
     using step = std::function<task<std::chrono::microseconds>()>;
 
     loop(executor ex, std::string name, step s);
 
-    // For so long a good step may be overdue before check() is not ok: a minute.
+    // How long a successful step may be overdue before check() is not ok. The default is a minute.
     void set_patience(std::chrono::milliseconds p) { patience_ = p; }
 
-    // A wake-up during a step begins another one after it.
+    // A wake-up during a step starts another step afterwards.
     void wake() const { woken_->set(); }
     std::function<void()> waker() const; // may outlive the loop
 
-    // For steps: false where only the end of the rest began this one, and a cheap look will do.
+    // For steps: false if only the end of the rest started this step, so a cheap check is enough.
     bool was_woken() const { return was_woken_; }
     bool is_stopping() const { return is_stopping_; }
 
     std::string_view name() const override { return name_; }
     task<void> start() override; // the first step begins at once
-    task<void> stop() override;  // ends a rest or a pause, and lets a step end
+    task<void> stop() override;  // interrupts a rest or a pause, and waits for a running step
     health check() const override;
 
 private:
@@ -65,12 +65,12 @@ private:
     base::backoff pause_;
     bool was_woken_ = true;
     bool is_stopping_ = false;
-    std::chrono::steady_clock::time_point due_{}; // a good step
-    std::string failure_;                         // of the last step; empty: it was good
+    std::chrono::steady_clock::time_point due_{}; // when the next successful step is due
+    std::string failure_;                         // the last step's error; empty after success
     std::optional<base::time_point> last_work_;
 };
 
-// The loops of one component: they start and stop together, and are well when all are.
+// The loops of one component. They start and stop together, and are healthy when every loop is healthy.
 class loops
 {
 public:

@@ -1,4 +1,4 @@
-// A wake-up: "something may have changed, look". Setting it twice before anybody waits is one wake-up.
+// A wake-up that means "something may have changed, check". Several set() calls before a wait count as one.
 #pragma once
 
 #include "coursegate/async/task.hpp"
@@ -27,14 +27,14 @@ private:
     std::shared_ptr<impl> impl_;
 };
 
-// At most `permits` coroutines at a time hold one. Same executor only. First come, first served.
+// At most `permits` coroutines hold a permit at a time. Same executor only. First come, first served.
 class semaphore
 {
 public:
     semaphore(executor ex, std::size_t permits);
     ~semaphore();
 
-    class permit // gives itself back
+    class permit // released on destruction
     {
     public:
         permit() = default;

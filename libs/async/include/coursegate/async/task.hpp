@@ -28,8 +28,8 @@ task<void> sleep_for(std::chrono::microseconds d);
 // The executor the calling coroutine runs on.
 task<executor> this_executor();
 
-// True for the exception by which a cancelled wait ends. A loop that catches exceptions and goes on must let
-// this one out: after a cancellation every further co_await throws it at once.
+// True for the exception that ends a cancelled wait. A loop that catches exceptions and continues must
+// rethrow this exception: after a cancellation every further co_await throws it at once.
 bool is_cancellation(const std::exception& e);
 
 } // namespace coursegate::async

@@ -1,5 +1,5 @@
-// A few threads for what blocks or computes long and has no asynchronous form, such as a look into a broker's
-// queue. The database has threads of its own (libs/db).
+// A small thread pool for blocking or CPU-heavy work that has no asynchronous form, such as inspecting a
+// broker's queue. The database has its own threads (libs/db).
 //
 //   const auto look = [broker] { return amqp::inspector(broker).depth("…"); };
 //   const auto depth = co_await threads.run(look);
@@ -18,8 +18,7 @@
 
 namespace coursegate::async {
 
-// There is no room in the queue: the caller says "later" instead of making everybody wait. Nothing was
-// started.
+// The queue is full, and the work was not started. The caller should answer "try later" instead of waiting.
 class busy : public std::runtime_error
 {
 public:
@@ -28,15 +27,15 @@ public:
 
 struct workers_settings
 {
-    std::string name; // of the metric and the health check
+    std::string name; // names the metric and the health check
     int threads = 2;
-    std::size_t queue = 32; // waiting for a thread, beyond those that run
-    bool gives_way = false; // to all other threads, where processors are few: for what computes long
+    std::size_t queue = 32; // jobs that may wait for a thread, besides the running jobs
+    bool gives_way = false; // lowers the threads' priority: for CPU-heavy work on few processors
 };
 
-// run() from any coroutine; the function runs on one of the threads, awaiting resumes on the coroutine's own
-// executor. What has begun is not cancelled with its coroutine: it ends, and its result is dropped. stop()
-// lets the queue run empty; run() then throws busy.
+// Any coroutine may call run(). The function runs on a pool thread, and the coroutine resumes on its own
+// executor. Cancelling the coroutine does not cancel started work: the work finishes and its result is
+// dropped. stop() drains the queue; run() then throws busy.
 class workers final : public component
 {
 public:

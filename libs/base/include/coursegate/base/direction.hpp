@@ -1,5 +1,6 @@
-// Characters that nobody sees and that turn the direction of the text behind them: with one in a name, a page or a message
-// could say another thing than what stands in it. Whoever shows texts of people, of Stepik or of Telegram leaves them out.
+// Invisible characters that change the direction of the following text (bidi controls). With such a character
+// in a name, a page or a message could display something other than it contains. Code that shows text from
+// users, Stepik or Telegram must remove them.
 #pragma once
 
 #include <cstddef>
@@ -7,7 +8,8 @@
 
 namespace coursegate::base {
 
-// The bytes of such a mark at `at`; 0: none begins there. U+061C, U+200E and F, U+202A to E, U+2066 to 9.
+// The length in bytes of the direction mark at `at`; 0 if no mark begins there. U+061C, U+200E and F, U+202A
+// to E, U+2066 to 9.
 constexpr std::size_t direction_mark_at(std::string_view text, std::size_t at)
 {
     const auto rest = text.substr(at, 3);

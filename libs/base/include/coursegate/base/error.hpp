@@ -15,8 +15,8 @@ struct error
     std::string detail;
 };
 
-// Our own database or broker can't be used right now. Not the message's, request's or row's fault: whoever
-// catches it waits and tries again without counting an attempt.
+// Our own database or broker is unavailable. The message, request or row is not at fault, so the catcher
+// waits and retries without counting an attempt.
 class dependency_down : public std::runtime_error
 {
 public:

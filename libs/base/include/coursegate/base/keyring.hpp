@@ -1,7 +1,8 @@
 // The master secret and everything derived from it: sealed boxes at rest, HMACs for look-ups.
 //
-// SECRET_KEY is a comma-separated list of base64 keys of at least 32 bytes; the first seals, all open. How a key is
-// replaced: docs/security.md. Each purpose gets its own key by HKDF-SHA256, so that a box and an HMAC never share one.
+// SECRET_KEY is a comma-separated list of base64 keys of at least 32 bytes. The first key seals; every key
+// opens. Key rotation: docs/security.md. Each purpose gets its own key by HKDF-SHA256, so that a box and an
+// HMAC never share a key.
 #pragma once
 
 #include "coursegate/base/result.hpp"
@@ -13,7 +14,8 @@
 
 namespace coursegate::base {
 
-// What a sealed value belongs to. It is authenticated, not stored: a box copied to another row does not open.
+// The place that a sealed value belongs to. The owner is authenticated, not stored: a box copied to another
+// row does not open.
 struct box_owner
 {
     std::string_view table;  // "accounts.users"
@@ -37,16 +39,17 @@ public:
     // errc::malformed (not a box), errc::unknown_key, errc::not_authentic.
     result<secret> open(const box_owner& owner, std::string_view box) const;
 
-    // HMAC-SHA256 (32 raw bytes) under the look-up key, for values that are sealed or kept in no other way.
-    // `purpose` separates uses ("boom_code").
+    // HMAC-SHA256 (32 raw bytes) under the look-up key, for values that are stored sealed or only as this
+    // HMAC. `purpose` separates uses ("boom_code").
     std::string hmac(std::string_view purpose, std::string_view value) const;
 
-    // What is known by its HMAC alone can't be made anew: its key outlives those of the list. Each slice has one
-    // (coursegate/slices/boxes.hpp), set before the keyring is in use; without, it is the last of the list.
+    // Sets the look-up key. A value stored only as its HMAC can't be rehashed, so this key outlives the keys
+    // of the list. Each slice has a look-up key (coursegate/slices/boxes.hpp) and sets it before the keyring
+    // is used. The default is the last key of the list.
     void look_up_by(secret key);
     const secret& lookup_key() const;
 
-    // What all boxes of the first key begin with, and no other key's.
+    // The prefix of every box sealed with the first key, and of no other box.
     std::string mark() const;
     bool has_older_keys() const;
 

@@ -1,5 +1,5 @@
-// A string that can't be printed by accident: no stream operator, no fmt formatter, no conversion.
-// Whoever needs the characters says expose(), which a reviewer can search for.
+// A string that can't be printed by accident: no stream operator, no fmt formatter, no conversion. Code that
+// needs the characters calls expose(), which a reviewer can search for.
 #pragma once
 
 #include <string>

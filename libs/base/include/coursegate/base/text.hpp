@@ -1,4 +1,4 @@
-// Small things that are done to texts everywhere. ASCII: what else there is stays as it is.
+// Small, common text functions. They handle ASCII only and leave other bytes unchanged.
 #pragma once
 
 #include <algorithm>
@@ -7,7 +7,7 @@
 
 namespace coursegate::base {
 
-// Without blanks around it.
+// Removes leading and trailing blanks.
 inline std::string_view trimmed(std::string_view text, std::string_view blanks = " \t\r\n")
 {
     const auto first = text.find_first_not_of(blanks);

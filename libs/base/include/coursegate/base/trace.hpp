@@ -6,7 +6,7 @@
 
 namespace coursegate::base {
 
-std::string new_traceparent(); // 00-<32 hex digits>-<16 hex digits>-01, a trace of its own
+std::string new_traceparent(); // 00-<32 hex digits>-<16 hex digits>-01; starts a new trace
 
 // The 32 hex digits of a well-formed version 00 traceparent; empty for anything else.
 std::string trace_id_of(std::string_view traceparent);
