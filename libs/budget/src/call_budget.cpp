@@ -1,4 +1,4 @@
-// The calls that this instance has, and what it asks of the database.
+// This instance's share of the budget, and the statements that book it in the database.
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/log/log.hpp"
 #include "impl.hpp"
@@ -10,12 +10,12 @@ namespace coursegate::budget {
 
 namespace {
 
-// Does not wait for the disk: should the server forget a booking in a crash, a few calls go out too soon.
+// Commits asynchronously: if the server loses a booking in a crash, a few calls go out too soon.
 constexpr db::statement take_calls{"budget.take_calls", R"(
     select taken, wait_us, quiet_us, set_config('synchronous_commit', 'off', true)
     from take_from_budget($1, $2, $3, $4, $5, $6, $7, $8::bigint * interval '1 millisecond'))"};
 
-// Neither does this: what it says runs out by itself.
+// Also commits asynchronously: the lease that it writes expires anyway.
 constexpr db::statement hold_places{"budget.hold_places", R"(
     update call_holders set in_flight = $3, held_until = clock_timestamp() + $4::bigint * interval '1 millisecond'
     where provider = $1 and holder = $2 and (select set_config('synchronous_commit', 'off', true)) = 'off')"};
@@ -35,7 +35,7 @@ constexpr db::statement note{"budget.note_provider", R"(
     where provider = $1 and (circuit, per_second) is distinct from ($2, $3::double precision))"};
 
 constexpr std::chrono::milliseconds slice{50};          // how much of the rate is taken at once
-constexpr std::chrono::milliseconds slice_is_good{500}; // then what is left of it is dropped
+constexpr std::chrono::milliseconds slice_is_good{500}; // then the unused rest of a slice is dropped
 constexpr std::chrono::milliseconds circuit_pause{250};
 
 } // namespace
@@ -93,7 +93,7 @@ async::task<permits> call_budget::impl::take(queue& q, int most, int callers)
     if (free_places(q) > 0 && is_shared() && granted() == 0 && steady::now() >= quiet_until)
         out = co_await ask(q.wanted, callers);
 
-    // Others may have come meanwhile, or the provider has asked for quiet.
+    // During the await, other callers may have taken slots, or the provider may have asked for a pause.
     const auto now = steady::now();
     const int free = std::min(most, free_places(q));
     if (now < quiet_until) {
@@ -104,7 +104,7 @@ async::task<permits> call_budget::impl::take(queue& q, int most, int callers)
         out.retry_in = {};
     else if (!is_shared())
         out.calls = free;
-    else if (granted() > 0 && now < good_from) // booked, and not to be used before
+    else if (granted() > 0 && now < good_from) // booked, but not usable yet
         out.retry_in = std::chrono::ceil<microseconds>(good_from - now);
     else {
         out.calls = std::min(free, granted());
@@ -119,9 +119,9 @@ async::task<permits> call_budget::impl::ask(const lane& l, int callers)
 {
     permits out;
     const auto turn = co_await asking.acquire();
-    if (granted() > 0) // whoever asked before us got more than they needed
+    if (granted() > 0) // an earlier caller booked more than it needed
         co_return out;
-    // Places are taken for those who are here; a rate alone costs nobody anything.
+    // Book slots only for the callers present. With only a rate limit, a surplus booking blocks no caller.
     const int share =
         options.per_second > 0
             ? std::max(1, static_cast<int>(
@@ -141,7 +141,7 @@ async::task<permits> call_budget::impl::ask(const lane& l, int callers)
         }
     };
     co_await pool.autocommit(
-        body); // in doubt: booked twice at worst, and the next statement says what is held
+        body); // if in doubt: booked twice at worst; the next statement corrects the count
     told = mine + out.calls;
     if (out.calls > 0) {
         ready = std::exchange(out.calls, 0);
@@ -172,7 +172,8 @@ void call_budget::impl::unused(queue& q, int calls)
     make_room();
 }
 
-// Whoever waits here asks first, and thereby tells the others what is held; otherwise the keeper does.
+// Local waiters go first, and their next statement reports the held slots to the other instances. Without
+// waiters, the keeper coroutine reports them.
 void call_budget::impl::make_room()
 {
     for (auto& q : queues)
@@ -184,7 +185,7 @@ void call_budget::impl::make_room()
         changed.set();
 }
 
-// --- Places in the database --------------------------------------------------------------------------------
+// --- Slots in the database ---------------------------------------------------------------------------------
 
 void call_budget::impl::keep_places()
 {
@@ -210,7 +211,7 @@ async::task<void> call_budget::impl::tell_places()
     const int mine = held();
     if (mine == told && steady::now() < told_at + options.lease / 3)
         co_return;
-    told_at = steady::now(); // a database that is away is asked again after a third of the lease
+    told_at = steady::now(); // if the database is down, retry after a third of the lease
     const auto body = [&](db::transaction& tx) {
         tx.exec(hold_places, options.provider, options.holder, mine, options.lease.count());
     };
@@ -218,7 +219,7 @@ async::task<void> call_budget::impl::tell_places()
         co_await pool.autocommit(body);
         told = mine;
     }
-    catch (const std::exception& e) { // whatever it is, the next renewal is due
+    catch (const std::exception& e) { // after any error, the next renewal retries
         log::debug("places of calls in flight are told later",
             {{"provider", options.provider}, {"error", e.what()}});
     }
@@ -236,13 +237,13 @@ async::task<permits> call_budget::take(lane_number lane, int most)
 {
     const auto self = impl_;
     auto& q = self->queues.at(lane);
-    // Callers that wait in enter() keep their places. They wake a turn of the event loop after a place came free,
-    // and a caller of take() that comes again at once would take it each time.
+    // Reserve slots for the callers that wait in enter(). They wake one turn of the event loop after a slot
+    // becomes free, so a caller of take() that returns at once would win the slot every time.
     const int wanted = q.inside > 0 ? std::min(most, self->free_places(q) - q.inside) : most;
     permits out;
     if (wanted > 0)
         out = co_await self->take(q, wanted, wanted);
-    if (out.calls == 0 && out.retry_in.count() == 0) // no place: on_free tells of the next one
+    if (out.calls == 0 && out.retry_in.count() == 0) // no free slot: on_free reports the next
         self->turned_away = true;
     co_return out;
 }
@@ -287,7 +288,7 @@ async::task<void> call_budget::pause(std::chrono::milliseconds d)
             {{"provider", self->options.provider}, {"error", e.what()}});
     }
     if (--self->pauses == 0 && all_know)
-        self->quiet_until = {}; // from now on the database says so
+        self->quiet_until = {}; // from now on the database holds the pause
 }
 
 async::task<bool> call_budget::is_spare() const

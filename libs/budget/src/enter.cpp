@@ -1,4 +1,4 @@
-// Callers that come one by one.
+// enter(): the interface for callers that need one call at a time.
 #include "coursegate/base/error.hpp"
 #include "impl.hpp"
 
@@ -8,7 +8,7 @@ namespace coursegate::budget {
 
 namespace {
 
-// A waiter looks again after this long whatever it was told: another instance may have been killed.
+// A waiter checks again after this long, whatever retry_in said: another instance may have been killed.
 constexpr microseconds longest_wait = std::chrono::seconds(5);
 constexpr microseconds shortest_wait{500};
 
@@ -43,7 +43,7 @@ std::error_code make_error_code(errc e) noexcept
     return {static_cast<int>(e), budget_category()};
 }
 
-// Those of other lanes stood back while the last urgent one was here.
+// Other lanes yield while an urgent caller waits, so wake them when the last urgent caller leaves.
 void call_budget::impl::leave(queue& q)
 {
     if (--q.inside == 0 && q.wanted.is_urgent)

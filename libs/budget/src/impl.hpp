@@ -1,4 +1,4 @@
-// What an instance knows of the budget between two statements.
+// An instance's local state of the budget between two statements.
 #pragma once
 
 #include "coursegate/async/gate.hpp"
@@ -15,7 +15,8 @@ using std::chrono::microseconds;
 
 struct call_budget::impl : std::enable_shared_from_this<impl>
 {
-    // One coroutine of a lane asks, the others queue up behind it: a backlog of callers is no backlog of statements.
+    // One coroutine per lane asks the database and the others queue behind it, so a backlog of callers causes
+    // no backlog of statements.
     struct queue
     {
         queue(const async::executor& ex, const std::string& provider, const lane& l);
@@ -34,10 +35,10 @@ struct call_budget::impl : std::enable_shared_from_this<impl>
     bool counts_places() const { return options.at_once_in_all > 0; }
     int in_flight() const;
     int granted() const { return steady::now() < good_until ? ready : 0; }
-    int held() const { return in_flight() + granted(); } // places
+    int held() const { return in_flight() + granted(); } // slots
     int free_places(const queue& q) const;
 
-    // `callers`: how many would like a call at this moment.
+    // `callers`: how many callers want a call at this moment.
     async::task<permits> take(queue& q, int most, int callers);
     async::task<permits> ask(const lane& l, int calls);
     void finished(queue& q);
@@ -56,15 +57,15 @@ struct call_budget::impl : std::enable_shared_from_this<impl>
     bool turned_away = false;
     steady::time_point refuses_from = steady::time_point::max();
 
-    int ready = 0;                                // calls granted and not begun …
-    steady::time_point good_from{}, good_until{}; // … between these
-    steady::time_point quiet_until{};             // while the others are being told
-    int pauses = 0;                               // that are being told
+    int ready = 0;                                // calls granted and not yet started
+    steady::time_point good_from{}, good_until{}; // when the `ready` calls may start
+    steady::time_point quiet_until{};             // the local pause, until the database has stored it
+    int pauses = 0;                               // pauses that are being written to the database
 
-    async::semaphore asking; // one statement at a time: each says how many places are held
+    async::semaphore asking; // one statement at a time: each reports how many slots are held
     async::signal changed;
     async::gate background;
-    int told = 0; // places that the database says are held
+    int told = 0; // held slots, as last stored in the database
     steady::time_point told_at{};
     bool is_keeping = false;
     bool is_closing = false;

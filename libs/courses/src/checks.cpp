@@ -11,8 +11,8 @@ namespace {
 constexpr db::statement select_sync_request{"checks.sync_request",
     "select finished_at, outcome, detail from learning.v_sync_requests where request_id = $1"};
 
-// Waiting: asked for through us in the last ten minutes and not answered; what is older was lost or never
-// read, and would make every estimate absurd.
+// Counts our unanswered requests of the last ten minutes. Older requests were lost or never read, and would
+// distort every estimate.
 constexpr db::statement count_waiting{"checks.waiting_syncs", R"(
     select count(*) as waiting from accounts.v_requests r
     left join learning.v_sync_requests s on s.request_id = r.request_id

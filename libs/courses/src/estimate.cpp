@@ -6,7 +6,7 @@
 namespace coursegate::courses {
 namespace {
 
-// The value that `share` of them do not exceed.
+// The value that `share` of the values do not exceed.
 double quantile(std::vector<double> values, double share, double otherwise)
 {
     if (values.empty())
@@ -28,7 +28,7 @@ sync_estimate estimate_sync(const recent_syncs& recent)
             "Stepik can't be read at the moment, so nobody can say when this will be done: " + recent.problem;
         return out;
     }
-    // The nine-in-ten time rather than the typical one: who waits longer than promised asks again.
+    // Use the 90th percentile, not the median: a student who waits longer than promised asks again.
     const auto own = quantile(recent.took_seconds, 0.9, ordinary_seconds);
     const auto gap = quantile(recent.gaps_seconds, 0.5, ordinary_gap_seconds);
     out.seconds = std::max(1, static_cast<int>(std::ceil(own + gap * recent.waiting)));

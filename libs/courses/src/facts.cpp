@@ -11,8 +11,8 @@
 namespace coursegate::courses {
 namespace {
 
-// What is known of the lessons comes in arrays: one element, or one row of numbers, for each. Times are in
-// microseconds; 0 is none.
+// The lessons' facts come in arrays, with one element or one row of numbers for each lesson. Times are in
+// microseconds; 0 means none.
 #define PROGRESS_OF_STUDENT                                                                                  \
     "select array_agg(array[lesson_id, passed::int, steps_passed, steps_total, backfill::int,"               \
     "    coalesce((date_part('epoch', passed_after) * 1000000)::bigint, 0)]) as progress,"                   \
@@ -21,7 +21,7 @@ namespace {
     " from learning.v_lesson_state where course_id = c.course_id and stepik_user_id = u.stepik_user_id"      \
     "   and coalesce(c.course_id = any (note.courses), true)"
 
-// 0: it stays; 1: it is lent; 2: and that has ended.
+// 0: a permanent grant; 1: lent (it ends with an entitlement); 2: lent and lapsed.
 #define LENT "(entitled_by is not null)::int + has_lapsed::int"
 
 #define GRANTS_OF_STUDENT                                                                                    \
@@ -43,8 +43,8 @@ namespace {
     "select array_agg(array[lesson_id, part, position, to_the_end::int]) as watching from accounts.v_watching" \
     " where user_id = u.user_id and course_id = c.course_id"
 
-// A row for each course, or one without a course. Kept lean: every column, table and function of it is paid
-// for with each page. What is everybody's is read once, not for each student.
+// A row for each course, or one row without a course. Keep it lean: every page view pays for each column,
+// table and function here. Data common to all students is read once, not for each student.
 #define COURSES_OF_STUDENTS                                                                                  \
     "with heads as materialized (select c.course_id, c.title, c.state, c.default_subscription, c.contact,"   \
     "   ends.access_until, reserved_since, reserved_path, reserved_not, " SYLLABUS_VERSION                   \
@@ -77,8 +77,8 @@ namespace {
 
 constexpr db::statement select_student{
     "student.courses", COURSES_OF_STUDENTS " where u.user_id = $1 order by s.course_id"};
-// The planner does not look into a list that a SELECT makes. Else a short one would seem cheaper than the
-// plan it keeps for lists, and it would plan anew each time, which takes ten times as long as the rest.
+// The subselect hides the list's length from the planner. Otherwise a short list would seem cheaper than the
+// cached generic plan, and PostgreSQL would replan each time, which takes ten times as long as the rest.
 constexpr db::statement select_students{"student.courses_of_many", COURSES_OF_STUDENTS
     " where u.user_id = any (array(select unnest($1::uuid[]))) order by u.user_id, s.course_id"};
 
@@ -135,7 +135,7 @@ student_course read_course(const pqxx::row& r)
     return out;
 }
 
-// The lessons of a row, filled in where the syllabus has them.
+// Copies the lesson facts of a row to their positions in the syllabus.
 class lessons_of_row
 {
 public:
@@ -175,7 +175,7 @@ private:
             p.steps_total = static_cast<int>(n[3]);
             p.backfill = n[4] != 0;
             p.passed_after = time_of(n[5]);
-            // Where nothing is done everything is missing.
+            // If no step is passed, the first task is the first missing step.
             const auto& first = into_.syllabus->lessons[place->second].first_task;
             if (!p.passed && p.steps_passed == 0 && first)
                 p.missing.push_back(*first);
@@ -262,7 +262,7 @@ bool waits_for_provider(const student_lesson& l)
         l.grants.begin(), l.grants.end(), [](const trail_grant& g) { return g.state == "wanted"; });
 }
 
-// False when `at_once` and it takes more than this row.
+// Returns false when `at_once` is set and this row is not enough.
 bool add_row(
     db::transaction& tx, const pqxx::row& r, const base::uuid& user_id, bool at_once, student_facts& out)
 {
@@ -279,9 +279,9 @@ bool add_row(
         c.syllabus = read_syllabus(tx, c.course, version);
     lessons_of_row(r, c);
 
-    // What few students have is not in that statement.
+    // Facts that few students have need extra statements.
     const auto last_check = db::get_optional<base::uuid>(r, "last_check");
-    const bool has_words = db::get<bool>(r, "has_words"); // somebody closed a lesson, or wrote to the student
+    const bool has_words = db::get<bool>(r, "has_words"); // a lesson was closed by hand, or has a note
     const bool waits = std::any_of(c.lessons.begin(), c.lessons.end(), waits_for_provider);
     const bool lacks_devices = db::get<bool>(r, "lacks_devices");
     const bool teaches = c.enrolment && c.enrolment->is_teacher;
@@ -297,7 +297,7 @@ bool add_row(
     }
     if (last_check)
         c.last_check = {*last_check, sync_request(tx, *last_check).value_or(sync_state())};
-    // At once, what a person opened is known by its grants.
+    // With `at_once`, a lesson opened by hand is known only by its grants.
     if (!at_once)
         read_manual_decisions(tx, user_id, c);
     if (waits)

@@ -10,9 +10,9 @@ namespace {
 
 using texts::say;
 
-// For how long a lesson that was opened says how fast that went.
+// How long after opening a lesson still shows how fast it opened.
 constexpr std::chrono::hours fresh_for{24};
-// A longer time says when Stepik was asked, not how fast we were.
+// A longer time reflects when Stepik was polled, not how fast we were.
 constexpr std::int64_t most_seconds = 10;
 
 std::optional<base::time_point> opened_at(const trail& t)
@@ -53,15 +53,15 @@ public:
     }
 
 private:
-    // What there is to do in a course, one of each kind.
+    // The candidates for a course's card, one of each kind.
     struct first_things
     {
         std::optional<told_card> video{};  // new or begun, and the furthest in the course
         std::optional<told_card> unseen{}; // the first that was never watched to the end
-        std::optional<told_card> coming{}; // the first
-        bool is_at_the_door = false;       // it comes within seconds
-        std::optional<told_card> next{};   // the first that the student can do something about
-        std::optional<told_card> to_buy{}; // the first
+        std::optional<told_card> coming{}; // the first lesson that is on its way
+        bool is_at_the_door = false;       // `coming` opens within seconds
+        std::optional<told_card> next{};   // the first lesson that the student can act on
+        std::optional<told_card> to_buy{}; // the first lesson that must be bought
     };
 
     void consider(const seen_lesson& l, const told_lesson& shown, first_things& first) const
@@ -88,7 +88,7 @@ private:
             first.next = told_card{shown, shown.brief.empty() ? shown.sentence : how_far(voice_, l.t)};
     }
 
-    // Who has begun the next lesson has done with the last video.
+    // A student who has begun the next lesson is done with the last video.
     static std::optional<told_card> choose(const first_things& first)
     {
         if (first.is_at_the_door)
@@ -107,7 +107,7 @@ private:
         return opened && l.t.now - *opened <= fresh_for;
     }
 
-    // What was bought opens all at once: there the student begins at the front.
+    // Bought lessons all open at once, so the student starts with the first of them.
     static bool is_ahead(const trail& t) { return t.is_given() && !(t.progress && t.progress->passed); }
 
     static bool is_opening(const seen_lesson& l)
@@ -237,7 +237,7 @@ private:
         return out;
     }
 
-    // A lesson that several of the student's courses have needs to say which one is meant.
+    // If several of the student's courses contain the lesson, the path also names the course.
     std::string path(const trail& t) const
     {
         const auto has_it = [&](const student_course& c) {
@@ -310,7 +310,7 @@ private:
     const texts::voice& voice_;
     const student_view& view_;
     std::string_view link_stepik_;
-    std::array<std::string, 3> state_words_; // by look
+    std::array<std::string, 3> state_words_; // indexed by look
     std::string solve_;
 };
 
@@ -332,7 +332,8 @@ std::string how_far(const texts::voice& say_it, const trail& t)
         {{"passed", say_it.number(t.progress ? t.progress->steps_passed : 0)}});
 }
 
-// Stepik does not say when a lesson was passed, only that it was not yet at the read before: so it is "at most".
+// Stepik does not say when a lesson was passed. We know only that it was not passed at the previous read, so
+// the time shown is an upper bound.
 std::string how_opened(const texts::voice& say_it, const trail& t)
 {
     const auto opened = opened_at(t);

@@ -16,7 +16,7 @@ const trail_grant* grant_for(const trail& t, const std::string& subscription)
     return found == t.grants.end() ? nullptr : &*found;
 }
 
-// What the grants alone say; empty when they leave it to the rules.
+// The stage that follows from the grants alone; empty if the rules must decide.
 std::optional<stage> stage_of_grants(const trail& t)
 {
     const auto any = [&](auto fits) { return std::any_of(t.grants.begin(), t.grants.end(), fits); };
@@ -38,12 +38,12 @@ std::optional<stage> stage_of_grants(const trail& t)
     return std::nullopt;
 }
 
-// What the verdict leaves to do, where the grants say nothing.
+// The stage that follows from the verdict, when the grants decide nothing.
 stage stage_of_reason(reason why, const trail& t)
 {
     const bool can_read = t.reading && t.reading->ok;
     if (!t.enrolment && (why == reason::not_passed || why == reason::cannot_be_passed))
-        why = reason::not_enrolled; // that comes first
+        why = reason::not_enrolled; // the student must enrol first
     switch (why) {
     case reason::closed_by_hand:
         return stage::revoked;
@@ -75,7 +75,7 @@ stage stage_of_reason(reason why, const trail& t)
         return stage::cannot_be_passed;
     case reason::previous_not_open:
         return stage::waits_for_previous;
-    case reason::with_previous: // the one before it may be on its way itself
+    case reason::with_previous: // the previous lesson may itself still be opening
         return t.decision && t.decision->open ? stage::being_decided : stage::waits_for_previous;
     case reason::too_early:
         return stage::waits_for_days;
@@ -147,14 +147,15 @@ std::string sentence_of(const trail& t, const trail_decision& d)
 
 stage stage_of(const trail& t)
 {
-    // A person closed it, the end of access did, or it left the course: nothing else matters until that is taken back.
+    // A manual close, the end of access or the lesson's removal from the course overrides everything else
+    // until it is undone.
     if (t.says.why == reason::closed_by_hand || t.says.why == reason::access_ended ||
         t.says.why == reason::not_in_course)
         return stage_of_reason(t.says.why, t);
     if (t.media.empty())
         return stage::no_video;
-    // What only waits to be asked for is as much worth as today's verdict: without that it is taken back. What was lent is,
-    // too, wherever Boomstream is with closing it.
+    // A grant that has not been requested from Boomstream yet counts only while the current verdict is open;
+    // otherwise it is withdrawn. The same holds for a lent grant, however far Boomstream is with closing it.
     const bool is_asked =
         !t.says.has_lapsed && std::any_of(t.grants.begin(), t.grants.end(), [](const trail_grant& g) {
             return g.state == "asked" || g.state == "confirmed";
@@ -162,11 +163,11 @@ stage stage_of(const trail& t)
     if (t.says.open || is_asked)
         if (const auto settled = stage_of_grants(t))
             return *settled;
-    // One of several videos may lack it, and the others be open.
+    // One of several videos may lack a subscription while the others are open.
     if (std::any_of(t.media.begin(), t.media.end(),
             [&](const media_part& part) { return !subscription_of(t, part); }))
         return stage::no_subscription;
-    // Whoever has left, teaches or has to buy is told so, whatever else is missing.
+    // A student who has left, teaches or has to buy is told so, whatever else is missing.
     if (t.says.why == reason::left_course || t.says.why == reason::teaches ||
         t.says.why == reason::to_be_bought)
         return stage_of_reason(t.says.why, t);

@@ -55,7 +55,8 @@ verdict by_enrolment(const standing& who)
     return who.joined_at ? allowed(reason::enrolled) : refused(reason::not_enrolled);
 }
 
-// One that a person opened takes the next one along as soon as it is open itself: until then nobody is told of it.
+// Whether the lesson `before` opens the next lesson, too. A lesson granted by hand does so only once it is
+// open itself: until then the grant is not announced.
 bool takes_along(const verdict& before)
 {
     return before.once_bought ||
@@ -72,15 +73,15 @@ verdict entitled(std::size_t by)
 verdict by_previous(const standing& who, const verdict* before)
 {
     if (before == nullptr)
-        return by_enrolment(who); // nothing stands before it: nothing to wait for but the student
+        return by_enrolment(who); // the first lesson needs only the enrolment
     if (!takes_along(*before))
         return refused(reason::previous_not_open, before->opens_at);
     auto out = allowed(before->allowed_by == reason::entitled ? reason::entitled : reason::with_previous);
-    out.entitlement = before->entitlement; // and ends with it
+    out.entitlement = before->entitlement; // and ends with the same entitlement
     return out;
 }
 
-// Whoever was inside before, or teaches, needs nothing.
+// Teachers, and students who joined before the reservation, need not buy.
 bool has_to_buy(const course& c, const lesson_terms& l, const standing& who)
 {
     if (!c.reserved || who.teaches || (who.joined_at && *who.joined_at < c.reserved->since))
@@ -89,7 +90,8 @@ bool has_to_buy(const course& c, const lesson_terms& l, const standing& who)
     return std::find(free.begin(), free.end(), l.lesson_id) == free.end();
 }
 
-// Of several the one that lasts longest. One for the whole course opens no lesson that has left it.
+// The index of the matching entitlement that lasts longest. An entitlement for the whole course does not open
+// a lesson that has left the course.
 std::optional<std::size_t> entitlement_to(const standing& who, const lesson_terms& l,
     const lesson_standing& there, bool by_rule, base::time_point now)
 {
@@ -127,7 +129,8 @@ verdict by_rule(const lesson_terms& l, const standing& who, const lesson_standin
     const bool comes_along = l.rule == rule_kind::with_previous && before != nullptr && takes_along(*before);
     if (who.has_account && !who.has_stepik && !comes_along)
         return refused(reason::no_stepik_account); // there is no progress to look at
-    const bool by_pass = there.passed && (l.rule == rule_kind::on_pass || l.passes_too); // before they taught
+    // From before teaching.
+    const bool by_pass = there.passed && (l.rule == rule_kind::on_pass || l.passes_too);
     if (who.teaches && !comes_along && !by_pass)
         return refused(reason::teaches);
 
@@ -156,7 +159,8 @@ verdict to_be_bought(const verdict& else_by_rule)
     return out;
 }
 
-// A person's word beats every rule, and what is open stays open until the end of access, or of what it was lent by.
+// A manual decision overrides every rule. An open lesson stays open until access ends, or until the
+// entitlement that lent it ends.
 verdict by_everything(const course& c, const lesson_terms& l, const standing& who,
     const lesson_standing& there, const verdict* before, base::time_point now)
 {
@@ -251,10 +255,10 @@ std::vector<verdict> judge(
         v.previous = previous;
         v.missing = missing_piece(c, lessons[i], who);
         v.open = v.allowed_by && (!v.missing || there.confirmed);
-        if (v.allowed_by && v.missing) // what Boomstream has confirmed is open, whatever became of the pieces
+        if (v.allowed_by && v.missing) // a confirmed grant stays open even if a piece is missing now
             v.why = there.confirmed ? reason::stays_open : *v.missing;
         out.push_back(v);
-        if (!lessons[i].vanished) // else it is not "the lesson before" of anything
+        if (!lessons[i].vanished) // a vanished lesson is never the previous lesson
             previous = i;
     }
     return out;

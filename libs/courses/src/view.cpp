@@ -37,7 +37,7 @@ student_view view_of(const base::uuid& user_id, student_facts known)
     return out;
 }
 
-// What is true of all lessons of a course; the rest is put in lesson by lesson.
+// The facts common to all lessons of a course; the caller fills in the rest for each lesson.
 trail trail_of(const student_view& v, const student_course& c)
 {
     trail out;
@@ -77,7 +77,7 @@ async::task<student_view> look_at_courses(db::pool& db, const base::uuid& user_i
     auto seen = co_await db.read_once(at_once);
     if (seen)
         co_return view_of(user_id, std::move(*seen));
-    // A check that is over and results from before it would not fit together.
+    // Use one snapshot: otherwise a finished check could be shown with results from before it.
     auto in_steps = [&](db::transaction& tx) { return read_view(tx, user_id); };
     co_return co_await db.snapshot(in_steps);
 }
@@ -97,7 +97,8 @@ shared_look::shared_look(async::executor ex, db::pool& db, std::size_t in_a_stat
                            ids.push_back(one->user_id);
                        auto look = [&ids](db::transaction& tx) { return facts_of_students(tx, ids); };
                        auto seen = co_await db_.read_once(look);
-                       // Who asked twice at once, by two chats, looks alone the second time.
+                       // If a student is in the batch twice (from two chats), the second request falls back
+                       // to its own read.
                        for (const auto& one : all)
                            one->seen = std::exchange(seen[one->user_id], std::nullopt);
                    },
@@ -159,7 +160,7 @@ standing standing_of(const trail_student& who, const student_course& c)
         lesson_standing there;
         there.passed = l.progress && l.progress->passed;
         bool revoked = false;
-        bool waits = false; // nobody has asked Boomstream for it yet
+        bool waits = false; // Boomstream has not been asked yet
         bool is_asked = false;
         for (const auto& g : l.grants) {
             there.lapsed = there.lapsed || g.has_lapsed;
@@ -195,7 +196,7 @@ void judge_lesson(db::transaction& tx, trail& t)
             if (known.course.id == c.id)
                 there = std::move(known);
     }
-    if (!there.syllabus) { // no course of this student's, as far as we know
+    if (!there.syllabus) { // as far as we know, the student is not in this course
         there.course = c;
         there.enrolment = t.enrolment;
         there.syllabus = read_syllabus(tx, c, "");
@@ -223,11 +224,12 @@ void each_lesson(const student_view& v, const student_course& c,
         t.grants = c.lessons[i].grants;
         t.watching = c.lessons[i].watching;
         const auto at = stage_of(t);
-        // Nothing to do but wait: it comes with the lesson before it, and that one is open or coming.
+        // The student only has to wait: the lesson opens with the previous lesson, which is open or on its
+        // way.
         const bool follows = at == stage::waits_for_previous && t.says.allowed_by;
         const auto seen = follows ? look::moving : look_of(at);
         if (l.lesson.vanished && seen == look::locked && l.lesson.id != named)
-            continue; // it is not in the course any more, and was nothing here
+            continue; // the lesson has left the course and is not open for this student
         show({t, at, seen, follows});
         if (!l.lesson.vanished)
             t.previous = l.lesson;

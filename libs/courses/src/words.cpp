@@ -131,7 +131,7 @@ std::string minutes_until(base::time_point now, base::time_point then)
     return std::to_string(std::max<std::int64_t>(1, left));
 }
 
-// What goes into the {places} of both.
+// The values for the {placeholders} of the sentence and the action.
 texts::values values_of(const trail& t, stage s, const day_words& day)
 {
     texts::values out{{"lesson", t.lesson.name()}, {"course", t.course.name()}};
@@ -153,7 +153,7 @@ texts::values values_of(const trail& t, stage s, const day_words& day)
     return out;
 }
 
-// Where the lesson can be had: whoever reserves the course is told which one it is.
+// The page that offers the lesson. The link names the lesson for the slice that reserves the course.
 std::string way_in(const trail& t)
 {
     const auto& path = t.course.reserved->path;
@@ -162,7 +162,7 @@ std::string way_in(const trail& t)
                : path + (path.find('?') == path.npos ? "?" : "&") + "lesson=" + std::to_string(t.lesson.id);
 }
 
-// In words that hold for what was bought, given and won. The slice that knows may add one or two of its own.
+// The wording fits bought, given and won access alike. The entitling slice may add a short cause.
 std::string opened_for_you(const texts::voice& say_it, const entitlement& e)
 {
     return e.cause.empty() ? say_it.text(say("Opened for you."))
@@ -233,7 +233,7 @@ student_answer tell_no_devices(const texts::voice& say_it, std::string_view less
 
 std::string tell_end(const texts::voice& say_it, const course& c)
 {
-    constexpr std::chrono::days near{7}; // as the notice of it
+    constexpr std::chrono::days near{7}; // the same period as the notice about the end of access
     if (!c.access_until || *c.access_until - say_it.now() > near)
         return {};
     return say_it.text(

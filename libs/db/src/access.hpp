@@ -1,4 +1,4 @@
-// How libs/db makes a transaction; nobody else can.
+// Gives libs/db, and no other code, the means to create a transaction.
 #pragma once
 
 #include "coursegate/db/transaction.hpp"

@@ -26,9 +26,10 @@ struct pqxx::string_traits<coursegate::db::param>
 };
 
 #ifdef __SANITIZE_ADDRESS__
-// libpqxx 6.4 forgets one PGresult whenever a connection breaks under a statement
-// (connection_base::make_result throws before it owns it). Two kilobytes per lost connection. And fontconfig, by which
-// billing writes receipts, keeps what it has read of the system's fonts. Every other leak is reported.
+// libpqxx 6.4 leaks one PGresult whenever a connection breaks during a statement
+// (connection_base::make_result throws before it owns the result): two kilobytes per lost connection. Also,
+// fontconfig, which billing uses for receipts, never frees its cache of the system's fonts. Every other leak
+// is reported.
 extern "C" const char* __lsan_default_suppressions();
 extern "C" const char* __lsan_default_suppressions()
 {
@@ -44,7 +45,7 @@ using steady = std::chrono::steady_clock;
 
 constexpr auto retry_for = std::chrono::seconds(3);
 constexpr auto grace_beyond_timeout = std::chrono::seconds(10);
-constexpr std::size_t longest_first_text = 16'384; // quoting more costs more than a way to the server
+constexpr std::size_t longest_first_text = 16'384; // above this, quoting costs more than a round trip
 
 void count_retry(const char* reason)
 {
@@ -60,7 +61,7 @@ metrics::histogram& transaction_seconds()
     return h;
 }
 
-// Measures one statement whichever way it ends: those that run into statement_timeout are the slowest of all.
+// Times one statement however it ends: statements that hit statement_timeout are the slowest of all.
 class timed_statement
 {
 public:
@@ -129,7 +130,7 @@ pqxx::connection& connection::open()
 #pragma GCC diagnostic ignored "-Wdeprecated-declarations"
     fresh->inhibit_reactivation(true);
 #pragma GCC diagnostic pop
-    fresh->set_verbosity(pqxx::connection_base::verbose); // carries the constraint's name in every language
+    fresh->set_verbosity(pqxx::connection_base::verbose); // gives the constraint's name in every locale
 
     const std::lock_guard lock(socket_mutex_);
     socket_ = fresh->sock();
@@ -153,7 +154,7 @@ bool connection::sever_if_stuck()
     if (waited < stuck_after_)
         return false;
     const std::lock_guard lock(socket_mutex_);
-    // A new round trip may have begun meanwhile: it loses its connection and is tried again.
+    // A new round trip may have begun meanwhile: it then loses its connection and is retried.
     return socket_ >= 0 && ::shutdown(socket_, SHUT_RDWR) == 0;
 }
 
@@ -176,7 +177,7 @@ connection::prepared& connection::remembered(const statement& s)
     return found->second;
 }
 
-// EXECUTE with its parameters, of a statement that the server knows by then.
+// The text of an EXECUTE with its parameters. Prepares the statement on the server first.
 std::string connection::text_of(
     pqxx::transaction_base& work, const statement& s, const std::vector<param>& params)
 {
@@ -189,7 +190,7 @@ std::string connection::text_of(
     return "execute " + work.quote_name(name) + (out.empty() ? "" : out + ")");
 }
 
-// The first statement of a transaction takes BEGIN along.
+// BEGIN is sent together with the first statement of a transaction.
 pqxx::result connection::run(
     pqxx::transaction_base& work, const statement& s, const std::vector<param>& params)
 {
@@ -211,7 +212,7 @@ pqxx::result connection::run(
         }
         else if (is_prepared) {
             const std::string name(s.name);
-            work.conn().prepare(name, known.sql); // only remembers it; the server learns it at the first use
+            work.conn().prepare(name, known.sql); // local only; the server prepares it at the first use
             out = work.exec_prepared(name, list);
         }
         else
@@ -221,7 +222,8 @@ pqxx::result connection::run(
     return out;
 }
 
-// Each becomes an EXECUTE in one text: libpqxx has no other way to send several statements at once.
+// Sends each statement as an EXECUTE in one query string: libpqxx has no other way to send several statements
+// at once.
 std::vector<pqxx::result> connection::run_together(
     pqxx::transaction_base& work, std::string_view name, const std::vector<query>& all)
 {
@@ -251,7 +253,7 @@ std::vector<pqxx::result> connection::run_together(
     catch (const std::exception& e) {
         if (work.conn().is_open())
             throw;
-        throw pqxx::broken_connection(e.what()); // a pipeline does not look at the connection
+        throw pqxx::broken_connection(e.what()); // a pipeline does not check the connection
     }
     std::int64_t rows = 0;
     for (const auto& one : out)
@@ -268,8 +270,8 @@ pqxx::result connection::script(pqxx::transaction_base& work, const std::string&
     return work.exec(std::exchange(begin_, nullptr) + (";" + sql));
 }
 
-// libpqxx's own transactions send BEGIN by itself, which is one more way to the server and back for each of ours. So the
-// three words that make a transaction are said here.
+// libpqxx's transactions send BEGIN separately, which costs one more round trip per transaction. So this code
+// sends BEGIN, COMMIT and ROLLBACK itself.
 void connection::once(const std::function<void(transaction&)>& body, commit_mode mode, afterwards& then)
 {
     auto& usable = open();
@@ -277,10 +279,10 @@ void connection::once(const std::function<void(transaction&)>& body, commit_mode
     begin_ = is_snapshot ? "begin isolation level repeatable read read only" : "begin";
     try {
         pqxx::nontransaction work(usable);
-        if (is_snapshot) // libpqxx's pipeline puts a question of its own before it, which is too late for a level
+        if (is_snapshot) // libpqxx's pipeline sends its own query first, and then the level can't be set
             script(work, "");
         transaction::access::run(work, *this, &attached_, body, then);
-        if (begin_ != nullptr) // the body asked for nothing: whoever runs it wants to hear from the server
+        if (begin_ != nullptr) // the body ran no statement, but the caller expects a round trip
             script(work, "");
     }
     catch (...) {
@@ -299,7 +301,7 @@ void connection::once(const std::function<void(transaction&)>& body, commit_mode
             throw pqxx::in_doubt_error(e.what());
         throw;
     }
-    catch (const std::exception& e) { // broken from here on means that nobody knows
+    catch (const std::exception& e) { // if the connection broke here, the outcome is unknown
         if (usable.is_open())
             throw;
         throw pqxx::in_doubt_error(e.what());
@@ -315,20 +317,21 @@ void connection::roll_back() noexcept
         pqxx::nontransaction(*open_).exec("rollback");
     }
     catch (const std::exception&) {
-        drop(); // with it the transaction goes
+        drop(); // closing the connection rolls the transaction back
     }
 }
 
-// Between transactions the server has nothing to say but that it is going: a connection with something to
-// read is a dead one.
+// Between transactions the server sends nothing except a notice that it is closing, so a readable connection
+// is dead.
 bool connection::has_died_unseen()
 {
     pollfd look{socket_, POLLIN | POLLRDHUP, 0};
     return open_ && ::poll(&look, 1, 0) > 0;
 }
 
-// The statement is its own COMMIT: a connection that breaks under it leaves everybody in doubt, unless it
-// only reads. One that died earlier (a restarted server) is found before anything is sent, and replaced.
+// The statement commits itself, so a connection that breaks during it leaves the outcome in doubt, unless the
+// statement only reads. A connection that died earlier (a restarted server) is detected and replaced before
+// anything is sent.
 void connection::alone(const std::function<void(transaction&)>& body, commit_mode mode, afterwards& then)
 {
     if (mode == commit_mode::by_itself && has_died_unseen())
@@ -372,7 +375,7 @@ afterwards connection::transact(
             throw in_doubt("the connection broke during COMMIT: " + first_line(e.what()));
         }
         catch (const pqxx::statement_completion_unknown& e) {
-            drop(); // 40003 before COMMIT: nothing of it can have been committed
+            drop(); // 40003 before COMMIT: nothing can have been committed
             reason = "connection";
             what = first_line(e.what());
         }
@@ -393,7 +396,7 @@ afterwards connection::transact(
             what = first_line(e.what());
         }
         catch (const pqxx::integrity_constraint_violation& e) {
-            throw as_constraint_violation(e); // a deferred one, found at COMMIT
+            throw as_constraint_violation(e); // a deferred constraint, checked at COMMIT
         }
         catch (const pqxx::feature_not_supported& e) {
             // "cached plan must not change result type": a migration altered a table under a prepared
@@ -406,10 +409,11 @@ afterwards connection::transact(
             what = first_line(e.what());
         }
         catch (const pqxx::sql_error& e) {
-            // Elsewhere it is a standby that answers; here the server does what it was told to.
+            // In other modes 25006 means that a standby answered; in a snapshot it means that the body tried
+            // to write.
             if (mode == commit_mode::snapshot && e.sqlstate() == "25006")
                 throw std::logic_error("a snapshot can't write: " + first_line(e.what()));
-            // It was given its time, and is not begun again at once: the database has enough to do.
+            // The statement timed out. Don't retry at once: the database is already busy.
             if (e.sqlstate() == "57014")
                 throw unavailable("PostgreSQL is too slow: " + first_line(e.what()));
             if (!passes(e.sqlstate()) && dynamic_cast<const pqxx::insufficient_resources*>(&e) == nullptr)

@@ -1,8 +1,8 @@
-// One connection to PostgreSQL: opened on first use, thrown away at the first sign of being broken
-// (libpqxx 6.4 would quietly go on in a new session), with its prepared statements, and the retry rules of
-// `transact`.
+// One connection to PostgreSQL, with its prepared statements and the retry rules of `transact`. It is opened
+// on first use and dropped at the first sign of failure, because libpqxx 6.4 would silently continue in a new
+// session.
 //
-// Belongs to one thread at a time, except sever(), which any thread may call.
+// Belongs to one thread at a time, except sever_if_stuck(), which any thread may call.
 #pragma once
 
 #include "coursegate/db/pool.hpp"
@@ -31,15 +31,15 @@ struct afterwards;
 class connection
 {
 public:
-    // Throws base::bad_configuration; connects later. The other two outlive it.
+    // Throws base::bad_configuration; connects later. `attached` and `e` must outlive the connection.
     connection(const settings& s, attachments& attached, entrance& e);
     ~connection();
 
-    // Opens it if it isn't. Throws pqxx::broken_connection.
+    // Opens the connection if it is not open. Throws pqxx::broken_connection.
     pqxx::connection& open();
 
-    // Runs body in a transaction and commits; see pool. `may_retry` is asked
-    // before each further try. Returns what is to be done now that it has committed.
+    // Runs body in a transaction and commits; see pool. Calls `may_retry` before each retry. Returns the
+    // actions to run after the commit.
     afterwards transact(const std::function<void(transaction&)>& body, commit_mode mode,
         const std::function<bool()>& may_retry);
 
@@ -52,9 +52,9 @@ public:
         pqxx::transaction_base& work, std::string_view name, const std::vector<query>& all);
     pqxx::result script(pqxx::transaction_base& work, const std::string& sql);
 
-    // Shuts the socket down when a round trip has been going on for longer than the statement timeout and ten
-    // seconds: the server's own limits did not end it, so the server or the way to it is gone. The waiting
-    // thread then gets a broken connection. Returns whether it did.
+    // Shuts the socket down when a round trip has lasted longer than the statement timeout plus ten seconds.
+    // The server's own timeouts did not end it, so the server or the network is down. The waiting thread then
+    // gets a broken connection. Returns true if the socket was shut down.
     bool sever_if_stuck();
 
 private:
@@ -81,7 +81,7 @@ private:
 
     std::unordered_map<std::string_view, prepared> statements_; // keys are the statements' own constant names
     std::unique_ptr<pqxx::connection> open_;
-    const char* begin_ = nullptr; // BEGIN of the transaction that runs, while the server has not been told
+    const char* begin_ = nullptr; // the current transaction's BEGIN, until it is sent to the server
 
     std::atomic<std::int64_t> waiting_since_{0}; // steady clock, nanoseconds; 0: no round trip
     std::mutex socket_mutex_;                    // the socket is not closed while another thread severs it

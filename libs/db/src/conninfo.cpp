@@ -12,7 +12,7 @@ namespace coursegate::db {
 
 namespace {
 
-// A value inside `options=`: libpq's server splits it at spaces, a backslash protects one.
+// Escapes a value inside `options=`: the server splits it at spaces, and a backslash escapes a space.
 std::string escape_option(const std::string& value)
 {
     std::string out;
@@ -35,7 +35,7 @@ std::string quote(const std::string& value)
     return out + "'";
 }
 
-// The option that libpq does not know, when it can be shown: what stands behind the last @ is no password.
+// The name of the option that libpq rejected, if it is safe to show: text after the last @ is not a password.
 std::string unknown_option(const std::string& url, std::string_view complaint)
 {
     constexpr std::string_view opening = "invalid URI query parameter: \"";
@@ -93,8 +93,9 @@ std::string connection_string(const settings& s)
         values["application_name"] = s.application_name;
 
     // Later options win over those of the URL. The formats are those that get<T> reads; client_min_messages
-    // keeps notices from being sent at all, since libpqxx would drop them. PostgreSQL compiles what it thinks dear (jit): with some thousand
-    // rows that took a second or two for a student's page whose answer takes one millisecond.
+    // keeps notices from being sent at all, since libpqxx would drop them. JIT is off because PostgreSQL
+    // compiles queries that it estimates as expensive: with a few thousand rows that took a second or two for
+    // a student's page whose query runs in one millisecond.
     std::string& options = values["options"];
     options += fmt::format(
         " -c statement_timeout={0} -c idle_in_transaction_session_timeout={0}", s.statement_timeout.count());

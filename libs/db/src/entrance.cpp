@@ -43,7 +43,7 @@ std::unique_ptr<pqxx::connection> entrance::pass(const std::string& options)
         return out;
     }
     catch (const pqxx::broken_connection& e) {
-        if (::PQping(options.c_str()) == PQPING_OK) { // it takes others
+        if (::PQping(options.c_str()) == PQPING_OK) { // the server is up, so it refused us
             const std::lock_guard lock(mutex_);
             refusal_ = e.what();
             closed_until_ = std::chrono::steady_clock::now() + pause_.next();

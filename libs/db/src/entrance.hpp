@@ -1,5 +1,6 @@
-// Where connections of one pool ask to be let in. A server that is there and refuses (a password that was changed, no place left)
-// pays for each try with more than a query costs: it is asked seldom then. One that is away is nobody's burden.
+// Throttles the connection attempts of one pool. A running server that refuses (changed password, no free
+// connections) spends more on each attempt than on a query, so attempts then back off. Attempts on a server
+// that is down cost it nothing and are not throttled.
 #pragma once
 
 #include "coursegate/base/backoff.hpp"
@@ -16,7 +17,8 @@ namespace coursegate::db {
 class entrance
 {
 public:
-    // Throws pqxx::broken_connection; without asking, while a refusal is fresh.
+    // Connects. Throws pqxx::broken_connection; shortly after a refusal, throws without contacting the
+    // server.
     std::unique_ptr<pqxx::connection> pass(const std::string& options);
 
 private:

@@ -45,7 +45,8 @@ std::string quoted_name(std::string_view line)
             names.push_back(line.substr(at, end - at));
             at = end + close.size();
         }
-        // A foreign key seen from the other table names that table, the constraint, and the own table.
+        // The message for a foreign key violated from the referenced side names the referenced table, the
+        // constraint and the referencing table.
         if (names.size() >= 3)
             return std::string(names[1]);
         if (!names.empty())

@@ -22,7 +22,8 @@ std::string constraint_in(std::string_view message);
 // switch-over): the same statement may succeed in a moment.
 bool passes(const std::string& sqlstate);
 
-// True when the server ended the session under the statement: whether that had committed nobody can tell.
+// True when the server ended the session during the statement, so it is unknown whether the statement
+// committed.
 bool ends_session(const std::string& sqlstate);
 
 // The message's first line, for logs.

@@ -7,8 +7,8 @@ namespace coursegate::db {
 namespace {
 
 // clock_timestamp(), not now(): the transaction may have begun, or waited for the row, long before. The term
-// stays while the holder stays, also over a pause in which nobody else took it. `not exists` spares those who do not
-// lead the row's lock, and with it a write to the disk each time they ask.
+// stays the same while the holder does, even after an expiry in which no other holder took the lease. `not
+// exists` lets followers skip the row lock, and with it a disk write on each attempt.
 constexpr statement take{"db.take_lease", R"(
     insert into leases as l (name, holder, term, held_until)
     select $1, $2, 1, clock_timestamp() + $3::bigint * interval '1 millisecond'
@@ -20,7 +20,7 @@ constexpr statement take{"db.take_lease", R"(
     where l.holder = excluded.holder or l.held_until <= clock_timestamp()
     returning term)"};
 
-// Share: transactions of the leader run beside each other; a new leader's update waits for all of them.
+// FOR SHARE: the leader's transactions run concurrently; a new leader's update waits for all of them.
 constexpr statement check{
     "db.check_lease", "select 1 from leases where name = $1 and holder = $2 and term = $3 for share"};
 

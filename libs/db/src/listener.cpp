@@ -24,7 +24,8 @@ namespace asio = boost::asio;
 
 namespace {
 
-// Of one statement. statement_timeout is the server's; this is for the server that no longer says anything.
+// The timeout of one statement. statement_timeout runs on the server; this limit covers a server that has
+// stopped responding.
 constexpr std::chrono::seconds answer_limit{5};
 
 struct closer
@@ -46,7 +47,7 @@ std::string trimmed(const char* message)
 
 } // namespace
 
-// libpq directly: libpqxx 6 would reconnect behind our back and lose what was told meanwhile.
+// Uses libpq directly: libpqxx 6 would reconnect silently and lose the notifications sent meanwhile.
 struct listener::impl : std::enable_shared_from_this<impl>
 {
     impl(async::executor e, const settings& s, std::chrono::milliseconds quiet)
@@ -64,7 +65,8 @@ struct listener::impl : std::enable_shared_from_this<impl>
         std::atomic<bool> posted{false};
     };
 
-    // Merged: a burst of notifications is one call, and one that comes after the call began is another.
+    // Coalesces a burst of notifications into one call. A notification that arrives after the call began
+    // causes another call.
     void tell(channel& c)
     {
         if (c.posted.exchange(true))
@@ -93,7 +95,7 @@ struct listener::impl : std::enable_shared_from_this<impl>
         return stopping;
     }
 
-    // Why `sql` failed, "" when it did not. Not PQexec, which waits for ever.
+    // Runs `sql` and returns the error, or "" on success. Does not use PQexec, which has no timeout.
     std::string ask(PGconn* c, const std::string& sql)
     {
         if (PQsendQuery(c, sql.c_str()) == 0)
@@ -139,7 +141,7 @@ struct listener::impl : std::enable_shared_from_this<impl>
         ended = true;
     }
 
-    // One connection's life; returns why it ended.
+    // Serves one connection until it ends; returns why it ended.
     std::string listen(base::backoff& pause, bool& said)
     {
         const handle c(PQconnectdb(options.c_str()));
@@ -155,14 +157,14 @@ struct listener::impl : std::enable_shared_from_this<impl>
         pause.reset();
         said = false;
         set_state(true, {});
-        for (auto& [name, one] : channels) // something may have been said before we listened
+        for (auto& [name, one] : channels) // notifications may have been sent before LISTEN
             tell(one);
 
         for (;;) {
             bool readable = false;
             if (wait(PQsocket(c.get()), static_cast<int>(ask_after_quiet.count()), readable))
                 return "stopped";
-            if (!readable) // a line that is down without a sign is noticed by asking
+            if (!readable) // the ping detects a connection that died silently
                 if (auto why = ask(c.get(), "select 1"); !why.empty())
                     return why;
             if (PQconsumeInput(c.get()) == 0)

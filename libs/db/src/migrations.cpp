@@ -12,13 +12,14 @@ namespace coursegate::db {
 
 namespace {
 
-// Any constant: the key under which all runs against one database take turns. "cgmigrat" as a number.
+// The advisory lock key that serializes all runs against one database. Any constant would do; this is
+// "cgmigrat" as a number.
 constexpr std::int64_t lock_key = 0x63676d6967726174;
 
 constexpr statement take_turn{"db.migrations_lock", "select pg_advisory_xact_lock($1)"};
 constexpr statement find_table{"db.migrations_table", "select to_regclass($1) is not null as there"};
 
-// Statements here name a schema and are therefore no constants.
+// Statements here contain a schema name, so they can't be constants.
 std::string quoted(const std::string& schema)
 {
     std::string out = "\"";

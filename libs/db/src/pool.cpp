@@ -36,9 +36,9 @@ struct job
 
 } // namespace
 
-// Workers wait in a stack: the one that worked last goes next, so that a quiet daemon keeps one connection
-// warm and does not open the others. A watcher looks every few seconds whether a worker waits for a server
-// that is gone.
+// Idle workers form a stack: the most recently used worker goes next, so that a quiet daemon keeps one
+// connection warm and does not open the others. A watcher thread checks every few seconds whether a worker is
+// stuck on a dead server.
 struct pool::impl
 {
     explicit impl(settings s) : options(std::move(s))
@@ -134,10 +134,10 @@ struct pool::impl
             fault = std::current_exception();
         }
         catch (...) {
-            succeeded(); // the server answered; what it or the body said is the caller's business
+            succeeded(); // the server answered, so the pool is healthy; the caller handles the error
             fault = std::current_exception();
         }
-        // The body and its captures belong to the coroutine: gone before that goes on.
+        // The body and its captures belong to the coroutine: destroy them before it resumes.
         next.body = nullptr;
         next.done(std::move(fault));
     }

@@ -1,13 +1,13 @@
-// How often somebody else's API may be called, shared by all instances of a daemon through the database: starts are
-// spaced by a rate, calls in flight are counted, urgent ones go first, and when the provider asks for quiet
-// (Retry-After), all are quiet. The tables are there in every slice (libs/slices).
+// A rate limiter for a provider's API, shared by all instances of a daemon through the database. It limits
+// the rate of call starts and the number of calls in flight, lets urgent calls go first, and pauses all
+// instances when the provider asks for a pause (Retry-After). Every slice has the tables (libs/slices).
 //
 //   budget::call_budget calls{ex, db, {.provider = "yookassa", .holder = instance, .per_second = 5, .lanes = …}};
 //   auto permit = co_await calls.enter(lane);   // callers that come one by one wait for their turn
 //   const auto got = co_await calls.take(lane, 20);   // a worker learns how much work to claim
 //
-// Price: one short statement that does not wait for the disk, for all calls of 50 ms. Crash with calls in flight: their
-// places are leased, and the lease, which is renewed while they last, runs out.
+// Cost: one short statement, with asynchronous commit, for all calls of 50 ms. Calls in flight hold leased
+// slots, and the lease is renewed while the calls last. After a crash the lease expires and frees the slots.
 #pragma once
 
 #include "coursegate/async/component.hpp"
@@ -28,15 +28,15 @@ namespace coursegate::budget {
 // Why no call may start.
 enum class errc
 {
-    quiet = 1, // the provider wants more quiet than is worth waiting for
-    busy,      // no call came free in time
+    quiet = 1, // the provider asked for a pause longer than the lane's longest_quiet
+    busy,      // no slot became free in time
     away,      // the provider failed too often lately (its circuit is open)
 };
 const std::error_category& budget_category() noexcept;
 std::error_code make_error_code(errc e) noexcept;
 
-// The right to one call in flight, given back when it goes. Held until the answer is dealt with, so that there are
-// never more answers in memory than calls allowed at once. May outlive the budget.
+// A permit for one call in flight, released on destruction. Hold it until the response is processed, so that
+// there are never more responses in memory than calls allowed at once. May outlive the budget.
 class permit
 {
 public:
@@ -52,7 +52,7 @@ private:
     std::shared_ptr<void> hold_;
 };
 
-// A lane by its place in settings::lanes, or by the enumerator that stands for it.
+// A lane's index in settings::lanes, or the enumerator with that value.
 class lane_number
 {
 public:
@@ -65,28 +65,28 @@ private:
     std::size_t place_;
 };
 
-// What a client of somebody's API needs to know of the budget.
+// The part of the budget that a provider's API client needs.
 class entrance
 {
 public:
     virtual ~entrance() = default;
 
-    // Returns when the call may start, or soon with an errc: a message that waits is one that no other can be handled
-    // for. Throws base::dependency_down when the database is gone or the daemon stops.
+    // Returns when the call may start, or soon with an errc, because a waiting message keeps another message
+    // from being handled. Throws base::dependency_down when the database is down or the daemon stops.
     virtual async::task<base::result<permit>> enter(lane_number lane) = 0;
 
-    // The provider wants quiet: nobody starts a call for this long, on any instance. Without a database this one keeps
-    // to it, and the others will be told by the provider.
+    // The provider asked for a pause: no instance starts a call for this long. If the database is down, only
+    // this instance pauses, and the other instances learn of the pause from the provider.
     virtual async::task<void> pause(std::chrono::milliseconds d) = 0;
 };
 
-// Callers with the same haste and patience.
+// A group of callers with the same priority and timeouts.
 struct lane
 {
     std::string name;                               // "urgent": for metrics
-    bool is_urgent = false;                         // while its calls wait, those of other lanes stand back
-    std::chrono::milliseconds patience{15'000};     // whoever waits longer is told errc::busy
-    std::chrono::milliseconds longest_quiet{5'000}; // waited out; longer: errc::quiet at once
+    bool is_urgent = false;                         // while this lane's calls wait, other lanes yield
+    std::chrono::milliseconds patience{15'000};     // the longest wait; then errc::busy
+    std::chrono::milliseconds longest_quiet{5'000}; // a longer pause gives errc::quiet at once
 };
 
 struct settings
@@ -94,25 +94,25 @@ struct settings
     std::string provider;    // "stepik"
     std::string holder;      // the instance
     double per_second = 1;   // starts, all instances together; 0: no limit
-    int at_once = 1;         // calls in flight, of this instance …
-    int at_once_in_all = 0;  // … and of all together; 0: not counted
-    int kept_for_urgent = 0; // of `at_once`
+    int at_once = 1;         // calls in flight on this instance
+    int at_once_in_all = 0;  // calls in flight on all instances together; 0: not counted
+    int kept_for_urgent = 0; // slots of `at_once` reserved for urgent lanes
     std::vector<lane> lanes;
-    std::chrono::milliseconds lease{15'000}; // of calls in flight; renewed every third of it
-    // What http::client::circuit_state says of the provider: "closed", "open", or "trial", when one call finds out
-    // whether it is back. Empty: always closed.
+    std::chrono::milliseconds lease{15'000}; // on the slots in use; renewed after a third of this time
+    // Returns the provider's http::client::circuit_state: "closed", "open", or "trial" (one call tests
+    // whether the provider is back). Empty: always closed.
     std::function<std::string()> circuit{};
 };
 
 struct permits
 {
     int calls = 0; // may start at once
-    // With 0 calls: when it is worth asking again. Zero: as soon as on_free is called.
+    // With 0 calls: how long to wait before asking again. Zero: ask as soon as on_free is called.
     std::chrono::microseconds retry_in{};
-    std::error_code why{}; // with 0 calls: errc::quiet, errc::away, or nothing: others are at it
+    std::error_code why{}; // with 0 calls: errc::quiet, errc::away, or empty if others use up the budget
 };
 
-// Lives on one executor. As a component it is started before whoever calls, and so stopped after them.
+// Lives on one executor. As a component it starts before its callers, and therefore stops after them.
 class call_budget final : public entrance, public async::component
 {
 public:
@@ -122,26 +122,28 @@ public:
     async::task<base::result<permit>> enter(lane_number lane) override;
     async::task<void> pause(std::chrono::milliseconds d) override;
 
-    // Takes up to `most` calls without waiting for them. Each is given back by finished() or unused(). Throws
+    // Takes up to `most` calls without waiting. Release each call with finished() or unused(). Throws
     // base::dependency_down.
     async::task<permits> take(lane_number lane, int most);
     void finished(lane_number lane);          // a call has ended
     void unused(lane_number lane, int calls); // taken and not made
 
-    // Called when take() turned somebody away and now there is room.
+    // The callback runs when capacity becomes free after take() had refused a caller.
     void on_free(std::function<void()> call);
-    // Urgent calls wait for whoever take()s for them: other lanes get nothing.
+    // Tells the budget that urgent calls are waiting for a caller of take(). Meanwhile other lanes get
+    // nothing.
     void urgent_waits(bool yes);
 
-    // Is there a call that nobody needs? A whole call's time has passed unused, and nobody has to be quiet.
+    // True if there is spare capacity: a whole call interval has passed unused, and no pause is in effect.
     async::task<bool> is_spare() const;
 
-    // enter() throws base::dependency_down once `grace` is over, for those who wait as well: their messages go back to the queue.
+    // Once `grace` is over, enter() throws base::dependency_down, also for callers that already wait: their
+    // messages go back to the queue.
     void refuse(std::chrono::milliseconds grace = {});
 
     std::string_view name() const override;
     async::task<void> start() override;
-    async::task<void> stop() override; // refuse(), then tells the others which places are free
+    async::task<void> stop() override; // refuse(), then reports the freed slots to the database
     async::health check() const override { return {}; }
 
 private:
@@ -149,7 +151,7 @@ private:
     std::shared_ptr<impl> impl_;
 };
 
-// For people who look into the table: how fast, and whether the provider answers.
+// Stores the rate and the circuit state for people who read the table.
 void note_provider(
     db::transaction& tx, const std::string& provider, const std::string& circuit, double per_second);
 

@@ -1,5 +1,5 @@
-// "Check me now": what became of a student's wish to be read ahead of the regular sweep, and how long the
-// next one will take.
+// "Check me now": the state of a student's request to be synced ahead of the regular sweep, and how long the
+// next request will take.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -19,10 +19,10 @@ struct sync_state
     std::optional<std::string> outcome{};          // checked, cooldown, not_enrolled, …
     std::optional<std::string> detail{};
 };
-// Nothing while stepik-sync has not heard of it.
+// Returns nullopt until stepik-sync has received the request.
 std::optional<sync_state> sync_request(db::transaction& tx, const base::uuid& request_id);
 
-// How the last ones went, for an estimate of the next. `except` is the request that asks.
+// Timings of the recent syncs, to estimate the next sync. `except` is the request that the estimate is for.
 recent_syncs recent_syncs_of(db::transaction& tx, std::int64_t course_id, const base::uuid& except);
 
 } // namespace coursegate::courses

@@ -11,7 +11,7 @@ struct author_contact
 {
     std::string shown; // "anna@example.org", "@anna", "vk.me/anna"; empty: the author has named none
     std::string
-        link; // mailto:…, https://…; without a contact the course's page on Stepik, which names its author
+        link; // mailto:…, https://…; without a contact, the course's Stepik page, which names the author
 };
 
 author_contact contact_of(const course& c);

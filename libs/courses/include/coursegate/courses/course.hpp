@@ -1,4 +1,4 @@
-// A course as its students meet it: lessons in modules, each with its videos and the rule that opens them.
+// A course as its students see it: lessons in modules, each with its videos and the rule that opens them.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -10,12 +10,12 @@
 
 namespace coursegate::courses {
 
-// Who joins from then on gets nothing that was not bought, given or won.
+// A student who joins after `since` gets only what they bought, were given or won.
 struct reservation
 {
     base::time_point since{};
-    std::string path;                         // where one gets in, on the site: "/shop?course=5"
-    std::vector<std::int64_t> free_lessons{}; // that open to everybody all the same
+    std::string path;                         // the page of the site that offers access: "/shop?course=5"
+    std::vector<std::int64_t> free_lessons{}; // lessons that still open to everybody
 
     bool operator==(const reservation&) const = default;
 };
@@ -29,11 +29,11 @@ struct course
     std::string
         contact{}; // how students reach the author: an e-mail, "@name" at Telegram, an address; may be empty
     std::optional<base::time_point> access_until{}; // the end of access to its videos; empty: never
-    std::optional<reservation> reserved{};          // empty: it is for everybody
+    std::optional<reservation> reserved{};          // empty: the course is open to everybody
 
     bool has_ended(base::time_point now) const { return access_until && *access_until <= now; }
 
-    // For people: the title, or the id where nobody gave one.
+    // For display: the title, or the id if the title is empty.
     std::string name() const { return title.empty() ? "course " + std::to_string(id) : title; }
 };
 
@@ -49,7 +49,7 @@ struct lesson
     int gradable_steps = 0;
     bool vanished = false; // was there once; Stepik no longer lists it
 
-    // For people: the title, or the id where Stepik has none.
+    // For display: the title, or the id if Stepik has no title.
     std::string name() const { return title.empty() ? std::to_string(id) : title; }
 };
 
@@ -61,11 +61,11 @@ struct media_part
     std::string boom_media;
     std::optional<std::string> subscription_code{}; // left out: the course's default subscription
     std::string title;
-    // What Boomstream says of it.
-    std::optional<int> seconds{}; // how long it is; nothing: not known yet
+    // Metadata from Boomstream.
+    std::optional<int> seconds{}; // the duration; empty: not known yet
     std::string poster{};         // address of its picture on our site; empty: none
 
-    // By what authors decide.
+    // Compares only the fields that authors set.
     bool operator==(const media_part& o) const
     {
         return lesson_id == o.lesson_id && part == o.part && boom_media == o.boom_media &&
@@ -73,7 +73,7 @@ struct media_part
     }
 };
 
-// What an author said of a course, a module or a lesson.
+// A rule that an author set on a course, a module or a lesson.
 struct access_rule
 {
     std::string scope; // course, module, lesson
@@ -93,8 +93,8 @@ struct governing_rule
     std::optional<int> days{};
 };
 
-// The rule as boomstream-grant applies it: a lesson that nobody can pass opens with the lesson before it
-// unless an author said otherwise of that lesson, or with another rule than on_pass.
+// The rule as boomstream-grant applies it. A lesson without tasks opens with the previous lesson, unless the
+// author set a rule on that lesson itself, or a rule other than on_pass on its module or course.
 governing_rule rule_for(const lesson& l, const std::vector<access_rule>& rules);
 
 } // namespace coursegate::courses

@@ -1,5 +1,5 @@
-// Reading access.v_entitlements and access.v_reserved_courses: what other slices say was bought, given or won, and which courses open to
-// nobody else.
+// Reads access.v_entitlements (what other slices report as bought, given or won) and
+// access.v_reserved_courses (the courses that open only to students with an entitlement).
 #pragma once
 
 #include "coursegate/courses/verdict.hpp"
@@ -10,14 +10,15 @@
 #include <string_view>
 #include <vector>
 
-// In a statement that selects from the view: a column for parse_entitlements, and which rows count, now or later. No word of a slice,
-// infinite times included, may stop whoever reads it.
+// For statements that select from the view: the column for parse_entitlements, and the condition for rows
+// that apply now or later. No value from a slice, including infinite times, may make the reader fail.
 #define ENTITLEMENTS                                                                                         \
     "json_agg(json_build_array(lesson_id, least(greatest(since, 'epoch'), '9999-12-31'),"                    \
     " nullif(least(until, '9999-12-31'), '9999-12-31'), slice, source, cause, coalesce(by_rule, false)))"
 #define ENTITLEMENT_COUNTS " (until is null or until > now())"
 
-// A table with a row for each reserved course; its columns are for reservation_in. Of several slices' words the first counts.
+// A subquery with a row for each reserved course; reservation_in reads its columns. If several slices reserve
+// a course, the earliest reservation counts.
 #define RESERVED_COURSES                                                                                          \
     "(select distinct on (course_id) course_id, least(greatest(since, 'epoch'), '9999-12-31') as reserved_since," \
     " coalesce(path, '') as reserved_path, array_remove(coalesce(free_lessons, '{}'), null) as reserved_not"      \

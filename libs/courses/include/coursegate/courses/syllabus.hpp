@@ -1,5 +1,5 @@
-// What is the same for all students of a course: its lessons, each with its rule and its videos. Read when it
-// has changed, not with each page.
+// The data that all students of a course share: the lessons, each with its rule and its videos. Read again
+// after a change, not for each page.
 #pragma once
 
 #include "coursegate/courses/course.hpp"
@@ -23,34 +23,33 @@ struct syllabus
     {
         courses::lesson lesson;
         governing_rule rule;
-        std::vector<media_part> media{}; // by part
-        std::optional<trail_progress::missing_step>
-            first_task{}; // nothing: it has none, or its steps are not known
+        std::vector<media_part> media{};                          // by part
+        std::optional<trail_progress::missing_step> first_task{}; // empty: no task, or steps not known
     };
     std::vector<entry> lessons;                           // in course order, vanished ones included
-    std::vector<lesson_terms> terms;                      // of the same
-    std::unordered_map<std::int64_t, std::size_t> places; // of a lesson among them
+    std::vector<lesson_terms> terms;                      // parallel to `lessons`
+    std::unordered_map<std::int64_t, std::size_t> places; // lesson id → index in `lessons`
 
     struct step
     {
-        std::size_t lesson; // its place among them
+        std::size_t lesson; // index in `lessons`
         int position;       // in the lesson, from 1
     };
     std::unordered_map<std::int64_t, step> steps;
     std::string cover{}; // address of the course's picture on our site; empty: it has none
 };
 
-// The version of a course's syllabus, in a statement that has catalog.v_course_heads c and
-// learning.v_course_health h. It is another one after each change: triggers number those of the videos and
-// the rules, stepik-sync notes the time of its reading in the transaction that writes what Stepik says, and
-// boomstream-grant counts what it learns of the videos.
+// The version of a course's syllabus, for a statement that selects from catalog.v_course_heads c and
+// learning.v_course_health h. Every change gives a new version: triggers count changes of the videos and the
+// rules, stepik-sync stores the time of its read in the transaction that writes Stepik's data, and
+// boomstream-grant counts changes of the videos' metadata.
 #define SYLLABUS_VERSION                                                                                     \
     "concat_ws(' ', c.map_version, h.last_structure_at,"                                                     \
     " (select version from access.v_media_versions seen where seen.course_id = c.course_id))"
 
-// The last syllabus of each course that a pool's transactions have read (db::transaction::kept). A page reads
-// in one statement, and so of one moment, what is the student's and which version of the syllabus holds: what
-// is found here for that version can't be out of date, whoever changed the course. Any thread.
+// A cache of each course's last syllabus, shared by a pool's transactions (db::transaction::kept). A page
+// reads the student's facts and the syllabus version in one statement, and so from one snapshot. An entry for
+// that version therefore can't be stale, no matter which process changed the course. Thread safe.
 class known_syllabuses
 {
 public:
@@ -67,13 +66,13 @@ private:
     std::map<std::int64_t, kept> all_;
 };
 
-// Reads it with a few statements, and keeps it if `version` still holds after them: then it did all the
-// while.
+// Reads the syllabus with a few statements. Caches it if `version` is still current afterwards, because then
+// nothing changed between the statements.
 std::shared_ptr<const syllabus> read_syllabus(
     db::transaction& tx, const course& c, const std::string& version);
 
-// The parts of it. All lessons in course order, vanished ones included; empty before the first structure
-// sync.
+// The parts of a syllabus. structure_of() returns all lessons in course order, vanished ones included; it is
+// empty before the first structure sync.
 std::vector<lesson> structure_of(db::transaction& tx, std::int64_t course_id);
 std::vector<media_part> media_of(db::transaction& tx, std::int64_t course_id); // by lesson and part
 std::vector<access_rule> rules_of(db::transaction& tx, std::int64_t course_id);

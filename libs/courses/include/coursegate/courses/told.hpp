@@ -1,5 +1,5 @@
-// What students are told of their courses, in their words: the same for the site's page, the Mini App and their
-// own programs.
+// The texts that students see about their courses. The site's page, the Mini App and students' own programs
+// share them.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -20,21 +20,21 @@ struct told_lesson
     std::int64_t course_id = 0;
     std::int64_t lesson_id = 0;
     std::string title;
-    std::string path; // of its page
+    std::string path; // the path of the lesson's page
     look seen = look::locked;
     std::string state_word;
     std::string sentence;
     std::string action;     // empty: nothing to do
     std::string link;       // where to do it; may be empty
-    bool to_author = false; // it is to write to the author, and `link` leads there
+    bool to_author = false; // the action is to write to the author, and `link` leads there
     shown_video video{};
-    // `sentence` and `action` where the lesson's name stands beside them; empty: as they are.
+    // Short forms of `sentence` and `action`, shown beside the lesson's name; empty: use the long forms.
     std::string brief;
     std::string button;
-    int solved = 0; // of `tasks`
+    int solved = 0; // how many of `tasks` are solved
     int tasks = 0;
-    bool unfolded = false;  // comes next, and the course's card is about another
-    bool says_more = false; // `sentence` has more than that the video is open
+    bool unfolded = false;  // this lesson is next, and the course's card shows another lesson
+    bool says_more = false; // `sentence` says more than that the video is open
 };
 
 // How far the student is, in a module or a course.
@@ -57,21 +57,21 @@ struct told_module
     std::vector<told_lesson> lessons;
 };
 
-// What a course opens with: the one thing to do there now.
+// The card at the top of a course: the one thing to do there now.
 struct told_card
 {
     told_lesson
         lesson;        // open: a new video waits; on its way: it is about to open; locked: what to solve next
-    std::string words; // how far that is
+    std::string words; // the lesson's progress, in words
 };
 
 struct told_course
 {
     std::int64_t course_id = 0;
     std::string title;
-    std::string end;       // as tell_end says it
+    std::string end;       // the text from tell_end
     std::string cover;     // address of its picture; empty: none
-    bool is_first = false; // on the page: its pictures are seen at once
+    bool is_first = false; // first on the page, so its pictures are visible at once
     std::optional<base::time_point> last_read_at{};
     std::string fresh; // how old the results are
     bool may_check = false;
@@ -84,18 +84,18 @@ struct told_course
 struct told_courses
 {
     std::vector<told_course> courses;
-    std::optional<told_lesson> next{}; // the first that waits for the student
-    bool moves = false;                // something is on its way: look again soon
+    std::optional<told_lesson> next{}; // the first lesson that waits for the student
+    bool moves = false;                // a lesson or a check is in progress: poll again soon
     std::string sentence;              // why there is no course
     std::string action;
     std::string link; // where to do it; may be empty
 };
 
-// Of a lesson that is open: somebody has written something to this student about it, or it needs help to play.
+// For an open lesson: true if staff wrote a note about it to this student, or a grant has no devices left.
 bool says_more(const trail& t);
 // "Solved 3 of 12 tasks"; empty for a lesson without any.
 std::string how_far(const texts::voice& say_it, const trail& t);
-// Of a lesson that is open: "Opened in 3 seconds" for a day, where that is known; else empty.
+// For an open lesson: "Opened in 3 seconds" for a day after opening, if the time is known; else empty.
 std::string how_opened(const texts::voice& say_it, const trail& t);
 
 // `link_stepik` as for tell_student.

@@ -1,5 +1,5 @@
-// "Why is it locked": everything known about one student and one lesson, in the order in which access comes
-// about, and the one stage it stands at. Pure: facts and verdict in, stage out; the words are in words.hpp.
+// "Why is it locked": all facts about one student and one lesson, in the order in which access comes about,
+// and the current stage. Pure: facts and verdict in, stage out; the texts are in words.hpp.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -27,11 +27,11 @@ struct trail_student
 struct trail_enrolment
 {
     std::optional<base::time_point> date_joined{};  // as Stepik says
-    std::optional<base::time_point> joined_at{};    // the same, or when we first saw the student
+    std::optional<base::time_point> joined_at{};    // date_joined, or when we first saw the student
     std::optional<base::time_point> last_viewed{};  // last activity on Stepik, as Stepik says
     std::optional<base::time_point> last_read_at{}; // when we last read this student's row
-    std::optional<base::time_point> left_at{}; // not in the course any more, as far as we know since then
-    bool is_teacher = false;                   // staff of the course on Stepik
+    std::optional<base::time_point> left_at{};      // since when the student is known to have left the course
+    bool is_teacher = false;                        // staff of the course on Stepik
 
     bool is_student() const { return !left_at && !is_teacher; }
 };
@@ -71,16 +71,16 @@ struct trail_grant
     std::optional<std::string> revoked_by{};
     std::optional<std::string> revoke_reason{};
     std::optional<base::time_point> end_date{};
-    bool is_lent = false;        // it ends with the entitlement that opens it
-    bool has_lapsed = false;     // closed, because that has ended
-    bool has_no_devices = false; // open, but it plays only where the student has watched it before
+    bool is_lent = false;        // the grant ends with the entitlement that opened it
+    bool has_lapsed = false;     // closed because that entitlement has ended
+    bool has_no_devices = false; // open, but plays only on devices that the student has used before
 };
 
-// How far the student has come in a part of the lesson, on whatever device.
+// The student's progress in one part of the lesson's video, across all devices.
 struct trail_watching
 {
     int part = 1;
-    int position = 0; // seconds from its beginning: where to go on
+    int position = 0; // seconds from the beginning: where to resume
     bool to_the_end = false;
 };
 
@@ -99,7 +99,7 @@ struct trail_health
 {
     bool ok = true;
     std::vector<std::string> problems{}; // sentences an author understands
-    bool is_paused = false; // Boomstream: an operator has paused whatever changes something there
+    bool is_paused = false; // Boomstream: an operator has paused all calls that change something there
 };
 
 struct trail_event
@@ -117,8 +117,8 @@ struct trail
     courses::lesson lesson;
     std::optional<courses::lesson> previous{}; // the lesson before it in the course
     governing_rule rule;
-    verdict says;                                      // by what is known now
-    std::optional<courses::entitlement> entitlement{}; // that it is open by, and ends with
+    verdict says;                                      // the verdict from the current facts
+    std::optional<courses::entitlement> entitlement{}; // opens the lesson; access ends with it
     std::vector<media_part> media;                     // of this lesson, by part
     std::optional<trail_enrolment> enrolment{};
     std::vector<trail_watching> watching{}; // parts that have been begun
@@ -126,7 +126,7 @@ struct trail
     std::optional<trail_decision> decision{};
     std::vector<trail_grant> grants;
     bool may_open_own = false;              // the student is staff here, too, and may open lessons by hand
-    std::optional<trail_health> reading{};  // of Stepik; empty: never read
+    std::optional<trail_health> reading{};  // Stepik's health; empty: never read
     std::optional<trail_health> provider{}; // Boomstream
     std::vector<trail_event> events;        // newest first
 
@@ -134,7 +134,7 @@ struct trail
     bool is_given() const { return entitlement && says.allowed_by == reason::entitled; }
 };
 
-// Where it stands. Public: `stage` in the answer of GET /v1/why.
+// The stage of one student's access to one lesson. Public: `stage` in the answer of GET /v1/why.
 enum class stage
 {
     open,              // every part has its confirmed grant
@@ -146,22 +146,22 @@ enum class stage
     no_stepik_account, // the account is not linked to Stepik
     no_code,           // the account has no Boomstream code
     course_paused,
-    not_enrolled,      // Stepik's list of the course's students does not have this one
-    left_course,       // it did once
-    teaches,           // it has them as staff, of whom it keeps no progress
+    not_enrolled,      // Stepik does not list this student in the course
+    left_course,       // Stepik listed the student earlier, but no longer does
+    teaches,           // Stepik lists the user as staff, and keeps no progress for staff
     stepik_unreadable, // progress decides, and it can't be read now
-    to_be_bought,      // the course is reserved: it opens to whoever has bought it
+    to_be_bought,      // the course is reserved: it opens only to buyers
     steps_missing,
     waits_for_days,
     waits_for_previous,
     waits_for_author, // rule `manual`
-    cannot_be_passed, // the author said on_pass of a lesson without tasks
+    cannot_be_passed, // the author set on_pass on a lesson without tasks
     not_in_course,    // Stepik no longer lists the lesson
     wanted,           // in the queue to Boomstream
-    asked,            // on its way
-    retrying,         // refused; it is asked again by itself
-    needs_author,     // refused, and only a person can go on
-    being_decided,    // everything is there; the next look opens it
+    asked,            // the call to Boomstream is in flight
+    retrying,         // refused; retried automatically
+    needs_author,     // refused, and only a person can fix it
+    being_decided,    // all conditions are met; the next evaluation opens the lesson
 };
 std::string_view to_string(stage s);
 
@@ -170,17 +170,18 @@ stage stage_of(const trail& t);
 // What boomstream-grant decided last, in one English sentence for staff.
 std::string sentence_of(const trail& t, const trail_decision& d);
 
-// Queues where the next step of this stage waits; empty where no message is under way.
+// The queues where the next step of this stage waits; empty if no message is in flight.
 std::vector<std::string> queues_of(stage s);
 
-// When the rule after_days opens it; empty without such a rule or a date of joining.
+// When the rule after_days opens the lesson; empty without such a rule or a date of joining.
 std::optional<base::time_point> opens_on(const trail& t);
 
 // https://stepik.org/lesson/<id>/step/<position>, or the lesson's page where the position is not known.
 std::string stepik_link(std::int64_t lesson_id, std::optional<int> position);
 std::string stepik_course_link(std::int64_t course_id);
 
-// What these begin with: https://stepik.org, unless another Stepik is played. Set once, before there are threads.
+// The base URL of these links: https://stepik.org, unless Stepik is simulated. Set it once, before any thread
+// starts.
 void set_stepik_site(std::string url);
 const std::string& stepik_site();
 

@@ -1,13 +1,17 @@
-// May this lesson be open? The one place that decides it: boomstream-grant opens by it, pages and the bot
-// explain by it, and authors see by it who would gain by a rule before they write it down.
+// Decides whether a lesson may be open, and is the only code that does. boomstream-grant opens lessons by
+// this verdict, pages and the bot explain it, and authors use it to preview which students a new rule would
+// benefit.
 //
-// Rules, structure and leaving the course never close what is open: only a person does, the end of access, and the end of what
-// was bought, given or won, where nothing else has opened it. What is not asked for yet follows them in both directions.
+// Rules, structure and leaving the course never close an open lesson. Only three things do: a person, the end
+// of access, and the end of an entitlement (bought, given or won) if nothing else has opened the lesson. A
+// grant that has not been requested yet follows rules, structure and enrolment in both directions.
 //
-// A reserved course opens nothing new to who joined later and has no entitlement, but for its free lessons. With one the lesson's rule
-// may decide, as for everybody else, and what it opens ends with the entitlement.
+// For a student who joined a reserved course later and has no entitlement, nothing new opens except the free
+// lessons. With an entitlement the lesson's rule may decide, as for everybody else, and the access that the
+// rule opens ends with the entitlement.
 //
-// Another cause is a daemon that says so in a view of its own (`entitles`, see libs/slices): nothing changes here.
+// To add another cause of access, a daemon publishes its own view (`entitles`, see libs/slices). This code
+// does not change.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -34,58 +38,58 @@ enum class rule_kind
     manual,
 };
 
-// What a lesson asks for. The same for all students: worked out once for a course.
+// The conditions for opening a lesson. They are the same for all students, and computed once per course.
 struct lesson_terms
 {
     std::int64_t lesson_id = 0;
     bool vanished = false;  // not part of the course (any more)
-    bool has_tasks = false; // else nobody can pass it
+    bool has_tasks = false; // a lesson without tasks can't be passed
     rule_kind rule = rule_kind::on_pass;
-    int days = 0;            // of after_days
-    bool passes_too = false; // with_previous by default: should Stepik call it passed, that counts
+    int days = 0;            // for after_days
+    bool passes_too = false; // the rule is the default: a pass on Stepik counts even under with_previous
     bool has_video = false;
-    bool names_subscription = false; // some video does; else the course's default one is asked for
+    bool names_subscription = false; // some video names a subscription; else the course's default is needed
 };
 
 // Lessons in course order, vanished ones included.
 std::vector<lesson_terms> terms_of(const std::vector<lesson>& structure,
     const std::vector<access_rule>& rules, const std::vector<media_part>& media);
 
-// A slice's word that the student has bought a course or a lesson, was given or won it.
+// A slice's record that the student has bought, was given or has won a course or a lesson.
 struct entitlement
 {
     std::int64_t lesson_id = 0; // 0: the whole course
     base::time_point since{};
     std::optional<base::time_point> until{}; // empty: until the slice says otherwise
-    std::string slice;                       // whose word it is: "guest-list"
-    std::string source;                      // by which staff find it there: an order, a ticket
-    std::string cause;                       // a text of the catalogue: "guest list"; may be empty
-    bool by_rule = false;                    // the lesson's rule has its say, too; else it opens at once
+    std::string slice;                       // the slice that reports it: "guest-list"
+    std::string source;   // the reference that staff look up in that slice: an order, a ticket
+    std::string cause;    // a text of the catalogue: "guest list"; may be empty
+    bool by_rule = false; // true: the lesson's rule applies, too; false: the lesson opens at once
 
     bool holds(base::time_point now) const { return since <= now && (!until || *until > now); }
 };
 
-// What counts of one student in one lesson.
+// The facts about one student in one lesson that affect the verdict.
 struct lesson_standing
 {
     bool passed = false;
-    bool granted = false;         // open, or being asked for: it stays
-    bool lent = false;            // the same by an entitlement alone: it ends with that
+    bool granted = false;         // open or requested from Boomstream, and permanent
+    bool lent = false;            // open or requested only through an entitlement, and ends with it
     bool lapsed = false;          // was lent, and has been closed since
     bool confirmed = false;       // open
-    std::optional<bool> manual{}; // a person's last word: open or closed
+    std::optional<bool> manual{}; // the last manual decision: true for open, false for closed
 };
 
-// What counts of one student in one course.
+// The facts about one student in one course that affect the verdict.
 struct standing
 {
     bool has_account = true;
     bool has_stepik = false;                     // the account is linked to a Stepik account
     bool has_code = true;                        // Boomstream's
     std::optional<base::time_point> joined_at{}; // empty: not enrolled as a student
-    bool has_left = false;                       // was a student of the course once, and is none now
-    bool teaches = false;                 // staff of the course on Stepik, which keeps no progress of them
-    std::vector<lesson_standing> lessons; // one for each of the course's
+    bool has_left = false;                       // was a student of the course, but is no longer
+    bool teaches = false;                 // staff of the course on Stepik, which keeps no progress for staff
+    std::vector<lesson_standing> lessons; // one for each lesson of the course
     std::vector<entitlement> entitlements;
 };
 
@@ -128,22 +132,23 @@ std::optional<reason> parse_reason(std::string_view word);
 
 struct verdict
 {
-    bool open = false; // it is, or everything for it is there
+    bool open = false; // the lesson is open, or all conditions for opening it are met
     reason why = reason::not_passed;
-    std::optional<reason> allowed_by{};    // what opens it as soon as nothing is missing
+    std::optional<reason> allowed_by{};    // what opens the lesson as soon as nothing is missing
     std::optional<reason> missing{};       // the first missing piece, whether or not anything would open it
-    std::optional<std::size_t> previous{}; // the place of the lesson before it, vanished ones passed over
-    std::optional<base::time_point> opens_at{}; // the day has not come, for it or the lesson it waits for
-    std::optional<std::size_t> entitlement{};   // the place of the one that it is open by, and ends with
-    bool has_lapsed = false;  // an entitlement had opened it, and has ended; `why` says what opens it now
-    bool once_bought = false; // to_be_bought, and its rule would open it
+    std::optional<std::size_t> previous{}; // index of the previous lesson, skipping vanished lessons
+    std::optional<base::time_point> opens_at{}; // the future day that this lesson or its predecessor awaits
+    std::optional<std::size_t> entitlement{};   // index of the entitlement that opens the lesson and ends it
+    // An entitlement had opened the lesson and has ended; `why` says what opens it now.
+    bool has_lapsed = false;
+    bool once_bought = false; // to_be_bought, and the rule would open the lesson after a purchase
 };
 
 // One verdict for each of `lessons`.
 std::vector<verdict> judge(
     const course& c, const std::vector<lesson_terms>& lessons, const standing& who, base::time_point now);
 
-// When after_days opens to somebody.
+// When after_days opens a lesson to a student who joined at `joined_at`.
 inline base::time_point day_after(base::time_point joined_at, int days)
 {
     return joined_at + std::chrono::hours(24) * days;
@@ -151,13 +156,13 @@ inline base::time_point day_after(base::time_point joined_at, int days)
 
 // --- For staff ---------------------------------------------------------------------------------------------
 
-// What a sentence about a reason names, as far as it does.
+// The details that a reason's sentence may mention.
 struct reason_details
 {
     std::int64_t previous_id = 0;
     int days = 0;
     std::optional<base::time_point> opens_at{};
-    std::string by{}; // who granted or closed it, or whose word opened it
+    std::string by{}; // the person who granted or closed the lesson, or the slice that opened it
     std::string because{};
     bool has_lapsed = false;
 };

@@ -19,21 +19,22 @@ struct student_view
 {
     trail_student student;
     std::vector<student_course> courses;
-    // Of the courses where a check waits.
+    // By course id, for the courses with a pending check.
     std::map<std::int64_t, sync_estimate> estimates;
     base::time_point now{};
 };
 
 student_view read_view(db::transaction& tx, const base::uuid& user_id);
-// The same for looking only, of one moment: mostly with one statement.
+// The same, read-only and from one snapshot; usually with one statement.
 async::task<student_view> look_at_courses(db::pool& db, const base::uuid& user_id);
 
-// The same for where thousands ask within a moment: whoever asks while a statement runs is in the next one.
-// Alone, one waits for nobody. Lives on `ex`, longer than every look that it is asked for.
+// Batches look_at_courses() for bursts of thousands of requests. Requests that arrive while a statement runs
+// go into the next statement; a single request never waits. Lives on `ex`, and must outlive every call.
 class shared_look
 {
 public:
-    // So many students at most are looked at by one statement, and so many statements run side by side.
+    // One statement reads at most `in_a_statement` students, and at most `at_once` statements run
+    // concurrently.
     shared_look(async::executor ex, db::pool& db, std::size_t in_a_statement, std::size_t at_once);
     ~shared_look();
 
@@ -42,7 +43,7 @@ public:
 private:
     struct asked;
     db::pool& db_;
-    async::batcher<std::shared_ptr<asked>> asked_; // whoever is cancelled leaves a place behind
+    async::batcher<std::shared_ptr<asked>> asked_; // shared: the entry outlives a cancelled caller
 };
 
 enum class look
@@ -57,21 +58,21 @@ std::string_view word_of(look l);   // a text of the catalogue
 // One lesson that the student is shown.
 struct seen_lesson
 {
-    const trail& t; // lives as long as the call
+    const trail& t; // valid only during the callback
     stage at;
     look seen;
-    bool follows; // comes with the lesson before it, and that one is open or on its way
+    bool follows; // opens with the previous lesson, which is open or on its way
 };
 
-// What counts of the student when lessons are judged.
+// The facts about the student that judge() needs.
 standing standing_of(const trail_student& who, const student_course& c);
 
-// May this student open this lesson? Reads what is known now, and notes it in the trail, which names student, course and
-// lesson.
+// Decides whether this student may open this lesson. `t` must name the student, the course and the lesson.
+// Reads the current facts and stores the verdict in `t`.
 void judge_lesson(db::transaction& tx, trail& t);
 
-// Calls `show` for each lesson of the course in its order. One that has left the course and is not open is
-// left out, but for the one that is `named`.
+// Calls `show` for each lesson of the course, in order. Skips a lesson that has left the course and is not
+// open, unless its id is `named`.
 void each_lesson(const student_view& v, const student_course& c,
     const std::function<void(const seen_lesson&)>& show, std::int64_t named = 0);
 

@@ -1,5 +1,5 @@
-// The words of "why is it locked", for the student: one sentence and one action. Reasons are written for colleagues and
-// never stand in them; what somebody wrote for the student does.
+// The answer to "why is it locked" for the student: one sentence and one action. The answer never contains a
+// reason written for staff, but does contain a note written for the student.
 #pragma once
 
 #include "coursegate/courses/trail.hpp"
@@ -20,7 +20,7 @@ struct student_answer
     bool to_author = false;            // the action is to write to the author, and `link` leads there
 };
 
-// How a day is written; in the reader's way where that is known, else "2026-01-05".
+// Formats a day: in the reader's format if that is known, else as "2026-01-05".
 using day_words = std::function<std::string(base::time_point)>;
 
 // `link_stepik` is where students link a Stepik account themselves; empty: they are told to ask an admin, who
@@ -31,7 +31,7 @@ student_answer tell_student(const texts::voice& say_it, const trail& t, stage s,
 // An open video whose player refuses, because the student has watched on as many devices as Boomstream lets them.
 student_answer tell_no_devices(const texts::voice& say_it, std::string_view lesson);
 
-// Of a course whose access ends within a week, or has ended: "Videos open until 5 January 2027"; else empty.
+// For a course whose access ends within a week, or has ended: "Videos open until 5 January 2027"; else empty.
 std::string tell_end(const texts::voice& say_it, const course& c);
 
 } // namespace coursegate::courses

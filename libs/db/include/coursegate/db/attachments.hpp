@@ -1,5 +1,5 @@
-// What the transactions of a pool find by its type without knowing where it lives: the outbox's relay, and
-// what they keep for each other.
+// Objects that a pool's transactions look up by type: the outbox's relay, and the caches that the
+// transactions share.
 #pragma once
 
 #include <memory>

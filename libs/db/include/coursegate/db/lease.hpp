@@ -1,5 +1,5 @@
-// Leadership as a row lease with a fenced term and the database's clock (not an advisory lock: those stack,
-// and outlive the belief in them).
+// Leader election by a row lease with a fencing term and the database's clock. (Not an advisory lock:
+// advisory locks stack, and the holder's belief that it has one can differ from the server's state.)
 //
 // Table, one per slice:  leases(name text primary key, holder text, term bigint, held_until timestamptz)
 // (libs/slices creates it in every slice.)
@@ -21,8 +21,8 @@ struct lease
     std::int64_t term = 0; // grows by one with each change of holder
 };
 
-// Inside a transaction: takes or renews `name` for `holder` until now() + ttl; nullopt when somebody else
-// holds it.
+// Inside a transaction: takes or renews `name` for `holder` until now() + ttl; nullopt when another holder
+// has the lease.
 std::optional<lease> take_lease(
     transaction& tx, const std::string& name, const std::string& holder, std::chrono::milliseconds ttl);
 
@@ -30,7 +30,7 @@ std::optional<lease> take_lease(
 // in the same transaction can't be overtaken by a new leader.
 bool still_leads(transaction& tx, const lease& l);
 
-// Gives it back at once (clean stop).
+// Releases the lease at once (clean stop).
 void drop_lease(transaction& tx, const lease& l);
 
 } // namespace coursegate::db

@@ -25,12 +25,14 @@ struct applied
 
 // Creates missing schemas and <schema>.schema_migrations(name, sha256, applied_at), applies what is missing.
 // Each file is looked up and applied in one transaction under a database-wide advisory lock that ends with
-// it: several runs at once take turns file by file, and none applies a file twice. (A lock of the session
+// it: several runs at once take turns file by file, and none applies a file twice. (A session-level lock
 // would be lost unnoticed with its connection.) A crash between two files leaves the earlier ones applied;
-// running again goes on. Throws std::runtime_error naming the file whose hash changed or whose SQL failed.
+// the next run continues from there. Throws std::runtime_error naming the file whose hash changed or whose
+// SQL failed.
 std::vector<applied> migrate(session& owner, const std::vector<migration>& all);
 
-// The same as a part of the caller's transaction, whose search_path it changes: for what brings its schema along.
+// The same inside the caller's transaction, whose search_path it changes. For code that brings its own
+// schema.
 void migrate(transaction& owner, const std::vector<migration>& all);
 
 } // namespace coursegate::db

@@ -23,8 +23,8 @@ namespace coursegate::db {
 
 class transaction;
 
-// How a body runs: between BEGIN and COMMIT; as one statement that the server commits by itself; as one that
-// only reads; or with several that read one moment of the database.
+// How a body runs: between BEGIN and COMMIT; as one autocommitted statement; as one read-only statement; or
+// as several statements that read one snapshot.
 enum class commit_mode
 {
     at_the_end,
@@ -40,9 +40,9 @@ public:
     using base::dependency_down::dependency_down;
 };
 
-// The connection broke during COMMIT, or under a statement that commits by itself: nobody can tell whether
-// the transaction happened. Ask by a unique key (the inbox row of a message, the grant row of a call) before
-// doing anything again.
+// The connection broke during COMMIT or during an autocommitted statement, so it is unknown whether the
+// transaction committed. Look the result up by a unique key (the inbox row of a message, the grant row of a
+// call) before retrying.
 class in_doubt : public base::dependency_down
 {
 public:
@@ -66,7 +66,7 @@ struct settings
     std::string search_path;      // the daemon's own slices, "accounts, catalog"
     int connections = 4;          // = threads; each opens its connection on first use
     std::chrono::milliseconds statement_timeout{15'000}; // also idle_in_transaction_session_timeout
-    std::chrono::milliseconds slow{250};                 // logged as slow from here
+    std::chrono::milliseconds slow{250};                 // statements that take this long are logged as slow
 };
 
 // start() opens one connection (throws `unavailable` with the server's message when it can't); stop() lets
@@ -86,43 +86,41 @@ public:
     async::health check() const override; // ok while the last use of any connection succeeded
 
     // Runs body(tx) in a transaction and commits. Throws unavailable, in_doubt, constraint_violation, or what
-    // the body threw (after a rollback). READ COMMITTED. What could not be committed for a reason that passes
-    // (deadlock, serialization failure, lost connection, server full or starting) is tried again for about 3
-    // s.
+    // the body threw (after a rollback). READ COMMITTED. Transient failures (deadlock, serialization failure,
+    // lost connection, server full or starting) are retried for about 3 s.
     template <class F>
     auto transact(F body) -> async::task<std::invoke_result_t<F&, transaction&>>
     {
         return run_body(std::move(body), commit_mode::at_the_end);
     }
 
-    // One statement that commits by itself: one round trip in place of three. The body may run one
-    // statement; a second one is a std::logic_error. As transact(), but a connection that breaks once the
-    // statement is on its way throws in_doubt: for statements that may happen twice, or whose caller finds
-    // out.
+    // Runs one autocommitted statement: one round trip instead of three. A second statement in the body is a
+    // std::logic_error. Like transact(), but throws in_doubt if the connection breaks after the statement was
+    // sent. Use it for idempotent statements, or when the caller can check the outcome.
     template <class F>
     auto autocommit(F body) -> async::task<std::invoke_result_t<F&, transaction&>>
     {
         return run_body(std::move(body), commit_mode::by_itself);
     }
 
-    // One statement that only reads: one round trip as autocommit(), and tried again as transact().
+    // Runs one read-only statement: one round trip like autocommit(), with retries like transact().
     template <class F>
     auto read_once(F body) -> async::task<std::invoke_result_t<F&, transaction&>>
     {
         return run_body(std::move(body), commit_mode::read_once);
     }
 
-    // As transact(), for reading with several statements that must agree with each other: all of them see
-    // the database as it was at the first one, and none may write (REPEATABLE READ READ ONLY).
+    // Like transact(), for several reads that must be consistent: all statements see the database as it was
+    // at the first statement, and none may write (REPEATABLE READ READ ONLY).
     template <class F>
     auto snapshot(F body) -> async::task<std::invoke_result_t<F&, transaction&>>
     {
         return run_body(std::move(body), commit_mode::snapshot);
     }
 
-    // In-process wake-ups: `topic` was named by transaction::wake_after_commit in a transaction of this pool
-    // that has committed. The callback runs on a pool thread, must only set a signal, and stays until the
-    // pool goes.
+    // In-process wake-ups: calls `wake` after a transaction of this pool has named `topic` in
+    // transaction::wake_after_commit and committed. The callback runs on a pool thread, must only set a
+    // signal, and stays registered until the pool is destroyed.
     void on_commit(std::string topic, std::function<void()> wake);
 
     // Makes `what` known to this pool's transactions as transaction::attached<T>(), as long as it lives.

@@ -3,9 +3,9 @@
 //     BOOST_DESCRIBE_STRUCT(guest, (), (guest_id, email, until))
 //     return db::read_all<guest>(tx.exec(select_guests, course_id));
 //
-// The description stands once, in the struct's namespace, in the file that has the statement. A member has a type that
-// db::get knows, or std::optional of such a type for a column that may be NULL. Other members keep their defaults.
-// Everything here throws as db::get does, naming the column.
+// Write the description once, in the struct's namespace, in the file that has the statement. A member has a
+// type that db::get knows, or std::optional of such a type for a column that may be NULL. Other members keep
+// their defaults. Everything here throws as db::get does, naming the column.
 #pragma once
 
 #include "coursegate/db/transaction.hpp"
@@ -58,7 +58,7 @@ std::vector<T> read_all(const pqxx::result& rows)
     return out;
 }
 
-// Nothing when there is no row.
+// Returns nullopt when there is no row.
 template <class T>
 std::optional<T> read_first(const pqxx::result& rows)
 {
@@ -76,7 +76,7 @@ std::vector<T> column(const pqxx::result& rows, const char* name)
     return out;
 }
 
-// One column of the first row. Nothing when there is no row.
+// One column of the first row; nullopt when there is no row.
 template <class T>
 std::optional<T> get_first(const pqxx::result& rows, const char* name)
 {

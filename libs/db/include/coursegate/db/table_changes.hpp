@@ -7,12 +7,12 @@
 
 namespace coursegate::db {
 
-// Whoever waits for a table's lock keeps all later readers waiting, and a dump may hold it for long. So who changes tables or
-// views waits for half a second, lets the others go first, and begins anew.
+// A statement that waits for a table lock blocks all later readers, and a dump may hold the lock for long. So
+// a change to tables or views waits only half a second, lets the readers go first, and then retries.
 void wait_briefly_for_locks(transaction& tx);
 
-// Runs `change` in a transaction, and again every second for as long as it gets no lock; the last of `most_tries` throws.
-// `name` is for the log. Cut off anywhere, nothing has changed.
+// Runs `change` in a transaction, and retries every second while the lock times out; the last of `most_tries`
+// throws. `name` is for the log. A crash at any point before the commit changes nothing.
 void change_tables(
     session& owner, const std::string& name, int most_tries, const std::function<void(transaction&)>& change);
 

@@ -1,4 +1,4 @@
-// One open transaction. Included only by storage code: it brings libpqxx along.
+// One open transaction. Only storage code includes this header, because it pulls in libpqxx.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -118,25 +118,25 @@ public:
     }
     pqxx::result exec_list(const statement& s, const std::vector<param>& params);
 
-    // Several prepared statements, none of which needs another's result, on one way to the server and back: where it stands
-    // elsewhere, the ways cost more than the statements. Results in the same order. `name` stands in metrics and in the slow-query
-    // log for all of them. Throws as exec().
+    // Runs several independent prepared statements in one round trip: with a remote server, round trips cost
+    // more than the statements. The results are in the same order. `name` labels the whole group in metrics
+    // and in the slow-query log. Throws like exec().
     std::vector<pqxx::result> exec_together(std::string_view name, const std::vector<query>& all);
 
     // A batch without parameters (migrations).
     void exec_script(const std::string& sql);
 
-    // Others see this transaction at once, but transact() does not wait until it is on disk (PostgreSQL's
-    // asynchronous commit). A server that crashes within the next second may forget it, yet never one that a
-    // later, ordinary commit of anybody came after. So it is for writes that whoever acts on them commits
-    // something first, or that may happen again.
+    // Other sessions see this transaction at once, but transact() does not wait until it is on disk
+    // (PostgreSQL's asynchronous commit). A server crash within the next second may lose the transaction,
+    // unless any ordinary commit came after it. So use it for writes that can safely be repeated, or whose
+    // readers commit something before they act on them.
     void commit_asynchronously();
 
     // After COMMIT succeeded, the pool calls what was registered for `topic` with pool::on_commit.
     void wake_after_commit(std::string topic);
 
-    // Called on the pool's thread once COMMIT succeeded, before the awaiting coroutine goes on; forgotten
-    // when it did not, or when nobody knows (in_doubt). Quick, and throws nothing.
+    // `call` runs on the pool's thread after COMMIT succeeded, before the awaiting coroutine resumes. It is
+    // dropped when COMMIT failed or its outcome is unknown (in_doubt). It must be quick and must not throw.
     void after_commit(std::function<void()> call) { calls_.push_back(std::move(call)); }
 
     // What was attached to the pool under T; nullptr when nothing was, or it is gone.
@@ -146,9 +146,8 @@ public:
         return std::static_pointer_cast<T>(find_attached(typeid(T)));
     }
 
-    // The one T that all transactions of this pool share, made when it is first asked for; it goes with the
-    // pool. For what was read and can be told from what is in the database now. T is used by several threads
-    // at once.
+    // The one T that all transactions of this pool share, created on first use and destroyed with the pool.
+    // For caches whose entries can be validated against the database. Several threads use T at once.
     template <class T>
     T& kept() const
     {
@@ -173,7 +172,7 @@ private:
     connection* connection_ = nullptr; // its prepared statements and histograms
     bool single_ = false;              // takes one statement (pool::autocommit)
     int statements_ = 0;
-    std::exception_ptr fault_; // the first one, whether the body let it pass or not
+    std::exception_ptr fault_; // the first fault, even if the body caught it
     std::vector<std::string> topics_;
     std::vector<std::function<void()>> calls_;
     attachments* attachments_ = nullptr;

@@ -1,4 +1,4 @@
-// DATABASE_URL looked at before anybody connects, so that a bad one is told together with all other bad
+// Validates DATABASE_URL before any connection, so that a bad URL is reported together with all other bad
 // settings.
 #pragma once
 
