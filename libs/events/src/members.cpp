@@ -108,7 +108,7 @@ std::string path(const nlohmann::json& v, const char* name)
     return s;
 }
 
-// As a member is written.
+// Converts a member to the form in which it is written.
 template <class T>
 const T& shown(const T& value)
 {

@@ -18,7 +18,7 @@ whole_answer::verdict whole_answer::begin(int s, http::headers h, std::optional<
     const auto coding = headers.get("Content-Encoding");
     if (coding && (equal_without_case(*coding, "gzip") || equal_without_case(*coding, "x-gzip"))) {
         inflate_.emplace();
-        headers.remove("Content-Encoding"); // what the caller gets has none
+        headers.remove("Content-Encoding"); // the caller gets the decoded body
         headers.remove("Content-Length");
     }
     else if (coding && !coding->empty() && !equal_without_case(*coding, "identity"))

@@ -1,4 +1,4 @@
-// Where a whole body goes while it is read: into one string, decompressed and bounded.
+// Collects a whole response body in one string, decompressed and bounded.
 #pragma once
 
 #include "inflate.hpp"
@@ -15,7 +15,7 @@ namespace coursegate::http {
 class whole_answer
 {
 public:
-    // `is_cut`: what is longer than `most` is cut there, else it is too_large.
+    // With `is_cut`, a body longer than `most` is truncated; without it, such a body is too_large.
     explicit whole_answer(std::size_t most, bool is_cut = false) : most_(most), is_cut_(is_cut) {}
 
     enum class verdict
@@ -23,22 +23,22 @@ public:
         go_on,
         enough, // the rest is not wanted: no error
         too_large,
-        bad_coding, // gzip that is broken or cut, or a coding nobody asked for
+        bad_coding, // broken or truncated gzip, or a coding that we did not ask for
     };
 
     int status = 0;
     http::headers headers;
     std::string body;
 
-    // The head is complete. `length`: of the body, where it is known.
+    // Call when the head is complete. `length`: the body's length, if known.
     verdict begin(int status, http::headers h, std::optional<std::uint64_t> length);
     verdict take(std::string_view bytes);
     verdict finish();
 
-    // Bytes of the body may be read straight into it.
+    // True if bytes may be read straight into `body`.
     bool is_plain() const { return !inflate_ && !is_cut_; }
 
-    void reset(); // for the try after this one
+    void reset(); // for the next attempt
 
 private:
     std::size_t most_;

@@ -1,4 +1,4 @@
-// How a connection answers, and what the log has of it.
+// How a connection writes a response, and what the access log records.
 #include "exchange.hpp"
 #include "write.hpp"
 
@@ -26,7 +26,7 @@ std::string connection::head(const exchange& x, const response& r, bool is_strea
     out += core_->date();
     bool custom_security = false;
     for (const auto& [name, value] : r.headers.all()) {
-        // How the message is framed is ours to say.
+        // The server sets these headers itself, because it controls the framing.
         if (equal_without_case(name, "Content-Length") || equal_without_case(name, "Transfer-Encoding") ||
             equal_without_case(name, "Connection") || equal_without_case(name, "Date") ||
             equal_without_case(name, "X-Request-Id"))
@@ -74,10 +74,10 @@ std::string connection::head(const exchange& x, const response& r, bool is_strea
 
 namespace {
 
-// Longer than any id or name of ours: it may be a token in the wrong place.
+// A path parameter longer than any of our ids or names may be a misplaced token.
 constexpr std::size_t longest_shown = 48;
 
-// Somebody was kept from what is not theirs, or from more than their share.
+// True for statuses that deny access or enforce a limit.
 bool is_refusal(int status, bool is_route)
 {
     return status == 401 || status == 403 || status == 413 || status == 429 || status == 431 ||
@@ -90,8 +90,8 @@ bool is_word(std::string_view segment)
            std::count_if(segment.begin(), segment.end(), [](char c) { return c >= '0' && c <= '9'; }) < 6;
 }
 
-// Without what opens something. A path that is no route of ours may be one with a secret in it that was cut off or
-// mistyped: its first word says what somebody was after.
+// The path for the log, without secrets. An unknown path may be a truncated or mistyped path with a secret in
+// it, so only its first word is logged; that word shows what the client wanted.
 std::string shown_path(const request& r, const router::match& where)
 {
     const auto is_long = [](const auto& parameter) { return parameter.second.size() > longest_shown; };
@@ -108,7 +108,7 @@ std::string shown_path(const request& r, const router::match& where)
 
 } // namespace
 
-// Never the query, which may hold a token, an e-mail address or a name.
+// Never logs the query, which may hold a token, an e-mail address or a name.
 void connection::record(const exchange& x, int status, std::size_t bytes)
 {
     const auto took = std::chrono::duration<double>(steady_clock::now() - x.began);
@@ -124,7 +124,7 @@ void connection::record(const exchange& x, int status, std::size_t bytes)
         fmt::format("{} {} {} {}", network, status, method, x.where.found ? x.where.found->pattern : "");
     auto& lines = status >= 400 ? core_->refusals : core_->requests;
     const auto* const message = is_refusal(status, x.where.found != nullptr) ? "refused" : "request";
-    if (path.empty()) // nobody could read it, so it has no log of its own
+    if (path.empty()) // the request could not be parsed, so it has no logger
         lines.write(kind, log::logger(), log::level::info, message,
             {{"request_id", r.request_id}, {"network", network}, {"status", status}, {"ms", ms},
                 {"bytes", bytes}});
@@ -149,7 +149,7 @@ async::task<bool> connection::answer(exchange& x, response& r)
     timed_out_ = false;
     watchdog_->set(core_->settings.write_deadline);
     const bool bodiless = x.request.method == "HEAD" || has_no_body(r.status);
-    const auto top = head(x, r, false); // counts the whole body, also where only half of it follows
+    const auto top = head(x, r, false); // has the full Content-Length, even if only half the body follows
     std::string_view body = bodiless ? std::string_view{} : std::string_view(r.body);
     if (r.abort == abort_kind::truncated)
         body = body.substr(0, body.size() / 2);

@@ -1,4 +1,4 @@
-// One coroutine waits, others ring. Ringing before anybody waits is remembered.
+// One coroutine waits, others ring. A ring before the wait is remembered.
 #pragma once
 
 #include "coursegate/async/task.hpp"
@@ -20,8 +20,8 @@ public:
         timer_.cancel();
     }
 
-    // A timer that never fires rather than a stored handler: a loop that is destroyed early frees the waiting
-    // coroutine.
+    // Waits on a timer that never fires instead of storing a handler, so that an event loop that is destroyed
+    // early frees the waiting coroutine.
     async::task<void> wait()
     {
         boost::system::error_code ignored;

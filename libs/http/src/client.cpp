@@ -111,7 +111,7 @@ std::optional<std::chrono::milliseconds> retry_after_of(const http::headers& h)
         std::int64_t seconds = 0;
         const auto [end, ec] = std::from_chars(value.data(), value.data() + value.size(), seconds);
         if (ec != std::errc{} || seconds > longest.count() / 1000)
-            return longest; // more digits than fit: never
+            return longest; // too large: treat as never
         return milliseconds(seconds * 1000);
     }
     const auto date = parse_http_date(value);
@@ -121,12 +121,12 @@ std::optional<std::chrono::milliseconds> retry_after_of(const http::headers& h)
     return std::clamp(wait, milliseconds(0), longest);
 }
 
-// What several tries together came to.
+// The combined outcome of several attempts.
 struct outcome
 {
     std::optional<errc> failure;
     std::string detail;
-    bool may_have_arrived = false; // some try's request went out, or may have
+    bool may_have_arrived = false; // some attempt's request was sent, or may have been
     time_point last_byte_at{};
     std::unique_ptr<roundtrip> opened{}; // an answer whose body is still to be read
 };
@@ -179,7 +179,7 @@ struct client::impl
     std::shared_ptr<host> host_of(const call& c);
     async::task<std::shared_ptr<transport>> connect(
         std::shared_ptr<host> h, time_point deadline, outcome& out);
-    // `into` is null where the body is left to whoever asked.
+    // `into` is null when the caller reads the body itself.
     async::task<outcome> try_once(const call& c, std::shared_ptr<host> h, whole_answer* into);
     async::task<outcome> try_repeatedly(const call& c, whole_answer& into, int retries);
     host::outcome judge(const std::optional<errc>& failure, int status) const;
@@ -235,7 +235,7 @@ async::task<std::shared_ptr<transport>> client::impl::connect(
         const auto now = steady_clock::now();
         if (now >= end)
             break;
-        // An address that never answers must leave time for the ones behind it.
+        // Split the time, so that an unresponsive address leaves time for the remaining addresses.
         const auto share = now + (end - now) / static_cast<long>(addresses.size() - i);
         tcp::socket socket(executor);
         error_code ec;
@@ -324,8 +324,8 @@ async::task<outcome> client::impl::try_once(const call& c, std::shared_ptr<host>
         }
         take_back(*h, *trip);
 
-        // A kept connection may have been closed by the other side just as we took it. When nothing of the
-        // request went out, it is simply sent on a new one; when it did, only what may be repeated is.
+        // The server may have closed a keep-alive connection just as we took it. If no byte of the request
+        // was sent, resend it on a new connection; otherwise resend only an idempotent request.
         const bool is_stale = is_kept && !trip->overdue && !trip->came_back &&
                               (trip->failure == errc::not_sent ||
                                   (trip->failure == errc::unknown_outcome && is_safe(c.request)));
@@ -343,7 +343,8 @@ async::task<outcome> client::impl::try_once(const call& c, std::shared_ptr<host>
     co_return out;
 }
 
-// What the circuit counts is a server that can't be used. Too large an answer, or 429, comes from one that can.
+// The circuit counts only failures of an unusable server. An oversized response or a 429 comes from a working
+// server.
 host::outcome client::impl::judge(const std::optional<errc>& failure, int status) const
 {
     if (!settings.answers_open_circuit)
@@ -375,7 +376,7 @@ async::task<outcome> client::impl::try_repeatedly(const call& c, whole_answer& i
         if (is_answer)
             wait = std::max(wait, retry_after_of(into.headers).value_or(wait));
         const auto next = steady_clock::now() + wait;
-        // The last answer is worth more than a try that can't be made.
+        // If no retry is possible, return the last outcome.
         if (next >= c.deadline || !h->may_try())
             co_return out;
         asio::steady_timer timer(executor, next);
@@ -395,7 +396,7 @@ namespace {
 
 base::error describe(const outcome& o, const client_request& r, const url& where)
 {
-    // "Not sent" of the last try is not the truth when an earlier one went out.
+    // The last attempt's "not sent" is wrong for the whole call if an earlier attempt was sent.
     auto code = *o.failure;
     const auto as_error = base::fail(code, "");
     if (o.may_have_arrived && surely_not_sent(as_error))
@@ -432,8 +433,8 @@ async::task<base::result<client_response>> client::send(client_request r)
         const auto location = answer.headers.get("Location");
         if (is_redirect(answer.status) && location && redirects < r.max_redirects) {
             auto next = resolve(*where, *location);
-            // Never from https to http (what is secret would go out in the clear), nor the other way round
-            // unasked.
+            // Never follow a redirect from https to http (secrets would go out in the clear), nor from http
+            // to https unasked.
             if (next && next->is_tls == where->is_tls) {
                 if (next->host != where->host || next->port != where->port) {
                     r.headers.remove("Authorization");
@@ -463,7 +464,7 @@ struct open_response::impl
 {
     std::shared_ptr<host> from;
     std::unique_ptr<roundtrip> trip;
-    std::string asked; // "GET 127.0.0.1:8094", for complaints
+    std::string asked; // "GET 127.0.0.1:8094", for error messages
 
     ~impl() { take_back(*from, *trip); }
 };
@@ -515,7 +516,7 @@ async::task<base::result<int>> client::stream(
     auto answer = co_await open(std::move(r));
     if (!answer)
         co_return answer.error();
-    // The status is the answer; nobody asked for the body of an error.
+    // For an error response only the status matters: don't read the body.
     bool goes_on = answer->status / 100 == 2;
     while (goes_on) {
         const auto bytes = co_await answer->read();

@@ -11,9 +11,9 @@
 namespace coursegate::http {
 namespace {
 
-// What a last look at a peer costs that goes on sending after its last answer: closing a socket with unread
-// bytes makes the kernel send a reset, which would take the answer away from the peer before it has read it:
-// most clients send a whole file first. Throwing it away costs next to nothing.
+// Limits for draining a peer that keeps sending after the last response. Closing a socket with unread bytes
+// makes the kernel send a reset, which could destroy the response before the peer has read it: most clients
+// send a whole file first. Discarding the bytes costs almost nothing.
 constexpr std::chrono::milliseconds linger_time{3'000};
 constexpr std::size_t linger_bytes = 8 * 1024 * 1024;
 
@@ -73,7 +73,7 @@ void connection::bark()
         current_->cancel.emit(asio::cancellation_type::terminal);
     }
     else if (stream_) {
-        stream_->peer_is_gone(); // doesn't read what we write
+        stream_->peer_is_gone(); // the peer has stopped reading
         socket_.close(ignored);
     }
     else if (phase_ == phase::handling) {
@@ -89,7 +89,7 @@ void connection::finish_up()
     last_ = true;
     error_code ignored;
     if (phase_ == phase::idle &&
-        socket_.available(ignored) == 0) // what has arrived unread is still a request
+        socket_.available(ignored) == 0) // bytes that have arrived but are unread are still a request
         socket_.cancel(ignored);
     else if (stream_)
         stream_->shut();
@@ -165,7 +165,7 @@ async::task<void> connection::handle(std::shared_ptr<exchange> x)
 
     const auto& log = x->request.log;
     if (!x->finished) {
-        // It goes on (or unwinds) by itself on its own copy of the request; its late answer is nobody's.
+        // The handler continues (or unwinds) on its own copy of the request; its late response is discarded.
         x->cancel.emit(asio::cancellation_type::terminal);
         log.error("handler overran its deadline",
             {{"method", x->request.method}, {"route", x->where.found->pattern}});

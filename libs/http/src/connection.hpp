@@ -15,18 +15,18 @@ class connection : public std::enable_shared_from_this<connection>
 public:
     connection(std::shared_ptr<server_core> core, boost::asio::ip::tcp::socket socket);
 
-    // Whose connection it is, for the limits. False: they have enough. A proxy's is nobody's until it names
-    // somebody.
+    // Counts the connection against the peer's limit; false if the limit is reached. A proxy's connection is
+    // not counted until the proxy names a client.
     bool count_as_peers();
 
     void begin(); // before serve()/refuse()
     async::task<void> serve();
     async::task<void> refuse(); // 503: too many connections
-    void end();                 // after them, however they ended
+    void end();                 // after serve()/refuse(), however they ended
 
     void finish_up(); // the server stops: close when idle, else make the current request the last one;
                       // streams close
-    void abort();     // the time for that is over
+    void abort();     // the grace period of finish_up() is over
 
 private:
     struct exchange;
@@ -36,16 +36,17 @@ private:
     {
         idle, // between requests
         reading,
-        handling, // or a stream that has nothing to say at the moment
+        handling, // also a stream that is idle at the moment
         writing,
-        lingering, // answered for the last time; taking what the peer still sends
+        lingering, // the last response is sent; discarding what the peer still sends
     };
 
     async::task<bool> read(exchange& x); // false: nothing to answer, close. A refusal is x.refusal.
-    static bool give_up(exchange& x, int status, std::string slug, std::string message); // true, for read()
+    // Returns true, for read().
+    static bool give_up(exchange& x, int status, std::string slug, std::string message);
     static bool give_up_on_header(exchange& x);
-    void begin_waiting();                // for the next request
-    void notice_first_byte(exchange& x); // begins the request's deadline once a byte of it is there
+    void begin_waiting();                             // for the next request
+    void notice_first_byte(exchange& x);              // starts the request's deadline at its first byte
     bool examine_head(exchange& x, bool is_complete); // false: refused
     bool split_target(exchange& x);
     std::string caller_address(const http::headers& h) const;
@@ -65,7 +66,7 @@ private:
     std::shared_ptr<server_core> core_;
     boost::asio::ip::tcp::socket socket_;
     std::string peer_;
-    std::string counted_as_; // the address
+    std::string counted_as_; // the address whose limit this connection counts against
     boost::beast::flat_buffer buffer_;
     std::shared_ptr<watchdog> watchdog_;
     phase phase_ = phase::idle;

@@ -1,4 +1,4 @@
-// One request of a connection and what becomes of it: for connection.cpp and its neighbours.
+// The state of one request and its response, for connection.cpp and the files next to it.
 #pragma once
 
 #include "connection.hpp"
@@ -54,7 +54,7 @@ private:
     request& request_;
 };
 
-// Shared with the handler's coroutine, which may outlive our interest in it.
+// Shared with the handler's coroutine, which may still run after the connection has given up on it.
 struct connection::exchange
 {
     explicit exchange(const async::executor& ex) : done(ex) {}
@@ -64,7 +64,7 @@ struct connection::exchange
     router::match where;
     steady_clock::time_point began = steady_clock::now();
     bool keep_alive = false;
-    std::optional<response> refusal; // ours, without asking a handler
+    std::optional<response> refusal; // the server's own error response, not a handler's
 
     response reply;
     std::exception_ptr failure;
@@ -82,7 +82,7 @@ public:
     bool is_open() const override { return open_; }
     async::task<bool> write(std::string_view bytes) override;
 
-    // Tells the stream's coroutine; when it doesn't come back in time it is cancelled.
+    // Tells the stream's coroutine to end, and cancels it if it does not return in time.
     void shut();
     void peer_is_gone();
 

@@ -9,7 +9,7 @@ namespace coursegate::http {
 std::string gzip(std::string_view body, gzip_for whom)
 {
     constexpr int as_gzip = 16 + MAX_WBITS;
-    constexpr int memory = 8; // zlib's own choice
+    constexpr int memory = 8; // zlib's default
     const int effort = whom == gzip_for::many ? Z_BEST_COMPRESSION : Z_BEST_SPEED;
     z_stream z{};
     if (deflateInit2(&z, effort, Z_DEFLATED, as_gzip, memory, Z_DEFAULT_STRATEGY) != Z_OK)
@@ -19,7 +19,7 @@ std::string gzip(std::string_view body, gzip_for whom)
     z.avail_in = static_cast<uInt>(body.size());
     z.next_out = reinterpret_cast<Bytef*>(out.data());
     z.avail_out = static_cast<uInt>(out.size());
-    deflate(&z, Z_FINISH); // there is room for all of it
+    deflate(&z, Z_FINISH); // `out` is large enough for a single call
     out.resize(z.total_out);
     deflateEnd(&z);
     return out;

@@ -32,7 +32,7 @@ host::host(async::executor ex, const url& where, const std::string& upstream, co
 async::task<host::slot> host::acquire(time_point deadline)
 {
     const auto self = shared_from_this();
-    // Not past those who wait, even when one is free.
+    // Don't overtake waiting calls, even when a slot is free.
     if (in_use_ < std::max<std::size_t>(1, settings_.connections_per_host) && room_.is_empty()) {
         ++in_use_;
         co_return slot(self);
@@ -43,7 +43,7 @@ async::task<host::slot> host::acquire(time_point deadline)
 
 void host::give_back()
 {
-    // It goes from hand to hand: in_use_ stays when somebody waits.
+    // The slot passes directly to the first waiter, so in_use_ drops only when no call waits.
     if (!room_.call_first())
         --in_use_;
 }
@@ -104,7 +104,7 @@ void host::ended(outcome o, bool was_trial)
     }
     else if (o == outcome::bad) {
         ++failures_;
-        // What was under way when the circuit opened must not lengthen the pause.
+        // Failures of calls that were in flight when the circuit opened must not lengthen the pause.
         if (is_open_ ? was_trial : failures_ >= settings_.circuit_after) {
             if (!is_open_)
                 log::warning("upstream fails, circuit opened", {{"host", name_}, {"failures", failures_}});
@@ -131,8 +131,8 @@ async::task<std::vector<tcp::endpoint>> host::addresses(time_point deadline, std
     if (!addresses_.empty() && steady_clock::now() < addresses_until_)
         co_return addresses_;
 
-    // getaddrinfo can't be interrupted: it runs to its end by itself, for all who wait, and each waits no
-    // longer than its own deadline.
+    // getaddrinfo can't be interrupted, so one look-up runs to completion for all waiting calls, and each
+    // call waits only until its own deadline.
     if (!resolving_) {
         resolving_ = true;
         const auto resolver = std::make_shared<tcp::resolver>(executor_);
@@ -159,7 +159,7 @@ std::shared_ptr<transport> host::take_kept()
 {
     close_idle();
     while (!kept_.empty()) {
-        // The one used last is the least likely to have been closed over there.
+        // The server is least likely to have closed the most recently used connection.
         const auto t = std::move(kept_.back().connection);
         kept_.pop_back();
         if (t->is_quiet())

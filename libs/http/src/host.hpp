@@ -1,5 +1,5 @@
-// What the client knows about one upstream at one (scheme, host, port): kept connections, who waits, limiter,
-// circuit, addresses.
+// The client's state for one upstream at one (scheme, host, port): keep-alive connections, waiting calls,
+// rate limiter, circuit breaker, addresses.
 #pragma once
 
 #include "transport.hpp"
@@ -31,7 +31,7 @@ public:
     // `upstream` as in client_request.
     host(async::executor ex, const url& where, const std::string& upstream, const client_settings& s);
 
-    // The right to use one of connections_per_host; gives itself back.
+    // A permit to use one of connections_per_host; released on destruction.
     class slot
     {
     public:
@@ -60,8 +60,8 @@ public:
     // Waits for the limiter's turn; false, at once, when that would be after the deadline.
     async::task<bool> take_turn(time_point deadline);
 
-    // The circuit. A call asks may_try() early (nothing is taken), then begin_try() right before it goes out;
-    // the attempt says how it ended, or counts as neither when it was dropped.
+    // The circuit breaker. A call checks may_try() early (which reserves nothing), then calls begin_try()
+    // right before it sends. The attempt reports its outcome, or counts as `neither` if it is dropped.
     enum class outcome
     {
         good,
@@ -89,12 +89,12 @@ public:
     std::optional<attempt> begin_try();
     std::string_view circuit() const;
 
-    // Addresses to connect to, cached briefly. Empty: `why` says it, or the deadline passed (`why` stays
-    // empty).
+    // Addresses to connect to, cached briefly. If the result is empty, `why` holds the error, or stays empty
+    // when the deadline passed.
     async::task<std::vector<boost::asio::ip::tcp::endpoint>> addresses(time_point deadline, std::string& why);
     void forget_addresses() { addresses_.clear(); }
 
-    std::shared_ptr<transport> take_kept(); // one that is still good, or null
+    std::shared_ptr<transport> take_kept(); // a usable keep-alive connection, or null
     void keep(std::shared_ptr<transport> t);
     void close_idle();
 
@@ -117,7 +117,7 @@ private:
     url where_;
     client_settings settings_;
     std::string name_;            // in the log
-    std::string name_in_metrics_; // few different ones
+    std::string name_in_metrics_; // a label with few distinct values
 
     std::size_t in_use_ = 0;
     waiting_room room_;

@@ -52,7 +52,7 @@ inflate::outcome inflate::feed(std::string_view bytes, std::string& out, std::si
             ended_ = true;
         else if (code != Z_OK && code != Z_BUF_ERROR)
             return outcome::broken;
-        else if (z.avail_out > 0) // it has given all it can from this input
+        else if (z.avail_out > 0) // zlib has produced all the output for this input
             return z.avail_in == 0 ? outcome::ok : outcome::broken;
     }
 }

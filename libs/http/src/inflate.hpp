@@ -19,13 +19,13 @@ public:
     {
         ok,
         broken,   // not gzip, or damaged
-        too_large // `out` would exceed `most`: a bomb is noticed before it has unpacked itself
+        too_large // `out` would exceed `most`: stops a gzip bomb before it is fully unpacked
     };
 
     // Appends what `bytes` decompress to.
     outcome feed(std::string_view bytes, std::string& out, std::size_t most);
 
-    // The stream has come to its end with the right checksum; without it the body was cut.
+    // True if the stream has ended with the right checksum; otherwise the body was truncated.
     bool is_whole() const { return ended_ || !started_; }
 
 private:

@@ -13,7 +13,7 @@ void check(std::string_view name, std::string_view value)
 {
     if (!is_token(name))
         throw std::invalid_argument("not a header name");
-    // The name only: the value may be a token or a person's.
+    // Name only the header: the value may be a token or personal data.
     if (value.find_first_of(std::string_view("\r\n\0", 3)) != std::string_view::npos)
         throw std::invalid_argument(
             "header " + std::string(name) + ": the value has a line break or NUL in it");

@@ -41,8 +41,8 @@ private:
 
     void on_field_impl(boost::beast::http::field, text name, text value, error_code& ec) override
     {
-        // Fields after the body (chunk trailers) are nobody's: taken as headers they could replace what was
-        // decided on.
+        // Ignore fields after the body (chunk trailers): as headers they could replace values that were
+        // already checked.
         if (in_body_)
             return;
         headers_.add(std::string(name), std::string(value));

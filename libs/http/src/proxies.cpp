@@ -36,8 +36,8 @@ std::array<unsigned char, 16> bytes_of(const ip::address& a)
     return a.is_v4() ? ip::make_address_v6(ip::v4_mapped, a.to_v4()).to_bytes() : a.to_v6().to_bytes();
 }
 
-// Empty parts are left out. Quotes don't join parts: no address has a comma, and the first part may be a
-// stranger's own, with a quote that nobody closes.
+// Empty parts are left out. Quotes don't join parts: no address has a comma, and the first part may come from
+// the client and contain an unclosed quote.
 std::vector<std::string_view> parts_of(std::string_view text, char mark)
 {
     std::vector<std::string_view> out;
@@ -59,7 +59,7 @@ std::string all_lines(const headers& h, std::string_view wanted)
     return out;
 }
 
-// `for="[2001:db8::1]:443";proto=https`: what stands behind for=.
+// Returns the value after for= in `for="[2001:db8::1]:443";proto=https`.
 std::string_view noted_in(std::string_view element)
 {
     constexpr std::string_view name = "for=";

@@ -17,9 +17,9 @@ bool is_public_v4(const ip::address_v4& a)
     static const std::array special{
         ip::make_network_v4("0.0.0.0/8"),       // this host
         ip::make_network_v4("10.0.0.0/8"),      // private
-        ip::make_network_v4("100.64.0.0/10"),   // behind a provider's translator
+        ip::make_network_v4("100.64.0.0/10"),   // carrier-grade NAT
         ip::make_network_v4("127.0.0.0/8"),     // loopback
-        ip::make_network_v4("169.254.0.0/16"),  // link-local; clouds tell secrets there
+        ip::make_network_v4("169.254.0.0/16"),  // link-local; cloud metadata services serve secrets there
         ip::make_network_v4("172.16.0.0/12"),   // private
         ip::make_network_v4("192.0.0.0/24"),    // protocols
         ip::make_network_v4("192.0.2.0/24"),    // documentation
@@ -48,7 +48,7 @@ ip::address_v4 last_four_bytes(const ip::address_v6& a)
 
 bool is_public_v6(const ip::address_v6& a)
 {
-    static const auto translated = ip::make_network_v6("64:ff9b::/96"); // IPv4 seen from an IPv6 network
+    static const auto translated = ip::make_network_v6("64:ff9b::/96"); // NAT64
     static const auto global = ip::make_network_v6("2000::/3");
     static const std::array special{
         ip::make_network_v6("2001::/23"),     // protocols; Teredo has an IPv4 address in it

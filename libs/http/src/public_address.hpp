@@ -1,5 +1,5 @@
-// Which addresses are out on the Internet, and which lead back into a network of our own: what strangers name
-// must not make this process speak to its neighbours (server-side request forgery).
+// Tells public Internet addresses from internal addresses. A URL from an untrusted source must not make this
+// process connect to internal hosts (server-side request forgery).
 #pragma once
 
 #include <boost/asio/ip/address.hpp>

@@ -1,4 +1,4 @@
-// How a connection reads its next request, and what it refuses without asking anybody.
+// How a connection reads its next request, and which requests it refuses without calling a handler.
 #include "exchange.hpp"
 #include "write.hpp"
 
@@ -75,7 +75,7 @@ async::task<bool> connection::read(exchange& x)
     const auto& limits = core_->settings;
     auto& parser = x.parser.emplace(x.request);
     parser.header_limit(static_cast<std::uint32_t>(limits.header_limit));
-    parser.body_limit(boost::none); // who may send how much, the head says
+    parser.body_limit(boost::none); // set after the head, from the route's limit
 
     std::size_t most_body = 0;
     // What a request may cost on the wire: chunk heads and extensions count too.
@@ -157,8 +157,7 @@ bool connection::split_target(exchange& x)
 {
     auto& r = x.request;
     std::string_view target = r.target;
-    // The absolute form is what a client sends that takes us for a proxy; servers must understand it (RFC
-    // 9112 3.2.2).
+    // A client that takes us for a proxy sends the absolute form; servers must accept it (RFC 9112 3.2.2).
     for (const std::string_view scheme : {"http://", "https://"})
         if (target.size() > scheme.size() && equal_without_case(target.substr(0, scheme.size()), scheme)) {
             const auto slash = target.find_first_of("/?", scheme.size());
@@ -193,8 +192,8 @@ bool connection::examine_head(exchange& x, bool is_complete)
     r.log =
         log::logger().with({{"request_id", r.request_id}, {"trace_id", base::trace_id_of(r.traceparent)}});
 
-    // Unless we know where the request ends, and that it has, the connection ends with the refusal: what
-    // follows on it may be no request.
+    // A refusal closes the connection unless the request is complete and its end is certain: the bytes that
+    // follow may not be a new request.
     const auto refuse = [&](response with) {
         x.keep_alive = is_complete && with.status != 400 && with.status != 501 && parser.keep_alive();
         x.refusal = std::move(with);
@@ -203,8 +202,7 @@ bool connection::examine_head(exchange& x, bool is_complete)
     if (parser.version == 11 ? parser.hosts != 1 : parser.hosts > 1)
         return refuse(response::error(400, "malformed_request", "Exactly one Host header is needed."));
     if (!parser.transfer_encoding.empty()) {
-        // One way to find the end of a message, or none: what we take for the end, a proxy in front must take
-        // too.
+        // Accept only unambiguous framing: a proxy in front must see the same end of the message as we do.
         if (parser.version != 11)
             return refuse(response::error(400, "malformed_request", "Transfer-Encoding needs HTTP/1.1."));
         if (!equal_without_case(base::trimmed(parser.transfer_encoding), "chunked")) {
@@ -230,7 +228,7 @@ bool connection::examine_head(exchange& x, bool is_complete)
     }
     if (!parser.expect.empty() && !equal_without_case(parser.expect, "100-continue"))
         return refuse(response::error(417, "unknown_expectation", "Only 100-continue can be expected."));
-    // Through a proxy: one client of it must not take the place of all others either.
+    // The per-address limit also applies to each client behind a proxy.
     if (r.remote_address != peer_ && !count_as(r.remote_address)) {
         refuse(come_back_later());
         x.keep_alive = false;
@@ -239,7 +237,7 @@ bool connection::examine_head(exchange& x, bool is_complete)
     return true;
 }
 
-// As the proxy says that ends TLS for us; nobody else's word counts.
+// True if the trusted proxy that terminates TLS says so; the header is ignored from any other peer.
 bool connection::came_by_tls(const http::headers& h) const
 {
     return equal_without_case(h.get("X-Forwarded-Proto").value_or(""), "https") &&

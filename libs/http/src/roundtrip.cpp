@@ -31,10 +31,10 @@ public:
     answer_parser(int& status, http::headers& h) : message_parser(h), status_(status)
     {
         header_limit(http::header_limit);
-        body_limit(boost::none); // who reads it decides: what is compressed counts by its real size
+        body_limit(boost::none); // the reader enforces the limit, on the decompressed size
     }
 
-    std::string_view piece; // of the body: one call of put() finds one at most
+    std::string_view piece; // a piece of the body: one call of put() yields at most one
 
 private:
     void start_line(std::string_view, std::string_view, int, int status, error_code&) override
@@ -60,7 +60,7 @@ std::string head(const url& where, const client_request& r, const std::string& u
     unless_given("Accept", "*/*");
     fmt::format_to(std::back_inserter(out), "Accept-Encoding: {}\r\n", allow_gzip ? "gzip" : "identity");
     for (const auto& [name, value] : r.headers.all()) {
-        // How the message is framed, and to whom it goes, is ours to say.
+        // The client sets these headers itself, because it controls the framing and the destination.
         if (equal_without_case(name, "Host") || equal_without_case(name, "Content-Length") ||
             equal_without_case(name, "Transfer-Encoding") || equal_without_case(name, "Connection") ||
             equal_without_case(name, "Accept-Encoding"))
@@ -78,7 +78,7 @@ std::string head(const url& where, const client_request& r, const std::string& u
 struct roundtrip::reading
 {
     reading(const async::executor& ex, const std::shared_ptr<transport>& c, const timing& limits)
-        // Closing ends whatever waits on the connection with an error.
+        // Closing the connection fails every pending operation on it.
         : deadline(ex, limits.deadline, [c] { c->close(); })
     {}
 
@@ -117,7 +117,7 @@ void roundtrip::lose(const error_code& ec, const char* when)
 {
     const bool has_cut = reading_->deadline.has_cut();
     if (ec == asio::error::operation_aborted && !has_cut && !is_given_up_)
-        throw boost::system::system_error(ec); // a cancelled caller is no outcome of the request
+        throw boost::system::system_error(ec); // cancellation is an exception, not an outcome of the request
     overdue = has_cut;
     const auto why = went_out ? errc::unknown_outcome : overdue ? errc::deadline : errc::not_sent;
     fail(why, overdue ? fmt::format("the deadline passed {}", when)
@@ -143,7 +143,7 @@ async::task<bool> roundtrip::write(
     co_return !ec;
 }
 
-// False: nothing more will come. Then the answer is whole, or `failure` says what it is.
+// Returns false when no more bytes will come. Then either the response is complete, or `failure` is set.
 async::task<bool> roundtrip::read_more()
 {
     auto& r = *reading_;
@@ -204,7 +204,7 @@ async::task<bool> roundtrip::ask(
             fail(errc::bad_answer, "the answer changes the protocol, which nobody asked for");
             co_return false;
         }
-        if (status / 100 == 1) { // a word in between; the answer is still to come
+        if (status / 100 == 1) { // an interim response; the final response is still to come
             begin();
             continue;
         }
@@ -212,7 +212,7 @@ async::task<bool> roundtrip::ask(
         if (r.parser->is_done())
             end();
         if (limits_.silence)
-            r.deadline.rest(); // until somebody reads on
+            r.deadline.rest(); // until the next read()
         co_return true;
     }
     co_return false;
@@ -238,7 +238,7 @@ async::task<std::string_view> roundtrip::read()
     co_return failure ? std::string_view() : r.parser->piece;
 }
 
-// The common large answer: from the socket straight to where it stays.
+// The fast path for the usual large response: reads from the socket straight into `body`.
 async::task<void> roundtrip::fill(std::string& body)
 {
     auto& r = *reading_;
@@ -246,8 +246,8 @@ async::task<void> roundtrip::fill(std::string& body)
     auto filled = std::min(wanted, r.buffer.size());
     body.assign(static_cast<const char*>(r.buffer.data().data()), filled);
     r.buffer.consume(filled);
-    // Room is made by zeros, so each byte of it only once, however little a read brings; not all at once, because
-    // a length is only a promise.
+    // resize() zero-fills, so grow only when the string is full, however little each read returns. Don't grow
+    // to the full length at once, because the server may never send that much.
     while (filled < wanted) {
         if (filled == body.size())
             body.resize(filled + std::min(wanted - filled, direct_read_size));

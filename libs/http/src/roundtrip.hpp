@@ -1,4 +1,4 @@
-// One request over one connection, and its answer: first the head, then the body as somebody reads it.
+// One request over one connection, and its response: first the head, then the body as the caller reads it.
 #pragma once
 
 #include "answer.hpp"
@@ -19,7 +19,8 @@ namespace coursegate::http {
 
 struct timing
 {
-    std::chrono::steady_clock::time_point deadline; // of all, or of the head alone where there is `silence`
+    // For the whole response; with `silence`, for the head only.
+    std::chrono::steady_clock::time_point deadline;
     std::optional<std::chrono::milliseconds> silence{}; // how long each piece of the body may take
 };
 
@@ -33,14 +34,15 @@ public:
     // Sends the request and reads the head of its answer. False: it failed.
     async::task<bool> ask(
         const url& where, const client_request& request, const std::string& user_agent, bool allow_gzip);
-    // The next piece of the body, good until the next call. Empty: that was all, or it failed.
+    // The next piece of the body, valid until the next call. Empty at the end of the body, or after a
+    // failure.
     async::task<std::string_view> read();
     // All of the body, as far as `into` takes it.
     async::task<void> read_whole(whole_answer& into);
 
-    void give_up(); // whoever reads is told that the connection was lost
+    void give_up(); // a pending read() reports a lost connection
 
-    // The connection is good for another request.
+    // True if the connection can be reused for another request.
     bool can_be_kept() const;
 
     const std::shared_ptr<transport> connection;
@@ -49,8 +51,8 @@ public:
 
     std::optional<errc> failure; // empty: nothing has gone wrong so far
     std::string detail;          // what failed
-    bool went_out = false;       // at least one byte of the request
-    bool came_back = false;      // at least one byte of an answer
+    bool went_out = false;       // at least one byte of the request was sent
+    bool came_back = false;      // at least one byte of a response arrived
     bool overdue = false;        // the deadline ended it
     std::chrono::steady_clock::time_point last_byte_at{};
 
@@ -61,7 +63,7 @@ private:
         const url& where, const client_request& request, const std::string& user_agent, bool allow_gzip);
     async::task<bool> read_more();
     async::task<void> fill(std::string& body);
-    bool parse(); // what has arrived; false: more is needed, or it failed
+    bool parse(); // parses the buffered bytes; false: more are needed, or parsing failed
     void fail(errc why, std::string what);
     void lose(const boost::system::error_code& ec, const char* when);
     void end();

@@ -52,7 +52,7 @@ router::router(std::vector<route> routes) : routes_(std::move(routes))
 {
     for (std::size_t i = 0; i < routes_.size(); ++i) {
         const auto segments = parse(routes_[i].pattern);
-        // {a} and {b} are the same place, so only the methods of two such routes may differ.
+        // {a} and {b} match the same paths, so two such routes must differ in their method.
         for (const auto& other : patterns_) {
             const bool same = std::equal(segments.begin(), segments.end(), other.segments.begin(),
                 other.segments.end(), [](const segment& a, const segment& b) {
@@ -91,7 +91,7 @@ router::match router::find(std::string_view method, std::string_view path) const
         return out;
 
     const pattern* found = nullptr;
-    const pattern* get = nullptr; // what answers a HEAD
+    const pattern* get = nullptr; // the GET route that answers a HEAD
     for (const auto i : candidates->second) {
         const auto& p = patterns_[i];
         const auto& route_method = routes_[p.route].method;
@@ -111,7 +111,7 @@ router::match router::find(std::string_view method, std::string_view path) const
                 continue;
             auto value = percent_decode(parts[i]);
             if (!value)
-                return match{}; // the server refuses such a path before it asks
+                return match{}; // the server refuses such a path before it calls find()
             out.parameters.emplace(found->segments[i].text, std::move(*value));
         }
         out.index = found->route;

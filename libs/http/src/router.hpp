@@ -21,16 +21,17 @@ public:
     struct match
     {
         const route* found = nullptr;
-        std::size_t index = 0;                         // of `found`, for per-route metrics
+        std::size_t index = 0;                         // the index of `found`, for per-route metrics
         std::map<std::string, std::string> parameters; // decoded
         std::string allow; // "GET, HEAD" where the path exists with other methods only
-        // A pattern with a {secret_…} in it that the path fits, whatever the method: what logs show instead.
+        // A pattern with a {secret_…} that matches the path, for any method. Logs show it instead of the
+        // path.
         const std::string* secret = nullptr;
     };
 
     // `path` as sent, still percent-encoded: an escaped slash stays inside its parameter. A GET route answers
-    // HEAD. Of several patterns that fit, the one that is literal earlier wins: /grants/stream before
-    // /grants/{id}.
+    // HEAD. If several patterns match, the pattern with the earlier literal segment wins: /grants/stream
+    // before /grants/{id}.
     match find(std::string_view method, std::string_view path) const;
 
 private:

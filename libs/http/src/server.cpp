@@ -29,10 +29,10 @@ constexpr std::chrono::seconds stop_patience{10};
 constexpr std::chrono::milliseconds accept_pause{100};
 constexpr std::chrono::minutes proxy_complaints_every{1};
 constexpr std::size_t most_refusals = 256;
-// What else a daemon has open: databases, the broker, its own calls, those it refuses.
+// The daemon's other descriptors: database, broker, outgoing calls, and connections being refused.
 constexpr std::size_t other_descriptors = 2 * most_refusals;
 
-// Anything else would let a caller make up label values.
+// A fixed list, so that a client can't invent label values.
 constexpr std::array<const char*, 8> methods = {
     "GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS", "other"};
 
@@ -61,7 +61,7 @@ void server_core::complain_of_proxy(const std::string& peer, const std::string& 
         {{"server", settings.metrics_name}, {"proxy", peer}, {"noted", noted.substr(0, 100)}});
 }
 
-// Above the limit of open files nobody could be told to come back: accept() itself would fail.
+// Above the limit of open files accept() itself would fail, and no client could be told to retry.
 void server_core::fit_into_open_files()
 {
     rlimit files{};
@@ -111,7 +111,7 @@ void server_core::observe(
     histogram->observe(took);
 }
 
-// One machine, or one network, must not take the place of all others.
+// One machine or network must not use up the connections of all other clients.
 bool server_core::enter(const std::string& address)
 {
     if (settings.connections_per_address == 0 || address.empty())
@@ -144,7 +144,7 @@ void server_core::welcome(tcp::socket socket)
     socket.set_option(tcp::no_delay(true), ec);
     socket.non_blocking(true, ec);
     if (ec)
-        return; // reset before we came to it
+        return; // the peer reset the connection before we got to it
     const auto c = std::make_shared<connection>(shared_from_this(), std::move(socket));
     const bool is_full = connections.size() >= settings.max_connections || !c->count_as_peers();
     if (is_full && refusing >= most_refusals)
@@ -186,8 +186,8 @@ async::task<void> server_core::accept()
         }
         if (ec == asio::error::connection_aborted)
             continue;
-        // Out of file descriptors or memory: those who are served free some; asking again at once would only
-        // spin.
+        // Out of file descriptors or memory. Retrying at once would only spin, so wait for open connections
+        // to free some.
         log::error("can't accept connections", {{"server", settings.metrics_name}, {"detail", ec.message()}});
         pause.expires_after(accept_pause);
         co_await pause.async_wait(asio::redirect_error(asio::use_awaitable, ec));
@@ -300,7 +300,7 @@ async::task<void> server::stop()
             for (auto* c : left)
                 c->abort();
         });
-        // Also after that: nothing of ours may run once we have returned.
+        // Keep waiting even after the abort: none of our coroutines may run once stop() has returned.
         while (core->running > 0)
             co_await core->all_ended.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
     }

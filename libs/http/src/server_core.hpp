@@ -40,27 +40,28 @@ struct server_core : std::enable_shared_from_this<server_core>
 
     bool stopping = false;
     std::unordered_set<connection*> connections;
-    std::size_t refusing = 0;             // connections above the limit that are being told so
-    std::size_t streams = 0;              // connections on which one is open
-    std::array<char, 64 * 1024> unread{}; // what peers send that nobody wants: one place for all
+    std::size_t refusing = 0;             // connections above the limit that are getting their 503
+    std::size_t streams = 0;              // connections with an open stream
+    std::array<char, 64 * 1024> unread{}; // one shared buffer for the bytes that we discard
     std::size_t running = 0;              // coroutines of ours: accept loop, connections, handlers
     boost::asio::steady_timer all_ended;  // cancelled when `running` reaches 0
 
-    // Once a minute: all who come that way count as one.
+    // Warns, at most once a minute, that all clients of this proxy count as one address.
     void complain_of_proxy(const std::string& peer, const std::string& noted);
-    void fit_into_open_files(); // lowers max_connections where the limit of open files asks for it
+    void fit_into_open_files(); // lowers max_connections to fit the limit of open files
 
-    // Of one address; empty: nobody's. False: one of its networks has enough, and nothing was counted.
+    // Count and uncount a connection of `address`; an empty address is not counted. enter() returns false,
+    // and counts nothing, if one of the address's networks has reached its limit.
     bool enter(const std::string& address);
     void leave(const std::string& address);
-    // Whoever wants a page finds a place, however many streams are open.
+    // Reserves a quarter of the connections for ordinary requests, however many streams are open.
     bool has_room_for_stream() const
     {
         return streams < settings.max_connections - settings.max_connections / 4;
     }
 
-    // The access log. Of what is refused few lines a minute are told one by one, of the rest as many as a busy
-    // school needs.
+    // The rate limits of the access log, in lines a minute: a few for refusals, and for other requests as
+    // many as a busy school needs.
     log::repeats refusals{30};
     log::repeats requests{6'000};
 

@@ -1,4 +1,4 @@
-// Answers that are written while they are read.
+// Streamed responses.
 #include "exchange.hpp"
 #include "write.hpp"
 
@@ -9,10 +9,10 @@
 namespace coursegate::http {
 namespace {
 
-// A reader of a stream has nothing to say: what comes all the same is thrown away, up to so much.
+// A stream's client should send nothing. Whatever it sends is discarded, up to this limit.
 constexpr std::size_t most_said_to_stream = 256 * 1024;
 
-// How long a stream may take to come back once its reader is gone, before it is cancelled.
+// How long a stream may take to return once its reader is gone, before it is cancelled.
 constexpr std::chrono::milliseconds stream_notice{1'000};
 
 } // namespace
@@ -21,7 +21,7 @@ async::task<bool> connection::stream::write(std::string_view bytes)
 {
     if (!open_)
         co_return false;
-    if (bytes.empty()) // as a chunk it would mean the end
+    if (bytes.empty()) // an empty chunk would end the stream
         co_return true;
     const auto size_line = is_chunked_ ? fmt::format("{:x}\r\n", bytes.size()) : std::string{};
     const pieces what = {piece(size_line), piece(bytes), piece(is_chunked_ ? "\r\n" : "")};
@@ -69,8 +69,8 @@ async::task<void> connection::answer_stream(std::shared_ptr<exchange> x)
         co_return;
     }
 
-    // Thousands of streams may stay open: what they don't need goes. The connection ends with the stream, so
-    // nothing that was sent after the request counts.
+    // Thousands of streams may stay open, so free the read buffer. The connection ends with the stream, so
+    // bytes sent after the request don't matter.
     buffer_.clear();
     buffer_.shrink_to_fit();
     phase_ = phase::handling;
@@ -103,7 +103,7 @@ async::task<void> connection::answer_stream(std::shared_ptr<exchange> x)
         }
     error_code ignored;
     if (failed || writer->is_broken())
-        socket_.close(ignored); // without the last chunk: the reader can see that it isn't whole
+        socket_.close(ignored); // no last chunk, so the reader sees that the body is incomplete
     else if (is_chunked) {
         phase_ = phase::writing;
         watchdog_->set(core_->settings.write_deadline);
@@ -112,19 +112,19 @@ async::task<void> connection::answer_stream(std::shared_ptr<exchange> x)
         if (ending_failed)
             socket_.close(ignored);
     }
-    socket_.cancel(ignored); // the look-out for the peer's end
+    socket_.cancel(ignored); // ends the read of watch_peer()
     record(*x, x->reply.status, writer->sent());
 }
 
-// A reader that goes away while the stream has nothing to write shows only in a read.
+// While the stream writes nothing, only a read detects that the client has gone.
 void connection::watch_peer()
 {
     socket_.async_read_some(
         asio::buffer(discarded_), [self = shared_from_this(), s = stream_](error_code ec, std::size_t count) {
             if (ec == asio::error::operation_aborted || self->stream_ != s)
                 return;
-            // Whatever it sends is not ours to answer, as the connection ends with the stream; but there is
-            // an end to it.
+            // The connection ends with the stream, so discard whatever the client sends, but only up to a
+            // limit.
             self->discarded_total_ += count;
             if (!ec && self->discarded_total_ < most_said_to_stream)
                 return self->watch_peer();

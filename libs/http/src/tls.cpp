@@ -43,13 +43,13 @@ public:
 
     async::task<std::size_t> read_some(asio::mutable_buffer into, error_code& ec) override
     {
-        // A connection cut without TLS's own goodbye is stream_truncated here, not eof.
+        // A connection closed without TLS close_notify gives stream_truncated here, not eof.
         co_return co_await stream_.async_read_some(into, asio::redirect_error(asio::use_awaitable, ec));
     }
 
     async::task<error_code> write(pieces what, std::size_t& written) override
     {
-        // A record that went out in part can't be read by the peer, and Asio counts it as nothing written.
+        // The peer can't read a partly sent TLS record, and Asio counts such a record as nothing written.
         error_code ec;
         while (!ec && asio::buffer_size(what) > 0) {
             const auto count =

@@ -19,17 +19,17 @@ class transport
 public:
     virtual ~transport() = default;
 
-    // Once, before anything else. Not empty: a sentence saying why it failed.
+    // Call once, before anything else. Returns "" on success, else a sentence saying why it failed.
     virtual async::task<std::string> open() = 0;
 
-    // `ec` is asio::error::eof only when the peer has said properly that this is the end.
+    // `ec` is asio::error::eof only when the peer has closed the stream cleanly.
     virtual async::task<std::size_t> read_some(
         boost::asio::mutable_buffer into, boost::system::error_code& ec) = 0;
 
     // `written` may be 0 after an error only if the peer can't have got anything it could act on.
     virtual async::task<boost::system::error_code> write(pieces what, std::size_t& written) = 0;
 
-    // Nothing has arrived: neither bytes nor the end. Never blocks.
+    // True if neither bytes nor the end of the stream have arrived. Never blocks.
     bool is_quiet();
 
     void close() noexcept; // ends pending operations
@@ -49,7 +49,7 @@ public:
     ~tls();
     tls(const tls&) = delete;
 
-    // `host` is asked for (SNI) and must be what the certificate is for.
+    // `host` is sent as SNI and must match the certificate.
     std::shared_ptr<transport> wrap(boost::asio::ip::tcp::socket socket, const std::string& host);
 
 private:

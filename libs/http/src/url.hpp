@@ -21,11 +21,11 @@ struct url
     std::string origin() const;    // "https://stepik.org:443"
 };
 
-// errc::bad_url, also for what could not stand in a request line (spaces, line breaks) and for
+// errc::bad_url, also for characters not allowed in a request line (spaces, line breaks) and for
 // user:password@.
 base::result<url> parse_url(std::string_view text);
 
-// What a Location header means when `from` answered with it. errc::bad_url.
+// Resolves a Location header against the URL `from`. errc::bad_url.
 base::result<url> resolve(const url& from, std::string_view location);
 
 } // namespace coursegate::http

@@ -1,5 +1,5 @@
-// A deadline that moves with every step of a connection. Moving it later costs an assignment: the timer is
-// touched only when the new deadline comes before the one it was set to, and looks again when it fires.
+// A deadline that moves with every step of a connection. Postponing it costs only an assignment: the timer is
+// reset only when the new deadline is earlier, and otherwise checks the deadline again when it fires.
 #pragma once
 
 #include "coursegate/async/task.hpp"
@@ -55,7 +55,7 @@ private:
         if (std::chrono::steady_clock::now() < deadline_)
             return arm(deadline_);
         rest();
-        const auto bark = bark_; // it may close() us
+        const auto bark = bark_; // a copy: the callback may call close()
         bark();
     }
 
@@ -65,7 +65,7 @@ private:
     time_point armed_ = time_point::max(); // what the timer is set to; max: not set
 };
 
-// A deadline for one step: `cut` is called when it comes, unless the step has ended before.
+// A deadline for one step: `cut` is called at the deadline, unless the step has ended before.
 class time_limit
 {
 public:
@@ -81,7 +81,7 @@ public:
     time_limit(const time_limit&) = delete;
 
     void move(watchdog::time_point deadline) { dog_->set(deadline); }
-    void rest() { dog_->rest(); } // until it is moved
+    void rest() { dog_->rest(); } // suspends the deadline until move()
     bool has_cut() const { return *has_cut_; }
 
 private:

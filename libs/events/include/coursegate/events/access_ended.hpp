@@ -1,5 +1,5 @@
-// access_ended: the moment has come until which the videos of a course were open. Nothing else happens then.
-// Published by web-gateway; read by boomstream-grant, web-gateway's feed.
+// access_ended: a course's videos have reached the end of their access period. Nothing else happens at that
+// moment. Published by web-gateway; read by boomstream-grant, web-gateway's feed.
 #pragma once
 
 #include "coursegate/events/members.hpp"
@@ -12,7 +12,7 @@ struct access_ended
     static constexpr int version = 1;
 
     std::int64_t course_id = 0;      // Stepik's id of the course
-    base::time_point access_until{}; // that moment, as the author has set it
+    base::time_point access_until{}; // the end of access, as the author set it
 
     // "course/<id>"
     std::string subject() const { return subject_of_course(course_id); }

@@ -1,5 +1,5 @@
-// account_linked: a user was created, an existing one got another Stepik id or e-mail, or has left.
-// Published by web-gateway; read by boomstream-grant, web-gateway's feed.
+// account_linked: a user was created, got another Stepik id or e-mail, or has left. Published by web-gateway;
+// read by boomstream-grant, web-gateway's feed.
 #pragma once
 
 #include "coursegate/events/members.hpp"
@@ -13,7 +13,7 @@ struct account_linked
 
     base::uuid user_id{};                         // the account at Coursegate
     std::optional<std::int64_t> stepik_user_id{}; // Stepik's id of the student, where it is known
-    std::optional<base::uuid> joined_to{};        // it has ended, and what was theirs is this account's now
+    std::optional<base::uuid> joined_to{};        // the account was merged into this other account
 
     // "user/<uuid>"
     std::string subject() const { return subject_of_user(user_id); }

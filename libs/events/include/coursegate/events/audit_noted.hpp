@@ -1,6 +1,6 @@
-// audit_noted: a person has changed something in a daemon that does not keep the audit log itself.
-// Published by any daemon, in the transaction of the change (site::write_audit); read by web-gateway, which writes it
-// into the log, and by nobody else.
+// audit_noted: a person has changed something in a daemon that does not keep the audit log itself. Published
+// by any daemon, in the transaction of the change (site::write_audit); read by web-gateway, which writes it
+// into the log, and by no other daemon.
 #pragma once
 
 #include "coursegate/events/members.hpp"
@@ -13,16 +13,16 @@ struct audit_noted
     static constexpr int version = 1;
 
     std::string who;                           // "user/<id>", "admin-token", or a daemon
-    std::optional<std::string> on_behalf_of{}; // whom the holder of the admin token named
+    std::optional<std::string> on_behalf_of{}; // the person that the admin token's holder named
     std::string what;                          // "webhook.create"
     std::string target;                        // "course/247644/webhook/<id>"
     std::optional<std::string> before{};       // JSON as text, without secrets
-    std::optional<std::string> after{};        // the same
+    std::optional<std::string> after{};        // JSON as text, without secrets
     std::optional<std::string> why{};          // for colleagues
     std::optional<std::string> request_id{};
-    std::optional<std::string> address{};   // where the person was
-    std::optional<base::uuid> api_key_id{}; // it was a program of theirs
-    std::optional<std::string> through{};   // the daemon that spoke for them
+    std::optional<std::string> address{};   // the person's IP address
+    std::optional<base::uuid> api_key_id{}; // set if the person acted through an API key
+    std::optional<std::string> through{};   // the daemon that acted for the person
     base::time_point done_at{};
 
     std::string subject() const { return target; }

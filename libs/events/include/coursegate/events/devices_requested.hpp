@@ -1,6 +1,6 @@
-// devices_requested: a student's player did not start, so somebody has to look how many devices Boomstream still lets the
-// student use; or a person gives new ones.
-// Published by web-gateway; read by boomstream-grant, web-gateway's feed.
+// devices_requested: a student's player did not start, so the student's remaining devices at Boomstream must
+// be checked; or a person grants new devices. Published by web-gateway; read by boomstream-grant,
+// web-gateway's feed.
 #pragma once
 
 #include "coursegate/events/members.hpp"
@@ -12,10 +12,10 @@ struct devices_requested
     static constexpr std::string_view type = "devices_requested";
     static constexpr int version = 1;
 
-    base::uuid request_id{};    // id of the request, given to whoever asked; the answer is found by it
-    base::uuid user_id{};       // the account at Coursegate
-    std::int64_t course_id = 0; // Stepik's id of the course
-    std::optional<std::int64_t> lesson_id{}; // only to look: the lesson whose player did not start
+    base::uuid request_id{};                 // the request's id; the requester uses it to find the answer
+    base::uuid user_id{};                    // the account at Coursegate
+    std::int64_t course_id = 0;              // Stepik's id of the course
+    std::optional<std::int64_t> lesson_id{}; // for a check only: the lesson whose player did not start
     std::string actor; // who asked: an account, a token or a tool, as the audit log names it
 
     // "user/<uuid>"

@@ -1,7 +1,7 @@
-// entitlement_changed: somebody bought a course or some of its lessons, was given or won them, or that has ended. What is so
-// stands in access.v_entitlements; the event only says that it is worth looking.
-// Published by every daemon whose slice.json names a view as `entitles`, in the transaction that changes what the view
-// shows; read by boomstream-grant, web-gateway's feed. An `until` that passes needs no event.
+// entitlement_changed: a user bought a course or some of its lessons, was given or won them, or such an
+// entitlement has ended. access.v_entitlements holds the current state; the event only tells readers to check
+// it. Published by every daemon whose slice.json names a view as `entitles`, in the transaction that changes
+// what the view shows; read by boomstream-grant, web-gateway's feed. An `until` that passes needs no event.
 #pragma once
 
 #include "coursegate/events/members.hpp"

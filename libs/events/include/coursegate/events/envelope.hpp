@@ -20,7 +20,7 @@ enum class errc
     not_json = 1, // the body is not a JSON object
     bad_envelope, // a CloudEvents attribute is missing or malformed
     bad_data,     // `data` does not fit the event's schema
-    unknown_type, // nobody here reads this type and version
+    unknown_type, // this daemon has no handler for this type and version
 };
 const std::error_category& events_category() noexcept;
 std::error_code make_error_code(errc e) noexcept;
@@ -46,7 +46,7 @@ struct envelope
 
     std::string routing_key() const; // "lesson_passed.v1"
     std::string to_body() const;     // the JSON text that goes on the wire
-    cause as_cause() const;          // for events that this one causes
+    cause as_cause() const;          // for events caused by this event
 };
 
 // errc::not_json, errc::bad_envelope; the detail names the attribute.

@@ -38,8 +38,8 @@ std::string write(const std::function<void(members&)>& list);
 base::result<void> read(std::string_view data, const std::function<void(members&)>& list);
 } // namespace detail
 
-// A new envelope (fresh id, time now) around `e`. `source` is the service's name without the slash. What has
-// no cause with a trace begins one, so that every line that follows from it carries the same trace id.
+// A new envelope (fresh id, time now) around `e`. `source` is the service's name without the slash. An event
+// whose cause has no trace starts a new trace, so that every resulting log line carries the same trace id.
 template <event E>
 envelope wrap(std::string_view source, const E& e, const cause& because = {})
 {

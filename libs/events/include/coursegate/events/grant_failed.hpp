@@ -18,8 +18,8 @@ struct grant_failed
     std::int64_t lesson_id = 0;                   // Stepik's id of the lesson
     std::string subscription_code; // Boomstream's code of the subscription the video belongs to
     std::string reason; // what Boomstream said, or what was wrong with its answer; never the raw answer
-    int attempts = 0;   // times it was asked so far
-    // When it is asked again. Left out: it waits for a person.
+    int attempts = 0;   // how many times Boomstream was asked so far
+    // When the grant is retried. Left out: the grant waits for a person.
     std::optional<base::time_point> next_try_at{};
     base::time_point failed_at{}; // when it failed
 

@@ -11,12 +11,12 @@ struct grant_revoke_requested
     static constexpr std::string_view type = "grant_revoke_requested";
     static constexpr int version = 1;
 
-    base::uuid request_id{};    // id of the request, given to whoever asked; the answer is found by it
+    base::uuid request_id{};    // the request's id; the requester uses it to find the answer
     base::uuid user_id{};       // the account at Coursegate
     std::int64_t course_id = 0; // Stepik's id of the course
     std::int64_t lesson_id = 0; // Stepik's id of the lesson
     std::string actor;          // who asked: an account, a token or a tool, as the audit log names it
-    std::string reason;         // why, in the words of whoever asked; for colleagues, not for the student
+    std::string reason;         // why, in the requester's words; for colleagues, not for the student
     std::optional<std::string> for_student{}; // what the student reads about it; left out: a neutral sentence
 
     // "user/<uuid>"

@@ -17,9 +17,8 @@ struct grant_revoked
     std::int64_t course_id = 0;                   // Stepik's id of the course
     std::int64_t lesson_id = 0;                   // Stepik's id of the lesson
     std::string subscription_code; // Boomstream's code of the subscription the video belongs to
-    std::string
-        actor; // who asked: an account, a token or a tool, as the audit log names it; or the daemon by whose word it had been open
-    std::string reason; // why, in the words of whoever asked; for colleagues, not for the student
+    std::string actor;  // an account, token or tool as the audit log names it, or the entitling daemon
+    std::string reason; // why, in the requester's words; for colleagues, not for the student
     std::optional<std::string> for_student{}; // what the student reads about it; left out: a neutral sentence
     base::time_point revoked_at{};            // when the revocation was confirmed
 

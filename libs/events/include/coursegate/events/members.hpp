@@ -1,7 +1,7 @@
-// What every event's header needs: the types of its fields, and the members of its `data`, named once for both
-// directions: an event lists them, and they are written or read. Reading throws std::invalid_argument whose
-// text begins with the member's name when it is missing, has another type or a value that the schema forbids;
-// optional members are left out, never null.
+// Common parts of every event's header: the field types, and `members`. An event lists the members of its
+// `data` once, and that list serves both writing and reading. Reading throws std::invalid_argument, whose
+// text begins with the member's name, when a member is missing, has another type or has a value that the
+// schema forbids. Optional members are left out, never null.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -42,9 +42,9 @@ public:
     void time(const char* name, base::time_point& value);
     void time(const char* name, std::optional<base::time_point>& value);
     // Objects whose members the publisher names; left out when empty.
-    void texts(const char* name, std::map<std::string, std::string>& values); // none empty
+    void texts(const char* name, std::map<std::string, std::string>& values); // no value may be empty
     void times(const char* name, std::map<std::string, base::time_point>& values);
-    // Of the site: begins with one slash, and holds no space and no backslash.
+    // A path on the site: begins with one slash, and holds no space and no backslash.
     void path(const char* name, std::optional<std::string>& value);
 
 private:

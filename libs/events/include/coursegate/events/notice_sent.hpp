@@ -15,8 +15,8 @@ struct notice_sent
     base::uuid user_id{};                 // the account at Coursegate
     std::string channel;                  // "telegram" | "email"
     std::int64_t course_id = 0;           // Stepik's id of the course
-    std::vector<std::int64_t> lesson_ids; // whose videos it told of, ascending
-    base::time_point told_at{};           // when Telegram, or the mail server, had it
+    std::vector<std::int64_t> lesson_ids; // the lessons whose videos the notice names, ascending
+    base::time_point told_at{};           // when Telegram or the mail server accepted the notice
 
     // "user/<id>"
     std::string subject() const { return subject_of_user(user_id); }

@@ -1,6 +1,6 @@
-// notice_wanted: a person shall be told something, once, in the right channel and hour.
-// Published by any daemon, in the transaction of what it tells about; read by telegram-bot, which knows how to reach people,
-// and web-gateway's feed.
+// notice_wanted: asks to notify a person once, through the right channel and at the right hour. Published by
+// any daemon, in the transaction of the change that it reports; read by telegram-bot, which knows how to
+// reach people, and web-gateway's feed.
 //
 //   events::notice_wanted n(user_id, "ticket/" + id, say("Your ticket is here"), say("It begins {when}."));
 //   n.times = {{"when", begins_at}};
@@ -21,18 +21,18 @@ struct notice_wanted
     static constexpr int version = 1;
 
     base::uuid user_id{}; // the account at Coursegate
-    std::string fact;     // what it is about: of each fact a person is told once, whoever says it how often
-    std::string heading;  // what has happened, in a few words; a letter's subject, too
+    std::string fact;     // the deduplication key: a person is notified only once of each fact
+    std::string heading;  // what has happened, in a few words; also the subject of an e-mail
     std::string text;     // what it means, and what to do; both are texts of the catalogue
-    std::map<std::string, std::string> values{}; // for the {places} of both
+    std::map<std::string, std::string> values{}; // for the {placeholders} of `heading` and `text`
     std::map<std::string, base::time_point>
-        times{};                         // the same; each is said as "today at 14:03", "5 January at 14:03"
+        times{};                         // likewise; shown as "today at 14:03", "5 January at 14:03"
     std::optional<std::string> link{};   // a page of the site: "/admin/webhooks"
-    std::optional<std::string> button{}; // where it leads: a text of the catalogue
+    std::optional<std::string> button{}; // the link's label: a text of the catalogue
     std::optional<std::int64_t>
-        course_id{};     // Stepik's id of its course, whose bot tells it; left out: any bot
-    bool urgent = false; // at any hour, and to those, too, who want no notices
-    std::optional<base::time_point> until{}; // later it makes no sense, and nobody is told
+        course_id{};     // Stepik's id of the course whose bot sends it; left out: any bot
+    bool urgent = false; // sent at any hour, even to people who turned notices off
+    std::optional<base::time_point> until{}; // the expiry: after this time the notice is not sent
 
     notice_wanted() = default;
     notice_wanted(const base::uuid& whom, std::string about, std::string_view in_short,

@@ -1,4 +1,4 @@
-// The way out to the broker, as libs/outbox sees it. libs/amqp implements it.
+// The interface through which libs/outbox publishes to the broker. libs/amqp implements it.
 #pragma once
 
 #include "coursegate/async/task.hpp"
@@ -20,9 +20,8 @@ struct outgoing
 
 enum class delivery
 {
-    confirmed, // accepted by every queue that wants it (an event nobody wants yet counts: it went to
-               // `unheard`)
-    refused,   // the broker said no (nack, or no queue at all): publish again later under the same id
+    confirmed, // accepted by every subscribed queue, or by `unheard` if no queue subscribes yet
+    refused,   // nacked, or no queue at all: publish again later under the same id
     unknown,   // no confirm before the deadline or the connection broke: publish again under the same id
 };
 
@@ -31,9 +30,10 @@ class publisher
 public:
     virtual ~publisher() = default;
 
-    // Publishes all, confirms in flight together; one outcome per message in the same order. Never throws for
-    // a lost broker: outcomes are `unknown` then. A crash anywhere here leaves outbox rows whose claim runs
-    // out; they are published again under the same message_id and the consumer's inbox absorbs the copy.
+    // Publishes all messages with their confirms in flight together, and returns one outcome per message, in
+    // the same order. Never throws for a lost broker: the outcomes are then `unknown`. A crash anywhere here
+    // leaves outbox rows whose claim expires; they are published again under the same message_id, and the
+    // consumer's inbox drops the duplicate.
     virtual async::task<std::vector<delivery>> publish(std::vector<outgoing> messages) = 0;
 };
 

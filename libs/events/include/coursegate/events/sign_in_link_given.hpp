@@ -1,4 +1,4 @@
-// sign_in_link_given: staff made a link into a student's account, who is told of it.
+// sign_in_link_given: staff created a sign-in link for a student's account, and the student is notified.
 // Published by web-gateway; read by telegram-bot, web-gateway's feed.
 #pragma once
 

@@ -1,6 +1,6 @@
-// stars_answered: Telegram has said what became of an invoice or of a refund. What it said stands in telegram.v_star_invoices and
-// telegram.v_star_payments; the event only says that it is worth looking.
-// Published by telegram-bot, in the transaction that writes it there; read by billing, for which it is work.
+// stars_answered: Telegram has reported the outcome of an invoice or a refund. telegram.v_star_invoices and
+// telegram.v_star_payments hold the outcome; the event only tells readers to check them. Published by
+// telegram-bot, in the transaction that stores the outcome; read by billing, which acts on it.
 #pragma once
 
 #include "coursegate/events/members.hpp"
@@ -12,7 +12,7 @@ struct stars_answered
     static constexpr std::string_view type = "stars_answered";
     static constexpr int version = 1;
 
-    base::uuid payment_id{}; // of billing
+    base::uuid payment_id{}; // billing's id of the payment
 
     std::string subject() const { return "payment/" + base::to_string(payment_id); }
     void list(auto& m) { m.uuid("payment_id", payment_id); }

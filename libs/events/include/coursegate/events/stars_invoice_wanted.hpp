@@ -1,5 +1,5 @@
-// stars_invoice_wanted: somebody wants to pay an order with Telegram's Stars. The seller's bot makes the invoice.
-// Published by billing; read by telegram-bot, for which it is work.
+// stars_invoice_wanted: a buyer wants to pay an order with Telegram's Stars. The seller's bot makes the
+// invoice. Published by billing; read by telegram-bot, which acts on it.
 #pragma once
 
 #include "coursegate/events/members.hpp"
@@ -11,9 +11,9 @@ struct stars_invoice_wanted
     static constexpr std::string_view type = "stars_invoice_wanted";
     static constexpr int version = 1;
 
-    base::uuid payment_id{}; // of billing; one invoice for each
-    std::string bot;         // of the seller, as the settings name it: "main"
-    std::string title;       // of what is bought
+    base::uuid payment_id{}; // billing's id of the payment; one invoice per payment
+    std::string bot;         // the seller's bot, as the settings name it: "main"
+    std::string title;       // the title of the purchase
     std::int64_t stars = 0;
 
     std::string subject() const { return "payment/" + base::to_string(payment_id); }

@@ -1,5 +1,5 @@
-// stars_paid: somebody has paid an invoice with Telegram's Stars; once per charge.
-// Published by telegram-bot, in the transaction that stores Telegram's word of it; read by billing, for which it is work.
+// stars_paid: a buyer has paid an invoice with Telegram's Stars; once per charge. Published by telegram-bot,
+// in the transaction that stores Telegram's report of the payment; read by billing, which acts on it.
 #pragma once
 
 #include "coursegate/events/members.hpp"
@@ -11,8 +11,8 @@ struct stars_paid
     static constexpr std::string_view type = "stars_paid";
     static constexpr int version = 1;
 
-    base::uuid payment_id{}; // of billing, as the invoice names it. One invoice may be paid twice
-    std::string charge_id;   // Telegram's
+    base::uuid payment_id{}; // billing's id, from the invoice. One invoice may be paid twice
+    std::string charge_id;   // Telegram's id of the charge
     std::int64_t stars = 0;
 
     std::string subject() const { return "payment/" + base::to_string(payment_id); }

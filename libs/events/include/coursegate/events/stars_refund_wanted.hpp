@@ -1,5 +1,5 @@
-// stars_refund_wanted: a payment of Telegram's Stars is to go back, whole. The bot that took it returns it.
-// Published by billing; read by telegram-bot, for which it is work.
+// stars_refund_wanted: a payment of Telegram's Stars must be refunded in full. The bot that took the payment
+// refunds it. Published by billing; read by telegram-bot, which acts on it.
 #pragma once
 
 #include "coursegate/events/members.hpp"
@@ -11,8 +11,8 @@ struct stars_refund_wanted
     static constexpr std::string_view type = "stars_refund_wanted";
     static constexpr int version = 1;
 
-    std::string charge_id;   // Telegram's, of the payment
-    base::uuid request_id{}; // another one: it was refused, and a person wants it tried again
+    std::string charge_id;   // Telegram's id of the charge
+    base::uuid request_id{}; // a new id means that a person retries a refused refund
 
     std::string subject() const { return "charge/" + charge_id; }
     void list(auto& m)

@@ -1,5 +1,6 @@
-// stepik_account_found: Stepik knows exactly one learner of a course by the e-mail of an account that has no Stepik id.
-// Published by stepik-sync; read by web-gateway, which links the two or notes why not, and its feed.
+// stepik_account_found: Stepik knows exactly one learner of a course by the e-mail of an account that has no
+// Stepik id. Published by stepik-sync; read by web-gateway, which links the two or records why it did not,
+// and its feed.
 #pragma once
 
 #include "coursegate/events/members.hpp"
@@ -12,9 +13,9 @@ struct stepik_account_found
     static constexpr int version = 1;
 
     base::uuid user_id{};             // the account at Coursegate
-    std::int64_t course_id = 0;       // whose learners were searched
-    std::int64_t stepik_user_id = 0;  // who was found
-    base::time_point account_as_of{}; // an account that has changed since may have another e-mail
+    std::int64_t course_id = 0;       // the course whose learners were searched
+    std::int64_t stepik_user_id = 0;  // the learner that was found
+    base::time_point account_as_of{}; // if the account changed after this, its e-mail may differ
 
     // "user/<uuid>"
     std::string subject() const { return subject_of_user(user_id); }

@@ -12,8 +12,8 @@ struct structure_sync_due
     static constexpr int version = 1;
 
     std::int64_t course_id = 0; // Stepik's id of the course
-    // The leader's term when it scheduled this, for whoever reads the log; an older one is handled all the
-    // same.
+    // The leader's term when it scheduled this event. Only for the log: an event with an older term is still
+    // handled.
     std::int64_t term = 0;
 
     // "course/<id>"

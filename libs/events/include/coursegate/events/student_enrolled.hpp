@@ -1,5 +1,5 @@
 // student_enrolled: a student's row appeared in the course's grades, for the first time or again after
-// student_left. Also said of somebody whom Stepik lists as staff from now on, and of staff who became students.
+// student_left. Also published when Stepik begins to list a user as staff, and when staff become students.
 // Published by stepik-sync; read by boomstream-grant, web-gateway's feed.
 #pragma once
 

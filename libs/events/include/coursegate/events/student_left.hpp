@@ -1,6 +1,6 @@
-// student_left: a whole reading of the grade book did not list a student, and asked for by number Stepik has
-// no row either. What is open stays open. Who comes back is told by another student_enrolled.
-// Published by stepik-sync; read by boomstream-grant, web-gateway's feed.
+// student_left: a full read of the grade book did not list a student, and a look-up by id found no row
+// either. Open lessons stay open. A student who returns causes another student_enrolled. Published by
+// stepik-sync; read by boomstream-grant, web-gateway's feed.
 #pragma once
 
 #include "coursegate/events/members.hpp"

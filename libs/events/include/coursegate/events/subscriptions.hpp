@@ -21,7 +21,7 @@ struct message_context
     std::string handler;      // the name given to on()
     std::string queue;        // where it came from
     int attempt = 1;          // 1 for the first delivery
-    bool redelivered = false; // maybe seen before
+    bool redelivered = false; // the message may have been handled before
     log::logger log;          // carries event_id, type, handler, trace_id
 
     std::string message_id() const { return base::to_string(envelope.id); }
@@ -32,9 +32,9 @@ class subscriptions
 public:
     using raw_handler = std::function<async::task<verdict>(message_context&)>;
 
-    // H is callable as: async::task<verdict>(const E&, message_context&). Both arguments live until it
-    // returns. Registering the same type and version for the same queue twice throws std::logic_error at
-    // start, not at 3 a.m.
+    // H is callable as: async::task<verdict>(const E&, message_context&). Both arguments live until the
+    // handler returns. Registering the same type and version for the same queue twice throws std::logic_error
+    // at start-up.
     template <event E, class H>
     void on(std::string queue, std::string handler_name, H handler)
     {

@@ -14,7 +14,8 @@ struct sweep_page_due
     base::uuid sweep_id{};      // the sweep this page belongs to
     std::int64_t course_id = 0; // Stepik's id of the course
     int page = 0;               // page of course-grades, from 1
-    // The leader's term when it scheduled this; void when another leader has taken the sweep over since.
+    // The leader's term when it scheduled this event. The event is void if another leader has since taken
+    // over the sweep.
     std::int64_t term = 0;
 
     // "course/<id>"

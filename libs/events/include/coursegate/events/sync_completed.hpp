@@ -1,5 +1,5 @@
-// sync_completed: a sync_requested was answered, whatever came of it.
-// Published by stepik-sync; read by web-gateway's feed and telegram-bot.
+// sync_completed: a sync_requested was answered, with any outcome. Published by stepik-sync; read by
+// web-gateway's feed and telegram-bot.
 #pragma once
 
 #include "coursegate/events/members.hpp"
@@ -11,7 +11,7 @@ struct sync_completed
     static constexpr std::string_view type = "sync_completed";
     static constexpr int version = 1;
 
-    base::uuid request_id{};         // id of the request, given to whoever asked; the answer is found by it
+    base::uuid request_id{};         // the request's id; the requester uses it to find the answer
     std::int64_t course_id = 0;      // Stepik's id of the course
     std::int64_t stepik_user_id = 0; // Stepik's id of the student
     // "checked" | "cooldown" | "not_enrolled" | "failed". checked: the row was read; cooldown: it was read

@@ -1,4 +1,4 @@
-// takeover_requested: a person decides on buyers that Boomstream has and nobody made here.
+// takeover_requested: a person decides on buyers that exist at Boomstream but were not created by Coursegate.
 // Published by web-gateway; read by boomstream-grant, web-gateway's feed.
 #pragma once
 
@@ -11,15 +11,16 @@ struct takeover_requested
     static constexpr std::string_view type = "takeover_requested";
     static constexpr int version = 1;
 
-    base::uuid request_id{};    // id of the request, given to whoever asked; the answer is found by it
+    base::uuid request_id{};    // the request's id; the requester uses it to find the answer
     std::int64_t course_id = 0; // Stepik's id of the course
-    // "keep" | "rules" | "leave". keep: it becomes the student's, and what it opened stays open; rules: it becomes the
-    // student's, and the course's rules decide; leave: all of the course are left alone.
+    // "keep" | "rules" | "leave". keep: the buyer becomes the student's, and the lessons that it opened stay
+    // open; rules: the buyer becomes the student's, and the course's rules decide; leave: all such buyers of
+    // the course are left alone.
     std::string wish;
     std::optional<std::string> buyer_id{}; // our id of the buyer; left out with leave
-    std::optional<std::string> user_id{};  // the account at Coursegate that gets it; left out with leave
+    std::optional<std::string> user_id{};  // the Coursegate account that gets the buyer; left out with leave
     std::string actor;  // who asked: an account, a token or a tool, as the audit log names it
-    std::string reason; // why, in the words of whoever asked
+    std::string reason; // why, in the requester's words
 
     // "course/<id>"
     std::string subject() const { return subject_of_course(course_id); }

@@ -1,5 +1,5 @@
-// What events are called where people read of them: the titles of their schemas (proto-schemas/events,
-// services/*/events), which the build puts into the program.
+// The display names of events: the titles of their schemas (proto-schemas/events, services/*/events), which
+// the build embeds in the program.
 #pragma once
 
 #include <string_view>

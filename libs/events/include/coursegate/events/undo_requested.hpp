@@ -1,4 +1,4 @@
-// undo_requested: a person takes back what was asked for by hand a moment ago. It counts as if nobody had asked.
+// undo_requested: a person withdraws a recent manual request. The request then counts as never made.
 // Published by web-gateway; read by boomstream-grant, web-gateway's feed.
 #pragma once
 
@@ -12,7 +12,7 @@ struct undo_requested
     static constexpr int version = 1;
 
     base::uuid request_id{};    // the grant or revoke request that is taken back
-    std::string kind;           // of it: grant, revoke
+    std::string kind;           // the kind of that request: grant, revoke
     base::uuid user_id{};       // the account at Coursegate
     std::int64_t course_id = 0; // Stepik's id of the course
     std::int64_t lesson_id = 0; // Stepik's id of the lesson

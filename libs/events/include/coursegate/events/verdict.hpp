@@ -1,4 +1,4 @@
-// What a handler decides about a message, once and for every message.
+// A handler's decision about a message: exactly one for each message.
 #pragma once
 
 #include <chrono>
@@ -14,7 +14,7 @@ public:
         ack,         // done (or nothing to do)
         retry,       // try again after `delay`; counts as an attempt
         dead_letter, // give up: park it with `reason`
-        postpone,    // hand back after `delay` without counting an attempt (our own dependency is down)
+        postpone,    // hold for `delay`, then run again; not an attempt (our own dependency is down)
     };
 
     static verdict ack() { return verdict{kind::ack, {}, {}}; }

@@ -1,4 +1,4 @@
-// Bodies made small for the wire.
+// gzip compression of HTTP bodies.
 #pragma once
 
 #include <string>
@@ -8,14 +8,14 @@ namespace coursegate::http {
 
 enum class gzip_for
 {
-    many, // made once and sent often: as small as it gets
-    one,  // made anew for each request: quickly
+    many, // compressed once and sent often: best compression
+    one,  // compressed for each request: fastest compression
 };
 
-// `body` as Content-Encoding: gzip has it.
+// Compresses `body` for Content-Encoding: gzip.
 std::string gzip(std::string_view body, gzip_for whom = gzip_for::many);
 
-// Does whoever sends this Accept-Encoding read gzip?
+// True if this Accept-Encoding allows gzip.
 bool reads_gzip(std::string_view accept_encoding);
 
 } // namespace coursegate::http

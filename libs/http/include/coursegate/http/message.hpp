@@ -19,8 +19,7 @@ class headers
 {
 public:
     // Both throw std::invalid_argument on a name that is not an RFC 9110 token and on a value with CR, LF or
-    // NUL: what a header is made of often comes from outside, and a line break in it would start a header of
-    // somebody else's choice.
+    // NUL. Header values often come from outside, and a line break in a value would allow header injection.
     void set(std::string name, std::string value); // replaces
     void add(std::string name, std::string value);
     void remove(std::string_view name);

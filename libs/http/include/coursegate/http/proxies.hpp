@@ -1,4 +1,5 @@
-// Who is in front of a proxy. Each proxy notes the address that it saw; only those we trust are believed.
+// Finds the client's address behind reverse proxies. Each proxy records the address that it saw; only trusted
+// proxies are believed.
 #pragma once
 
 #include "coursegate/http/message.hpp"
@@ -11,12 +12,13 @@
 
 namespace coursegate::http {
 
-// The address in what a proxy noted: 203.0.113.7, 203.0.113.7:51234, [2001:db8::1]:443, "[::1]". Nothing for
-// what names none ("unknown"). An IPv4 address stays one, however it is written.
+// Parses the address that a proxy recorded: 203.0.113.7, 203.0.113.7:51234, [2001:db8::1]:443, "[::1]".
+// Returns nullopt for text without an address ("unknown"). An IPv4 address is returned as IPv4, however it is
+// written.
 std::optional<std::string> address_in(std::string_view noted);
 
-// What the log keeps of an address: a network of many people, 203.0.113.0/24 or 2001:db8:1::/48, as it tells where
-// an attack comes from and not who somebody is. "unknown" for what is no address.
+// Anonymizes an address for the log: 203.0.113.0/24 or 2001:db8:1::/48. Such a network shows where an attack
+// comes from without identifying a person. Returns "unknown" for text that is not an address.
 std::string network_in(const std::string& address);
 
 class trusted_proxies
@@ -31,17 +33,18 @@ public:
     struct caller
     {
         std::string address;
-        std::string unreadable; // what a proxy noted and nobody can read; then the address is the peer's
+        std::string unreadable; // a proxy's entry that can't be parsed; `address` is then the peer's
     };
-    // By X-Forwarded-For, or Forwarded (RFC 7239) where there is no such header: the last one in the chain
-    // that is no proxy of ours. Who comes by themselves may write there what they like: it is not looked at.
+    // Returns the last address in the chain that is not a trusted proxy. Reads X-Forwarded-For, or Forwarded
+    // (RFC 7239) if that header is absent. A client that connects directly can write anything there, so its
+    // headers are ignored.
     caller caller_of(const std::string& peer, const headers& h) const;
 
 private:
     struct network
     {
-        std::array<unsigned char, 16> address; // IPv4 as IPv6 has it: ::ffff:10.0.0.2
-        int bits;                              // that count
+        std::array<unsigned char, 16> address; // IPv4 is stored mapped to IPv6: ::ffff:10.0.0.2
+        int bits;                              // the prefix length
     };
     static network parse(std::string_view entry);
 

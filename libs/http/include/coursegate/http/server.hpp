@@ -1,6 +1,7 @@
-// The HTTP server: a table of routes, a coroutine per connection, and once for everybody: header and body
-// limits, read, write and whole-request deadlines, request and trace id, 404 against 405, access log,
-// metrics, security headers, the exception boundary (one request → 500 that never tells why).
+// The HTTP server: a table of routes and a coroutine per connection. For all routes it provides header and
+// body limits; read, write and whole-request deadlines; request and trace ids; 404 versus 405; the access
+// log, metrics and security headers; and the exception boundary (that request gets a 500 that never reveals
+// the cause).
 #pragma once
 
 #include "coursegate/async/component.hpp"
@@ -40,8 +41,8 @@ public:
     virtual bool is_open() const = 0; // becomes false when the peer closes or the server stops
 };
 
-// How a response ends that is cut on purpose. Only a stand-in for somebody else's server (services/sandbox,
-// tests) sets it, to play a server or a network that fails.
+// Ways to cut a response off on purpose. Only stand-ins for external servers (services/sandbox, tests) set
+// this, to simulate a failing server or network.
 enum class abort_kind
 {
     none,
@@ -56,10 +57,10 @@ struct response
     std::string body;
 
     // When set, `body` is ignored: the head goes out, then this runs with a chunked stream until it returns.
-    // It must come back within a second of is_open() turning false.
+    // It must return within a second of is_open() turning false.
     std::function<async::task<void>(stream_writer&)> stream;
 
-    // Additive, for stand-ins only: anything but `none` also ends keep-alive.
+    // For stand-ins only. Any value but `none` also ends keep-alive.
     abort_kind abort = abort_kind::none;
 
     static response json(int status, const nlohmann::json& body);
@@ -80,32 +81,32 @@ struct route
         pattern; // "/v1/users/{id}"; with a {secret_…} in it, the access log shows it instead of the path
     http::handler handler;
     std::size_t body_limit = 0;            // bytes; 0: the server's
-    std::chrono::milliseconds deadline{0}; // of the handler; 0: the server's
+    std::chrono::milliseconds deadline{0}; // the handler's deadline; 0: the server's default
 };
 
 struct server_settings
 {
     std::string host = "127.0.0.1";
-    int port = 0;                                       // 0: any free one, see port()
-    std::string set_by = "HOST, PORT";                  // settings that name host and port, for complaints
-    std::size_t header_limit = 16 * 1024;               // bytes; 431 above
-    std::size_t body_limit = 1024 * 1024;               // bytes, where a route says nothing; 413 above
-    std::size_t query_fields = 0;                       // 400 above; 0: as many as the header holds
+    int port = 0;                         // 0: any free one, see port()
+    std::string set_by = "HOST, PORT";    // the settings that name host and port, for error messages
+    std::size_t header_limit = 16 * 1024; // bytes; 431 above
+    std::size_t body_limit = 1024 * 1024; // bytes, where a route says nothing; 413 above
+    std::size_t query_fields = 0;         // 400 above; 0: as many as the header holds
     std::chrono::milliseconds read_deadline{15'000};    // a whole request must have arrived
     std::chrono::milliseconds idle_deadline{60'000};    // between two requests on a kept connection
     std::chrono::milliseconds handler_deadline{30'000}; // then 503
-    // A whole response (each write of a stream) must be gone.
+    // A whole response (or each write of a stream) must be sent within this time.
     std::chrono::milliseconds write_deadline{30'000};
-    std::size_t max_connections = 12'000; // of which streams may take three quarters
-    // Of one IPv4 address or IPv6 /64, half as many more of a /56, twice as many of a /48; 0: no limit. Who
-    // comes through a trusted proxy counts by the address that it names.
+    std::size_t max_connections = 12'000; // streams may use three quarters of them
+    // The limit for one IPv4 address or IPv6 /64; a /56 gets 1.5 times and a /48 twice as many; 0: no limit.
+    // A client behind a trusted proxy is counted under the address that the proxy reports.
     std::size_t connections_per_address = 0;
     std::string metrics_name = "http"; // label `server`
     bool access_log = true;
     bool security_headers = true; // nosniff, Referrer-Policy, frame-ancestors, CSP default-src 'self'
-    // Called with each answer that the server itself gives to a request that has arrived (404, 405, 500, 503
-    // and so on: JSON), to put it into other words; a site shows people a page. Must not throw, and leaves
-    // the status.
+    // Called with each error response that the server itself gives to a request that has arrived (404, 405,
+    // 500, 503 and so on, as JSON), so that the caller can rewrite it; a site shows a page instead. Must not
+    // throw or change the status.
     std::function<void(const request&, response&)> word_refusal;
     // Reverse proxies whose X-Forwarded-For is believed: addresses and networks, as proxies.hpp reads them
     // (and throws).
@@ -117,7 +118,7 @@ struct server_settings
 // caller gets the 503. A body is read only where a route wants it, and only as far as the route's limit.
 //
 // A crash at any point loses the requests in progress and nothing else: the server keeps no state of its own.
-// A caller that had no answer can't tell whether the handler's work was committed; handlers are written for
+// A client that got no response can't tell whether the handler's work was committed; handlers must allow for
 // that.
 class server final : public async::component
 {
@@ -127,7 +128,8 @@ public:
     ~server() override;
 
     std::string_view name() const override { return "http-server"; }
-    // Throws base::bad_configuration naming the address and its settings when it is taken or not ours.
+    // Throws base::bad_configuration naming the address and its settings when the address is in use or not
+    // local.
     async::task<void> start() override;
     async::task<void> stop() override; // stops accepting, lets requests finish (at most 10 s), closes streams
     async::health check() const override;

@@ -1,5 +1,4 @@
-// Server-sent events (the text/event-stream of the HTML standard): writing one, and reading them back bit by
-// bit.
+// Writes server-sent events (the text/event-stream of the HTML standard), and parses them incrementally.
 #pragma once
 
 #include <cstddef>
@@ -11,7 +10,7 @@ namespace coursegate::http {
 
 struct sse_event
 {
-    std::string id;    // empty: none of its own (the reader keeps the last one)
+    std::string id;    // empty: no id (the reader keeps the last id)
     std::string event; // the type; empty means "message"
     std::string data;  // may have line breaks
 };
@@ -32,9 +31,9 @@ public:
     // the memory.
     explicit sse_parser(std::size_t most_bytes = 1024 * 1024) : most_(most_bytes) {}
 
-    // Calls `on_event` for each event completed by `bytes`; false from it stops, and the rest of `bytes` is
-    // dropped. Returns false when it was stopped. The event's id is the last one seen, as the standard has
-    // it.
+    // Calls `on_event` for each event completed by `bytes`; if `on_event` returns false, parsing stops and
+    // the rest of `bytes` is dropped. Returns false when it was stopped. The event's id is the last one seen,
+    // as the standard requires.
     bool feed(std::string_view bytes, const std::function<bool(const sse_event&)>& on_event);
 
     const std::string& last_id() const { return last_id_; } // for Last-Event-ID when connecting again
