@@ -77,7 +77,8 @@ base::result<picture> decode_jpeg(std::string_view file, const limits& wanted)
         factor *= 2;
     const tjscalingfactor scale{1, factor};
     auto out = blank(TJSCALED(width, scale), TJSCALED(height, scale));
-    // A file of a few bytes may ask for thousands of passes. What is cut off is grey below, and no error.
+    // Limit the scans: a tiny file may demand thousands of passes. A truncated file is not an error; its
+    // missing bottom part is grey.
     if (tjDecompress2(reader.get(), bytes, file.size(), out.rgba.data(), out.width, 0, out.height, TJPF_RGBA,
             TJFLAG_LIMITSCANS) != 0 &&
         tjGetErrorCode(reader.get()) != TJERR_WARNING)
@@ -105,7 +106,7 @@ base::result<picture> decode_png(std::string_view file)
     return out;
 }
 
-// What a row or a column of the small picture takes from the large one.
+// The source rows or columns, with their weights, that make up one row or column of the small picture.
 struct share
 {
     int from = 0;
@@ -150,7 +151,7 @@ base::result<picture> decode(std::string_view file, const limits& wanted)
     return refused(errc::unknown_kind);
 }
 
-// Each pixel is the mean of what it covers, the more opaque the more it counts.
+// Each pixel is the mean of the source pixels that it covers, weighted by their opacity.
 picture scaled_down(const picture& from, int width, int height)
 {
     const double scale =

@@ -33,7 +33,7 @@ bool is_media_code(std::string_view text)
            std::all_of(text.begin(), text.end(), [](char c) { return is_digit(c) || is_letter(c); });
 }
 
-// What stands between the slashes, the query's names and values among it.
+// Splits a path into its segments and its query's names and values.
 std::vector<std::string_view> parts_of(std::string_view path)
 {
     std::vector<std::string_view> out;
@@ -106,7 +106,7 @@ understood<std::string> media_code_in(std::string_view text)
 {
     const auto written = plain(text);
     understood<std::string> out;
-    // An address ends where its quotes do: it may come within an <iframe>.
+    // The address may be inside an <iframe>, so a quote ends it.
     const auto scheme = written.find("//");
     const auto host = scheme != written.npos ? scheme + 2 : written.find("boomstream.");
     if (host != written.npos) {

@@ -11,8 +11,8 @@
 namespace coursegate::input {
 namespace {
 
-// Characters are composed (и and a breve are й) in texts up to here: utf8proc takes quadratic time to put
-// marks in order, and somebody could send nothing else.
+// Characters are composed (и and a breve become й) only in texts up to this size: utf8proc takes quadratic
+// time to order combining marks, and an attacker could send nothing but marks.
 constexpr std::size_t most_composed = 1000;
 
 bool is_blank(utf8proc_int32_t c)

@@ -52,7 +52,7 @@ std::string typed_code(std::string_view text)
         code.insert(0, digits_of_code - code.size(), '0');
     if (is_digits(code))
         return code;
-    auto digits = written; // with what stood around them: "Code: 123-456-789."
+    auto digits = written; // try without the surrounding text: "Code: 123-456-789."
     std::erase_if(digits, [](char c) { return c < '0' || c > '9'; });
     return digits.size() == digits_of_code ? digits : code;
 }

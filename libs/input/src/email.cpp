@@ -32,7 +32,7 @@ bool may_stand_behind_at(char c)
     return is_alnum(c) || c == '-' || c == '.';
 }
 
-// The address itself, of what mail programs make of it.
+// Strips the name, brackets and mailto: that mail programs put around an address.
 std::string_view bare(std::string_view text)
 {
     const auto open = text.rfind('<');
@@ -41,7 +41,7 @@ std::string_view bare(std::string_view text)
         const auto name = base::trimmed(text.substr(0, open), " \"'");
         const auto address = text.substr(open + 1, close - open - 1);
         const bool is_one = name.find('@') == name.npos || base::lowered(name) == base::lowered(address);
-        if (is_one && address.find('@') != address.npos) // of two nobody knows which is meant
+        if (is_one && address.find('@') != address.npos) // two different addresses are ambiguous
             text = address;
     }
     constexpr std::string_view scheme = "mailto:";
@@ -55,7 +55,7 @@ std::string_view bare(std::string_view text)
     return text;
 }
 
-// Of the character that does not belong where it stands.
+// The error sentence for the invalid character at `at`.
 sentence wrong_character(std::string_view email, std::size_t at)
 {
     utf8proc_int32_t point = 0;

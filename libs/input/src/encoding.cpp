@@ -15,9 +15,9 @@ namespace coursegate::input {
 namespace {
 
 constexpr std::string_view no_text = "\xEF\xBF\xBD"; // U+FFFD
-constexpr std::size_t sample = 20'000;               // bytes that tell one old encoding from another
+constexpr std::size_t sample = 20'000;               // how many bytes are examined to detect the encoding
 
-// What the systems of our authors write, by iconv's names. The first is right where nothing speaks against it.
+// The legacy encodings of our authors' systems, by iconv's names. The first wins a tie.
 constexpr std::array<std::pair<const char*, const char*>, 4> old_encodings{{
     {"CP1251", "windows-1251"},
     {"CP866", "DOS (866)"},
@@ -61,7 +61,8 @@ std::string converted(std::string_view bytes, const char* from)
     return out;
 }
 
-// Nothing is what UTF-8 is taken for: a file of an old encoding with many letters has hardly any that fit.
+// True if the bytes are mostly valid UTF-8; `text` gets them with invalid bytes replaced. A file in a legacy
+// encoding with many letters has hardly any valid multi-byte sequences.
 bool is_mostly_utf8(std::string_view bytes, std::string& text)
 {
     std::size_t whole = 0;
@@ -107,7 +108,7 @@ bool is_large_cyrillic(utf8proc_int32_t c)
            c == 0x490;
 }
 
-// How much it looks like something that people wrote in Russian, Ukrainian or a western language.
+// Scores how much the text looks like Russian, Ukrainian or a western language.
 int likeness(std::string_view text)
 {
     constexpr std::u32string_view frequent = U"оеаинтсрвл";

@@ -1,4 +1,4 @@
-// The bytes of a file as UTF-8, whatever they are.
+// Decodes the bytes of a file to UTF-8, detecting their encoding.
 #pragma once
 
 #include <string>
@@ -8,8 +8,8 @@ namespace coursegate::input {
 
 struct decoded
 {
-    std::string text;     // well-formed; what was no text is U+FFFD
-    std::string encoding; // as people know it
+    std::string text;     // well-formed; invalid bytes become U+FFFD
+    std::string encoding; // the encoding's common name
 };
 decoded decode(std::string_view bytes);
 

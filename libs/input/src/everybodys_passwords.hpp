@@ -1,4 +1,4 @@
-// Passwords that are no secret, and that libzxcvbn takes for one.
+// Common passwords that libzxcvbn wrongly rates as strong.
 #pragma once
 
 #include <array>
@@ -6,8 +6,9 @@
 
 namespace coursegate::input {
 
-// Of the commonest passwords with at least 10 characters those that it takes for strong, as the first four bytes of
-// their SHA-256, in lower case. From the lists in Debian's python3-django, python3-zxcvbn and john-data.
+// The commonest passwords with at least 10 characters that libzxcvbn rates as strong, each as the first four
+// bytes of the SHA-256 of its lower-case form. From the lists in Debian's python3-django, python3-zxcvbn and
+// john-data.
 // clang-format off
 inline constexpr std::array<std::uint32_t, 624> everybodys{
     0x0025F757, 0x00295257, 0x00A6B72D, 0x00CFE46D, 0x00D412ED, 0x015000F4, 0x01F71C9A, 0x024B4C2F,

@@ -47,7 +47,7 @@ std::string without_groups(const std::string& text)
     return mark == 0 || since == 3 ? out : text;
 }
 
-// "9.00000777E+08": the digits, where all of them are there. Nothing for what is not written so.
+// Expands "9.00000777E+08" to its digits, if all of them are present. Empty for text in another format.
 understood<std::string> without_exponent(const std::string& text)
 {
     understood<std::string> out;
@@ -78,7 +78,7 @@ understood<std::string> without_exponent(const std::string& text)
 understood<std::string> without_spreadsheet(std::string_view text)
 {
     auto written = plain(text);
-    if (written.starts_with('\'')) // by which spreadsheets are told that it is text
+    if (written.starts_with('\'')) // the prefix that marks text in a spreadsheet
         written.erase(0, 1);
     auto out = without_exponent(written);
     if (!out.value && out.wrong.empty())

@@ -13,7 +13,7 @@
 namespace coursegate::input {
 namespace {
 
-// Tries that a guesser needs, as a power of two. A sign-in allows ten an hour.
+// The guesses that an attacker must need, as a power of two. Sign-in allows ten an hour.
 constexpr double least_bits = 30;
 constexpr std::size_t longest = 100; // bytes that are looked at
 
@@ -26,7 +26,8 @@ bool is_everybodys(const std::string& password)
     return std::binary_search(everybodys.begin(), everybodys.end(), first);
 }
 
-// What the same keys write in Latin letters: the library knows "qwerty" and "gfhjkm", but no Cyrillic.
+// Maps Cyrillic letters to the Latin letters on the same keys: the library knows "qwerty" and "gfhjkm", but
+// no Cyrillic.
 std::string on_latin_keys(std::string_view text)
 {
     constexpr std::string_view keys = "f,dult;pbqrkvyjghcnea[wxio]sm'.z"; // а to я
@@ -53,7 +54,7 @@ std::string on_latin_keys(std::string_view text)
     return out;
 }
 
-// The whole, and its words.
+// Adds the whole text and each of its words.
 void add_words(std::vector<std::string>& to, const std::string& text)
 {
     constexpr std::string_view between = " @.-_+/:";

@@ -18,8 +18,8 @@ using texts::say;
 constexpr std::string_view signs = "0123456789+-()./ ";
 constexpr std::size_t longest = 40; // with everything that people put between the digits
 
-// With its country's code and without a +; empty where there is no such number. `country` is where it is
-// dialled from, ZZ where that is unknown.
+// Returns the number with its country code and without a +; empty if the number is invalid. `country` is
+// where the number is dialled from, ZZ if unknown.
 std::string known_number(const std::string& written, const std::string& country)
 {
     const auto& all = *PhoneNumberUtil::GetInstance();
@@ -38,7 +38,7 @@ std::string find_number(const std::string& written, std::vector<std::string> cou
     std::erase_if(digits, [](char c) { return c < '0' || c > '9'; });
     if (written.starts_with('+'))
         return known_number(written, "ZZ");
-    if (digits.starts_with("00")) // dialled abroad; no number at home begins so
+    if (digits.starts_with("00")) // the international prefix; no national number begins with it
         return known_number("+" + digits.substr(2), "ZZ");
     if (digits.size() == 11 && digits.starts_with("89"))
         countries.emplace_back("RU");

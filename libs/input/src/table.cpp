@@ -18,11 +18,12 @@ namespace {
 
 using texts::say;
 
-constexpr std::string_view separators = "\t;,|"; // where nothing else decides, in this order
+constexpr std::string_view separators = "\t;,|"; // ties are decided in this order
 constexpr std::string_view broken = "\xEF\xBF\xBD";
-constexpr int most_lines_of_cell = 200; // behind a quote that nothing closes the rows go on
+constexpr int most_lines_of_cell = 200; // an unclosed quote must not swallow the following rows
 
-// All blanks are a blank, and what can't be seen is gone; tabs and line ends still say where cells end.
+// Turns every kind of blank into a space and removes invisible characters. Keeps tabs and line ends, which
+// delimit cells.
 utf8proc_int32_t without_odd_blanks(utf8proc_int32_t c, void*)
 {
     const auto kind = utf8proc_category(c);
@@ -57,7 +58,7 @@ struct cell
 {
     std::string_view text{};
     bool is_quoted = false;
-    bool is_followed_by_blank = false; // its separator is: that is how people write sentences
+    bool is_followed_by_blank = false; // a blank follows the cell's separator, as in prose
     bool ends_row = false;
 };
 
@@ -106,9 +107,9 @@ private:
         return from;
     }
 
-    // Of a cell that is within quotes. Nothing where a quote is a character like others: then no quote stands
-    // right before the cell's end. No two cells search the same text: what ends the search of one, a quote that
-    // is no pair, is where that of the next can begin.
+    // Finds the closing quote of a quoted cell. Returns nullopt if the quote is an ordinary character, that
+    // is, if no quote comes right before the cell's end. No text is searched twice: a search ends at the
+    // first unpaired quote, and the next cell's search can't begin before that quote.
     std::optional<std::size_t> closing_quote(std::size_t open) const
     {
         if (open >= text_.size() || text_[open] != '"')
@@ -131,14 +132,14 @@ private:
     }
 
     std::string_view text_;
-    char ends_[3]; // of a cell; the separator is the first
+    char ends_[3]; // the characters that end a cell; the separator is first
     std::size_t at_ = 0;
     int line_;
 };
 
-// What speaks for a separator: rows that have it, less so where a blank follows each, as in a sentence; rows with
-// as many cells as the first, which names the columns; cells whose quotes end with it. Nobody writes tabs into a
-// sentence.
+// Scores a separator. These count in its favour: rows that contain it (less if a blank follows each one, as
+// in prose); rows with as many cells as the first row, which names the columns; quoted cells that end with
+// it. Tabs score extra, because prose has no tabs.
 std::tuple<int, int> fit_of(std::string_view text, char separator)
 {
     int rows = 0;
@@ -159,7 +160,7 @@ std::tuple<int, int> fit_of(std::string_view text, char separator)
             has_quotes = has_quotes || c.is_quoted;
             ends = c.ends_row;
         }
-        cells += in_row > 1 ? in_row : 0; // an emptied row says little, and more than nothing
+        cells += in_row > 1 ? in_row : 0; // a row of empty cells still counts, as a tie-breaker
         if (!has_text)
             continue;
         in_first = in_first == 0 ? in_row : in_first;
@@ -170,7 +171,7 @@ std::tuple<int, int> fit_of(std::string_view text, char separator)
     return {cells == 0 ? 0 : rows, cells};
 }
 
-// 0: there is none.
+// Returns 0 if the text has no separator.
 char separator_of(std::string_view text)
 {
     char out = 0;
@@ -183,7 +184,7 @@ char separator_of(std::string_view text)
     return out;
 }
 
-// Excel's own way to say it: sep=; in the first line, which is then no row.
+// Reads Excel's separator declaration, sep=; in the first line, and removes that line.
 char take_said_separator(std::string_view& text)
 {
     const auto end = std::min(text.find_first_of("\r\n"), text.size());
@@ -204,7 +205,8 @@ std::string content_of(const cell& c)
         if (c.is_quoted && text.substr(at, 2) == "\"\"")
             ++at;
     }
-    // What is written so that no spreadsheet takes it for a formula, or a number for one: '+380…, ="012".
+    // Remove the escapes that keep a spreadsheet from reading a cell as a formula or a number: '+380…,
+    // ="012".
     if (out.size() > 1 && out[0] == '\'' && std::string_view("=+-@").find(out[1]) != std::string_view::npos)
         out.erase(0, 1);
     else if (out.size() >= 3 && out.starts_with("=\"") && out.find('"', 2) == out.size() - 1)
@@ -276,7 +278,7 @@ table read_table(std::string_view bytes, std::size_t most_rows, std::size_t most
     out.separator = said != 0 ? said : separator_of(rows);
     scanner rest(rows, out.separator == 0 ? ',' : out.separator, 1);
     while (!rest.at_end()) {
-        // The first may be all there is: what a mail program lists, one address behind the other.
+        // The first row may be the whole table: a mail program lists all addresses on one line.
         auto row =
             read_row(rest, out.rows.empty() ? std::max(most_rows, most_columns) : most_columns, most_columns);
         if (row.cells.empty())

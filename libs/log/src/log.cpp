@@ -21,11 +21,11 @@ namespace coursegate::log {
 namespace {
 
 constexpr std::array<std::string_view, 5> level_names{"trace", "debug", "info", "warning", "error"};
-constexpr std::size_t longest_text = 8 * 1024; // bytes of one message or field; a log line is no archive
+constexpr std::size_t longest_text = 8 * 1024; // bytes of one message or field; longer text is cut
 
-// Standard error, for the threads of this process one line after the other. Nobody may read it any more:
-// losing lines is better than stopping the work, so a line waits a second, and the next ones not at all until
-// there is room again.
+// Writes to standard error, one line at a time across all threads. The reader may have stopped reading, and
+// losing lines is better than blocking the work. So one line waits for a second, and later lines don't wait
+// at all until there is room again.
 class standard_error
 {
 public:
@@ -39,8 +39,8 @@ public:
     }
 
 private:
-    // How many bytes went out. Standard error blocks (others may share it, so it is left as it is), but a
-    // pipe that poll() calls writable has room for PIPE_BUF bytes.
+    // Returns the number of bytes written. Standard error stays in blocking mode because other processes may
+    // share it, but a pipe that poll() reports as writable has room for PIPE_BUF bytes.
     std::size_t put(std::string_view text)
     {
         std::size_t written = 0;
@@ -140,7 +140,7 @@ void append_field(std::string& line, const redactor* secrets, const field& f)
 {
     line += ",\"";
     append_escaped(line, shown(secrets, f.name));
-    // The four names of every line stay unique.
+    // Rename a field that would clash with the four standard names of every line.
     if (f.name == "time" || f.name == "level" || f.name == "service" || f.name == "message")
         line += '_';
     line += "\":";
@@ -179,8 +179,8 @@ void write_line(level l, std::string_view message, const std::string* prefix, fi
         append_field(line, secrets, f);
     line += '}';
 
-    // Each piece is clean by now, but a logger's fields may be older than the secret, and escaping can build
-    // one by accident. What goes out is checked as a whole.
+    // Each piece is redacted by now, but a logger's fields may predate the secret's registration, and
+    // escaping can form a secret by accident. So check the whole line again.
     if (secrets != nullptr && secrets->finds_in(line)) {
         line = secrets->without_secrets(line);
         if (!nlohmann::json::accept(line)) {

@@ -95,7 +95,7 @@ bool redactor::add(const std::string& secret)
     std::string escaped;
     append_escaped(escaped, secret);
     add_pattern(escaped);
-    add_pattern(replaced(escaped, '/', "\\/")); // PHP writes it so
+    add_pattern(replaced(escaped, '/', "\\/")); // PHP escapes slashes
 
     const auto percent = base::percent_encode(secret);
     add_pattern(percent);
@@ -115,8 +115,9 @@ bool redactor::add(const std::string& secret)
     add_pattern(hex);
     add_pattern(upper(hex));
 
-    // Alone: the whole text without its padding. Inside something longer: the digits that depend on the
-    // secret only, for each of the three positions it can have; short secrets leave too few digits to tell.
+    // For the secret encoded alone: the whole base64 text without its padding. For the secret inside longer
+    // data: the digits that depend only on the secret, for each of its three possible alignments. Short
+    // secrets leave too few digits to match.
     auto alone = base::to_base64(secret);
     alone.resize(alone.find_last_not_of('=') + 1);
     add_pattern(alone);

@@ -12,7 +12,7 @@
 
 namespace coursegate::log {
 
-// Immutable once built; looking is one pass over the text, whatever the number of secrets.
+// Immutable once built. A search is one pass over the text, whatever the number of secrets.
 class redactor
 {
 public:
@@ -23,7 +23,7 @@ public:
     bool add(const std::string& secret);
 
     bool finds_in(std::string_view text) const;
-    // Replaces each find by "***".
+    // Replaces each match by "***".
     std::string without_secrets(std::string_view text) const;
 
 private:
@@ -32,7 +32,7 @@ private:
     void add_pattern(std::string pattern);
 
     static constexpr std::size_t head = 4; // patterns are at least this long
-    std::bitset<4096> heads_; // by a hash of the first four bytes: says no for nearly every position
+    std::bitset<4096> heads_; // by a hash of the first four bytes: rules out nearly every position
     std::unordered_map<std::uint32_t, std::vector<std::string>>
         patterns_; // by the first four bytes, longest first
     std::vector<std::string> secrets_;

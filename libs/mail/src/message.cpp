@@ -26,7 +26,7 @@ void must_be_word(const std::string& text, const char* what)
         throw std::invalid_argument(fmt::format("{} is not one word of printable ASCII", what));
 }
 
-// How many bytes the character at `at` has; 0: it is none of UTF-8's.
+// The length in bytes of the character at `at`; 0 if it is not valid UTF-8.
 std::size_t character_at(std::string_view text, std::size_t at)
 {
     const auto first = static_cast<unsigned char>(text[at]);
@@ -118,8 +118,8 @@ std::string quoted_printable(std::string_view text)
             continue;
         const bool ends_line = at + 1 == text.size() || text[at + 1] == '\n' || text[at + 1] == '\r';
         const bool is_blank = (c == ' ' || c == '\t') && !ends_line;
-        // A dot at the beginning of a line is safe as it is (the client doubles it); "From " is not changed
-        // by anybody who gets it encoded.
+        // A dot at the beginning of a line is safe (the client doubles it). A leading F is encoded so that no
+        // mail software rewrites "From ".
         if (c != '=' && (is_printable(c) || is_blank) && !(width == 0 && c == 'F'))
             add({&c, 1});
         else
@@ -143,7 +143,7 @@ std::string date_of(base::time_point at)
         utc.tm_min, utc.tm_sec);
 }
 
-// What stands before an address (RFC 5322 3.4): quoted, or encoded as a subject is.
+// The display name before an address (RFC 5322 3.4): quoted, or encoded like a subject.
 std::string name_before_address(const std::string& name)
 {
     if (name.empty())

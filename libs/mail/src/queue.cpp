@@ -47,11 +47,12 @@ constexpr db::statement forget_old{"mail.forget_letters", R"(
 
 constexpr std::chrono::seconds nothing_due{2};
 constexpr std::chrono::seconds server_is_away{5};
-constexpr std::chrono::seconds database_starts{15}; // longer, and the daemon would not stop in time
+// A longer wait would keep the daemon from stopping in time.
+constexpr std::chrono::seconds database_starts{15};
 constexpr std::chrono::hours forgets_each{1};
 
-// What became of a letter is known here alone, and forgotten it would go out again: a server that starts anew is waited
-// for.
+// Retries while the database restarts: only this process knows the letter's outcome, and if the outcome were
+// lost the letter would be sent again.
 template <class Body>
 async::task<std::invoke_result_t<Body, db::transaction&>> surely(db::pool& db, Body body)
 {
@@ -113,7 +114,7 @@ queue::queue(async::executor ex, db::pool& db, std::optional<settings> server, q
       loop_(ex, "letters", [this] { return send_next(); })
 {
     db.on_commit(topic, loop_.waker());
-    // from 0 on, so that the first failure is seen as one
+    // Create the counters at 0, so that the first failure shows as an increase.
     for (const auto how : {outcome::accepted, outcome::refused, outcome::later, outcome::unknown})
         tries_counter(how);
 }
@@ -179,7 +180,7 @@ async::task<result> queue::hand_over(const queued_letter& l)
     catch (const std::invalid_argument& e) { // an address that no mail server would take
         done.why = e.what();
     }
-    catch (const std::exception& e) { // the others must not wait for it
+    catch (const std::exception& e) { // this letter must not block the others
         log::error("a letter can't be written", {{"letter", base::to_string(l.id)}, {"error", e.what()}});
         done.outcome = outcome::later;
         done.why = "the letter could not be written";
@@ -196,7 +197,7 @@ async::task<void> queue::note(const queued_letter& l, const result& done)
         const auto rows = done.outcome == outcome::accepted
                               ? tx.exec(note_sent, l.id)
                               : tx.exec(note_failed, l.id, to_string(done.outcome), problem);
-        // Nothing: its time ran out, and another try has ended it.
+        // No row: this attempt's claim expired, and another attempt has finished the letter.
         const auto state = rows.empty() ? std::string() : db::get<std::string>(rows[0], "state");
         if (state.empty() || state == "waiting")
             return state;

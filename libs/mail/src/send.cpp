@@ -56,7 +56,7 @@ result result_of(CURLcode rc, long code, bool has_begun)
     if (rc == CURLE_OK)
         out.outcome = outcome::accepted;
     else if (code >= 500 && code < 600)
-        // A login that is refused is ours to mend, not the address's.
+        // A refused login is a fault of our settings, not of the address, so retry later.
         out.outcome = rc == CURLE_LOGIN_DENIED ? outcome::later : outcome::refused;
     else if (code >= 400 && code < 500)
         out.outcome = outcome::later;
@@ -67,8 +67,8 @@ result result_of(CURLcode rc, long code, bool has_begun)
 
 } // namespace
 
-// A crash while it runs: whether the server has the letter is as unknown as after outcome::unknown. Sent
-// again it has the same Message-ID, by which most mail programs show it once.
+// After a crash during send() it is unknown whether the server has the letter, as after outcome::unknown. A
+// resent letter has the same Message-ID, so most mail programs show it only once.
 std::string_view to_string(outcome o)
 {
     static constexpr base::words<outcome, 4> all{{{{outcome::accepted, "accepted"},
@@ -108,7 +108,7 @@ result send(const settings& s, const letter& l)
     set(CURLOPT_UPLOAD, 1L);
     set(CURLOPT_TIMEOUT_MS, static_cast<long>(s.deadline.count()));
     set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(s.deadline.count()));
-    set(CURLOPT_NOSIGNAL, 1L); // a timeout by signal is not for a process with threads
+    set(CURLOPT_NOSIGNAL, 1L); // timeouts by signal are unsafe in a threaded process
     const auto rc = curl_easy_perform(curl.get());
     long code = 0;
     curl_easy_getinfo(curl.get(), CURLINFO_RESPONSE_CODE, &code);

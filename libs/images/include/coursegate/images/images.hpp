@@ -1,5 +1,6 @@
-// Pictures that others gave us, made small and harmless: they are decoded within limits and written anew, so nothing of the
-// file goes on but what is seen. Pure functions, up to some 100 ms of work: not for a thread that others wait for.
+// Shrinks and sanitizes untrusted images: decodes them within limits and re-encodes them, so that only the
+// pixels of the file survive. Pure functions that take up to about 100 ms: don't call them on a thread that
+// other work waits for.
 #pragma once
 
 #include "coursegate/base/result.hpp"
@@ -23,7 +24,7 @@ std::error_code make_error_code(errc e) noexcept;
 
 inline constexpr std::int64_t most_pixels = 16 * 1024 * 1024;
 
-// Rows from the top, four bytes a pixel: red, green, blue, and how opaque it is.
+// Rows from the top, four bytes a pixel: red, green, blue and alpha (opacity).
 struct picture
 {
     int width = 0;
@@ -31,7 +32,7 @@ struct picture
     std::vector<std::uint8_t> rgba{};
 };
 
-// The largest that what is made of a file may be. Smaller ones keep their size.
+// The maximum size of the output. Smaller pictures keep their size.
 struct limits
 {
     int width = 0;
@@ -40,14 +41,15 @@ struct limits
 };
 inline constexpr limits poster_limits{640, 360, 40 * 1024};
 
-// Errors: every errc. A large JPEG comes smaller by a half, a quarter or an eighth, and no smaller than `wanted`.
+// Errors: every errc. A large JPEG is scaled to a half, a quarter or an eighth, but not below `wanted`.
 base::result<picture> decode(std::string_view file, const limits& wanted);
 
 picture scaled_down(const picture& from, int width, int height); // keeps its proportions
 
-// A photograph, as JPEG: where it is too large it loses detail first, then size. What one could see through is white.
+// Encodes a photograph as JPEG. To fit the limits it lowers the quality first, then the size. Transparent
+// areas become white.
 std::string jpeg_of(const picture& p, const limits& most);
-// A mark, as PNG: it can be seen through, and only loses size.
+// Encodes a logo as PNG. Keeps transparency, and only reduces the size to fit the limits.
 std::string png_of(const picture& p, const limits& most);
 
 // decode() and jpeg_of().

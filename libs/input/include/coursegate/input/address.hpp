@@ -1,4 +1,4 @@
-// Numbers and codes inside of the addresses that people copy from their browser.
+// Extracts ids and codes from the addresses that people copy from their browser.
 #pragma once
 
 #include "coursegate/input/sentence.hpp"
@@ -16,7 +16,7 @@ enum class stepik_thing
     user,
 };
 
-// Whether it is meant as an address of Stepik's, whatever it leads to.
+// True if the text looks like a Stepik address, whatever page it leads to.
 bool is_stepik_address(std::string_view text);
 
 // The number itself, or an address that has it: https://stepik.org/lesson/some-title-1855603/step/1?unit=5.

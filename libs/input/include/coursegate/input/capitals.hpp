@@ -1,4 +1,4 @@
-// A word that people say, type and copy, such as a promo code: whoever writes it "весна 5" means "ВЕСНА5".
+// Normalizes a word that people say, type and copy, such as a promo code: "весна 5" means "ВЕСНА5".
 #pragma once
 
 #include <string>
@@ -6,7 +6,8 @@
 
 namespace coursegate::input {
 
-// In capital letters of whatever alphabet, without blanks and what can't be seen. What is not UTF-8 comes back as it is.
+// Returns the text in capital letters of any alphabet, without blanks and invisible characters. Text that is
+// not UTF-8 is returned unchanged.
 std::string capitals(std::string_view text);
 
 } // namespace coursegate::input

@@ -1,4 +1,5 @@
-// Text as people copy it out of letters, chats, pages and spreadsheets, without what came along unseen.
+// Removes the invisible characters that come along when people copy text from e-mails, chats, pages and
+// spreadsheets.
 #pragma once
 
 #include <string>
@@ -6,24 +7,25 @@
 
 namespace coursegate::input {
 
-// Words: names, titles, reasons. Every blank and line break is a blank, what can't be seen (zero width, soft
-// hyphens, byte order marks, control characters) is gone, and so are blanks at both ends. What is not UTF-8
-// comes back as it is.
+// For names, titles and reasons. Turns every kind of blank and line break into a space, removes invisible
+// characters (zero width, soft hyphens, byte order marks, control characters), and trims both ends. Text that
+// is not UTF-8 is returned unchanged.
 std::string cleaned(std::string_view text);
 
-// What consists of ASCII: e-mails, numbers, codes, addresses. Beside that, dashes of all kinds are a hyphen,
-// quotes an apostrophe, and full-width letters and digits are plain ones. Letters that only look like ASCII
-// stay what they are.
+// For ASCII values: e-mails, numbers, codes, addresses. Like cleaned(), and also turns all dashes into a
+// hyphen, quotes into an apostrophe, and full-width letters and digits into plain ones. Letters that only
+// look like ASCII stay unchanged.
 std::string plain(std::string_view text);
 
-// The same without the blanks and hyphens by which digits are grouped.
+// Like plain(), and also removes the blanks and hyphens that group digits.
 std::string ungrouped(std::string_view text);
 
-// For comparing titles and headings: whatever people don't see or don't care about is the same. Not for
-// people.
+// A key for comparing titles and headings: removes the differences that people don't see or don't care about.
+// Not for display.
 std::string folded(std::string_view text);
 
-// The same without blanks and punctuation, which nobody sets the same way twice. Symbols stay: C++ is not C#.
+// Like folded(), and also removes blanks and punctuation, which people use inconsistently. Symbols stay: C++
+// is not C#.
 std::string unpunctuated(std::string_view text);
 
 } // namespace coursegate::input

@@ -7,15 +7,16 @@
 
 namespace coursegate::input {
 
-// In groups or not. Zeros that a spreadsheet dropped are not put back: who wrote the table is asked to.
+// The digits may be grouped. Leading zeros that a spreadsheet dropped are not restored: the error asks the
+// table's author to restore them.
 understood<std::string> code_in(std::string_view text);
 
-// What somebody typed or pasted to be let in: to be compared with the code they have, so dropped zeros are
-// put back. May be anything.
+// Normalizes a code that a user typed or pasted to sign in. The result is only compared with the user's
+// stored code, so dropped zeros are restored. The result may be any text.
 std::string typed_code(std::string_view text);
 
-// "048-796-695": a spreadsheet leaves it alone, where it would make 48796695 of the digits. What does not have
-// 9 digits comes back as it is.
+// Formats a code as "048-796-695", because a spreadsheet would turn the bare digits into 48796695. Text that
+// does not have 9 digits is returned unchanged.
 std::string shown_code(std::string_view digits);
 
 } // namespace coursegate::input

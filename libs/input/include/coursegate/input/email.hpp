@@ -7,8 +7,8 @@
 
 namespace coursegate::input {
 
-// Also as mail programs copy it: "Anna <anna@example.org>", mailto:anna@example.org. One @, a local part of
-// 1–64 and a domain with a dot; at most 254 characters; ASCII. The case is kept.
+// Also accepts what mail programs copy: "Anna <anna@example.org>", mailto:anna@example.org. Requires one @, a
+// local part of 1–64 characters and a domain with a dot; at most 254 characters; ASCII. The case is kept.
 understood<std::string> email_in(std::string_view text);
 
 } // namespace coursegate::input

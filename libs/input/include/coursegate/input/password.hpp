@@ -1,4 +1,4 @@
-// Which passwords are no secret: those that everybody has, and those made of what is known about somebody.
+// Detects weak passwords: common passwords, and passwords made of known facts about the user.
 #pragma once
 
 #include <string>
@@ -7,8 +7,8 @@
 
 namespace coursegate::input {
 
-// `about` whom it is: e-mail, names, the site's name. Words typed with the other keyboard are the same words. Takes a tenth
-// of a millisecond, however long it is.
+// `about`: known facts about the user: e-mail, names, the site's name. A word typed in the other keyboard
+// layout counts as the same word. Takes a tenth of a millisecond, however long the password is.
 bool is_easy_to_guess(std::string_view password, const std::vector<std::string>& about);
 
 } // namespace coursegate::input

@@ -1,4 +1,4 @@
-// What is wrong with something that a person wrote, to be said in the language of whoever reads it.
+// An error in a person's input, in a form that can be translated into the reader's language.
 #pragma once
 
 #include <optional>
@@ -10,14 +10,14 @@ namespace coursegate::input {
 
 struct sentence
 {
-    std::string text{}; // of the catalogue (libs/texts), its places still open; empty: nothing is wrong
-    std::vector<std::pair<std::string, std::string>> with{}; // what goes into them
+    std::string text{}; // a catalogue text (libs/texts) with unfilled placeholders; empty: no error
+    std::vector<std::pair<std::string, std::string>> with{}; // the values for the placeholders
 
     bool empty() const { return text.empty(); }
     std::string in_english() const;
 };
 
-// What was made of a text: the value, or why there is none.
+// The result of parsing a text: the value, or the error.
 template <class T>
 struct understood
 {

@@ -14,7 +14,7 @@ namespace coursegate::input {
 struct table_row
 {
     int line = 0; // where it begins, from 1
-    // Without unseen characters, and without empty ones at the end: a row may have fewer than the heading.
+    // Without invisible characters and trailing empty cells: a row may have fewer cells than the heading.
     std::vector<std::string> cells;
 
     // Empty where the row is shorter.
@@ -25,10 +25,10 @@ struct table
 {
     std::string encoding;        // "UTF-8", "UTF-16", "windows-1251", …
     char separator = 0;          // , ; | or a tab; 0: there is one column
-    std::vector<table_row> rows; // none is empty
+    std::vector<table_row> rows; // no row is empty
 };
 
-// The table can't be taken as a whole.
+// The whole table is rejected.
 class table_fault : public std::runtime_error
 {
 public:
@@ -39,18 +39,18 @@ private:
     sentence said_;
 };
 
-// Encoding and separator are the ones by which the whole text makes most sense; a first line `sep=;` has the
-// last word. Quotes go around a cell where they close before its end, and are a part of it elsewhere: a bare
-// one spoils nothing. A byte that is no text becomes U+FFFD. Throws table_fault: more than `most_rows` beside a
-// heading; something behind the last column (the first row may have as many cells as there may be rows); a workbook
-// instead of text.
+// Detects the encoding and the separator that fit the whole text best; a first line `sep=;` overrides the
+// separator. Quotes enclose a cell if the closing quote comes right before the cell's end; otherwise they are
+// ordinary characters, so a stray quote does no harm. An invalid byte becomes U+FFFD. Throws table_fault for
+// more than `most_rows` rows besides a heading; for content after the last column (the first row may have as
+// many cells as there may be rows); and for a workbook instead of text.
 //
-// Our own, because libcsv, Debian's only C or C++ library for it, tells neither the line of a row nor takes
-// what spreadsheets and people write.
+// We have our own parser because libcsv, Debian's only C or C++ library for CSV, neither reports a row's line
+// nor accepts what spreadsheets and people write.
 table read_table(std::string_view bytes, std::size_t most_rows, std::size_t most_columns = 100);
-inline constexpr std::size_t widest_row = 20'000; // with empty cells: more is there to keep us busy
+inline constexpr std::size_t widest_row = 20'000; // counting empty cells; a wider row can only be an attack
 
-// A cell with a byte in it that was no text.
+// True if the cell contained a byte that could not be decoded.
 bool is_broken(std::string_view cell);
 
 } // namespace coursegate::input

@@ -34,7 +34,7 @@ enum class level
 bool parse_level(std::string_view word, level& out);
 std::string_view to_string(level l);
 
-// A field's value: converts from what fields are made of, and from nothing else.
+// A field's value. Converts only from the types that a field may have.
 class value
 {
 public:
@@ -73,8 +73,8 @@ bool enabled(level l);
 void never_print(const base::secret& s); // values shorter than 4 characters are not registered
 void flush();
 
-// `text` with every registered secret blanked, for the few places that print without this lib (main's last
-// words).
+// `text` with every registered secret blanked, for the few places that print without this lib (main's final
+// error message).
 std::string without_secrets(std::string_view text);
 
 // Where lines go; standard error by default. For tests; returns the previous one.

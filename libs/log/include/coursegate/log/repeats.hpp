@@ -1,5 +1,6 @@
-// Lines that strangers can cause at will. Of each kind so many are written within a minute, the others become one
-// line with their number: who is refused a million times leaves a trace, and no full disk.
+// Rate-limits log lines that outsiders can cause at will. A limited number of each kind is written per
+// minute, and the rest become one line with their count. So a client that is refused a million times leaves a
+// trace but does not fill the disk.
 //
 //   refused.write(network + " password", request.log, log::level::warning, "a sign-in failed", {{"network", network}});
 #pragma once
@@ -15,13 +16,13 @@
 
 namespace coursegate::log {
 
-// Thread safe. What was summed up and not yet told is lost in a crash; metrics count it, too.
+// Thread safe. A crash loses the counts that are not yet written; metrics count these events, too.
 class repeats
 {
 public:
     using clock = std::chrono::steady_clock;
 
-    // Above `kinds` at once, all others together are one kind more.
+    // Tracks at most `kinds` kinds at once; all further kinds count together as one more kind.
     explicit repeats(int most_a_minute, std::size_t kinds = 1'000, clock::time_point (*now)() = clock::now)
         : most_(most_a_minute), kinds_(kinds), now_(now)
     {}
@@ -30,12 +31,12 @@ public:
     repeats(const repeats&) = delete;
     repeats& operator=(const repeats&) = delete;
 
-    // A summed line has the fields of the first that it stands for, and their number as `times`.
+    // A summary line has the fields of the first suppressed line, and the count as `times`.
     void write(const std::string& kind, const logger& with, level l, std::string_view message, fields more);
 
-    // The sums of minutes that are over. Cheap; write() does it too.
+    // Writes the summaries of the minutes that have ended. Cheap; write() does it too.
     void tell();
-    void tell_all(); // of this minute as well: there will be no other
+    void tell_all(); // also the current minute's summaries; for shutdown
 
 private:
     struct minute

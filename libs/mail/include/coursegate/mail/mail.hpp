@@ -13,12 +13,12 @@ namespace coursegate::mail {
 
 struct settings
 {
-    // "smtps://user:password@host", "smtp://host:587" (STARTTLS, and nothing is sent without it; but for a
-    // server on loopback). The path, where there is one, is the name we greet with.
+    // "smtps://user:password@host", "smtp://host:587" (STARTTLS is required, except for a server on
+    // loopback). The path, if any, is the name that we send in EHLO.
     base::secret url;
     std::string from;                           // an address: "coursegate@example.org"
     std::string ca_file;                        // empty: the system's certificates
-    std::chrono::milliseconds deadline{20'000}; // for the whole of it
+    std::chrono::milliseconds deadline{20'000}; // for the whole send()
 };
 
 struct letter
@@ -28,27 +28,28 @@ struct letter
     std::string text;    // UTF-8
     std::string id;      // Message-ID before its @: the same for each try of one letter
     base::time_point at{};
-    std::string from_name{}; // UTF-8, one line: who writes, before the sender's address; may be empty
+    std::string from_name{}; // UTF-8, one line: the sender's display name; may be empty
 };
 
 // The letter as it goes out (RFC 5322; the text in quoted-printable, a subject that is not ASCII in encoded
 // words). Throws std::invalid_argument for an address or an id that would not be one word of printable ASCII,
-// for a line break in the subject, and for text that is not UTF-8: what is in a letter comes from people.
+// for a line break in the subject, and for text that is not UTF-8, because a letter's content comes from
+// users.
 std::string to_message(const letter& l, const std::string& from);
 
 enum class outcome
 {
-    accepted, // the server has it and will see to it
-    refused,  // for good: no such address, or not for us (5xx)
+    accepted, // the server has accepted the letter for delivery
+    refused,  // permanently: no such address, or we may not send to it (5xx)
     later,    // not now (4xx), or the server was not reached: nothing was sent
-    unknown,  // the connection broke after the text had begun to go out: it may have been accepted
+    unknown,  // the connection broke while or after the text was sent: it may have been accepted
 };
 std::string_view to_string(outcome o); // "accepted", …: for metrics and the database
 
 struct result
 {
     mail::outcome outcome = mail::outcome::later;
-    int code = 0;    // of the server's last answer, 0 without one
+    int code = 0;    // the server's last reply code; 0 if there was no reply
     std::string why; // in words for ops; never an address, a password or what was in the letter
 };
 

@@ -1,11 +1,11 @@
-// Letters that wait for the mail server: rows of the slice's own mail_queue (libs/slices), written in the transaction of
-// what they tell about, and handed over one by one.
+// The queue of letters for the mail server. Letters are rows of the slice's own mail_queue (libs/slices),
+// written in the transaction of the change that they report, and sent one by one.
 //
 //   mail::queue letters{daemon.executor(), database, cfg.mail};
 //   mail::put(tx, {.to = "anna@example.org", .subject = "Your ticket", .text = "…"});
 //
-// Crash while a letter is handed over: nobody knows whether the server has it. Two minutes later it goes out again, marked
-// as unsure, under the same Message-ID, by which most mail programs show it once.
+// After a crash during sending it is unknown whether the server has the letter. Two minutes later the letter
+// is sent again, marked as unsure, under the same Message-ID, so that most mail programs show it only once.
 #pragma once
 
 #include "coursegate/async/loop.hpp"
@@ -24,47 +24,50 @@ namespace coursegate::mail {
 struct queued_letter
 {
     base::uuid id = base::new_uuid();
-    std::string kind{};                  // for queue_hooks: what to write, and what follows
-    std::optional<base::uuid> user_id{}; // whom it is for, where that is an account
-    std::string to{};                    // an address; empty: queue_hooks::write knows
-    std::string language{};              // for queue_hooks::write, as the next two
+    std::string kind{};                  // tells queue_hooks what to write and what to do afterwards
+    std::optional<base::uuid> user_id{}; // the recipient's account, if any
+    std::string to{};                    // an address; empty: queue_hooks::write supplies it
+    std::string language{};              // for queue_hooks::write, like the next two fields
     std::string subject{};
     std::string text{};
-    std::string secret_box{};                // sealed by the slice: what must not be read in the table
-    std::optional<base::time_point> until{}; // later nobody needs it: it does not go out any more
+    std::string secret_box{}; // data that must not be readable in the table, sealed by the slice
+    std::optional<base::time_point> until{}; // the expiry: after this time the letter is not sent
     base::time_point written_at{};           // by the database's clock
-    int tries = 0;                           // the one that goes on included
+    int tries = 0;                           // including the current attempt
 };
 
-// It goes out soon after the commit. The same id twice is one letter.
+// Queues a letter, which is sent soon after the commit. Idempotent by the letter's id.
 void put(db::transaction& tx, const queued_letter& l);
 
-// The one that has waited longest, taken for two minutes, longer than a try may last; nothing: none is due.
+// Claims the letter that has waited longest, for two minutes, which is longer than an attempt may last.
+// Returns nullopt if no letter is due.
 std::optional<queued_letter> take_due_letter(db::transaction& tx);
 
 enum class ending
 {
     sent,   // the server has it
-    failed, // refused for good, or for twelve hours, or too late
-    unsure, // it may have arrived: twice the connection broke after the text had begun to go out
+    failed, // refused permanently, still failing after twelve hours, or expired
+    unsure, // it may have arrived: the connection broke twice after the text had begun to go out
 };
 
 letter as_put(const queued_letter& l);
 
 struct queue_hooks
 {
-    // Writes the letter as it goes out. Nothing: nobody wants it any more. Left out: as it was put.
+    // Composes the letter when it is sent. Returns nullopt if the letter is no longer wanted. Without this
+    // hook the letter is sent as it was queued.
     std::function<std::optional<letter>(db::transaction&, const queued_letter&)> write{};
-    // In the transaction that notes the end. What it returns is called once that has committed.
+    // Runs in the transaction that records the letter's outcome. The returned function is called after the
+    // commit.
     std::function<std::function<void()>(db::transaction&, const queued_letter&, ending)> ended{};
 };
 
-// Any number of instances: each letter has one sender at a time. Without `server` nothing is sent. A day after it was written
-// a letter is forgotten, if it has ended or nobody sends it.
+// Safe with any number of instances: each letter has one sender at a time. Without `server` nothing is sent.
+// A letter is deleted a day after it was queued, if it has ended or no server is configured.
 class queue final : public async::component
 {
 public:
-    // `db` outlives it.
+    // `db` must outlive the queue.
     queue(async::executor ex, db::pool& db, std::optional<settings> server, queue_hooks hooks = {});
 
     // Sends the letter that has waited longest; returns how long to rest before the next one.
@@ -72,7 +75,7 @@ public:
 
     std::string_view name() const override { return "letters"; }
     async::task<void> start() override;
-    // Lets a letter that is being handed over end, for at most the server's deadline.
+    // Waits for a send in progress, at most for the server's deadline.
     async::task<void> stop() override;
     async::health check() const override { return loop_.check(); }
 
