@@ -1,4 +1,4 @@
-// What the precompiled header promises to have been compiled.
+// The template instantiations that the precompiled header declares.
 #include "precompiled.hpp"
 
 using nlohmann::json;

@@ -18,8 +18,9 @@
 #include <string_view>
 #include <vector>
 
-// Compiled once, in precompiled.cpp. Otherwise each file compiles a parser, a writer and a string for itself, which is a
-// sixth of what it costs. The standard library does the same for its strings, but only up to C++17.
+// Compiled once, in precompiled.cpp. Otherwise each file compiles a parser, a writer and a string for itself,
+// which is a sixth of its compile time. The standard library does the same for its strings, but only up to
+// C++17.
 #define COURSEGATE_PARSE(TEXT)                                                                               \
     template <>                                                                                              \
     template <>                                                                                              \

@@ -1,4 +1,4 @@
-// What a lane of the relay has in hand: rows that it claimed, and what became of the last ones.
+// The state of one lane of the relay: the rows that it claimed, and the outcomes of its last batch.
 #pragma once
 
 #include "coursegate/db/transaction.hpp"
@@ -18,7 +18,7 @@ struct claimed
     std::vector<events::outgoing> messages;
 };
 
-// What the last batch came to, to be written down with the next claim.
+// The outcomes of the last batch, which are stored together with the next claim.
 struct settlement
 {
     std::vector<std::int64_t> sent;

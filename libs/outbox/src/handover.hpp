@@ -1,9 +1,9 @@
-// The short way from add() to the relay of the same process: rows are inserted already claimed in the relay's
-// name, and after COMMIT they go to it in memory, so that a new event costs no claim of its own.
+// The fast path from add() to the relay of the same process. Rows are inserted already claimed in the relay's
+// name, and are passed to the relay in memory after COMMIT, so a new event needs no separate claim.
 //
-// Crash between COMMIT and the broker's confirm: the claim runs out, or the next relay on this host sees that
-// its owner is dead, and the rows are sent from the table. A COMMIT in doubt hands nothing over: should it
-// have happened, the claim runs out.
+// After a crash between COMMIT and the broker's confirm, the claim expires or the next relay on this host
+// sees that its owner is dead; the rows are then sent from the table. A COMMIT in doubt hands nothing over:
+// if it did commit, the claim expires.
 #pragma once
 
 #include "coursegate/events/publisher.hpp"
@@ -41,8 +41,8 @@ public:
         : terms_(std::move(terms)), most_(most), wake_(std::move(wake))
     {}
 
-    // How to claim `rows` new ones; nothing when the relay does not run, has enough to do, or has no broker:
-    // then they are left to whoever claims them.
+    // The terms for claiming `rows` new rows. Returns nullopt when the relay is not running, is full, or has
+    // no broker; the rows are then left for any relay to claim.
     std::optional<claim_terms> offer(std::size_t rows) const
     {
         const std::lock_guard lock(mutex_);

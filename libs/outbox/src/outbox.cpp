@@ -8,8 +8,8 @@ namespace coursegate::outbox {
 
 namespace {
 
-// Ids in the order of the list: unnest keeps it, the sort makes it certain. $7: who has claimed them from the
-// start, NULL for nobody.
+// Ids follow the order of the list: unnest keeps the order, and the sort guarantees it. $7: the relay that
+// claims the rows from the start, or NULL.
 constexpr db::statement add_rows{"outbox.add", R"(
     insert into outbox (message_id, type, routing_key, correlation_id, traceparent, body, claimed_by,
         claimed_until)
@@ -25,7 +25,7 @@ constexpr db::statement remember{
 constexpr db::statement remember_many{"inbox.note_handled",
     "insert into inbox (handler, message_id) select * from unnest($1::text[], $2::text[]) on conflict do nothing"};
 
-// A slice at a time, so that no transaction lasts; the index is by arrival.
+// Deletes in small batches to keep transactions short; the index is by arrival time.
 constexpr db::statement purge{"inbox.purge", R"(
     delete from inbox where ctid = any (array(
         select ctid from inbox where received_at < now() - interval '30 days' limit 5000

@@ -1,5 +1,5 @@
-// Whose claims are whose: relays are named host:pid:mark:number, so that a relay that starts sees which claims nobody will
-// come back for.
+// The owners of claims. Relays are named host:pid:mark:number, so that a starting relay can recognize the
+// claims of dead processes.
 #pragma once
 
 #include <string>
@@ -9,12 +9,12 @@ namespace coursegate::outbox {
 
 const std::string& host();
 
-// Another one at each call.
+// Returns a new name on each call.
 std::string invented_name();
 
-// True when `name` was invented by a process of this host that is no more: another mark under our own pid
-// (a container that was started again), or a pid that nobody has. Hosts that share a name at worst send an
-// event twice under one message_id.
+// True when `name` belongs to a dead process of this host: it has our pid but another mark (a restarted
+// container), or a pid that no process has. If two hosts share a name, at worst an event is sent twice under
+// one message_id.
 bool owner_is_dead(std::string_view name);
 
 } // namespace coursegate::outbox

@@ -25,13 +25,14 @@ namespace {
 
 using steady = std::chrono::steady_clock;
 
-// The outbox goes from empty to large and back within seconds: these are planned anew at each call. Even so
-// the planner believes in one row when the last statistics are of a moment when there was none, and a join by
-// id would compare each with all: a second for a claim instead of a millisecond. By ctid it has no choice.
+// The outbox goes from empty to large and back within seconds, so these statements are replanned on each
+// call. Even so, the planner expects one row when the last statistics saw an empty table, and a join by id
+// would then compare every row with every other: a second per claim instead of a millisecond. Joining by ctid
+// leaves the planner no choice.
 //
-// The claim needs no wait for the disk, and says so itself, which saves a round trip on the way of every
-// event: should the server lose it in a crash, the rows are free again and the inbox absorbs the copy; the
-// same holds for the deletion, which commits with the next claim.
+// The claim commits asynchronously and sets that mode itself, which saves a round trip for every event. If
+// the server loses the claim in a crash, the rows are free again and the inbox drops the duplicates. The same
+// holds for the deletion, which commits with the next claim.
 constexpr db::statement claim_rows{"outbox.claim", R"(
     with free as materialized (
       select ctid from outbox where claimed_until is null or claimed_until < now()
@@ -46,12 +47,12 @@ constexpr db::statement delete_sent{"outbox.delete",
     " and (select set_config('synchronous_commit', 'off', true)) = 'off'",
     false};
 
-// Rows the broker did not take; until `claimed_until` nobody asks again.
+// Releases rows that the broker did not take; no relay retries them before `claimed_until`.
 constexpr db::statement give_back{"outbox.give_back",
     "update outbox set claimed_by = null, claimed_until = now() + $2::bigint * interval '1 millisecond'"
     " where id = any($1::bigint[]) and claimed_by = any($3::text[])",
     false};
-// What this lane had claimed when it lost its connection: nobody else is sending these.
+// Releases the rows that this lane had claimed when it lost its connection: no other lane is sending them.
 constexpr db::statement release{"outbox.release",
     "update outbox set claimed_by = null, claimed_until = null where claimed_by = any($1::text[])", false};
 constexpr db::statement claimers{"outbox.claimers", R"(
@@ -59,7 +60,7 @@ constexpr db::statement claimers{"outbox.claimers", R"(
     limit 1000)",
     false};
 
-// Counted up to a limit, so that looking costs the same however long the broker was away.
+// Counts only up to a limit, so that the query costs the same however long the broker was down.
 constexpr db::statement look{"outbox.look", R"(
     select count(*) as waiting, coalesce(extract(epoch from clock_timestamp() - min(created_at)), 0)::double
       precision as oldest
@@ -67,22 +68,22 @@ constexpr db::statement look{"outbox.look", R"(
 
 constexpr auto purge_every = std::chrono::hours(1);
 constexpr double old_seconds = 60;
-// Not having seen the outbox for so long is a fault of its own.
+// The relay is unhealthy when it could not read the outbox for this long.
 constexpr auto blind_after = std::chrono::seconds(30);
 
-// Rows handed over in memory: more than these are left to the lanes' claims.
+// The most rows handed over in memory; the lanes claim further rows from the table.
 constexpr std::size_t most_handed = 1000;
 
-// Rows that were sent are deleted some moments later: the database then has nothing to do for whom the event was for, and several
-// go at once.
+// Sent rows are deleted after a short delay, so that the deletion does not compete with the event's consumers
+// for the database, and several rows are deleted at once.
 constexpr std::chrono::milliseconds deleted_after{20};
 
 } // namespace
 
-// What a commit of this process adds comes claimed, in memory (handover): a lane publishes it and deletes it.
-// Everything else is claimed from the table: a lane claims, publishes, and settles with its next claim. Two
-// lanes keep the broker busy while one of them is at the database. A commit of this process calls one idle
-// lane; a lane whose claim was full calls another. The first lane also looks once per `poll`.
+// Rows that this process commits arrive in memory, already claimed (handover): a lane publishes and deletes
+// them. All other rows are claimed from the table: a lane claims, publishes, and settles with its next claim.
+// With two lanes, one keeps the broker busy while the other talks to the database. A commit of this process
+// wakes one idle lane; a lane whose claim was full wakes another. The first lane also polls once per `poll`.
 struct relay::impl : std::enable_shared_from_this<relay::impl>
 {
     struct lane
@@ -95,12 +96,12 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
         async::signal called;
         base::backoff pause{{std::chrono::milliseconds(100), std::chrono::milliseconds(1'000)}};
         settlement done;
-        steady::time_point settle_at{}; // what is done and needs nobody else
+        steady::time_point settle_at{}; // when to settle `done` if no claim does so earlier
         // A transaction failed: rows may be claimed in our name that we don't know of.
         bool lost_track = false;
         bool broker_down = false;
         bool claims = false;       // there may be rows that nobody has claimed
-        bool after_handed = false; // the last batch was handed over: now it is the table's turn
+        bool after_handed = false; // the last batch came from the handover, so the table is next
     };
 
     impl(async::executor ex, db::pool& p, events::publisher& o, relay_settings s)
@@ -114,7 +115,7 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
             lanes.push_back(std::make_unique<lane>(ex, i, options.claimed_by));
     }
 
-    // Once it is owned by a shared_ptr.
+    // Call once a shared_ptr owns this object.
     void connect()
     {
         const auto wake_up = [weak = weak_from_this()](bool unclaimed) {
@@ -142,8 +143,8 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
         next->called.set();
     }
 
-    // False when the lane should go idle. Takes the wake-up: what was committed before this is seen by the
-    // next claim.
+    // Returns false when the lane should go idle. Consumes the wake-up: the next claim sees everything
+    // committed before this call.
     bool take_pending(lane& me)
     {
         const std::lock_guard lock(mutex);
@@ -193,13 +194,13 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
                     co_await keep_house();
             }
         }
-        for (auto& row : handed->take(most_handed)) // nobody will send them here
+        for (auto& row : handed->take(most_handed)) // this relay will not send them
             me.done.unknown.push_back(row.id);
         if (!me.done.empty())
             co_await settle(me, 0);
     }
 
-    // One batch. False when there was nothing to send and nothing to write down.
+    // Processes one batch. Returns false when there was nothing to send and nothing to settle.
     async::task<bool> round(lane& me)
     {
         {
@@ -212,7 +213,7 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
             batch = take_handed(me);
         me.after_handed = !batch.ids.empty();
         if (batch.ids.empty()) {
-            // While the broker is away one row at a time asks whether it is back.
+            // While the broker is down, send one row at a time to test whether it is back.
             const int most = !me.claims ? 0 : me.broker_down ? 1 : options.batch;
             const bool may_wait = me.done.empty() || (me.done.only_sent() && steady::now() < me.settle_at);
             if (most == 0 && may_wait && !me.lost_track)
@@ -221,7 +222,7 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
             if (static_cast<int>(batch.ids.size()) == options.batch)
                 wake(true);
             if (batch.ids.empty()) {
-                me.claims = me.lost_track; // then the pause is over and it tries again
+                me.claims = me.lost_track; // after a failed settle() the pause is over: retry
                 co_return me.lost_track || !handed->empty();
             }
         }
@@ -232,13 +233,13 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
                 log::warning(
                     "the broker takes no events", {{"waiting", static_cast<std::int64_t>(batch.ids.size())}});
             me.broker_down = true;
-            me.claims = true; // what is given back
+            me.claims = true; // claim the released rows again
             handed->open(false);
             co_await rest(me);
         }
         else {
             if (me.broker_down)
-                wake(true); // the others may go back to full batches
+                wake(true); // the other lanes may return to full batches
             me.broker_down = false;
             handed->open(!stopping);
             me.pause.reset();
@@ -248,8 +249,8 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
         co_return true;
     }
 
-    // Rows that waited so long that their claim may run out while they are published are given back, as are
-    // all of them while the broker is away.
+    // Releases rows that have waited so long that their claim might expire during publishing. While the
+    // broker is down, releases all rows.
     claimed take_handed(lane& me)
     {
         claimed batch;
@@ -266,7 +267,7 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
         return batch;
     }
 
-    // A process of this host that was killed left its claims behind: they need not run out.
+    // Releases the claims of killed processes on this host, instead of waiting for the claims to expire.
     async::task<void> release_the_dead()
     {
         const auto body = [this](db::transaction& tx) {
@@ -288,9 +289,9 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
         }
     }
 
-    // Writes the last batch down and claims the next one, in one transaction; one of the two alone is one
-    // statement, a round trip instead of three. Crash before its COMMIT: the claims run out and the sent rows
-    // are sent again under the same message_id. `most` = 0: claims nothing.
+    // Stores the outcomes of the last batch and claims the next batch, in one transaction. Either step alone
+    // is one statement: one round trip instead of three. After a crash before COMMIT the claims expire and
+    // the sent rows are sent again under the same message_id. `most` = 0: claims nothing.
     async::task<claimed> settle(lane& me, int most)
     {
         const bool alone = !me.lost_track && (most > 0 ? me.done.empty() : me.done.only_sent());
@@ -324,9 +325,8 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
         catch (const std::exception& e) {
             fault = e.what();
         }
-        // Nothing is forgotten: the settlement is written with the next try, and releasing by name frees a
-        // claim whose COMMIT nobody knows about. What was sent is deleted by id, so releasing it first does
-        // no harm.
+        // Nothing is lost: the next attempt writes the settlement, and releasing by name frees a claim whose
+        // COMMIT is in doubt. Sent rows are deleted by id, so releasing them first does no harm.
         if (!me.lost_track)
             log::warning("the outbox can't be reached", {{"error", fault}});
         me.lost_track = true;
@@ -334,7 +334,7 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
         co_return claimed{};
     }
 
-    // Notes what became of the batch; how many the broker took.
+    // Records the outcomes of the batch; returns how many messages the broker confirmed.
     std::size_t count(
         lane& me, const std::vector<std::int64_t>& ids, const std::vector<events::delivery>& outcomes)
     {
@@ -376,8 +376,8 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
                 std::chrono::duration_cast<std::chrono::microseconds>(until - steady::now()));
     }
 
-    // The first lane's other duties, once per poll: how much waits and for how long, and the purge of the
-    // inbox. True when it looked and the outbox was empty.
+    // The first lane's other duties, once per poll: measures the backlog's size and age, and purges the
+    // inbox. Returns true if it checked the outbox and found it empty.
     async::task<bool> keep_house()
     {
         const auto now = steady::now();
@@ -398,10 +398,10 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
             seen_at = steady::now();
             last_work = base::now();
             is_empty = rows == 0;
-            pending = pending || !is_empty; // some may be nobody's: another process wrote or left them
+            pending = pending || !is_empty; // rows that another process wrote or left may be unclaimed
         }
         catch (const std::exception&) {
-            co_return false; // the claim that follows says so
+            co_return false; // the next claim reports the failure
         }
 
         if (now < next_purge)
@@ -443,9 +443,9 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
     steady::time_point seen_at = steady::now();
     std::optional<base::time_point> last_work;
 
-    // The first lane's own.
+    // Used only by the first lane.
     steady::time_point looked{};
-    // Not all instances at the same moment, and not in the rush of a start.
+    // A random delay, so that instances don't purge at the same moment or during start-up.
     steady::time_point next_purge = steady::now() + std::chrono::seconds(60 + std::random_device{}() % 540);
 
     metrics::counter& sent =

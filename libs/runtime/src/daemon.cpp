@@ -56,8 +56,8 @@ struct extra_check
     std::function<async::health()> check;
 };
 
-// A coroutine that is awaited with a limit. Shared with its completion handler, which may come later than
-// anybody waits.
+// A coroutine that is awaited with a timeout. Shared with its completion handler, which may run after the
+// waiter has given up.
 struct limited
 {
     explicit limited(const async::executor& ex) : over(ex) {}
@@ -91,7 +91,7 @@ struct daemon::impl
     asio::signal_set signals;
     async::gate background;
     async::gate timers_running;
-    async::gate watching; // the daemon's own look at its readiness
+    async::gate watching; // runs watch_readiness()
     async::signal stop_wanted;
     std::unique_ptr<http::server> admin;
     std::vector<async::component*> started_components; // in order of start
@@ -101,7 +101,7 @@ struct daemon::impl
     limited* starting = nullptr; // while start_in_order runs
     bool started = false;
     bool stopping = false;
-    bool hung = false; // something did not stop: its objects must not be destroyed under it
+    bool hung = false; // a component did not stop, so the objects it uses must not be destroyed
 
     // Signals
 
@@ -151,7 +151,8 @@ struct daemon::impl
             }));
     }
 
-    // True when `body` ended within `limit`; later it is cancelled, and after two more seconds given up.
+    // Runs `body`, cancels it after `limit`, and gives up after two more seconds. Returns false if it gave
+    // up.
     async::task<bool> within(milliseconds limit, std::string name, async::task<void> body)
     {
         const auto state = std::make_shared<limited>(ex);
@@ -242,7 +243,8 @@ struct daemon::impl
                 log::write(ours_is_down ? log::level::warning : log::level::error, "tick failed",
                     {{"timer", t.name}, {"error", t.last_error}});
             }
-            // From start to start; a tick that took longer than its interval still leaves a gap.
+            // The interval counts from start to start; a tick that took longer than its interval still leaves
+            // a gap.
             const auto took = std::chrono::duration_cast<milliseconds>(steady_clock::now() - began);
             const auto gap =
                 std::max(jittered(t.interval) - took, std::max(t.interval / 10, milliseconds{1}));
@@ -302,7 +304,7 @@ struct daemon::impl
         return out;
     }
 
-    // Logs `ready` once it is, then changes. Looks often only until the first time.
+    // Logs `ready` when the daemon first becomes ready, and then every change. Polls often only until then.
     async::task<void> watch_readiness()
     {
         metrics::get_gauge("coursegate_build_info", "Always 1", {{"version", COURSEGATE_VERSION}}).set(1);
@@ -387,8 +389,8 @@ struct daemon::impl
         co_await within(limit, "background", background.close());
         for (const auto& t : timers)
             t->wake.set();
-        // A tick in the middle of its work may finish it, for a third of the time; then it is cancelled,
-        // which is no worse for it than a crash.
+        // A running tick gets a third of the limit to finish. Then it is cancelled, which is no worse than a
+        // crash.
         const auto ticks = std::make_shared<limited>(ex);
         launch(ticks, timers_running.close(false));
         if (!ticks->ended)
@@ -414,8 +416,8 @@ struct daemon::impl
         co_await stop_all(configuration.stop_limit);
     }
 
-    // What the last stop() posted (completions of what it cancelled) still runs; what only waits for a time
-    // that no longer matters (an idle connection's timer) goes with the loop.
+    // Runs the completions that the last stop() posted for the operations it cancelled. Timers that no longer
+    // matter (an idle connection's) are destroyed with the loop.
     void finish_loop()
     {
         boost::system::error_code ignored;
@@ -426,7 +428,7 @@ struct daemon::impl
         }
         log::flush();
         if (hung)
-            std::_Exit(1); // destroying what still runs would crash: the log has said which
+            std::_Exit(1); // destroying a running component would crash; the log names it
     }
 };
 
@@ -486,7 +488,7 @@ void daemon::start_in_order(const components& all)
         impl_->run_to_end(state, impl_->start_all(all));
     }
     catch (const std::exception& e) {
-        // Asked to stop during the start is no failure: run() stops what was started.
+        // A stop request during start-up is not a failure: run() stops what was started.
         if (!impl_->stopping)
             failure = std::current_exception();
     }

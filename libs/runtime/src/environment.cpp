@@ -59,7 +59,7 @@ std::string fault_of_url(std::string_view text)
             return "must not have a query or a fragment";
         if (authority.find('@') != std::string_view::npos)
             return "must not carry a user or a password";
-        // An IPv6 address stands in brackets and has colons of its own.
+        // An IPv6 address is in brackets and has colons of its own.
         const auto after_host = authority.starts_with('[') ? authority.find(']') : 0;
         if (after_host == std::string_view::npos)
             return "has a host that does not end";
@@ -185,7 +185,7 @@ std::string environment::url(
     auto text = impl_->take(name, meaning, otherwise).value_or("");
     if (text.empty()) // missing (a fault already), or optional and left out
         return text;
-    // The value is not repeated: somebody may have put a token into it.
+    // Don't quote the value: it may contain a token.
     if (const auto wrong = fault_of_url(text); !wrong.empty())
         fault(name + " " + wrong);
     while (text.ends_with('/'))
@@ -240,7 +240,7 @@ void environment::refuse_known_secrets(const std::vector<std::string>& providers
         providers.begin(), providers.end(), [](const auto& url) { return url.starts_with("https://"); });
     if (!is_real)
         return;
-    // Those of compose.yaml and of the sandbox say so themselves; "ZGV2…" and "MDEy…" are base64.
+    // Markers in the secrets of compose.yaml and of the sandbox; "ZGV2…" and "MDEy…" are base64.
     constexpr std::string_view marks[] = {"development-", "ZGV2ZWxvcG1lbnQt", "known-to-everyone",
         "MDEyMzQ1Njc4OWFi", "-of-the-tests-", ":development@", ":guest@", ":password@"};
     for (const auto& [name, value] : impl_->secrets)

@@ -54,12 +54,12 @@ void configure(int argc, char** argv, const std::string& service, const std::str
     }
     const std::string_view argument{argv[1]};
     if (argc == 2 && (argument == "--help" || argument == "-h")) {
-        environment env; // a name in TELEGRAM_BOTS brings settings of its own
+        environment env; // the real environment: each name in TELEGRAM_BOTS adds settings
         try {
             read(env);
         }
         catch (const std::exception&) {
-            // What is missing does not matter here, but what was asked for.
+            // Missing settings don't matter here: --help only lists the settings that were asked for.
         }
         print_help(service, about, env);
         std::exit(0);

@@ -13,9 +13,9 @@
 #include <string_view>
 #include <vector>
 
-// jemalloc reads it before main(): one arena, not four for each core, of which threads keep only small pieces, and what nobody needed for some
-// seconds goes back to the system, also of threads that have nothing to do. So an hour of work leaves a daemon no larger than ten minutes did.
-// (Nobody reads it in a sanitizer build.)
+// jemalloc reads this before main(). It sets one arena instead of four per core, keeps only small blocks in
+// thread caches, and returns memory that was unused for a few seconds to the system, also for idle threads.
+// So a daemon is no larger after an hour of work than after ten minutes. (Sanitizer builds ignore it.)
 extern "C" {
 extern const char* const malloc_conf;
 const char* const malloc_conf =

@@ -10,8 +10,8 @@ namespace coursegate::runtime {
 // leaves out).
 void prepare_process();
 
-// What a process has in memory are secrets: a core dump would put them on the disk, and another program of the same
-// user could read them (PR_SET_DUMPABLE; a debugger run by root still can).
+// Disables core dumps, because the process holds secrets in memory: a dump would put them on disk, and
+// another program of the same user could read them (PR_SET_DUMPABLE; a debugger run by root still can).
 void leave_no_core();
 
 // From here on SIGTERM or SIGINT ends the process at once with 128 + number. A handler, not the default

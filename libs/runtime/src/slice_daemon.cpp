@@ -35,7 +35,7 @@ struct handled_message
     std::string queue, message_id;
 };
 
-// Before anybody looks up anything.
+// Loads the look-up key before any other component needs it.
 class lookup_key final : public async::component
 {
 public:
@@ -134,8 +134,9 @@ int slice_daemon::run(const components& work, const components& ways_in)
     auto& p = *parts_;
     components all{p.database, p.lookup, p.publisher, p.relay};
     all.insert(all.end(), work.begin(), work.end());
-    // By accounts.v_handled_messages monitor sees that nothing got lost, and whoever sent a dead letter back that it is done.
-    // The queue stands for all its handlers. A crash after this: the message comes again, and is done already.
+    // accounts.v_handled_messages shows monitor that no message was lost, and shows the person who redrove a
+    // dead letter that it was handled. The queue's name stands for all its handlers. After a crash following
+    // this note, the message is redelivered and is already done.
     const auto note = [&p](std::string queue, std::string message_id) -> async::task<void> {
         handled_message one{std::move(queue), std::move(message_id)};
         co_await p.notes.add(std::move(one));

@@ -21,7 +21,7 @@ constexpr db::statement keep_lookup_key{"slices.keep_lookup_key", R"(
 constexpr db::statement count_pages{"slices.count_pages",
     "select pg_relation_size($1::regclass) / current_setting('block_size')::bigint as pages"};
 
-// "select … union all select …" over every column that is called a box.
+// Builds "select … union all select …" over every column whose name ends in _box.
 constexpr db::statement select_box_columns{"slices.box_columns", R"(
     select coalesce(string_agg(format('select %I as box from %s', attname, attrelid::regclass), ' union all '),
       'select null::bytea as box') as boxes
@@ -31,12 +31,12 @@ constexpr db::statement select_box_columns{"slices.box_columns", R"(
 
 struct tally
 {
-    std::int64_t pages = 0; // of the table
+    std::int64_t pages = 0; // the table's size in pages
     std::int64_t sealed = 0;
-    std::int64_t shut = 0; // no key of the list opens them
+    std::int64_t shut = 0; // boxes that no key of the list opens
 };
 
-// A row's new version may go to any page: whoever reads on finds it there, sealed already.
+// An updated row may move to any page; if the scan meets it again there, it is already resealed.
 tally seal_pages(db::transaction& tx, const sealed_column& c, const base::keyring& keys, std::int64_t first)
 {
     const auto mark = keys.mark();

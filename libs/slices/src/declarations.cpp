@@ -16,7 +16,7 @@ namespace {
 constexpr std::string_view builtin_folder = "libs/slices/migrations/";
 constexpr std::string_view services_folder = "services/";
 
-// What stands before the first `mark`, and behind it; nothing where there is none.
+// The text before and after the first `mark`; nullopt if there is no `mark`.
 std::optional<std::pair<std::string_view, std::string_view>> cut(std::string_view text, std::string_view mark)
 {
     const auto at = text.find(mark);
@@ -33,7 +33,7 @@ constexpr form file_form{"0001_create_users.sql", [](std::string_view text) {
                                     is_name(parts->second.substr(0, parts->second.size() - 4));
                          }};
 
-// "services/<service>/migrations/<schema>/<file>" as its three names; nothing for other files.
+// "services/<service>/migrations/<schema>/<file>" as its three names; split() gives nullopt for other files.
 struct migration_path
 {
     std::string service, schema, file;

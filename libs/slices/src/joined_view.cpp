@@ -14,7 +14,7 @@ namespace {
 
 constexpr int most_joins = 120; // a second apart
 
-// What the view was made of stands in its comment.
+// The view's comment stores the query that the view was built from.
 constexpr db::statement find_joined{
     "slices.joined_of", "select coalesce(obj_description($1::regclass, 'pg_class'), '') as joined"};
 constexpr db::statement find_missing{"slices.missing_columns", R"(
@@ -25,7 +25,7 @@ constexpr db::statement find_later_columns{"slices.later_columns", R"(
     select attname::text as name, format_type(atttypid, atttypmod) as type from pg_attribute
     where attrelid = $1::regclass and attnum > 0 and attname <> all($2::text[]) order by attnum)"};
 
-// Of nobody: the columns without a row.
+// With a null `p`: the columns without any row.
 std::string rows_of(const joined_view& sum, const joined_part* p)
 {
     const auto& first = sum.named_after;
@@ -52,7 +52,8 @@ std::vector<std::string> names_of(const joined_view& sum)
     return out;
 }
 
-// No view loses a column while others read it. Its parts have those of a later version, too: that one has insisted on them.
+// Keeps the columns that a later version added, because a view can't lose a column while others read it. The
+// parts have those columns, too: the later version required them.
 joined_view with_later_columns(db::transaction& tx, joined_view sum)
 {
     auto known = names_of(sum);
@@ -84,7 +85,7 @@ void join_once(db::transaction& tx, const joined_view& sum, const std::vector<jo
     db::wait_briefly_for_locks(tx);
     tx.exec_script(fmt::format("create or replace view {} as {}", sum.view, sum_of(whole, parts)));
     tx.exec_script(fmt::format("comment on view {} is $sum${}$sum$", sum.view, text));
-    // From here on nobody reads the old view, and whoever had read it has committed.
+    // From here on no transaction reads the old view, and every transaction that had read it has committed.
     if (then)
         then(tx);
     std::vector<std::string> services;

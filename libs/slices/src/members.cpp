@@ -12,7 +12,8 @@ void wrong(const std::string& where, const std::string& what)
     throw std::logic_error(where + ": " + what);
 }
 
-// Every daemon checks more than a hundred names when it starts: by hand, since compiling regular expressions was a fifth of a start.
+// Written by hand: every daemon checks more than a hundred names at start-up, and compiling regular
+// expressions took a fifth of the start-up time.
 bool consists_of(std::string_view text, std::string_view allowed)
 {
     return !text.empty() && text.find_first_not_of(allowed) == std::string_view::npos;

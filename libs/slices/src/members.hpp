@@ -14,7 +14,7 @@ namespace coursegate::slices {
 
 [[noreturn]] void wrong(const std::string& where, const std::string& what);
 
-// How a text has to look: told by an example when it does not.
+// The required format of a text, with an example for the error message.
 struct form
 {
     const char* example;
@@ -23,27 +23,28 @@ struct form
 
 // Small letters, digits and '_', beginning with a letter.
 bool is_name(std::string_view text);
-bool consists_of(std::string_view text, std::string_view allowed); // and is not empty
+bool consists_of(std::string_view text, std::string_view allowed); // false for an empty text
 
 void require_form(
     const std::string& where, const std::string& member, const std::string& text, const form& f);
 
-// One object of the file, while it is read.
+// One JSON object of the file, while it is being read.
 class members
 {
 public:
-    // `at`: where in the file it stands, "routes[2]"; empty for the whole. Lives no longer than `object`.
+    // `at`: the object's path in the file, "routes[2]"; empty for the root. Must not outlive `object`.
     members(std::string file, std::string at, const nlohmann::json& object);
 
-    // A member that nobody reads is a misspelt one.
+    // Rejects any member that is not in `known`, as a misspelling.
     void are_among(const std::set<std::string_view>& known) const;
 
     bool has(const char* name) const;
-    std::string text(const char* name, const form& f) const; // must be there, as those below may be left out
+    std::string text(const char* name, const form& f) const; // required; the members below are optional
     std::vector<std::string> texts(const char* name, const form& f) const;
     int number(const char* name, int fallback) const; // 1 or more
     bool flag(const char* name) const;
-    void each(const char* name, const std::function<void(const members&)>& read) const; // object of a list
+    // Each object of a list.
+    void each(const char* name, const std::function<void(const members&)>& read) const;
 
     [[noreturn]] void wrong(const char* name, const std::string& what) const;
 

@@ -18,7 +18,7 @@ namespace {
 using db::transaction;
 
 // Roles and rights are catalogue rows: two runs at once would fail with "tuple concurrently updated". The
-// lock is the database's own, roles are the cluster's: runs in two databases still meet, see
+// lock is per database but roles are per cluster, so runs in two databases can still collide; see
 // is_of_another_run().
 constexpr db::statement take_turn{
     "slices.roles_lock", "select pg_advisory_xact_lock(7162819555241587456)"}; // "cgroles" as a number
@@ -65,9 +65,9 @@ std::string literal(std::string_view text)
     return out + "'";
 }
 
-// What PostgreSQL stores for a password (RFC 5803, SCRAM-SHA-256): sent instead of the password itself, which
-// would otherwise stand in the server's log as soon as anybody turns statement logging on. Other than plain
-// ASCII would need SASLprep: such a password is sent as it is.
+// The form in which PostgreSQL stores a password (RFC 5803, SCRAM-SHA-256). We send it instead of the
+// password itself, which would appear in the server's log if statement logging is on. A password that is not
+// plain ASCII would need SASLprep, so it is sent as it is.
 std::string stored_form(const std::string& password)
 {
     if (std::any_of(password.begin(), password.end(), [](unsigned char c) { return c < 0x20 || c > 0x7e; }))
@@ -101,8 +101,8 @@ void create_or_alter(transaction& tx, const role_setting& r, const slice& s, boo
         tx.exec_script(
             fmt::format("alter role {} password {}", name(r.role), literal(stored_form(r.password))));
 
-    // A snapshot that stays open stops vacuum, and a relay that reads past dead rows slows down by half: no
-    // transaction of a daemon lasts, whatever its own settings say.
+    // An open snapshot blocks vacuum, and a relay that must skip dead rows slows down by half. So limit every
+    // daemon's transactions on the role, whatever the daemon's own settings say.
     tx.exec_script(fmt::format(R"(
     alter role {0} set statement_timeout = '60s';
     alter role {0} set idle_in_transaction_session_timeout = '60s';
@@ -116,8 +116,8 @@ void create_or_alter(transaction& tx, const role_setting& r, const slice& s, boo
             fmt::format("revoke {} from {}", name(db::get<std::string>(row, "rolname")), name(r.role)));
 }
 
-// Everything it ever got, in every schema. In the same transaction as the grants below, so no statement of a
-// running daemon sees the time in between.
+// Revokes all of the role's privileges in every schema. Runs in the same transaction as the grants below, so
+// a running daemon never sees the state in between.
 void revoke_all(transaction& tx, const std::string& role, const std::string& database)
 {
     for (const auto& row : tx.exec(find_schemas)) {
@@ -163,8 +163,7 @@ void grant_reads(transaction& tx, const std::string& role, const slice& s)
         const auto dot = view.find('.');
         const auto schema = view.substr(0, dot), relation = view.substr(dot + 1);
         if (!db::get<bool>(tx.exec(find_view, schema, relation)[0], "there")) {
-            // The owner's part of the system may be installed later; libs/slices' own tests insist on all of
-            // them.
+            // The slice that owns the view may be installed later; libs/slices' own tests require all views.
             log::warning("a declared view does not exist", {{"service", s.service}, {"view", view}});
             continue;
         }
@@ -208,7 +207,7 @@ bool is_of_another_run(const std::exception& e)
 
 } // namespace
 
-// One transaction that may be repeated: a crash before its commit changes nothing.
+// One idempotent transaction: a crash before its commit changes nothing.
 void apply_roles(db::session& owner, const std::vector<role_setting>& roles)
 {
     constexpr int tries = 20;

@@ -16,7 +16,7 @@ constexpr std::string_view digits = "0123456789";
 constexpr const char* every_event = "*";
 constexpr const char* whoever_leaves = "account_linked.v1";
 
-// What stands before and behind the first `mark`; two empty texts where there is none.
+// The text before and after the first `mark`; two empty texts if there is no `mark`.
 std::pair<std::string_view, std::string_view> cut(std::string_view text, std::string_view mark)
 {
     const auto at = text.find(mark);
@@ -162,7 +162,7 @@ sealed_column read_box(const members& m, const slice& owner)
         as.substr(other + 1)};
 }
 
-// Of the tables that every slice has.
+// The sealed columns of the tables that every slice has.
 std::vector<sealed_column> common_boxes(const std::string& schema)
 {
     return {
@@ -177,7 +177,7 @@ bool hears(const slice& s, std::string_view key)
         s.queues.begin(), s.queues.end(), [&](const amqp::queue& q) { return has(q.bindings, key); });
 }
 
-// Empty: it names none.
+// Returns "" if the member is absent.
 std::string read_own_view(const members& m, const char* member, const slice& owner)
 {
     if (!m.has(member))
@@ -188,7 +188,7 @@ std::string read_own_view(const members& m, const char* member, const slice& own
     return out;
 }
 
-// Who owns what; complains of a second owner.
+// Records the owner of each name, and throws on a second owner.
 class owners
 {
 public:
@@ -211,7 +211,7 @@ void check_paths(const slice& s, const std::vector<slice>& all)
 {
     for (const auto& other : all) {
         if (other.service == s.service)
-            return; // what comes behind looks back at this one
+            return; // later slices compare themselves with this slice
         for (const auto& mine : s.routes)
             for (const auto& theirs : other.routes)
                 if (meet(mine.path, theirs.path))

@@ -9,11 +9,12 @@
 
 namespace coursegate::slices {
 
-// `file` is for complaints, `folder` the service's. Without migrations. Throws std::logic_error.
+// `file` is for error messages; `folder` is the service's folder. Does not add migrations. Throws
+// std::logic_error.
 slice read_slice(const std::string& file, const std::string& folder, std::string_view text);
 
-// Schemas and paths have one owner each, works are nobody else's. Puts in place of the binding "*" what it stands
-// for. Throws std::logic_error.
+// Checks that each schema and path has one owner, and that no slice listens to another slice's `works`.
+// Expands the binding "*". Throws std::logic_error.
 void join(std::vector<slice>& all);
 
 } // namespace coursegate::slices

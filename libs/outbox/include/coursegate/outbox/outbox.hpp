@@ -1,5 +1,6 @@
-// add(tx, event): the only way to publish a domain event. The row commits with the facts it tells, or not at
-// all. first_time(tx, …): the inbox, the receiving half.
+// The transactional outbox and the inbox. add(tx, event) is the only way to publish a domain event: the
+// event's row commits together with the change that it reports, or not at all. first_time(tx, …) is the
+// inbox, the receiving half.
 #pragma once
 
 #include "coursegate/db/transaction.hpp"
@@ -10,8 +11,8 @@
 namespace coursegate::outbox {
 
 // Writes the envelope into the daemon's own outbox (the first schema of its search_path) and hands it to the
-// relay of this process after COMMIT. Crash before COMMIT: nothing happened. After: the row is there and some
-// relay sends it.
+// relay of this process after COMMIT. After a crash before COMMIT nothing has happened. After a crash
+// following COMMIT the row exists and some relay sends it.
 void add_envelope(db::transaction& tx, const events::envelope& e);
 
 template <events::event E>
@@ -22,19 +23,19 @@ base::uuid add(db::transaction& tx, std::string_view service, const E& e, const 
     return envelope.id;
 }
 
-// Many at once, one statement: a sweep page adds dozens.
+// Adds many envelopes with one statement: a sweep page adds dozens.
 void add_envelopes(db::transaction& tx, const std::vector<events::envelope>& all);
 
 // True exactly once per (handler, message_id): one INSERT … ON CONFLICT DO NOTHING in the handler's own
-// transaction. Rows are kept 30 days (purged by the relay), longer than a dead letter stays unseen;
-// effects have their own natural keys besides.
+// transaction. Rows are kept 30 days (purged by the relay), which is longer than a dead letter goes
+// unnoticed; effects also have their own natural keys.
 bool first_time(db::transaction& tx, std::string_view handler, std::string_view message_id);
 
-// The same for many at once, where nobody asks whether it was the first time.
+// Records many messages as handled at once, for callers that need not know whether it was the first time.
 void note_handled(db::transaction& tx, const std::vector<std::string>& handlers,
     const std::vector<std::string>& message_ids);
 
-// Removes up to 5,000 inbox rows older than 30 days; how many. The relay calls it.
+// Removes up to 5,000 inbox rows older than 30 days and returns the count. The relay calls it.
 std::size_t purge_inbox(db::transaction& tx);
 
 } // namespace coursegate::outbox

@@ -1,12 +1,12 @@
 // The relay carries outbox rows to the broker.
 //
-// What outbox::add commits in the same process comes already claimed and in memory; it is published at once,
-// with confirms in flight together, and deleted in a second short transaction. Everything else is claimed
-// first: up to `batch` rows with FOR UPDATE SKIP LOCKED (claimed_until = database now() + 30 s); a poll each
-// second is the truth behind all of it. Several relays (lanes here, processes elsewhere) may run. Crash after
-// the claim: it runs out, or a relay that starts on the same host finds its owner dead, and the rows are
-// sent. Crash after the confirm, before the delete: sent again under the same message_id; the consumer's
-// inbox absorbs it.
+// Rows that outbox::add commits in the same process arrive in memory, already claimed. The relay publishes
+// them at once, with their confirms in flight together, and deletes them in a second short transaction. It
+// claims all other rows first: up to `batch` rows with FOR UPDATE SKIP LOCKED (claimed_until = database now()
+// + 30 s). A look at the table every `poll` finds whatever the wake-ups miss. Several relays (lanes here,
+// processes elsewhere) may run. After a crash following the claim, the claim expires or a relay that starts
+// on the same host finds its owner dead, and the rows are sent. After a crash between the confirm and the
+// delete, the rows are sent again under the same message_id; the consumer's inbox drops the duplicates.
 #pragma once
 
 #include "coursegate/async/component.hpp"
@@ -21,10 +21,10 @@ namespace coursegate::outbox {
 
 struct relay_settings
 {
-    std::string claimed_by;               // host:pid:random, unique among all relays; made up when empty
+    std::string claimed_by;               // host:pid:random, unique among all relays; generated when empty
     int batch = 500;                      // rows per claim
     int lanes = 2;                        // batches in flight
-    std::chrono::milliseconds poll{5000}; // between two looks for rows that another process left
+    std::chrono::milliseconds poll{5000}; // the interval of polls for rows that another process left
     std::chrono::milliseconds refused_pause{5000}; // before a row that the broker refused is sent again
     std::chrono::seconds claim{30};                // the publisher's confirm deadline must be shorter
 };
@@ -33,7 +33,7 @@ struct relay_settings
 // coursegate_outbox_sent_total, coursegate_outbox_unsent_total{outcome}, coursegate_outbox_batches_total.
 // Once an hour it removes inbox rows older than 30 days.
 //
-// Lives on `ex`; `pool` and `out` outlive it. stop() before it is destroyed.
+// Lives on `ex`; `pool` and `out` must outlive the relay. Call stop() before destroying it.
 class relay final : public async::component
 {
 public:

@@ -1,9 +1,8 @@
 // What all daemons share: event loop, signals, ordered start and stop, timers, the admin port.
 //
-//   GET /live      200 while the loop turns (answered by it)
-//   GET /ready     200 when work is possible and happening: every component ok, every timer's last good tick
-//   younger
-//                  than its limit; else 503 with one line per reason
+//   GET /live      200 while the event loop runs (the loop itself answers)
+//   GET /ready     200 when work is possible and happening: every component ok, every timer's last good
+//                  tick younger than its limit; else 503 with one line per reason
 //   GET /metrics   Prometheus text
 //   PUT /log-level body: trace|debug|info|warning|error
 //
@@ -39,8 +38,8 @@ public:
     // interval + 30 s.
     void every(std::chrono::milliseconds interval, std::string name, std::function<async::task<void>()> tick);
 
-    // A reason for not being ready that is not a component's (a course whose Stepik key is wrong does not
-    // belong here).
+    // Adds a readiness check that belongs to no component. (A course with a wrong Stepik key does not belong
+    // here.)
     void also_check(std::string name, std::function<async::health()> check);
 
     // In the order given; timers start last. Call once, before run().
@@ -68,9 +67,9 @@ private:
 // returns 1.
 int report_fatal(const std::exception& e);
 
-// What main begins with: `read` reads the process's environment. Throws one base::bad_configuration that names
-// every fault. --help prints `about` and the settings that `read` asks for and exits with 0, --version does,
-// too, and so does --check where no fault was found; other arguments are refused with exit 2.
+// Call first in main: `read` reads the process's environment. Throws one base::bad_configuration that names
+// every fault. --help prints `about` and the settings that `read` asks for, and exits with 0. --version also
+// exits with 0, and so does --check if it finds no fault. Other arguments are refused with exit code 2.
 void configure(int argc, char** argv, const std::string& service, const std::string& about,
     const std::function<void(environment&)>& read);
 

@@ -19,12 +19,12 @@ namespace coursegate::runtime {
 class environment
 {
 public:
-    environment(); // the process's environment; from here on no core dump of it is written
+    environment(); // reads the process's environment, and disables core dumps
     explicit environment(std::vector<std::pair<std::string, std::string>> v); // tests
     ~environment();
 
-    // Each reads `name`; a missing one takes `otherwise`, or is a fault when there is none. `meaning` is for
-    // --help.
+    // Each reads `name`. A missing setting gets the default `otherwise`, or is a fault if there is no
+    // default. `meaning` is for --help.
     std::string text(
         const std::string& name, const std::string& meaning, std::optional<std::string> otherwise = {});
     std::int64_t integer(const std::string& name, const std::string& meaning, std::int64_t least,
@@ -39,8 +39,9 @@ public:
     // Registered with log::never_print.
     base::secret secret(const std::string& name, const std::string& meaning, bool required = true);
 
-    // Beside a real provider (one of these addresses is https) every secret read so far has to be a value of one's
-    // own: a fault for each that everybody can read in this repository, or that a server comes with. Call it last.
+    // With a real provider (one of these addresses is https), every secret read so far must be private.
+    // Records a fault for each secret that is published in this repository or is a server's default. Call it
+    // last.
     void refuse_known_secrets(const std::vector<std::string>& providers);
 
     void fault(std::string sentence); // a fault found by the caller (two settings that contradict each other)

@@ -9,8 +9,8 @@
 
 namespace coursegate::runtime {
 
-// Nothing: there is no mail server. Half of it is a fault: letters have a sender, and links that lead to `site`. `what_for`
-// ends a sentence of --help: "mail server for notices".
+// Returns nullopt if no mail server is configured. Partial settings are a fault: letters need a sender, and a
+// `site` for their links. `what_for` ends a sentence of --help: "mail server for notices".
 std::optional<mail::settings> read_mail(
     environment& env, const std::string& site, const std::string& what_for);
 

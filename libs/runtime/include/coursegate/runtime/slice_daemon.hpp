@@ -24,8 +24,8 @@ namespace coursegate::runtime {
 class slice_daemon : public daemon
 {
 public:
-    // `service` is the folder's name. `read` reads the daemon's own settings; those that all have are read before.
-    // Arguments and faults as in configure().
+    // `service` is the folder's name. `read` reads the daemon's own settings, after the common settings have
+    // been read. Arguments and faults as in configure().
     slice_daemon(
         int argc, char** argv, const std::string& service, const std::string& about,
         const std::function<void(environment&)>& read = [](environment&) {});
@@ -35,10 +35,10 @@ public:
     const slice_settings& configuration() const;
     const base::keyring& keys() const;
     db::pool& database();
-    events::subscriptions& subscriptions(); // to be complete when run() begins
+    events::subscriptions& subscriptions(); // must be complete before run()
 
-    // Starts the database, the publisher, the outbox, `work`, the consumer where anything is subscribed to, `ways_in`,
-    // and the timers; stops them in reverse. Returns as daemon::run(), throws as start_in_order().
+    // Starts the database, the publisher, the outbox, `work`, the consumer (if there are subscriptions),
+    // `ways_in`, and the timers; stops them in reverse. Returns as daemon::run(), throws as start_in_order().
     int run(const components& work = {}, const components& ways_in = {});
 
 private:

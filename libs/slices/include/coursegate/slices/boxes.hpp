@@ -1,5 +1,6 @@
-// Sealed boxes at rest, over all tables of a slice that have any: the `boxes` of its slice.json, and what every slice has. What was
-// sealed with an older key of SECRET_KEY is sealed anew, until that key can go.
+// Key rotation for sealed boxes at rest, in all tables of a slice: the `boxes` of its slice.json, and the
+// tables that every slice has. Boxes sealed with an older key of SECRET_KEY are resealed, until that key can
+// be removed.
 #pragma once
 
 #include "coursegate/base/keyring.hpp"
@@ -12,16 +13,18 @@
 
 namespace coursegate::slices {
 
-// Gives `keys` the slice's own key for HMACs, which is sealed in its table lookup_key. The first daemon of a new slice makes it; one that
-// already has HMACs goes on with the last key of SECRET_KEY, under which they were made. `keys` must live until it is done.
+// Gives `keys` the slice's own HMAC key, which is sealed in the slice's table lookup_key. The first daemon of
+// a new slice generates the key. A slice that already has HMACs keeps the last key of SECRET_KEY, under which
+// they were made. `keys` must outlive the task.
 async::task<void> take_lookup_key(db::pool& db, const slice& s, base::keyring& keys);
 
-// Seals with the first key what older ones have sealed, some pages of a table in one transaction; what somebody else is changing is left for
-// the next time. Any number of processes may do so at once. A crash leaves each box whole, under the one key or the other.
+// Reseals with the first key what older keys have sealed, a few table pages per transaction. Locked rows are
+// skipped until the next run. Any number of processes may run it at once. A crash leaves each box intact,
+// under either the old or the new key.
 async::task<void> seal_anew(db::pool& db, const slice& s, const base::keyring& keys);
 
-// How many boxes of the whole database each key has sealed, by what they begin with (base::keyring::mark). For the owner; the tables
-// may be of another version.
+// Counts the boxes of the whole database by the prefix of the key that sealed them (base::keyring::mark). For
+// the database owner; the tables may be of another version.
 std::map<std::string, std::int64_t> boxes_by_mark(db::transaction& tx);
 
 } // namespace coursegate::slices

@@ -1,5 +1,6 @@
-// What slices keep about people: every slice with `personal_data` in its slice.json shows it in a view of its own, and
-// accounts.v_personal_data is all of them together, from which people get it as a file. README.md has the columns.
+// The personal data that slices keep. Every slice with `personal_data` in its slice.json exposes the data in
+// its own view. accounts.v_personal_data is the union of these views, from which people download their data
+// as a file. README.md has the columns.
 #pragma once
 
 #include "coursegate/db/pool.hpp"
@@ -9,10 +10,10 @@
 
 namespace coursegate::slices {
 
-// Under what name each slice's part stands there: "guests", the schema of its view.
+// The name of each slice's part in that view: the schema of the slice's own view ("guests").
 std::vector<std::string> personal_data_parts();
 
-// Makes accounts.v_personal_data anew where other slices are there than before, as join_entitlements does it.
+// Recreates accounts.v_personal_data if the set of slices has changed, like join_entitlements.
 void join_personal_data(db::session& owner);
 
 } // namespace coursegate::slices

@@ -1,5 +1,5 @@
-// What a slice.json says of the pages and the API that a service has behind web-gateway: routes, entries of the
-// navigation, and what keys to its API may be for.
+// What a slice.json declares about a service's pages and API behind web-gateway: routes, navigation entries,
+// and the scopes of API keys.
 #pragma once
 
 #include <cstddef>
@@ -13,11 +13,11 @@ enum class audience
 {
     anybody,
     students, // everybody who is signed in
-    staff,    // whoever has a role
-    authors,  // who may change a course; admins, too
+    staff,    // users with a staff role
+    authors,  // users who may change a course, including admins
     admins,
     tools,     // programs, by the JSON API: keys with the route's scope, the admin token, our daemons
-    providers, // other people's servers: they get no session, and the service gets the body as it came
+    providers, // external servers: they get no session, and the service gets the raw body
 };
 
 std::string_view to_string(audience a); // "students", as in slice.json
@@ -27,10 +27,10 @@ struct route
     std::string method; // GET, POST, PUT, PATCH or DELETE
     std::string path;   // "/admin/webhooks/{id}"
     audience open_to = audience::admins;
-    std::string scope;          // of tools: what a personal key must be good for; empty: no such key will do
-    std::size_t body_limit = 0; // bytes; 0: what web-gateway takes from such callers
+    std::string scope; // for tools: the scope that a personal key needs; empty: personal keys are refused
+    std::size_t body_limit = 0; // bytes; 0: web-gateway's default for such callers
     bool app = false;           // the Mini App has the page, too, below /app
-    bool fresh = false;         // whoever signed in longer ago than ten minutes does so again first
+    bool fresh = false;         // requires a sign-in within the last ten minutes
 };
 
 struct navigation_entry
@@ -38,17 +38,19 @@ struct navigation_entry
     std::string path;  // of a GET route of the same service
     std::string title; // a text of the catalogue
     audience open_to = audience::admins;
-    std::string icon; // the `d` of an SVG path in a square of 24, which is drawn as a line; empty: no own one
+    // The `d` of an SVG path in a 24×24 square, drawn as an outline; empty: no icon of its own.
+    std::string icon;
 };
 
 struct api_scope
 {
     std::string name;  // "courses"
-    std::string title; // what a key with it may do, as its owner reads it: a text of the catalogue
+    std::string title; // what a key with this scope may do, for its owner: a text of the catalogue
     audience open_to = audience::staff;
 };
 
-// Whether a request's path can fit both patterns: "/a/{id}" and "/a/new" meet, "/a/{id}" and "/a/{id}/b" don't.
+// True if one request path can match both patterns: "/a/{id}" and "/a/new" meet, "/a/{id}" and "/a/{id}/b"
+// don't.
 bool meet(std::string_view one_path, std::string_view other_path);
 
 } // namespace coursegate::slices

@@ -14,46 +14,45 @@
 
 namespace coursegate::slices {
 
-// Where sealed boxes stand (base/keyring.hpp), and what they are bound to.
+// A column of sealed boxes (base/keyring.hpp), and the names that the boxes are bound to.
 struct sealed_column
 {
     std::string table;  // "access.buyers"
     std::string column; // "hash_box"
     std::vector<std::string>
         row;               // the columns whose values, with '/' between them, name the row: {"buyer_id"}
-    std::string sealed_in; // the names that it was sealed for: those above, but where it has moved since
+    std::string sealed_in; // with sealed_as, the names used for sealing: as above, unless moved since
     std::string sealed_as;
 };
 
 struct slice
 {
     std::string service;                  // "stepik-sync"
-    std::vector<std::string> schemas;     // it owns; the first holds outbox, inbox, leases
+    std::vector<std::string> schemas;     // the schemas it owns; the first holds outbox, inbox, leases
     std::vector<std::string> reads;       // views of others it may select: "catalog.v_courses"
-    std::vector<std::string> append_only; // tables of its own whose rows its role adds and reads, and no more
+    std::vector<std::string> append_only; // its own tables in which its role may only insert and select
     std::vector<std::string> publishes;   // routing keys: "lesson_passed.v1"
-    std::vector<std::string> works;       // what it hears that is work for it alone, and no news for others
-    std::vector<amqp::queue>
-        queues;                // "*" among the bindings of a slice.json is here what it stands for: see all()
-    std::vector<route> routes; // that it serves behind web-gateway
+    std::vector<std::string> works;  // events that are work for this slice alone; no other slice may listen
+    std::vector<amqp::queue> queues; // with the binding "*" already expanded: see all()
+    std::vector<route> routes;       // the routes it serves behind web-gateway
     std::vector<navigation_entry> navigation;
-    std::vector<api_scope> scopes;         // that a key to the JSON API may have for them
+    std::vector<api_scope> scopes;         // the scopes that an API key may have for those routes
     std::string entitles;                  // its view that says who has a right to which course; empty: none
-    std::string reserves;                  // its view with courses that open to nobody else; empty: none
+    std::string reserves;                  // its view of courses that need an entitlement; empty: none
     std::string goods;                     // its view with what can be sold beside lessons; empty: nothing
     std::string personal_data;             // its view with what it keeps about people; empty: nothing
-    std::vector<sealed_column> boxes;      // all of its tables', those that every slice has among them
+    std::vector<sealed_column> boxes;      // all its sealed columns, including the built-in tables'
     bool redrives = false;                 // it may read any service's dead letters, to show and redrive them
-    std::vector<db::migration> migrations; // of its schemas, in order
+    std::vector<db::migration> migrations; // the migrations of its schemas, in order
 
     std::string role() const;         // "coursegate_stepik_sync": default login role
     std::string url_variable() const; // "STEPIK_SYNC": suffix of DATABASE_URL_… and AMQP_URL_…
     std::string search_path() const;  // "learning"
 };
 
-// Every slice of the build, by service name. A slice does not come after those whose views it reads:
-// migrations refer to their own schemas only. A queue with the binding "*" hears every event of every slice but
-// their works. Throws std::logic_error naming the file and the member that is wrong.
+// Every slice of the build, sorted by service name. The order ignores which views a slice reads, because
+// migrations refer only to their own schemas. A queue with the binding "*" gets every event of every slice
+// except the slices' `works`. Throws std::logic_error naming the file and the member that is wrong.
 const std::vector<slice>& all();
 const slice& find(const std::string& service); // throws std::logic_error on an unknown name
 
@@ -75,7 +74,7 @@ struct role_setting
 {
     std::string service;
     std::string role;
-    std::string password; // empty: the role keeps the one it has
+    std::string password; // empty: the role keeps its current password
 };
 void apply_roles(db::session& owner, const std::vector<role_setting>& roles);
 
