@@ -113,7 +113,7 @@ told_refusal tell(const refused& no, const pages& p, const reader& who)
         return {404, p.problem_part(404, who)};
     if (no.kind() != refusal::invalid)
         return {403, p.problem_part(403, who)};
-    // Most pages that let people type say what is wrong themselves.
+    // Most pages with a form show the error themselves.
     if (no.field().empty())
         return {400, p.problem_part(400, who)};
     return {400, p.short_page(p.text(who.language, say("This could not be understood")),

@@ -18,7 +18,7 @@ std::string url_base64(std::string_view bytes)
     return text;
 }
 
-// No part has a line break in it, so none can be read as two.
+// No part contains a line break, so the concatenation is unambiguous.
 std::string signature_of(const base::secret& token, std::string_view said, const signed_request& r)
 {
     std::string all;
@@ -154,7 +154,7 @@ std::optional<caller> read_caller(
     const auto said = header.substr(0, dot);
     if (!base::equal_in_constant_time(header.substr(dot + 1), url_base64(signature_of(token, said, r))))
         return std::nullopt;
-    // From here on it is the gateway's own word; one of another version may lack something.
+    // The signature proves that the gateway wrote this, but a gateway of another version may omit a field.
     try {
         const auto all = nlohmann::json::parse(base::from_base64(said).value());
         const auto at = time_of(all.at("at").get<std::int64_t>());

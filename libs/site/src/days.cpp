@@ -11,7 +11,7 @@ namespace {
 cctz::time_zone zone_of(const reader& who)
 {
     cctz::time_zone out = cctz::utc_time_zone();
-    cctz::load_time_zone(who.time_zone, &out); // one that is unknown here is UTC
+    cctz::load_time_zone(who.time_zone, &out); // an unknown zone counts as UTC
     return out;
 }
 

@@ -9,7 +9,7 @@
 namespace coursegate::site {
 namespace {
 
-// Nobody gains by making two answers that look the same, so a quick hash will do.
+// An attacker gains nothing from a collision, so a fast hash is enough.
 std::string tag_of(const http::response& whole)
 {
     XXH128_canonical_t digest;

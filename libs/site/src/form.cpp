@@ -30,7 +30,7 @@ std::string decoded_form_text(std::string_view part)
     auto out = base::percent_decode(spaced);
     if (!out)
         throw broken("an escape is cut or no escape");
-    // PostgreSQL holds neither.
+    // PostgreSQL can store neither.
     if (!is_utf8(*out) || out->find('\0') != out->npos)
         throw broken("a field is not UTF-8 text");
     return std::move(*out);

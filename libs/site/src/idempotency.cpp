@@ -31,7 +31,7 @@ constexpr db::statement purge_answers{"site.purge_kept_answers", R"(
     delete from kept_answers where (who, key) in (select who, key from kept_answers
       where created_at < now() - interval '24 hours' limit $1))"};
 
-// Each slice's answers are sealed for itself, under the name that the first such table had.
+// Each slice's answers are sealed under the slice's schema and the table's original name.
 std::string table_of(const pqxx::row& r)
 {
     return db::get<std::string>(r, "slice") + ".idempotency_keys";

@@ -14,7 +14,7 @@ namespace {
 
 constexpr int most_forgotten = 1000; // in one transaction
 
-// Whoever calls it reads JSON, a refusal, too.
+// True if the route's callers expect JSON, also for a refusal.
 bool is_for_programs(const slices::route& r)
 {
     return r.open_to == slices::audience::tools || r.open_to == slices::audience::providers ||
@@ -75,8 +75,8 @@ http::server_settings listening(const inner_settings& s)
     out.port = s.port;
     out.set_by = "HOST, INNER_PORT";
     out.metrics_name = "inner";
-    out.header_limit = 32 * 1024; // what a browser sends, and the gateway's word on who it is
-    out.security_headers = false; // are the gateway's
+    out.header_limit = 32 * 1024; // the browser's headers plus the gateway's caller header
+    out.security_headers = false; // the gateway adds them
     return out;
 }
 

@@ -40,13 +40,13 @@ constexpr std::string_view entity_of(char c)
     }
 }
 
-// Neither one of those, nor the first byte of a mark of direction: nearly all of a text.
+// True for a byte that needs no escaping and can't begin a direction mark: nearly every byte of a text.
 constexpr bool stays(char c)
 {
     return entity_of(c).empty() && c != '\xE2' && c != '\xD8';
 }
 
-// A value of JSON as one of ours: everything but objects and lists.
+// Converts a JSON scalar to a mustache value; objects and lists stay JSON.
 mustache::value plain(const nlohmann::json& j)
 {
     if (j.is_string())
@@ -70,7 +70,7 @@ mustache::value member(const mustache::value& of, std::string_view name)
     return {};
 }
 
-// JSON can have a name and say that it is nothing: then no other scope is asked.
+// A JSON member that is present but null ends the look-up: no other scope is searched.
 bool has_null(const mustache::value& of, std::string_view name)
 {
     const auto* json = std::get_if<const nlohmann::json*>(&of);
@@ -131,7 +131,7 @@ mustache::mustache(std::string_view source, escaping how) : escaping_(how)
                 {is_markup ? part::kind::markup : part::kind::value, {}, path_of(base::trimmed(name))});
             continue;
         }
-        // Alone on its line it leaves no empty one.
+        // A tag alone on its line leaves no empty line.
         if ((begin == 0 || source[begin - 1] == '\n') && at < source.size() && source[at] == '\n')
             ++at;
         name = base::trimmed(name.substr(1));
@@ -153,7 +153,7 @@ mustache::mustache(std::string_view source, escaping how) : escaping_(how)
 std::string mustache::fill(scopes data) const
 {
     std::string out;
-    out.reserve(parts_.size() < 20 ? 0 : 32 * 1024); // a page, without growing to it step by step
+    out.reserve(parts_.size() < 20 ? 0 : 32 * 1024); // avoids regrowing for a whole page
     write(0, parts_.size(), data, out);
     return out;
 }

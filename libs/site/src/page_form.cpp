@@ -11,7 +11,7 @@
 namespace coursegate::site {
 namespace {
 
-// Our names of fields, and what stands beside them on a page.
+// Field names and their labels on pages.
 constexpr auto labels = std::to_array<std::pair<std::string_view, std::string_view>>({
     {"accent", say("Colour of buttons and links")},
     {"email", say("E-mail")},

@@ -31,7 +31,7 @@ std::string_view type_of_asset(std::string_view name)
     return {};
 }
 
-// Its own word for itself, which needs no translation.
+// Each language's name in that language, which needs no translation.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 3> language_names{
     {{"ru", "Русский"}, {"uk", "Українська"}, {"en", "English"}}};
 
@@ -92,7 +92,7 @@ void note_school(nlohmann::json& out)
     out["school_colours"] = std::move(s.colours);
 }
 
-// `common` has all places of the navigation.
+// `common` holds all navigation entries.
 void leave_out_empty_places(nlohmann::json& out, const nlohmann::json& common)
 {
     const auto empty = current_school().empty_places;
@@ -106,7 +106,7 @@ void leave_out_empty_places(nlohmann::json& out, const nlohmann::json& common)
     }
 }
 
-// What every page may say of its reader, and of whose it is.
+// The data that every page may show about its reader and the school.
 nlohmann::json known_of(const reader& who)
 {
     nlohmann::json out;
@@ -136,7 +136,7 @@ reader reader_of(const http::request& request)
     return out;
 }
 
-// Every page and part in every language, and what all pages in it may show.
+// Every page and part in every language, and the data that all pages of a language share.
 struct pages::templates
 {
     std::map<std::string, std::unique_ptr<page_template>, std::less<>> all; // "ru/home.html"

@@ -34,9 +34,9 @@ refused unknown(const std::string& field)
     return refused(refusal::invalid, slug::unknown_field, "There is no such field.", shown);
 }
 
-constexpr int deepest = 32; // no body of ours has more than four
+constexpr int deepest = 32; // none of our bodies has more than four levels
 
-// Told before anything is made of it: each level would cost more than its byte.
+// Checked before parsing, because each nesting level costs the parser far more than its one byte.
 bool is_too_deep(std::string_view json)
 {
     int depth = 0;
@@ -66,7 +66,7 @@ body_reader::body_reader(const http::request& request)
     if (is_too_deep(request.body))
         throw refused(refusal::invalid, slug::invalid_json,
             "The body is nested too deeply: " + std::to_string(deepest) + " levels are read.");
-    // The parser's own message quotes what it read, which may be a key: only the place is told.
+    // The parser's own message quotes the input, which may be a key, so report only the position.
     try {
         object_ = nlohmann::json::parse(request.body);
     }

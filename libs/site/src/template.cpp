@@ -19,7 +19,7 @@ constexpr std::string_view tag_end = "}}";
     throw base::bad_configuration("the page " + name + " is broken: " + what);
 }
 
-// Indentation and empty lines are for those who write templates.
+// Removes indentation and empty lines, which only help the templates' authors.
 std::string without_indentation(std::string_view source)
 {
     std::string out;
@@ -68,7 +68,7 @@ std::string with_parts(const std::string& name, const files& all, std::string_vi
     });
 }
 
-// A text as part of a template: its {places} are variables.
+// Converts a catalogue text to template source: its {placeholders} become variables.
 std::string as_source(const std::string& text)
 {
     std::string out;
@@ -123,7 +123,7 @@ page_template::page_template(
         if (end == source.npos)
             broken(name, "the title does not end");
         const auto title = translated(source.substr(title_begin.size(), end - title_begin.size()));
-        // It goes into the layout as data, and is escaped there.
+        // The title goes into the layout as data, and is escaped there.
         parsed_->title.emplace(parse(as_source(title), mustache::escaping::none));
         source.erase(0, end + 1 + tag_end.size());
     }

@@ -16,7 +16,7 @@ namespace coursegate::site {
 class page_template
 {
 public:
-    // Throws base::bad_configuration naming the file (and the part that it takes in and that is not there).
+    // Throws base::bad_configuration naming the file (and the included part, if that is missing).
     page_template(
         const std::string& name, const files& all, const texts::catalogue& words, std::string_view language);
     ~page_template();

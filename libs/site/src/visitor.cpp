@@ -29,7 +29,7 @@ actor visitor::acting(const http::request& request) const
     out.who = name();
     out.request_id = request.request_id;
     out.traceparent = request.traceparent;
-    if (!through) // else it is the daemon's
+    if (!through) // otherwise the address is the daemon's
         out.address = request.remote_address;
     out.api_key_id = api_key_id;
     out.through = through;

@@ -35,7 +35,7 @@ std::vector<std::string> read_zones()
     return out;
 }
 
-// No dot, so a name leads nowhere but into the folder.
+// A name has no dots, so it can't lead outside the tzdata folder.
 bool may_be_name(std::string_view name)
 {
     const auto fits = [](char c) {

@@ -31,7 +31,8 @@ broker::broker(const amqp::topology& t, bool settle) : impl_(std::make_unique<im
     s.addresses = amqp::parse_addresses(base::secret(impl_->url));
     s.prefix = "test_" + base::to_hex(base::random_bytes(6));
     s.connection_name = "testkit";
-    s.confirm_deadline = std::chrono::milliseconds(20'000); // a busy machine's disk; below the outbox's claim
+    // Allows for a busy disk; below the outbox's claim.
+    s.confirm_deadline = std::chrono::milliseconds(20'000);
     s.connect_timeout = std::chrono::milliseconds(3'000);
     s.probe_interval = std::chrono::seconds(2);
     amqp::declare(s, t);

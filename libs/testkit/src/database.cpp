@@ -29,7 +29,7 @@ constexpr db::statement find_database{
 constexpr db::statement list_templates{"testkit.templates",
     "select datname from pg_database where datname like 'coursegate\\_template\\_%' order by oid desc"};
 
-// The same server and user, another database.
+// Returns `url` with another database and, if given, another user.
 std::string with_database(const std::string& url, const std::string& database, const std::string& user = {})
 {
     const auto scheme = url.find("://");
@@ -78,14 +78,15 @@ std::vector<slices::role_setting> test_roles()
     return out;
 }
 
-// One for all databases that a thread makes: a connection costs the server a third of what a clone does.
+// One session for all databases that a thread creates: a connection costs the server a third as much as a
+// clone.
 db::session& kept_session()
 {
     thread_local db::session one(superuser(need("TEST_DATABASE_URL")));
     return one;
 }
 
-// CREATE or DROP DATABASE. What a test did to the server may have broken the session; then there is a new one.
+// Runs CREATE or DROP DATABASE. A test may have broken the session, so retry once on a new connection.
 void tell_server(const std::string& sql)
 {
     try {
@@ -96,8 +97,8 @@ void tell_server(const std::string& sql)
     }
 }
 
-// One slice whose migrations fail does not take the others' tests along; libs/slices' own tests insist on
-// all.
+// A slice whose migrations fail must not break the other slices' tests; libs/slices' own tests require all
+// migrations.
 void fill_template(const std::string& url)
 {
     db::session owner(superuser(url));
@@ -119,14 +120,15 @@ void fill_template(const std::string& url)
     slices::apply_roles(owner, test_roles());
 }
 
-// Half-made templates have another name: a crash in here leaves one that the next program removes.
+// An unfinished template has another name, so after a crash in here the next program removes it.
 void make_template(db::session& server, const std::string& url, const std::string& wanted)
 {
     const std::string unfinished = wanted + "_new";
     server.execute_plain("drop database if exists " + unfinished + " with (force)");
     server.execute_plain("create database " + unfinished);
     fill_template(with_database(url, unfinished));
-    // The first to connect after a change of the schema writes down what all others begin with; clones have it, too.
+    // The first connection after a schema change writes the cache file that later connections start from;
+    // clones inherit the file.
     db::session(superuser(with_database(url, unfinished))).execute_plain("select");
     server.execute_plain("alter database " + unfinished + " rename to " + wanted);
     server.execute_plain("alter database " + wanted + " allow_connections false");
@@ -142,7 +144,7 @@ void make_template(db::session& server, const std::string& url, const std::strin
             server.execute_plain("drop database if exists " + names[i]);
         }
         catch (const std::exception&) {
-            // In use by a program of another build: it goes the next time.
+            // In use by a program of another build; a later run drops it.
         }
 }
 
@@ -152,13 +154,13 @@ bool exists(db::session& server, const std::string& database)
         [&](db::transaction& tx) { return db::get<bool>(tx.exec(find_database, database)[0], "there"); });
 }
 
-// Name of the template with today's migrations; makes it when this server has none.
+// The name of the template with the current migrations; creates the template if this server has none.
 std::string migrated_template(db::session& server, const std::string& url)
 {
     static const std::string wanted = template_prefix + hash_of_migrations();
     if (exists(server, wanted))
         return wanted;
-    // The lock belongs to the session, which is this program's own: it ends with it at the latest.
+    // The lock belongs to this program's own session, so it ends with the program at the latest.
     server.transact([](db::transaction& tx) { tx.exec(take_turn); });
     try {
         if (!exists(server, wanted))
@@ -187,7 +189,7 @@ struct database::impl
                 break;
             }
             catch (const pqxx::sql_error&) {
-                // Another program of another build removed the template between look and use.
+                // A program of another build removed the template between the check and its use.
                 if (tries == 3)
                     throw;
             }

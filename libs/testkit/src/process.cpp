@@ -127,7 +127,7 @@ process::process(process_options o) : options_(std::move(o))
         failed("pipe");
     pid_ = ::fork();
     if (pid_ == 0) {
-        // The wish to die with the test program is bound to the thread that forked.
+        // PR_SET_PDEATHSIG fires when the forking thread ends, so set it only on the main thread.
         if (on_main_thread)
             ::prctl(PR_SET_PDEATHSIG, SIGKILL);
         const int nothing = ::open("/dev/null", O_RDONLY);

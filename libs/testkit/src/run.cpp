@@ -27,7 +27,8 @@ void run_void(
     loop.restart();
     while (!done && std::chrono::steady_clock::now() < until)
         if (loop.run_one_until(until) == 0 && loop.stopped() && !done) {
-            // Nothing is left to wake the coroutine: another thread has to (it then posts to the loop).
+            // The loop has no work that could wake the coroutine, so wait for another thread to post to the
+            // loop.
             loop.restart();
             std::this_thread::sleep_for(std::chrono::milliseconds(1));
         }

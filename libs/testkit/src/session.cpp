@@ -1,4 +1,4 @@
-// Says which servers it uses and keeps the log quiet (TEST_LOG=1 shows it).
+// Prints which servers the tests use, and keeps the log quiet (TEST_LOG=1 shows it).
 #define CATCH_CONFIG_RUNNER
 #include <catch2/catch.hpp>
 

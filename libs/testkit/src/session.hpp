@@ -3,7 +3,7 @@
 
 namespace coursegate::testkit {
 
-// Runs the program's test cases as the command line asks; what main returns.
+// Runs the program's test cases as the command line asks; returns main's exit code.
 int run_session(int argc, char** argv);
 
 } // namespace coursegate::testkit

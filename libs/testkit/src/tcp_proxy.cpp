@@ -61,7 +61,7 @@ authority find_authority(const std::string& url)
 
 } // namespace
 
-// Everything but the thread lives on the loop; the outside asks by post and waits for the answer.
+// All state lives on the loop; other threads post a request and wait for the answer.
 struct tcp_proxy::impl
 {
     struct link : std::enable_shared_from_this<link>
@@ -159,7 +159,7 @@ struct tcp_proxy::impl
         leave(l);
     }
 
-    // A link goes when both directions have ended.
+    // A link is removed when both directions have ended.
     void leave(const std::shared_ptr<link>& l)
     {
         if (!half_done.remove(l))
@@ -209,7 +209,7 @@ struct tcp_proxy::impl
                 to, asio::buffer(chunk.data(), n), asio::redirect_error(asio::use_awaitable, fault));
             if (last) {
                 budget = never;
-                // The other side must get the bytes before the reset takes what it has not read yet.
+                // Give the other side time to read the bytes, because the reset discards unread data.
                 asio::steady_timer timer(loop, std::chrono::milliseconds(20));
                 co_await timer.async_wait(asio::redirect_error(asio::use_awaitable, fault));
                 cut();

@@ -16,19 +16,19 @@ namespace {
 namespace gettext = boost::locale::gnu_gettext;
 using messages = boost::locale::message_format<char>;
 
-// An own std::locale per language. The process's locale stays "C": it belongs to everybody.
+// Each language has its own locale. The process's locale stays "C", because all code shares it.
 std::locale open(std::string_view language)
 {
     gettext::messages_info info;
     info.language = language;
     info.encoding = "UTF-8";
     info.domains.emplace_back("coursegate");
-    info.paths.emplace_back("."); // one path is asked for, and answered from memory
+    info.paths.emplace_back("."); // one dummy path; the callback answers from memory
     info.callback = [bytes = compiled(language)](const std::string&, const std::string&) {
         return std::vector<char>(bytes.begin(), bytes.end());
     };
     std::locale out(std::locale::classic(), gettext::create_messages_facet<char>(info));
-    // A file that is no catalogue is passed over in silence; one of ours begins with its header.
+    // The reader silently skips an invalid catalogue, so check for the header that each of ours begins with.
     if (std::use_facet<messages>(out).get(0, nullptr, "") == nullptr)
         throw std::logic_error("the texts in " + std::string(language) + " can't be read");
     return out;
@@ -93,7 +93,7 @@ std::string catalogue::text(std::string_view language, std::string_view one, std
     std::int64_t n, const values& with) const
 {
     const std::string id(one);
-    // The facet counts in int; what is larger takes the form of its last digits.
+    // The facet takes an int; a larger number has the same plural form as its last digits.
     const auto count = static_cast<int>(n % 1'000'000);
     const auto* found = std::use_facet<messages>(in(language)).get(0, nullptr, id.c_str(), count);
     auto all = with;

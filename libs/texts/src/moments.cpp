@@ -8,7 +8,7 @@
 namespace coursegate::texts {
 namespace {
 
-// One that is unknown here (or to this machine's tzdata) is UTC, and said to be.
+// A zone that this machine's tzdata does not know counts as UTC, and times are then labelled UTC.
 cctz::time_zone zone_of(const listener& who, bool& is_utc)
 {
     cctz::time_zone out = cctz::utc_time_zone();

@@ -2,8 +2,8 @@
 //
 // The reader can turn a catalogue of one encoding into texts of another, and for that pulls in the library's
 // encoding conversions, which Debian builds with ICU: 35 MB that every gateway would map. Our catalogues are
-// UTF-8 and so is everything we say, so nothing is ever converted. These two definitions stand in for the two
-// functions that it names; should anything ever call them, it is told so.
+// UTF-8 and so is everything we say, so nothing is ever converted. These two definitions replace the two
+// functions that the reader refers to; they throw if a conversion is ever requested.
 #include <boost/locale/encoding.hpp>
 
 namespace boost::locale::conv {

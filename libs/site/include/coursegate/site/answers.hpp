@@ -1,4 +1,4 @@
-// What a caller gets, whatever comes of the work: its answer, or a sentence that says why there is none.
+// Turns the outcome of a handler into a response: its answer, or a sentence that says why there is none.
 #pragma once
 
 #include "coursegate/http/server.hpp"
@@ -11,17 +11,18 @@ namespace coursegate::site {
 
 using answer_maker = std::function<async::task<http::response>()>;
 
-// For programs. 4xx for `refused`: {"error": slug, "message": …, "field": …}. 503 while the database or something else
-// is away: nothing was changed, or, when the connection broke during COMMIT, nobody knows, and the client repeats with
-// its Idempotency-Key. What is read has a tag and is answered 304 to whoever has it already; all else is never stored by
-// caches.
+// For programs. `refused` gives a 4xx: {"error": slug, "message": …, "field": …}. While the database or
+// another dependency is down the status is 503: nothing was changed, or, if the connection broke during
+// COMMIT, the outcome is unknown and the client retries with its Idempotency-Key. Reads get an ETag, and a
+// 304 if the client already has that version; all other responses are marked no-store.
 async::task<http::response> answer_in_json(http::request& request, answer_maker make);
 
-// For people, by a daemon whose pages web-gateway frames: the same as parts, in the reader's language.
+// For people, in a daemon whose pages web-gateway frames: the same outcomes as page parts, in the reader's
+// language.
 async::task<http::response> answer_in_parts(
     http::request& request, const pages& p, const reader& seen_by, answer_maker make);
 
-// How a page tells of a refusal.
+// The status and the page for a refusal.
 struct told_refusal
 {
     int status = 400;

@@ -1,4 +1,4 @@
-// The audit log, for a daemon that does not keep it: what a person changes here is noted there.
+// Lets a daemon that does not own the audit log record there what a person changes.
 #pragma once
 
 #include "coursegate/db/pool.hpp"
@@ -12,12 +12,13 @@
 
 namespace coursegate::site {
 
-// In the transaction of the change: `service` ("webhook-sender") publishes audit_noted, and web-gateway writes the row, with
-// the time of now. Crash before COMMIT: neither the change nor the row. After it: the event waits in the outbox until it has
-// arrived, and one that comes twice is one row. `what` is "webhook.create"; a `target` that begins with "course/<id>" is
-// shown to that course's authors. `before` and `after` hold no secrets; null: it was not there, it is gone.
+// Call in the transaction of the change. `service` ("webhook-sender") publishes audit_noted, and web-gateway
+// writes the row with the time of this call. A crash before COMMIT leaves neither the change nor the row.
+// After COMMIT the event waits in the outbox until it is delivered, and a duplicate event still gives one
+// row. `what` is "webhook.create"; a `target` that begins with "course/<id>" is shown to that course's
+// authors. `before` and `after` hold no secrets; a null `before` means created, a null `after` means deleted.
 //
-// The daemon's slice.json publishes "audit_noted.v1".
+// The daemon's slice.json must list "audit_noted.v1" under `publishes`.
 void write_audit(db::transaction& tx, std::string_view service, const actor& by, std::string_view what,
     const std::string& target, const nlohmann::json& before, const nlohmann::json& after);
 

@@ -1,5 +1,6 @@
-// Who stands behind a request that web-gateway passes on to a daemon: signed by the gateway, in a header that never
-// comes through from outside. The key is made of the daemon's GATEWAY_TOKEN, which only the two know.
+// The identity behind a request that web-gateway passes on to a daemon. The gateway signs it in a header that
+// it never accepts from outside. The key is derived from the daemon's GATEWAY_TOKEN, which only the gateway
+// and that daemon know.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -14,16 +15,16 @@
 namespace coursegate::site {
 
 inline constexpr std::string_view caller_header = "Coursegate-Caller";
-inline constexpr std::chrono::seconds caller_lasts{60}; // clocks may differ by as much
+inline constexpr std::chrono::seconds caller_lasts{60}; // also the allowed clock skew
 
 struct caller
 {
-    visitor who;            // of a stranger: language and time zone alone
-    std::string address;    // the person's; empty where a daemon speaks for them
-    std::string request_id; // by which logs, events and the audit log know the request
+    visitor who;            // for an anonymous visitor only language and time zone
+    std::string address;    // the person's IP address; empty if a daemon acts for the person
+    std::string request_id; // identifies the request in logs, events and the audit log
 };
 
-// What the signature holds for, besides the caller: no other request passes with it.
+// What the signature covers besides the caller, so that it is invalid for any other request.
 struct signed_request
 {
     std::string_view method; // "POST"
@@ -35,8 +36,8 @@ struct signed_request
 std::string sign_caller(
     const base::secret& token, const signed_request& r, const caller& c, base::time_point now = base::now());
 
-// Nothing for a header that was not signed with this token for this request, or longer than caller_lasts ago.
-// Whoever sees a request on its way can repeat it within that time, and nothing else.
+// Returns nullopt for a header that was not signed with this token for this request, or is older than
+// caller_lasts. An eavesdropper can replay the request within that time, but can do nothing else.
 std::optional<caller> read_caller(const base::secret& token, const signed_request& r, std::string_view header,
     base::time_point now = base::now());
 

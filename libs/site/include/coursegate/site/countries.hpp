@@ -1,5 +1,5 @@
-// Where people are at home, as far as phone numbers go: one that is written without its country's code is meant
-// as it is dialled there.
+// Guesses a person's home countries for phone numbers: a number without a country code is read as dialled
+// there.
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace coursegate::site {
 
-// "UA", "RU", …; the likeliest first. Empty where nothing is known: English is spoken everywhere.
+// "UA", "RU", …; the likeliest first. Empty if nothing is known: English implies no country.
 std::vector<std::string> countries_of(std::string_view time_zone, std::string_view language);
 
 } // namespace coursegate::site

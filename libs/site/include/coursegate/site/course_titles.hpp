@@ -1,4 +1,4 @@
-// Courses by their titles, for those who run them. The daemon's slice.json reads catalog.v_course_heads.
+// Course titles for staff pages. The daemon's slice.json must list catalog.v_course_heads under `reads`.
 #pragma once
 
 #include "coursegate/db/pool.hpp"
@@ -13,14 +13,14 @@ namespace coursegate::site {
 struct course_title
 {
     std::int64_t course_id = 0;
-    std::string title; // its number where nobody gave it one
+    std::string title; // the course's id if it has no title
 };
 
-// By title; `only`: of these, as staff_rights has them.
+// Sorted by title. `only` limits the result to these courses, in the form that staff_rights returns.
 std::vector<course_title> course_titles(
     db::transaction& tx, const std::optional<std::vector<std::int64_t>>& only = {});
 
-// The title of one of them, or its number.
+// The title of a course in `all`, or its id.
 std::string title_in(const std::vector<course_title>& all, std::int64_t course_id);
 
 } // namespace coursegate::site

@@ -1,4 +1,4 @@
-// A table to be taken along, as a file.
+// A table as a CSV download.
 #pragma once
 
 #include "coursegate/http/server.hpp"
@@ -9,11 +9,11 @@
 
 namespace coursegate::site {
 
-// "grants.csv", the whole of it.
+// Sends the whole content at once, as the file `file` ("grants.csv").
 http::response csv_answer(const std::string& file, std::string content);
 
-// The same in pieces, however many rows there are: `more` is asked until a piece is the last. When the database
-// goes away in between, the download breaks off, so that nobody takes a part for the whole.
+// Streams any number of rows in pieces: calls `more` until it returns the last piece. If the database fails
+// meanwhile, the download is aborted, so that a partial file can't be mistaken for the whole.
 struct csv_piece
 {
     std::string rows;

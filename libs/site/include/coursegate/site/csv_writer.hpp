@@ -11,7 +11,7 @@ namespace coursegate::site {
 class csv_writer
 {
 public:
-    // Excel takes the separator of the reader's country: a semicolon where the comma is for decimals.
+    // Excel expects the separator of the reader's country: a semicolon where the comma is the decimal mark.
     explicit csv_writer(std::string_view language) : separator_(language == "en" ? ',' : ';') {}
 
     static std::string beginning() { return "\xef\xbb\xbf"; }

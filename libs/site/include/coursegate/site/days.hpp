@@ -1,4 +1,4 @@
-// Days and hours as readers live them: in their time zone, with 23 or 25 hours where clocks are changed.
+// Days and hours in the reader's time zone; a day has 23 or 25 hours when the clocks change.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -11,9 +11,9 @@
 
 namespace coursegate::site {
 
-// Where the last `count` days begin, today's being the last; then where tomorrow begins.
+// The start of each of the last `count` days, today last, followed by the start of tomorrow.
 std::vector<base::time_point> last_days(base::time_point now, int count, const reader& who);
-// Where the hours of today begin; then where tomorrow begins.
+// The start of each hour of today, followed by the start of tomorrow.
 std::vector<base::time_point> hours_of_today(base::time_point now, const reader& who);
 
 // "2026-11-26", as <input type=date> writes it.
@@ -28,10 +28,10 @@ struct span_of_time
     base::time_point from{};
     base::time_point to{}; // not included
 };
-// Nothing when this is no date.
+// Returns nullopt if `date` is not a date.
 std::optional<span_of_time> day_named(std::string_view date, const reader& who);
 
-// "8 ms", "1.4 s", "12 min", "3 h": no longer than a cell of a table.
+// "8 ms", "1.4 s", "12 min", "3 h": short enough for a table cell.
 std::string how_long(base::duration d, const pages& words, const reader& who);
 
 } // namespace coursegate::site

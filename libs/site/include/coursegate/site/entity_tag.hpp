@@ -1,4 +1,4 @@
-// Answers that are sent again only when they have changed.
+// ETags and conditional requests.
 #pragma once
 
 #include "coursegate/http/server.hpp"
@@ -11,8 +11,8 @@ namespace coursegate::site {
 // a list, "*" for any, and a cache may have made the tag weak).
 http::response unless_known(const http::request& request, http::response whole);
 
-// Whoever read `now` as an answer, and names its tag in If-Match, wants to change that and nothing newer.
-// Throws `refused` (outdated) when it is another one by now; nothing is asked where there is no If-Match.
+// Optimistic locking: a client that sends the ETag of `now` in If-Match wants to change only that version.
+// Throws `refused` (outdated) if the resource has changed since. Without If-Match nothing is checked.
 void must_match(const http::request& request, const nlohmann::json& now);
 
 } // namespace coursegate::site

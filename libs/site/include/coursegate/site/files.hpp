@@ -1,5 +1,4 @@
-// What a service's pages are made of, as part of the program: its pages/templates/*.html and pages/assets/*.
-// The build embeds them (embed.cmake).
+// A service's pages/templates/*.html and pages/assets/*, which the build embeds in the program (embed.cmake).
 #pragma once
 
 #include <functional>
@@ -9,10 +8,10 @@
 
 namespace coursegate::site {
 
-// By name, without folders: "layout.html". What the views look at lives as long as the program.
+// By name, without folders: "layout.html". The contents live as long as the program.
 using files = std::map<std::string, std::string_view, std::less<>>;
 
-// Of the service whose program this is.
+// The files of this program's service.
 const files& built_in_files();
 
 } // namespace coursegate::site

@@ -14,8 +14,8 @@ namespace coursegate::site {
 // True for "application/x-www-form-urlencoded", in any case, alone or with charset=utf-8.
 bool is_form_type(std::string_view content_type);
 
-// A name or a value of such a form. Throws `refused` (invalid_value): an escape that is none, text that is
-// not UTF-8 or has a zero byte in it.
+// Decodes a name or a value of such a form. Throws `refused` (invalid_value) for an invalid escape, text that
+// is not UTF-8, or a zero byte.
 std::string decoded_form_text(std::string_view part);
 
 class form
@@ -27,25 +27,26 @@ public:
         std::size_t fields;
     };
     static constexpr limits of_anybody{16 * 1024, 64};
-    // People who are signed in: a pasted table, a tick for each lesson.
+    // For signed-in users, who may paste a table or tick a box for each lesson.
     static constexpr limits of_known{1024 * 1024, 1024};
 
-    // Throws `refused` (invalid_value): a field twice, an escape that is none, text that is not UTF-8 or has
-    // a zero byte in it, more than `most`. The message never repeats a value.
+    // Throws `refused` (invalid_value) for a duplicate field, an invalid escape, text that is not UTF-8, a
+    // zero byte, or more than `most`. The message never quotes a value.
     static form parse(std::string_view body, const limits& most = of_anybody);
 
-    // A field's text. Throws `refused` (missing_field) naming it; an empty one is there.
+    // A field's text. Throws `refused` (missing_field) naming the field; an empty field counts as present.
     const std::string& text(const char* name);
     std::string text_or(const char* name, std::string otherwise);
     std::optional<std::string> text_if_sent(const char* name);
-    // A number above 0, or the address of a page of Stepik's that has it. Throws `refused` (missing_field,
-    // invalid_value) naming it.
+    // A number above 0, or the address of a Stepik page that contains it. Throws `refused` (missing_field,
+    // invalid_value) naming the field.
     std::int64_t id(const char* name);
 
-    // What follows `prefix` in the names of the fields that begin with it and say "on": ticked boxes.
+    // The ticked checkboxes: for each field whose name begins with `prefix` and whose value is "on", the rest
+    // of the name.
     std::vector<std::string> ticked(const std::string& prefix);
 
-    // Throws `refused` (unknown_field) when there is a field that nobody asked for.
+    // Throws `refused` (unknown_field) when the form has a field that the handler did not read.
     void finish() const;
 
 private:

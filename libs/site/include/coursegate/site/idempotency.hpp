@@ -1,9 +1,10 @@
 // Idempotency-Key: a write that is sent twice under one key happens once, and both callers get the same
 // answer.
 //
-// The key's row, the change and the stored answer are one transaction. Two at the same moment: the second
-// waits on the key's row until the first has committed (and gets its answer) or rolled back (and does the
-// work itself). A crash before COMMIT leaves neither; after it, the repeated request finds the answer.
+// The key's row, the change and the stored answer are one transaction. Of two concurrent requests, the second
+// waits on the key's row until the first has committed (and then gets its answer) or rolled back (and then
+// does the work itself). A crash before COMMIT leaves nothing; after COMMIT, the repeated request finds the
+// answer.
 #pragma once
 
 #include "coursegate/base/keyring.hpp"
@@ -22,7 +23,7 @@ namespace coursegate::site {
 
 struct idempotent_call
 {
-    std::string who;       // the principal: one caller's keys never meet another's
+    std::string who;       // the principal: keys are scoped to one caller
     std::string key;       // as sent
     std::string route;     // "POST /v1/grants"
     std::string body_hash; // SHA-256 of target and body
@@ -33,30 +34,31 @@ struct kept_response
 {
     int status = 200;
     std::string body;
-    bool replayed = false; // it is the stored answer of an earlier request
+    bool replayed = false; // the stored answer of an earlier request
 };
 
 inline constexpr std::chrono::hours idempotency_kept{24};
 
-// Runs `work` unless the call was answered before. An answer of 400 and above is not kept: `work` has changed
-// nothing then, and the request may be put right. Throws `refused` (idempotency_key_reused) when the key was
-// used for another route or body.
+// Runs `work` unless the call was answered before. An answer of 400 and above is not stored: `work` has then
+// changed nothing, and the client may correct the request. Throws `refused` (idempotency_key_reused) when the
+// key was used for another route or body.
 kept_response once(db::transaction& tx, const base::keyring& keys, const std::optional<idempotent_call>& call,
     const std::function<kept_response()>& work);
 
-// The call that a request with an Idempotency-Key is; nothing without one, or where it only reads. Throws `refused`
+// Describes a request with an Idempotency-Key; nullopt without the key, or for a read. Throws `refused`
 // (invalid_value) naming the header.
 std::optional<idempotent_call> idempotent_call_of(const http::request& request, const actor& by);
 
 kept_response json_response(int status, const nlohmann::json& body);
 http::response answer_of(const kept_response& r);
 
-// Runs `work` in one transaction and answers what it returns; with an Idempotency-Key it is done once. `work` may run more
-// than once and leaves nothing behind when it throws `refused`. All that is given lives as long as the task.
+// Runs `work` in one transaction and answers what it returns; with an Idempotency-Key it is done once. `work`
+// may run more than once and leaves nothing behind when it throws `refused`. All arguments must outlive the
+// task.
 async::task<http::response> write(db::pool& db, const base::keyring& keys, const http::request& request,
     const actor& by, std::function<kept_response(db::transaction&)> work);
 
-// Forgets up to `most` keys that are older than idempotency_kept; returns how many.
+// Deletes up to `most` keys that are older than idempotency_kept; returns how many.
 int purge_idempotency_keys(db::transaction& tx, int most);
 
 } // namespace coursegate::site

@@ -8,9 +8,9 @@
 //     site::inner_server server{daemon, inner, pages, {{"GET", "/guests", guests_page}, …}};
 //     return daemon.run({}, {server});
 //
-// The gateway has checked rights, csrf and how often somebody asks. What a use throws as `refused` becomes the answer that a
-// page or a route of the API gives for it (answers.hpp). A crash loses the requests in progress; the caller reads 503 or,
-// where it may have happened, that nobody knows.
+// The gateway has already checked rights, csrf and rate limits. A `refused` from a route's `use` becomes the
+// matching page or API response (answers.hpp). A crash loses the requests in progress; the caller gets a 503
+// or, if the request may have taken effect, is told that the outcome is unknown.
 #pragma once
 
 #include "coursegate/base/secret.hpp"
@@ -31,9 +31,10 @@ class slice_daemon;
 
 namespace coursegate::site {
 
-// One route. `who` lives as long as the use: a stream takes a copy. Who is not signed in is not known (is_known()) and
-// has a language all the same. Answers a part (answer_of(pages::draw(…))), JSON, a file, a redirect to a local path or a
-// stream. Cookies don't pass.
+// The handler of one route. `who` lives as long as the call, so a stream must copy it. A visitor who is not
+// signed in has is_known() false, but still has a language. The handler answers with a part
+// (answer_of(pages::draw(…))), JSON, a file, a redirect to a local path or a stream. Cookies don't pass
+// through the gateway.
 using inner_use = std::function<async::task<http::response>(http::request&, const visitor& who)>;
 
 struct inner_route
@@ -47,21 +48,22 @@ struct inner_settings
 {
     std::string host;
     int port = 0;
-    base::secret token; // which web-gateway signs with
+    base::secret token; // the token that web-gateway signs with
 };
 
 inner_settings read_inner_settings(runtime::environment& env); // INNER_PORT, GATEWAY_TOKEN
 
-// Where table and slice.json differ, a line for each route that only one of them has; empty: nowhere.
+// Compares the table with slice.json. Returns a line for each route that only one of them has; empty if they
+// agree.
 std::string difference(const slices::slice& declared, const std::vector<inner_route>& table);
 
 class inner_server final : public async::component
 {
 public:
-    // `p` outlives it. Throws std::logic_error where table and slice.json differ. Answers that writes kept
-    // (idempotency.hpp) are forgotten in time.
+    // `p` must outlive the server. Throws std::logic_error if the table and slice.json differ. Expired
+    // idempotency keys (idempotency.hpp) are purged periodically.
     inner_server(runtime::slice_daemon& d, inner_settings s, const pages& p, std::vector<inner_route> table);
-    // The same without a daemon around it.
+    // The same without a runtime::slice_daemon.
     inner_server(async::executor ex, const slices::slice& declared, inner_settings s, const pages& p,
         std::vector<inner_route> table);
     ~inner_server() override;

@@ -13,7 +13,7 @@
 
 namespace coursegate::site {
 
-// ---- As libs/input understands it, with a sentence that names what is wrong ----
+// ---- Parsed by libs/input, with a sentence that names what is wrong ----
 
 std::string checked_email(std::string_view text, const std::string& field);
 std::string checked_boom_code(std::string_view text, const std::string& field); // as 9 digits
@@ -23,7 +23,8 @@ std::string checked_media_code(std::string_view text, const std::string& field);
 // A whole number.
 std::int64_t checked_number(
     std::string_view text, const std::string& field, std::int64_t least, std::int64_t most);
-// The number of a course, a lesson or a person at Stepik, as `field` is called; or the address of its page.
+// The Stepik id of a course, a lesson or a person, or the address of its page. The name of `field` decides
+// which of the three is expected.
 std::int64_t checked_stepik_id(std::string_view text, const std::string& field);
 
 // ---- Others ----
@@ -35,8 +36,8 @@ std::string checked_subscription_code(std::string_view text, const std::string& 
 std::string checked_line(
     std::string_view text, const std::string& field, std::size_t most, std::size_t least = 0);
 
-// A key or secret of another system: 1–`most` printable ASCII characters without blanks. The message never
-// repeats it.
+// A key or secret of another system: 1–`most` printable ASCII characters without blanks. The error message
+// never quotes the key.
 std::string checked_key(std::string_view text, const std::string& field, std::size_t most = 512);
 
 std::string checked_locale(std::string_view text, const std::string& field); // ru, uk, en

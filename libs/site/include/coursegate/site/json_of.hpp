@@ -1,4 +1,4 @@
-// What may be missing, as answers of an API have it: null.
+// An optional value as JSON for API responses: null when it is empty.
 #pragma once
 
 #include "coursegate/base/clock.hpp"

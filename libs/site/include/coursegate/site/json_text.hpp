@@ -1,5 +1,5 @@
-// JSON written member by member, for an answer that is asked for so often that making a tree of values first
-// would be most of the work.
+// Writes JSON member by member, for responses so frequent that building a tree of values first would be most
+// of the work.
 #pragma once
 
 #include <concepts>
@@ -9,7 +9,7 @@
 
 namespace coursegate::site {
 
-// Texts are UTF-8, as all that come from the database.
+// Texts must be UTF-8, as all texts from the database are.
 class json_text
 {
 public:
@@ -51,7 +51,7 @@ public:
     }
 
 private:
-    // A comma stands behind every value but the first.
+    // Puts a comma before every value but the first.
     void separate()
     {
         if (!out_.empty() && out_.back() != '{' && out_.back() != '[' && out_.back() != ':')

@@ -1,5 +1,5 @@
-// How every list of the API ends: `next_cursor` is what to send as `cursor` for the next page, null where
-// there is none.
+// Pagination for every list of the API: `next_cursor` is what to send as `cursor` for the next page, or null
+// on the last page.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -10,8 +10,8 @@
 
 namespace coursegate::site {
 
-// `rows` were read with a limit of one more than `limit`: that one tells whether there is a next page.
-// `shape` writes a row, `cursor` says where the page behind it begins.
+// Read `rows` with a limit of `limit` + 1: the extra row shows whether there is a next page. `shape` converts
+// a row to JSON, and `cursor` returns the cursor of the page after a row.
 template <class Row, class Shape, class Cursor>
 nlohmann::json list_answer(
     const std::string& name, std::vector<Row> rows, int limit, Shape shape, Cursor cursor)

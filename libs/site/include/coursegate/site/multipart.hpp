@@ -14,15 +14,15 @@ class multipart
 public:
     static constexpr std::size_t most_parts = 64;
 
-    // Throws `refused` (invalid_value, of no field): no boundary, parts that don't end, a part without a
-    // name, a name twice, more than most_parts. The message never repeats what was sent. `body` must outlive
-    // it.
+    // Throws `refused` (invalid_value, without a field) for a missing boundary, a part that does not end, a
+    // part without a name, a duplicate name, or more than most_parts. The message never quotes the input.
+    // `body` must outlive the result.
     static multipart parse(std::string_view content_type, std::string_view body);
 
-    // As sent, bytes of any kind; empty where there is none.
+    // The part's raw bytes; empty if there is no such part.
     std::string_view content(const std::string& name) const;
-    // The same as a field's text. Throws `refused` (missing_field, invalid_value) naming it: not there, not
-    // UTF-8, a zero byte.
+    // The part as text. Throws `refused` (missing_field, invalid_value) naming the field if it is missing, is
+    // not UTF-8 or has a zero byte.
     std::string text(const std::string& name) const;
     // The file's name where it is text of at most 100 characters, else empty.
     std::string file_name(const std::string& name) const;

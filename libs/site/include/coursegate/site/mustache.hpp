@@ -1,6 +1,6 @@
-// The part of Mustache that our templates use, filled straight from JSON, or from what code has at hand:
-// {{name}} and {{{name}}} (as it is), {{a.b}}, {{.}}, {{#section}}, {{^inverted}}, {{! comments}}. (The
-// library we had copied the data first and wrote a page blank by blank: docs/decisions/0009.)
+// The subset of Mustache that our templates use, filled directly from JSON or from C++ objects: {{name}},
+// {{{name}}} (unescaped), {{a.b}}, {{.}}, {{#section}}, {{^inverted}}, {{! comments}}. (The library we used
+// before copied the data first and wrote a page blank by blank: docs/decisions/0009.)
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
@@ -26,21 +26,21 @@ public:
     // Throws std::invalid_argument that says what is wrong with the source.
     explicit mustache(std::string_view source, escaping how = escaping::html);
 
-    // What a name stands for. Texts and whatever is pointed to live as long as the page is written.
+    // The value of a name. Texts and pointed-to objects must live until the page is written.
     class fields;
     class list;
     using value = std::variant<std::monostate, bool, std::int64_t, std::string_view, const nlohmann::json*,
         const fields*, const list*>;
 
-    // Something that is asked for names. A page of fifty lessons is filled from the lessons themselves:
-    // making JSON of them first took longer than writing the page.
+    // An object that resolves names. A page of fifty lessons is filled from the lessons themselves, because
+    // converting them to JSON first took longer than writing the page.
     class fields
     {
     public:
         virtual ~fields() = default;
         virtual value find(std::string_view name) const = 0; // monostate for a name it does not have
     };
-    // Something that a section is repeated for.
+    // A list; a section is repeated for each element.
     class list
     {
     public:
@@ -49,11 +49,11 @@ public:
         virtual void each(const std::function<void(value)>& write) const = 0;
     };
 
-    // Where names are looked up, the last one first. A section puts its own behind them.
+    // The scopes in which names are looked up, the last scope first. A section appends its own scope.
     using scopes = std::vector<value>;
 
-    // Nothing, false, an empty text and an empty list are nothing: their sections are left out. Names that
-    // the data lack are nothing, too.
+    // monostate, false, an empty text, an empty list and a missing name count as false: their sections are
+    // left out.
     std::string fill(scopes data) const;
 
 private:
@@ -63,13 +63,13 @@ private:
         {
             text,
             value,
-            markup, // a value as it is
+            markup, // an unescaped value
             section,
             inverted,
         } is;
-        std::string text{};              // of a text
-        std::vector<std::string> path{}; // of everything else: {{asset.site_css}}; empty: {{.}}
-        std::size_t end = 0;             // of a section: where the parts behind it begin
+        std::string text{};              // for kind::text
+        std::vector<std::string> path{}; // for all other kinds: {{asset.site_css}}; empty: {{.}}
+        std::size_t end = 0;             // for a section: the index of the first part after it
     };
     static value find(const scopes& where, const std::vector<std::string>& path);
     void write(std::size_t from, std::size_t to, scopes& where, std::string& out) const;

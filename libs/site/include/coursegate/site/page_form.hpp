@@ -1,4 +1,4 @@
-// A form of a page: what it sent, how it is carried out once, and what the page says when something is wrong.
+// Helpers for a page's form: reading it, making it idempotent, and wording its errors.
 //
 //     auto work = [&]() -> async::task<void> {
 //         auto f = sent_form(request);
@@ -20,44 +20,46 @@
 
 namespace coursegate::site {
 
-// The fields, without "csrf", which has been compared already.
+// The form's fields. "csrf" counts as read, because it has been checked already.
 form sent_form(const http::request& request, const form::limits& most = form::of_anybody);
 
-// The visitor's act, with the required field "reason".
+// The visitor as an actor, with the reason from the required field "reason".
 actor explained_actor(const visitor& who, const http::request& request, form& f);
 
-// What the student concerned reads: the field "for_student". Nothing where it is empty: a neutral sentence.
+// The note for the student: the field "for_student". Returns nullopt if it is empty; the student then sees a
+// neutral sentence.
 std::optional<std::string> words_for_student(form& f);
 
 // A form sent twice (a double click, a reload) is carried out once, by the key in its field "once". Throws
-// `refused` (missing_field, invalid_value) naming it.
+// `refused` (missing_field, invalid_value) naming that field.
 idempotent_call once_per_form(const visitor& who, const http::request& request, form& f);
 
 // What was refused, in the visitor's words.
 struct fault
 {
-    std::string sentence; // empty: nothing
-    std::string field;    // where, as the refusal names it
+    std::string sentence; // empty: no fault
+    std::string field;    // the field at fault, as the refusal names it
 
     bool empty() const { return sentence.empty(); }
 };
 
-// Empty when `work` is done. What no other input would mend (forbidden, not_found) is thrown on: the boundary has pages for it.
+// Runs `work` and returns its refusal; empty on success. Refusals that other input can't fix (forbidden,
+// not_found) are rethrown: the boundary has pages for them.
 async::task<fault> find_fault(const pages& p, const visitor& who, async::task<void> work);
-// The sentence alone.
+// Like find_fault(), but returns only the sentence.
 async::task<std::string> fault_in(const pages& p, const visitor& who, async::task<void> work);
 
-// ---- The words for it ----
+// ---- The wording of faults ----
 
 std::string fault_sentence(
     const pages& p, std::string_view language, std::string_view slug, std::string_view field);
 
-// What stands beside a field on a page; its own name where there is nothing better.
+// A field's label on a page; the field's own name if it has no label.
 std::string field_label(const pages& p, std::string_view language, std::string_view field);
 
 std::string fault_sentence(const pages& p, std::string_view language, const refused& no);
 
-// What is wrong with something that was written, in a reader's language.
+// Translates an input error into the reader's language.
 std::string said_in(const pages& p, std::string_view language, const input::sentence& s);
 
 } // namespace coursegate::site

@@ -1,8 +1,8 @@
 // The site as a reader sees it: templates filled with data, in the reader's language. Templates are Mustache
 // (pages/templates), which escapes whatever is put into them; their texts come from the catalogue.
 //
-// In a template, {{#t}}Hello, {name}{{/t}} is a text of the catalogue with a place that the data fills, and
-// the first line {{! title: … }} is the page's title, a text too. {{> lesson}} takes in lesson.part.html.
+// In a template, {{#t}}Hello, {name}{{/t}} is a text of the catalogue with a placeholder that the data fills,
+// and the first line {{! title: … }} is the page's title, a text too. {{> lesson}} includes lesson.part.html.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -23,32 +23,32 @@
 
 namespace coursegate::site {
 
-using namespace texts; // a page's words are the catalogue's
+using namespace texts; // pages use the catalogue's texts
 
-// Who looks at a page.
+// The reader of a page.
 struct reader : listener
 {
-    std::optional<std::string> name; // of somebody who is signed in
+    std::optional<std::string> name; // set only for a signed-in reader
     std::string csrf;                // for the hidden field of every form
-    bool is_staff = false;           // is shown the way to /admin
+    bool is_staff = false;           // the navigation shows a link to /admin
 };
 
-// Chosen on our pages (cookie `lang`), or the browser's own. Empty: none of ours.
+// The language chosen on our pages (cookie `lang`), else the browser's. Empty if neither is one of ours.
 std::string language_of(const http::request& request);
-// A stranger, whose language is that one, else ru.
+// An anonymous reader with the language from language_of(), else ru.
 reader reader_of(const http::request& request);
 
-// Where the navigation leads, beside the site's own pages.
+// A navigation entry, in addition to the site's own pages.
 struct place
 {
     std::string path;
     std::string title;      // a text of the catalogue
-    bool is_open = false;   // to strangers, too
-    bool is_in_app = false; // the Mini App has it, too
+    bool is_open = false;   // shown to anonymous visitors, too
+    bool is_in_app = false; // shown in the Mini App, too
     std::string icon{};     // as in slices::navigation_entry
 };
 
-// Loaded once at start, and unchanged from then on: any thread.
+// Loaded once at start-up and immutable afterwards, so thread safe.
 class pages
 {
 public:
@@ -58,37 +58,37 @@ public:
     pages(const pages&) = delete;
     pages& operator=(const pages&) = delete;
 
-    // templates/<page>.html inside layout.html. `data` may say `here`, where a change of language leads back
-    // to (a local path; left out: "/"), and `wide` with `sections` (handlers/boundary/staff.hpp). Throws
-    // std::logic_error when there is no such page.
+    // Renders templates/<page>.html inside layout.html. `data` may set `here`, the local path to return to
+    // after a change of language (default "/"), and `wide` with `sections` (handlers/boundary/staff.hpp).
+    // Throws std::logic_error when there is no such page.
     http::response show(
         std::string_view page, const nlohmann::json& data, const reader& who, int status = 200) const;
 
-    // The same without layout.html, for a daemon whose pages web-gateway frames; and such a part in the frame, for web-gateway,
-    // where `data` is as for show().
+    // draw() renders a page without layout.html, for a daemon whose pages web-gateway frames. frame() puts
+    // such a part into the layout, for web-gateway; its `data` is as for show().
     page_part draw(std::string_view page, const nlohmann::json& data, const reader& who) const;
     http::response frame(
         const page_part& inside, const nlohmann::json& data, const reader& who, int status = 200) const;
 
-    // templates/<part>.part.html alone, for a page that moves by itself.
+    // Renders templates/<part>.part.html alone, for a page that updates itself.
     std::string part(std::string_view part, const nlohmann::json& data, const reader& who) const;
 
-    // The same two, filled from what code has at hand.
+    // Like show() and part(), but filled from C++ objects instead of JSON.
     http::response show_from(std::string_view page, const mustache::fields& data, const reader& who) const;
     std::string part_from(std::string_view part, const mustache::fields& data, const reader& who) const;
 
-    // What went wrong, in the reader's words: 400, 403, 404, 405, 413, 422, 429, 503, and 500 for everything
+    // An error page in the reader's language: 400, 403, 404, 405, 413, 422, 429, 503, and 500 for everything
     // else.
     http::response problem(int status, const reader& who) const;
     page_part problem_part(int status, const reader& who) const;
 
-    // A heading, a sentence and the button that leads on, all in the reader's words.
+    // A page with a heading, a sentence and a button that leads to `way_on`, all in the reader's language.
     page_part short_page(const std::string& heading, const std::string& sentence, const std::string& way_on,
         const reader& who) const;
 
-    // What the pages' texts come from.
+    // The catalogue of the pages' texts.
     const catalogue& words() const { return texts_; }
-    // From it; the second in the form that `n` takes, as {n}.
+    // A text from the catalogue. The second overload picks the plural form for `n` and fills in {n}.
     std::string text(std::string_view language, std::string_view msgid, const values& with = {}) const
     {
         return texts_.text(language, msgid, with);
@@ -110,7 +110,7 @@ public:
         return voice(texts_, who, now).ago(t);
     }
 
-    // "/assets/<hash>.site.css": the name changes with the content, so it may be kept for ever.
+    // "/assets/<hash>.site.css": the name changes with the content, so it may be cached forever.
     const std::string& asset(std::string_view name) const;
     std::optional<http::response> find_asset(const std::string& hashed_name) const;
 

@@ -1,4 +1,4 @@
-// What a daemon answers where people see a page: the page without its frame. web-gateway adds navigation, brand and
+// A daemon's response for a page: the page without its frame. web-gateway adds navigation, brand and
 // Content-Security-Policy; the Mini App gets the same part.
 #pragma once
 
@@ -15,14 +15,14 @@ inline constexpr std::string_view part_type = "application/vnd.coursegate.part+j
 struct page_part
 {
     std::string title;    // plain text; empty: none
-    std::string body;     // HTML, goes into the page as it is
-    bool is_wide = false; // of the admin area, with its navigation
+    std::string body;     // HTML, inserted into the page unescaped
+    bool is_wide = false; // a page of the admin area, with that area's navigation
 };
 
 // {"title": …, "body": …, "wide": true}, as part_type.
 http::response answer_of(const page_part& p, int status = 200);
 
-// Nothing where `json` is no part.
+// Returns nullopt if `json` is not a part.
 std::optional<page_part> read_part(std::string_view json);
 
 } // namespace coursegate::site

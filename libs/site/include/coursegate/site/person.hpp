@@ -1,4 +1,4 @@
-// What people are called who have no name here, or no e-mail.
+// Display names for people who have no name or no e-mail here.
 #pragma once
 
 #include <string>
@@ -6,17 +6,18 @@
 
 namespace coursegate::site {
 
-// Nobody can have an address in .invalid (RFC 2606): it fills the place of an e-mail that was never asked for.
+// True for a placeholder address. No real address ends in .invalid (RFC 2606), so such an address stands in
+// for an e-mail that was never collected.
 inline bool is_nobodys(std::string_view email)
 {
     return email.ends_with(".invalid");
 }
-// What people read in its place: nothing.
+// The e-mail for display: empty for a placeholder address.
 inline std::string shown_email(std::string_view email)
 {
     return std::string(is_nobodys(email) ? std::string_view() : email);
 }
-// How people call somebody: by the e-mail where there is no name, and where there is neither, by "stepik-900".
+// A person's display name: the name, else the e-mail, else the placeholder's local part ("stepik-900").
 inline std::string name_or_email(const std::string& name, const std::string& email)
 {
     if (!name.empty())

@@ -1,4 +1,4 @@
-// Who does something, as the audit log names it.
+// The actor of a change, as the audit log names it.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"
@@ -18,10 +18,10 @@ struct actor
     std::string traceparent; // W3C trace context, or empty
     std::optional<std::string>
         why{}; // the reason, where one was given; colleagues read it, students never do
-    std::optional<std::string> for_student{}; // what the student concerned reads; nothing: a neutral sentence
+    std::optional<std::string> for_student{}; // the note for the student; empty: a neutral sentence
     std::string address;                      // where the request came from, or empty
-    std::optional<base::uuid> api_key_id{};   // the person's program, by its key
-    std::optional<std::string> through{};     // the daemon of ours that speaks for them: "telegram-bot"
+    std::optional<base::uuid> api_key_id{};   // the API key, if the person acted through a program
+    std::optional<std::string> through{};     // our daemon that acts for the person: "telegram-bot"
 
     // What events and other daemons call the actor: the person where known, else the token.
     const std::string& name() const { return on_behalf_of ? *on_behalf_of : who; }

@@ -1,7 +1,7 @@
-// Reading a request strictly: each field is asked for by name and type, and what nobody asked for is refused
-// by name too, so that a misspelt field is an answer and not a silent default. Errors are `refused` (see
-// refused.hpp): invalid_json, missing_field, wrong_type, unknown_field, and what the checks of
-// input.hpp say.
+// Reads a request strictly. The handler asks for each field by name and type, and any other field is refused
+// by name, so that a misspelt field gives an error and not a silent default. Errors are `refused` (see
+// refused.hpp): invalid_json, missing_field, wrong_type, unknown_field, and the errors of the checks in
+// input.hpp.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -29,7 +29,7 @@ public:
     std::string text(const char* name);
     std::optional<std::string> optional_text(const char* name);
     std::optional<std::optional<std::string>> nullable_text(const char* name);
-    // Where it is the number of something at Stepik, the address of its page will do, too.
+    // For a Stepik id, the address of its page is accepted, too.
     std::int64_t integer(const char* name);
     std::optional<std::int64_t> optional_integer(const char* name);
     std::optional<std::optional<std::int64_t>> nullable_integer(const char* name);
@@ -44,13 +44,13 @@ public:
     // Why something is done, for the audit log: the field "reason".
     std::string reason();
     std::optional<std::string> optional_reason();
-    // What the student concerned reads: the field "for_student".
+    // The note for the student: the field "for_student".
     std::optional<std::string> words_for_student();
 
     // "parts[1].boom_media"
     std::string path(const char* name) const { return prefix_ + name; }
 
-    // Refuses the first field that nobody asked for. Call it before anything is done.
+    // Refuses the first field that the handler did not read. Call it before changing anything.
     void finish() const;
 
 private:
@@ -67,7 +67,7 @@ private:
     std::set<std::string> asked_;
 };
 
-// A query string, as strictly. An empty value counts as left out.
+// Reads a query string just as strictly. An empty value counts as left out.
 class query_reader
 {
 public:
@@ -75,11 +75,11 @@ public:
 
     std::optional<std::string> text(const char* name);
     std::string required_text(const char* name);
-    std::optional<std::int64_t> id(const char* name); // above 0, or the address of a page of Stepik's
+    std::optional<std::int64_t> id(const char* name); // above 0, or the address of a Stepik page
     std::int64_t required_id(const char* name);
     int limit(int otherwise, int most); // `limit`
     std::optional<base::uuid> cursor(); // `cursor`: opaque to clients, the last row's id
-    int skipped(); // `cursor` of a list that is worked out anew each time: how many rows came before
+    int skipped(); // `cursor` as an offset, for a list that is recomputed on each request
     std::optional<std::string> language(); // `lang`
     void finish() const;
 
@@ -91,12 +91,12 @@ private:
 std::string cursor_after(const base::uuid& last);
 refused not_a_cursor();
 
-// Of sentences in an answer: what was wished, else the first of ours that the caller prefers, else
-// `otherwise`, else Russian.
+// The language of the sentences in a response: `wished`, else the first of our languages that the caller
+// prefers, else `otherwise`, else Russian.
 std::string language_of_answer(
     const http::request& request, const std::optional<std::string>& wished, const std::string& otherwise);
 
-// {id} of the route's pattern as a number above 0, a uuid.
+// A path parameter ({id} in the route's pattern) as a number above 0, or as a uuid.
 std::int64_t path_id(const http::request& request, const char* name);
 base::uuid path_uuid(const http::request& request, const char* name);
 

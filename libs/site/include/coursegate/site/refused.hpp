@@ -1,7 +1,7 @@
-// A "no" to somebody's input: what was wrong, in which field, in words that person understands.
+// The rejection of a user's input: what was wrong and in which field, in words that the user understands.
 //
-// An exception, not a result: it must roll back the transaction it is thrown in, whatever was written before
-// it, and nobody between there and the route's boundary has anything to decide.
+// It is an exception, not a result, because it must roll back the transaction that it is thrown in, including
+// earlier writes, and no code between the throw and the route's boundary has anything to decide.
 #pragma once
 
 #include "coursegate/input/sentence.hpp"
@@ -42,10 +42,10 @@ enum class refusal
 {
     invalid,      // the input itself is wrong
     unauthorized, // no token or key, or not one of ours
-    forbidden,    // known, and not allowed
-    not_found,    // it names something that is not there
-    conflict,     // it is well-formed, and what is there already forbids it
-    outdated,     // it was made for what is not there any more
+    forbidden,    // authenticated, but not allowed
+    not_found,    // the input names something that does not exist
+    conflict,     // the input is well-formed, but conflicts with existing data
+    outdated,     // the input was based on a version that has since changed
 };
 
 class refused : public std::runtime_error
@@ -61,8 +61,8 @@ public:
     const std::string& field() const { return field_; }
     std::string message() const { return what(); }
 
-    // The message for pages, where there is one that can be said in any language. Its place {field} is filled with the
-    // field's label.
+    // The translatable message for pages, if there is one. Its placeholder {field} is filled with the field's
+    // label.
     const input::sentence& said() const { return said_; }
     void explain(input::sentence s) { said_ = std::move(s); }
 
@@ -73,7 +73,7 @@ private:
     input::sentence said_{};
 };
 
-// The most frequent one.
+// The most frequent refusal.
 inline refused invalid(std::string field, std::string message)
 {
     return refused(refusal::invalid, slug::invalid_value, std::move(message), std::move(field));

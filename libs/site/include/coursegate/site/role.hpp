@@ -1,4 +1,4 @@
-// What somebody may do on the site and through the API, beyond being a student, which everybody is.
+// Roles: what a user may do on the site and through the API. Every user is a student.
 #pragma once
 
 #include <array>
@@ -13,7 +13,7 @@ inline constexpr std::string_view support = "support"; // may see and explain, n
 inline constexpr std::string_view ops = "ops";
 inline constexpr std::string_view admin = "admin";
 
-// Those that are given.
+// The roles that can be granted.
 inline constexpr std::array given{author, support, ops, admin};
 } // namespace role
 

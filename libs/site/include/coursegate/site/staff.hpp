@@ -11,15 +11,15 @@
 
 namespace coursegate::site {
 
-// Made of a person's roles (role.hpp): authors see and steer their own courses, support sees
-// everything and changes nothing, ops sees everything and repairs (redrive, audits, checks), an admin does
-// all.
+// Derived from a person's roles (role.hpp): authors see and manage their own courses, support sees everything
+// and changes nothing, ops sees everything and repairs (redrive, audits, checks), and an admin may do
+// everything.
 struct staff_rights
 {
-    bool sees_all = false;     // every course and everybody in it
-    bool changes_all = false;  // what an author decides, in every course; and people, who belong to no course
-    bool repairs = false;      // asks daemons to do again what failed
-    bool helps_people = false; // lets in again who has lost the way; authors their own students
+    bool sees_all = false;      // every course and everybody in it
+    bool changes_all = false;   // an author's settings in every course, and people, who belong to no course
+    bool repairs = false;       // may ask daemons to retry what failed
+    bool helps_people = false;  // may restore a user's sign-in; authors may for their own students
     std::set<std::int64_t> own; // courses of an author
 
     bool is_staff() const { return sees_all || changes_all || repairs || !own.empty(); }
@@ -27,17 +27,17 @@ struct staff_rights
     bool changes(std::int64_t course_id) const { return changes_all || own.contains(course_id); }
     bool changes_any() const { return changes_all || !own.empty(); }
     bool repairs_in(std::int64_t course_id) const { return repairs || own.contains(course_id); }
-    // Nothing: all.
+    // nullopt means all courses.
     std::optional<std::vector<std::int64_t>> seen_courses() const;
     std::optional<std::vector<std::int64_t>> changed_courses() const;
 };
 
 staff_rights rights_of(const std::set<std::string>& roles, const std::set<std::int64_t>& authors_of);
-// Of the admin token.
+// The rights of the admin token.
 staff_rights all_rights();
 
-// Throw `refused` naming `field`: not_found for a course out of sight (nothing is learned of it, not even
-// that it exists), forbidden for one that may only be looked at.
+// These throw `refused` naming `field`: not_found for a course that the user may not see (which hides even
+// its existence), forbidden for a course that the user may only view.
 void must_see(const staff_rights& may, std::int64_t course_id, const std::string& field = "course");
 void must_repair(const staff_rights& may, std::int64_t course_id, const std::string& field = "course");
 void must_change(const staff_rights& may, std::int64_t course_id, const std::string& field = "course");

@@ -1,4 +1,4 @@
-// Somebody who asks for a page or by a program of theirs: who they are, and what they may.
+// A visitor who requests a page or calls the API: identity and rights.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -20,24 +20,24 @@ namespace coursegate::site {
 
 struct reader;
 
-// How well somebody has shown who they are.
+// How strongly a visitor is authenticated.
 struct proof
 {
     std::string signed_in_by; // as in accounts.sessions
     base::time_point signed_in_at{};
-    std::optional<base::time_point> factor_at{}; // the second factor was shown in this session
-    bool has_factor = false;                     // the account has one
-    base::time_point now{};                      // the database's
+    std::optional<base::time_point> factor_at{}; // when the second factor was shown in this session
+    bool has_factor = false;                     // the account has a second factor
+    base::time_point now{};                      // by the database's clock
 };
 
 // The program that holds ADMIN_API_TOKEN.
 inline constexpr std::string_view admin_token = "admin-token";
 
-// Somebody who is signed in on the site, or whose program has shown their key; or a program of nobody's.
+// A user who is signed in on the site or calls with an API key, or a program that belongs to no user.
 struct visitor
 {
     base::uuid user_id{};
-    base::uuid session_id{}; // the one they came with
+    base::uuid session_id{}; // the session of this request
     std::string email;
     std::string first_name;
     std::string last_name;
@@ -46,21 +46,21 @@ struct visitor
     std::string csrf;                       // for the hidden field "csrf" of every form; bound to the session
     std::set<std::string> roles;            // role.hpp; everybody is a student
     std::set<std::int64_t> authors_of{};    // courses
-    std::optional<base::uuid> api_key_id{}; // it is a program of theirs: then there is no session
-    std::set<std::string> scopes{};         // of that key
-    std::optional<std::string> through{};   // a daemon speaks for them: neither
-    std::string program{}; // "admin-token", or a daemon that speaks for itself: then there is no person
-    std::optional<std::string> on_behalf_of{}; // whom the holder of the admin token names
-    proof shown{};                             // how well they have shown who they are, in this session
+    std::optional<base::uuid> api_key_id{}; // set for an API key; then there is no session
+    std::set<std::string> scopes{};         // the scopes of that key
+    std::optional<std::string> through{};   // the daemon that acts for the user; then no session or key
+    std::string program{}; // "admin-token", or a daemon that acts for itself; then there is no user
+    std::optional<std::string> on_behalf_of{}; // the person that the admin token's holder names
+    proof shown{};                             // how strongly the user is authenticated in this session
 
     bool is_known() const { return !user_id.is_nil() || !program.empty(); }
     bool has_role(std::string_view role) const { return roles.count(std::string(role)) > 0; }
-    std::string name() const; // "user/<id>", or the program, as audit log and events have it
-    // What they do, as audit log and events name it.
+    std::string name() const; // "user/<id>" or the program, as in the audit log and events
+    // The visitor as the actor of this request, for the audit log and events.
     actor acting(const http::request& request) const;
 };
 
-// How pages address them.
+// The visitor as the reader of a page.
 reader reader_of(const visitor& who);
 
 staff_rights rights_of(const visitor& who);

@@ -8,12 +8,13 @@
 
 namespace coursegate::site {
 
-// To choose from: one or more of each country, in order, read once; "UTC" among them, alone where the system
-// has no tzdata.
+// The zones to choose from: one or more per country, sorted, read once. Includes "UTC", which is the only
+// entry if the system has no tzdata.
 const std::vector<std::string>& time_zones();
 // Every name that tzdata knows, older ones too: Europe/Kiev, US/Pacific.
 bool is_time_zone(std::string_view name);
-// Browsers say Europe/Kiev to this day: the name that is among `time_zones` now. One that never was there stays as it is.
+// Maps an old zone name to its current name in `time_zones`: browsers still send Europe/Kiev. A name with no
+// equivalent there is returned unchanged.
 std::string name_today(std::string_view time_zone);
 
 struct city

@@ -1,5 +1,6 @@
-// Who among the learners of a course has an e-mail? Stepik answers with ids alone, and may find people by a part of
-// their address: one id is nearly certainly the person, several are a choice for somebody who knows them.
+// Finds the learners of a course by e-mail. Stepik answers only with ids, and may match a part of an address.
+// So a single id is almost certainly the right person; among several ids, a person who knows the learners
+// must choose.
 #pragma once
 
 #include <cstdint>
@@ -10,11 +11,11 @@
 
 namespace coursegate::stepik {
 
-// The path to GET, by a token of the course's staff. `learners_group` is the course object's; null there: this
-// token is not shown the learners.
+// The path to GET with a token of the course's staff. `learners_group` comes from the course object; if it is
+// null there, the token may not see the learners.
 std::string path_of_learners(std::int64_t learners_group, std::string_view email);
 
-// Ids of users, ascending, each once. Nothing: the body is not that list.
+// User ids, ascending, without duplicates. Returns nullopt if the body is not such a list.
 std::optional<std::vector<std::int64_t>> read_learners(const std::string& body);
 
 } // namespace coursegate::stepik

@@ -13,8 +13,7 @@ namespace coursegate::testkit {
 class broker
 {
 public:
-    // Declares `t` under a new prefix and waits the quorum queues' seconds of peace only where `settle` asks
-    // for it.
+    // Declares `t` under a new prefix. With `settle`, also waits the few seconds that new quorum queues need.
     explicit broker(const amqp::topology& t, bool settle = false);
     ~broker(); // removes the queues and exchanges
     broker(const broker&) = delete;

@@ -1,4 +1,5 @@
-// What is logged while it lives, by any thread, instead of on standard error. One at a time.
+// While it lives, captures the log lines of all threads instead of writing them to standard error. Only one
+// instance at a time.
 #pragma once
 
 #include "coursegate/log/log.hpp"
@@ -18,7 +19,7 @@ public:
     captured_log(const captured_log&) = delete;
 
     std::vector<std::string> lines() const;            // each a JSON object
-    std::ptrdiff_t count(std::string_view part) const; // lines that have it
+    std::ptrdiff_t count(std::string_view part) const; // lines that contain `part`
     bool has(std::string_view part) const { return count(part) > 0; }
 
 private:

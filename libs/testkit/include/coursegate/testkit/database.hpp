@@ -1,4 +1,5 @@
-// A fresh database per test, cloned from a migrated template (about 70 ms). Dropped when the object goes.
+// A fresh database per test, cloned from a migrated template (about 70 ms). Dropped when the object is
+// destroyed.
 //
 // TEST_DATABASE_URL names a superuser on a private server (tests/run and deploy/local/up set it); without it
 // the test program exits with 77, which CTest shows as skipped (tests/run always sets it).
@@ -27,9 +28,8 @@ public:
 
     // As the owner.
     void sql(const std::string& script);
-    std::string one(
-        const std::string& query); // the first row's first value; "(none)" without a row, or of null
-    std::int64_t number(const std::string& query); // the same as a number; without one 0
+    std::string one(const std::string& query);     // the first row's first value; "(none)" for no row or null
+    std::int64_t number(const std::string& query); // like one(), as a number; 0 for no row or null
 
 private:
     struct impl;

@@ -21,11 +21,11 @@ namespace coursegate::testkit {
 class mail_server
 {
 public:
-    // By a command's first word, in place of the usual answer; an empty one closes the connection. "text" is
-    // what is said to the letter itself.
+    // Replies that replace the usual replies, by a command's first word; an empty reply closes the
+    // connection. The key "text" sets the reply to the letter itself.
     using answers = std::map<std::string, std::string>;
 
-    // One for each connection; later ones get the usual answers.
+    // One set of answers for each connection; later connections get the usual answers.
     explicit mail_server(std::vector<answers> all = {})
         : answers_(std::move(all)), acceptor_(context_, tcp::endpoint(tcp::v4(), 0)),
           port_(acceptor_.local_endpoint().port()), thread_([this] { serve(); })
@@ -33,7 +33,7 @@ public:
     ~mail_server()
     {
         stopping_ = true;
-        tcp::socket last(context_); // wakes the one that waits for a connection
+        tcp::socket last(context_); // wakes the thread that waits in accept()
         boost::system::error_code gone;
         last.connect({boost::asio::ip::address_v4::loopback(), port_}, gone);
         thread_.join();
@@ -41,7 +41,7 @@ public:
 
     std::string url() const { return "smtp://127.0.0.1:" + std::to_string(port_) + "/site.example.org"; }
 
-    // As they came; those that were not accepted included.
+    // The letters in order of arrival, including those that were not accepted.
     std::vector<std::string> letters() const
     {
         const std::lock_guard lock(mutex_);

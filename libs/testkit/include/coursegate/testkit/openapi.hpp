@@ -54,7 +54,8 @@ inline nlohmann::json to_json(const YAML::Node& node)
 class openapi
 {
 public:
-    // services/<name>/openapi.yaml of a daemon, which may refer to what all share. Tests run in the root of the project.
+    // Loads a daemon's services/<name>/openapi.yaml, which may refer to the shared components. Tests run in
+    // the root of the project.
     explicit openapi(const std::string& file) : root_(read(file))
     {
         const auto shared = read(own_of_gateway);
@@ -64,7 +65,7 @@ public:
                     known[one.key()] = one.value();
     }
 
-    // What web-gateway answers itself.
+    // The description of web-gateway's own API.
     static const openapi& instance()
     {
         static const openapi one(own_of_gateway);

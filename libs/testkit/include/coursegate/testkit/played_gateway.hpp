@@ -1,5 +1,5 @@
-// A daemon's pages and API in tests: called as web-gateway calls them, with a signed word on who asks. For tests that link
-// coursegate_site.
+// Calls a daemon's pages and API in tests as web-gateway does, with a signed caller header. For tests that
+// link coursegate_site.
 #pragma once
 
 #include "coursegate/base/encoding.hpp"
@@ -18,7 +18,7 @@
 
 namespace coursegate::testkit {
 
-// Lives on `loop`; the server it calls is there as long.
+// Lives on `loop`; the server that it calls must live as long.
 class played_gateway
 {
 public:
@@ -34,11 +34,11 @@ public:
     {
         int status = 0;
         http::headers headers;
-        std::string text; // of a page its HTML, else the body
+        std::string text; // the HTML for a page, else the body
     };
 
     answer get(const site::visitor& who, const std::string& target) { return call(who, "GET", target); }
-    // A form, with the field that every form has.
+    // Posts a form, and adds the csrf field.
     answer post(const site::visitor& who, const std::string& target, const fields& sent)
     {
         std::string body = "csrf=" + base::percent_encode(who.csrf);
@@ -76,7 +76,7 @@ private:
     http::client web_;
 };
 
-// By the token of ADMIN_API_TOKEN.
+// A visitor who holds ADMIN_API_TOKEN.
 inline site::visitor admin_token()
 {
     site::visitor out;

@@ -49,7 +49,7 @@ public:
     const std::string& output_file() const { return options_.output; }
     std::string output() const; // all of it so far
 
-    // Waits until the output holds `text`; false after `limit` or when the program ended without saying it.
+    // Waits until the output holds `text`; false after `limit` or when the program ended without printing it.
     bool said(const std::string& text, std::chrono::milliseconds limit);
 
     // The value of a JSON log line's member ("port": 1234) in the last line that holds `text`; for ports that

@@ -1,5 +1,5 @@
-// Requests that no client of good will sends, byte by byte: whoever takes them for something, takes what a proxy in front
-// may have read in another way.
+// Malformed requests that no honest client sends, byte by byte. A server that accepts one may read it
+// differently from a proxy in front (request smuggling).
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace coursegate::testkit {
 
-// With the status of the refusal. `path` takes a POST.
+// Each request comes with the status of its refusal. `path` must accept a POST.
 inline std::vector<std::pair<std::string, int>> malformed_requests(const std::string& path)
 {
     const std::string start = "POST " + path + " HTTP/1.1\r\nHost: x\r\n";

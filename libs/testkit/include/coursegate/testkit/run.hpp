@@ -14,8 +14,8 @@
 
 namespace coursegate::testkit {
 
-// Runs one coroutine to its end on a fresh loop and returns its value or rethrows. Fails the test after
-// `limit`.
+// Runs one coroutine to its end on `loop` and returns its value or rethrows. Throws after `limit`, which
+// fails the test.
 void run_void(
     boost::asio::io_context& loop, std::function<async::task<void>()> body, std::chrono::milliseconds limit);
 
@@ -34,7 +34,7 @@ auto run(boost::asio::io_context& loop, F body, std::chrono::milliseconds limit 
     }
 }
 
-// Lets what is ready run first.
+// Lets the handlers that are ready run first.
 async::task<void> yield();
 
 // Polls `done` (every 10 ms) until it is true. False after `limit`. The blocking form is for tests without a

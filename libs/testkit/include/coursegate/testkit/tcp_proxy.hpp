@@ -30,15 +30,15 @@ public:
 
     void cut();           // resets every open connection, both ways; new ones are accepted
     void refuse(bool on); // new connections are reset at once, as by a server that is down
-    void pause();         // a hole that swallows nothing: bytes stay where they are, connections stay open
+    void pause();         // stops forwarding: no bytes are lost, and connections stay open
     void resume();
     void delay(std::chrono::milliseconds each_way); // per chunk and direction; 0: none
     void half_close(); // ends the direction server → client of every open connection; the other one goes on
     void cut_after_sent(std::uint64_t bytes); // cuts when that many more bytes have gone client → server
     void cut_after_received(std::uint64_t bytes); // or server → client, the last byte included
 
-    std::size_t open() const;       // connections now
-    std::size_t accepted() const;   // connections ever
+    std::size_t open() const;       // connections open now
+    std::size_t accepted() const;   // connections accepted in total
     std::uint64_t sent() const;     // bytes client → server, ever
     std::uint64_t received() const; // bytes server → client, ever
 

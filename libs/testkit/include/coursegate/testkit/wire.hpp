@@ -1,4 +1,4 @@
-// Both ends of a connection by hand: a peer that says exactly these bytes, and a server that answers from a
+// Raw ends of a connection: a peer that sends exactly the given bytes, and a server that answers from a
 // script.
 #pragma once
 
@@ -50,11 +50,11 @@ public:
         co_return !ec;
     }
 
-    // Up to and with `mark`, or what came before the end.
+    // Reads up to and including `mark`, or until the connection ends.
     async::task<std::string> hear_until(std::string mark)
     {
         bool is_open =
-            true; // by name: g++ 12.2 breaks a coroutine without variables that awaits in a condition
+            true; // a variable: g++ 12.2 breaks a coroutine without variables that awaits in a condition
         while (is_open && heard_.find(mark) == std::string::npos)
             is_open = co_await more();
         co_return take(is_open ? heard_.find(mark) + mark.size() : heard_.size());
@@ -132,7 +132,7 @@ public:
         co_return !ec;
     }
 
-    void reset() // the ugly end: RST instead of FIN
+    void reset() // aborts the connection: RST instead of FIN
     {
         boost::system::error_code ignored;
         socket.set_option(asio::socket_base::linger(true, 0), ignored);

@@ -18,11 +18,11 @@ inline constexpr std::array<std::string_view, 3> languages{"ru", "uk", "en"};
 // The first of these that `accept_language` (RFC 9110) prefers; nullopt when it wants none of them.
 std::optional<std::string> preferred_language(std::string_view accept_language);
 
-// What goes into the {places} of a text.
+// The values for the {placeholders} of a text.
 using values = std::vector<std::pair<std::string_view, std::string>>;
 
-// Marks a text of the catalogue where it stands in the code: tests/lint/texts looks for say("…") and asks all
-// languages for it.
+// Marks a catalogue text in the code: tests/lint/texts looks for say("…") and checks that every language has
+// the text.
 constexpr std::string_view say(std::string_view msgid)
 {
     return msgid;
@@ -32,18 +32,18 @@ constexpr std::string_view say(std::string_view msgid)
 class catalogue
 {
 public:
-    // The one that is part of the program. Throws std::logic_error when it can't be read.
+    // Loads the catalogue that is embedded in the program. Throws std::logic_error when it can't be read.
     catalogue();
 
-    // The text itself, its places still open. A text that the catalogue lacks is said in English: the lint
-    // finds those, and a reader is better served by English than by nothing.
+    // The translated text with its placeholders unfilled. A text that the catalogue lacks is returned in
+    // English: the lint finds such texts, and English serves a reader better than nothing.
     std::string pattern(std::string_view language, std::string_view msgid) const;
 
-    // Whether it is one of the texts: for those that come from another program.
+    // True if the catalogue has `msgid`. For texts that come from another program.
     bool has(std::string_view msgid) const;
 
     std::string text(std::string_view language, std::string_view msgid, const values& with = {}) const;
-    // The form that `n` takes in this language; {n} is filled in.
+    // Picks the plural form for `n` in this language, and fills in {n}.
     std::string text(std::string_view language, std::string_view one, std::string_view many, std::int64_t n,
         const values& with = {}) const;
 
@@ -53,7 +53,7 @@ private:
     std::array<std::locale, languages.size()> in_;
 };
 
-// "{lesson} of {course}" → lesson, course. They refer to `text`.
+// "{lesson} of {course}" → lesson, course. The results point into `text`.
 std::vector<std::string_view> places_in(std::string_view text);
 
 // "1 234 567" as this language writes whole numbers.

@@ -12,10 +12,10 @@ namespace coursegate::texts {
 struct listener
 {
     std::string language = "ru";   // "ru", "uk", "en"
-    std::string time_zone = "UTC"; // IANA name; one that is unknown here counts as UTC, and is said to be
+    std::string time_zone = "UTC"; // IANA name; an unknown zone counts as UTC and is labelled so
 };
 
-// Lives as long as `all`.
+// Must not outlive `all`.
 class voice
 {
 public:
@@ -30,7 +30,7 @@ public:
     {
         return all_.text(to_.language, msgid, with);
     }
-    // In the form that `n` takes, as {n}.
+    // Picks the plural form for `n`, and fills in {n}.
     std::string plural(
         std::string_view one, std::string_view many, std::int64_t n, const values& with = {}) const
     {
@@ -38,11 +38,11 @@ public:
     }
     std::string number(std::int64_t n) const { return whole_number(n, to_.language); }
 
-    // "5 January at 14:03"; the day is left out today, the year this year.
+    // "5 January at 14:03", "today at 14:03", "yesterday at 14:03". The current year is left out.
     std::string moment(base::time_point t) const;
     // "5 January 2027"
     std::string day(base::time_point t) const;
-    // "just now", "3 minutes ago", later the moment.
+    // "just now", "3 minutes ago"; after an hour, the same as moment().
     std::string ago(base::time_point t) const;
 
 private:
