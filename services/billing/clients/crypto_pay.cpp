@@ -59,7 +59,7 @@ nlohmann::json invoice_of(const payment_request& p)
         {"allow_comments", false}, {"expires_in", std::clamp<std::int64_t>(left, 60, longest_invoice)}};
 }
 
-// Its answers may lack spend_id.
+// Crypto Pay may leave spend_id out of a transfer, so the recipient and the amount are compared too.
 bool is_of(const nlohmann::json& transfer, const refund_request& r)
 {
     const auto key = fields::text(transfer, "spend_id");
@@ -189,7 +189,8 @@ async::task<refund_answer> crypto_pay::refund(const provider_account& a, const r
         co_return sent_back(got.body);
     if (!got.is_no() || got.is_about_keys())
         co_return unclear<refund_answer>(got);
-    // One spend_id is accepted once: the call before this one may have arrived after we had looked.
+    // Crypto Pay accepts a spend_id only once. An earlier call may have arrived after our search, so search
+    // again.
     out = co_await find(a, r);
     if (!out.is_known || out.news)
         co_return out;

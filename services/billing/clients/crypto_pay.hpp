@@ -1,7 +1,8 @@
 // Crypto Pay of @CryptoBot: USDT and TON, paid in Telegram.
 //
-// It has no key that makes a call happen once. After an outcome that nobody knows its invoices are searched for ours before another one is made. Money
-// goes back by a transfer to the buyer's linked Telegram account, which happens once for one spend_id. Its notices are signed.
+// The API has no idempotency key for invoices. So after a call with an unknown outcome we search the invoices
+// for ours before we create another. A refund is a transfer to the buyer's linked Telegram account, and is
+// idempotent by spend_id. Crypto Pay signs its notices.
 #pragma once
 
 #include "clients/provider.hpp"
@@ -34,10 +35,10 @@ public:
         const provider_account& a, base::time_point since, const std::string& from) override;
 
 private:
-    // A good reply's body is what stands in "result".
+    // On success the reply's body is the "result" member of the response.
     async::task<provider_reply> call(
         const provider_account& a, std::string method, nlohmann::json parameters);
-    // Without news: it is not there.
+    // Looks for the refund's transfer. An answer without `news` means that there is no such transfer.
     async::task<refund_answer> find(const provider_account& a, const refund_request& r);
 
     http::client& web_;

@@ -1,4 +1,4 @@
-// What providers answer may be anything: a field that is missing or of another type is an empty one.
+// Lenient readers for providers' JSON: a field that is missing or has another type reads as empty.
 #pragma once
 
 #include "domain/money.hpp"
@@ -19,7 +19,8 @@ inline const nlohmann::json& member(const nlohmann::json& j, const char* name)
     return at == j.end() ? nothing : *at;
 }
 
-// Numbers, too: "42" of 42. With a zero character, which the database can't keep, it is nobody's text.
+// Also reads an integer: 42 gives "42". A string with a NUL character reads as empty, because the database
+// can't store it.
 inline std::string text(const nlohmann::json& j, const char* name)
 {
     const auto& found = member(j, name);
@@ -30,21 +31,21 @@ inline std::string text(const nlohmann::json& j, const char* name)
     return found.is_number_integer() ? found.dump() : std::string();
 }
 
-// Nothing for a currency that nobody sells for, and for an amount with a part of a kopeck.
+// Nothing for an unsupported currency, or for an amount with a fraction of the smallest unit (a kopeck).
 inline std::optional<money> amount(const std::string& number, const std::string& code)
 {
     const auto c = parse_currency(code);
     return c ? parse_money(number, *c) : std::nullopt;
 }
 
-// An address that a page may lead to.
+// A URL that a page may link to: http or https. Anything else reads as empty.
 inline std::string link(const nlohmann::json& j, const char* name)
 {
     auto out = text(j, name);
     return out.starts_with("https://") || out.starts_with("http://") ? out : std::string();
 }
 
-// Its first characters.
+// The first `most` characters of UTF-8 text.
 inline std::string shortened(std::string_view text, std::size_t most)
 {
     std::size_t end = 0;
@@ -56,7 +57,7 @@ inline std::string shortened(std::string_view text, std::size_t most)
     return std::string(text.substr(0, end));
 }
 
-// A broken character in somebody's title is replaced, not thrown at whoever pays.
+// Serializes JSON. Invalid UTF-8 in a title is replaced, so that the buyer's payment does not fail on it.
 inline std::string written(const nlohmann::json& j)
 {
     return j.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);

@@ -1,8 +1,8 @@
-// What billing needs of somebody who takes money: YooKassa, Crypto Pay, Telegram's Stars, a bank transfer. One file each, and
-// nothing else knows their names.
+// The interface of a payment provider: YooKassa, Crypto Pay, Telegram Stars, bank transfer. Each provider has
+// one file, and no other code knows its protocol.
 //
-// What is asked for with one key is done once. A call whose outcome is not known (http::surely_not_sent says no) is `unknown`: it is
-// read back, or asked again with the same key and body, never with a new one.
+// Calls are idempotent by their request key. If a call's outcome is unknown (http::surely_not_sent says no),
+// we read the object back or retry with the same key and body, never with a new key.
 #pragma once
 
 #include "domain/money.hpp"
@@ -27,15 +27,15 @@
 
 namespace coursegate::billing {
 
-// A seller's account there.
+// A seller's account at a provider.
 struct provider_account
 {
     base::uuid account_id{};
     base::uuid seller_id{};
     std::string provider;    // "yookassa"
-    nlohmann::json settings; // what is no secret, texts: {"shop_id": "…", "tax_system": "2", "vat_code": "1"}
+    nlohmann::json settings; // not secret; strings: {"shop_id": "…", "tax_system": "2", "vat_code": "1"}
     base::secret secret;
-    std::string notice_token; // in the address that it tells of payments
+    std::string notice_token; // part of the URL to which the provider posts its notices
 };
 
 struct payment_request
@@ -43,23 +43,24 @@ struct payment_request
     base::uuid payment_id{};
     base::uuid request_key{};
     base::time_point first_asked_at{}; // with this key
-    bool is_asked_again = false;       // it was asked with this key before, and nobody knows what came of it
-    std::string object_id;             // the provider's, once it has said it
+    bool is_asked_again = false;       // a retry: an earlier call with this key has an unknown outcome
+    std::string object_id;             // the provider's id; empty until the provider has answered
     money amount;
     std::string title; // of what is bought
     std::int64_t order_number = 0;
     base::uuid order_id{};
     base::uuid user_id{};
     std::string email;
-    std::optional<std::int64_t> telegram_id{}; // the buyer's, where they have linked it
+    std::optional<std::int64_t> telegram_id{}; // the buyer's, if the buyer has linked Telegram
     std::string return_url;                    // where the buyer comes back to
     base::time_point expires_at{};
 
-    // What the provider keeps for us with the payment: "<order>/<payment>". It is compared before anything is credited.
+    // "<order>/<payment>", which the provider stores with the payment. We compare it before we credit
+    // anything.
     std::string reference() const { return base::to_string(order_id) + "/" + base::to_string(payment_id); }
 };
 
-// The payment that a reference names, if it is one of ours.
+// The payment id in a reference; nothing if the reference is not in our format.
 inline std::optional<base::uuid> payment_in(std::string_view reference)
 {
     const auto id = base::parse_uuid(reference.substr(std::min(reference.size(), reference.find('/') + 1)));
@@ -70,17 +71,17 @@ inline std::optional<base::uuid> payment_in(std::string_view reference)
 struct payment_answer
 {
     bool is_known =
-        true; // false: nobody knows what came of the call. Of what is below only `trouble` counts then
-    std::optional<payment_news> news{}; // nothing: as before
+        true; // false: the call's outcome is unknown, and of the fields below only `trouble` counts
+    std::optional<payment_news> news{}; // nothing: no change
     std::string object_id{};
     std::string pay_url{};         // where the buyer pays, or
-    std::string pay_text{};        // what the buyer reads instead: an account's number
-    std::optional<money> amount{}; // as the provider has it: compared with ours before anything is credited
+    std::string pay_text{};        // what the buyer reads instead: bank account details
+    std::optional<money> amount{}; // the provider's figure; compared with ours before we credit anything
     std::string reference{};       // compared, too
     std::optional<money> fee{};
-    std::string detail{};  // why not, in the provider's word; no secret
-    std::string trouble{}; // with the account: its keys are refused. The seller reads it
-    std::optional<base::time_point> look_again_at{}; // max(): somebody will tell
+    std::string detail{};  // the provider's reason for a failure; contains no secret
+    std::string trouble{}; // set if the provider rejects the account's keys; shown to the seller
+    std::optional<base::time_point> look_again_at{}; // max(): don't poll, we will be notified
 };
 
 struct refund_request
@@ -100,7 +101,7 @@ struct refund_answer
     bool is_known = true;
     std::optional<refund_news> news{};
     std::string object_id{};
-    std::string detail{}; // "by_hand": it can't send money back by itself
+    std::string detail{}; // "by_hand": the provider can't refund automatically
     std::string trouble{};
     std::optional<base::time_point> look_again_at{};
 };
@@ -109,7 +110,7 @@ struct refund_answer
 struct listed_payment
 {
     std::string object_id;
-    std::string reference; // empty: it is not of ours
+    std::string reference; // empty: we did not create this payment
     payment_state state = payment_state::open;
     std::optional<money> amount{};
     base::time_point at{};
@@ -124,24 +125,25 @@ struct listed_refund
 struct listed_page
 {
     std::vector<listed_payment> payments;
-    std::vector<listed_refund> refunds; // whose money has arrived
-    std::string next;                   // empty: that was the last one
-    bool is_there = true;               // false: it has no list
+    std::vector<listed_refund> refunds; // completed refunds only
+    std::string next;                   // cursor of the next page; empty: this is the last page
+    bool is_there = true;               // false: the provider has no list
 };
 
 struct received_notice
 {
     const http::headers& headers;
-    std::string_view body;    // as it came, byte for byte
-    std::string_view address; // who has sent it; empty: not known
+    std::string_view body;    // as received, byte for byte
+    std::string_view address; // the sender's IP address; empty: unknown
 };
 
-// What it is about. It is a hint: the object is read again before anything is believed.
+// The object that a provider's notice names. A notice is only a hint: we read the object from the provider
+// before we believe anything.
 struct notice
 {
-    std::string object_id{}; // of a payment; empty: about nothing that we need
+    std::string object_id{}; // the provider's payment id; empty: the notice is irrelevant to us
     std::string reference{}; // of the payment, where the notice has it
-    std::string refund_id{}; // the provider's, where it is about a refund
+    std::string refund_id{}; // the provider's refund id, if the notice is about a refund
 };
 
 class provider
@@ -151,21 +153,22 @@ public:
 
     virtual std::string_view name() const = 0; // "yookassa"
     virtual bool takes(currency c) const = 0;
-    virtual std::chrono::minutes waits() const = 0; // for the buyer's money: the order stays open for as long
+    virtual std::chrono::minutes waits() const = 0; // how long an order stays open for the buyer's money
 
-    // Tries settings and secret. Throws `refused` naming the setting that is wrong ("shop_id", "secret"), base::dependency_down where the
-    // provider is away.
+    // Tests the settings and the secret. Throws `refused` naming the wrong setting ("shop_id", "secret"), or
+    // base::dependency_down if the provider is unreachable.
     virtual async::task<void> check(const provider_account& a) = 0;
 
-    // Makes the payment, or finds it again by its key.
+    // Creates the payment. A retry with the same key returns the existing payment.
     virtual async::task<payment_answer> ask(const provider_account& a, const payment_request& p) = 0;
     virtual async::task<payment_answer> read(const provider_account& a, const payment_request& p) = 0;
     virtual async::task<refund_answer> refund(const provider_account& a, const refund_request& r) = 0;
 
-    // Nothing where it is not from the provider: cut off, or with a wrong signature.
+    // Nothing if the notice is not authentic: it is truncated, or its signature is wrong.
     virtual std::optional<notice> read_notice(const provider_account& a, const received_notice& n) const = 0;
 
-    // Its own list since then, for the nightly comparison; `from` is the last page's `next`. Throws base::dependency_down.
+    // One page of the provider's own list from `since` on, for the nightly comparison. `from` is the previous
+    // page's `next`. Throws base::dependency_down.
     virtual async::task<listed_page> list(
         const provider_account& a, base::time_point since, const std::string& from) = 0;
 };

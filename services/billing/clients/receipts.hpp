@@ -1,4 +1,4 @@
-// Who issues receipts where the provider doesn't: a setting of the seller's account.
+// Validates the account setting that says who issues receipts when the provider does not.
 #pragma once
 
 #include "clients/fields.hpp"

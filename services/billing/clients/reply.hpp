@@ -1,4 +1,4 @@
-// What came of a call to a provider, for those that speak JSON over HTTP.
+// The outcome of a call to a provider that speaks JSON over HTTP.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -13,21 +13,22 @@ namespace coursegate::billing {
 
 struct provider_reply
 {
-    int status = 0; // 0: none came, or nothing that can be read
+    int status = 0; // 0: no response, or an unreadable one
     nlohmann::json body{};
-    std::string problem{}; // the provider's word, or ours
+    std::string problem{}; // the provider's error code, or our own description
     std::optional<base::time_point> retry_at{};
 
     bool is_good() const { return status == 200; }
-    // It has not happened and won't. After 429 and all from 500 on nobody knows: the same again.
+    // A definite refusal: the call had no effect and will have none. After 429 or 5xx the outcome is unknown,
+    // so we retry the same request.
     bool is_no() const { return status >= 400 && status < 500 && status != 429; }
     bool is_about_keys() const { return status == 401 || status == 403; }
 };
 
-// Counts it as well.
+// Parses the response, and counts the call in the metrics.
 provider_reply reply_in(base::result<http::client_response> sent, const std::string& provider);
 
-// Nobody knows what came of it.
+// The answer for a call whose outcome is unknown.
 template <class Answer>
 Answer unclear(const provider_reply& r)
 {

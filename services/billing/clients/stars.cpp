@@ -46,7 +46,7 @@ std::optional<payment_answer> look(
         if (invoice->link.empty())
             return refused_for(invoice->refusal);
         payment_answer out;
-        const bool is_over = base::now() >= p.expires_at; // the bot lets nobody pay it any more
+        const bool is_over = base::now() >= p.expires_at; // the bot rejects payments after that
         out.news = is_over ? payment_news::cancelled : payment_news::accepted;
         out.pay_url = invoice->link;
         out.look_again_at = p.expires_at;
@@ -73,7 +73,7 @@ async::task<void> stars::check(const provider_account& a)
             say("Stars need a bot of your own: one that speaks of your courses, and of no other seller's."));
 }
 
-// The bot answers within a moment, and somebody may wait for the page to pay at.
+// Polls for the bot's answer: it comes within a moment, and a buyer may be waiting for the payment page.
 async::task<payment_answer> stars::ask(const provider_account& a, const payment_request& p)
 {
     bool is_wanted = false;
@@ -85,7 +85,7 @@ async::task<payment_answer> stars::ask(const provider_account& a, const payment_
         is_wanted = true;
         co_await async::sleep_for(pause);
     }
-    const payment_answer as_before; // stars_answered has it looked at again
+    const payment_answer as_before; // stars_answered triggers the next read
     co_return as_before;
 }
 
@@ -97,7 +97,7 @@ async::task<payment_answer> stars::read(const provider_account& a, const payment
 async::task<refund_answer> stars::refund(const provider_account&, const refund_request& r)
 {
     refund_answer out;
-    if (r.amount != r.payment.amount) { // Telegram returns a payment whole or not at all
+    if (r.amount != r.payment.amount) { // Telegram refunds a payment in full or not at all
         out.news = refund_news::refused;
         out.detail = "by_hand";
         co_return out;

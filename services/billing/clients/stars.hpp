@@ -1,5 +1,5 @@
-// Telegram's Stars. The seller's own bot takes them and gives them back; telegram-bot does it, as only it speaks with Telegram. What is
-// wanted of it is an event, and what came of that stands in its views (storage/star_charges.hpp).
+// Telegram Stars. The seller's own bot takes and refunds them. Only telegram-bot talks to Telegram, so we
+// send it our requests as events and read the outcomes from its views (storage/star_charges.hpp).
 #pragma once
 
 #include "clients/provider.hpp"
@@ -8,7 +8,8 @@
 
 namespace coursegate::billing {
 
-// A crash before the event is committed: nothing was wanted yet, and the payment worker asks again. After it: the bot does it, once.
+// A crash before the event is committed: nothing was requested, and the payment worker asks again. A crash
+// after the commit: the bot carries out the request, once.
 class stars final : public provider
 {
 public:

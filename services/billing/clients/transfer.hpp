@@ -1,4 +1,5 @@
-// A bank transfer: the buyer reads what the seller wrote down, and the seller's people say what has arrived. Nobody is asked.
+// A bank transfer: the buyer reads the seller's bank details, and the seller's staff confirm what has
+// arrived. No outside service is called.
 #pragma once
 
 #include "clients/provider.hpp"

@@ -12,8 +12,8 @@
 namespace coursegate::billing {
 namespace {
 
-constexpr std::chrono::seconds longest_call{32}; // it takes 30 s at most, and says 500 then
-constexpr std::chrono::hours key_lives{23};      // 24 there, by its clock
+constexpr std::chrono::seconds longest_call{32}; // YooKassa answers 500 after 30 s at most
+constexpr std::chrono::hours key_lives{23};      // YooKassa keeps a key for 24 h, by its own clock
 constexpr std::chrono::minutes clocks_differ{5};
 constexpr std::size_t title_limit = 128;
 
@@ -82,7 +82,7 @@ refund_answer read_refund(const nlohmann::json& r)
     return out;
 }
 
-// By 54-FZ: one line, which is the whole amount.
+// A receipt under law 54-FZ, with one line for the whole amount.
 nlohmann::json receipt_of(const provider_account& a, const payment_request& p, const money& amount)
 {
     nlohmann::json line{{"description", fields::shortened(p.title, title_limit)}, {"quantity", "1.00"},
@@ -106,13 +106,14 @@ std::string payment_body(const provider_account& a, const payment_request& p)
     return fields::written(out);
 }
 
-// By which it is found again in the list of refunds.
+// We find the refund in YooKassa's list by this description.
 std::string description_of(const refund_request& r)
 {
     return "№ " + std::to_string(r.payment.order_number) + " · " + base::to_string(r.refund_id);
 }
 
-// Of the whole payment YooKassa writes the receipt by itself, after that of the payment: its buyer may have left, and their address with them.
+// A full refund needs no receipt from us: YooKassa derives it from the payment's receipt. That matters
+// because the buyer's account, and with it the e-mail address, may be gone.
 std::string refund_body(const provider_account& a, const refund_request& r)
 {
     nlohmann::json out{{"payment_id", r.payment.object_id}, {"amount", amount_json(r.amount)},
@@ -141,7 +142,8 @@ bool is_key_reused(const provider_reply& r)
     return r.status == 400 && fields::text(r.body, "parameter") == "Idempotence-Key";
 }
 
-// Whom its notices come from. A proxy of ours that nobody has named as one is in a private network.
+// Whether a notice from this address may be YooKassa's. Private networks are allowed because a proxy of ours
+// that is not configured as trusted has a private address.
 bool may_notify(std::string_view address)
 {
     static const http::trusted_proxies senders({"185.71.76.0/27", "185.71.77.0/27", "77.75.153.0/25",
@@ -210,7 +212,7 @@ async::task<payment_answer> yookassa::ask(const provider_account& a, const payme
     const auto got = co_await post(a, "/payments", std::move(body), p.request_key);
     if (got.is_good())
         co_return read_payment(got.body);
-    if (is_key_reused(got)) // our settings or texts have changed since
+    if (is_key_reused(got)) // our settings or texts changed since the first call
         co_return co_await find(a, p);
     auto out = unclear<payment_answer>(got);
     if (got.is_no()) {
@@ -263,20 +265,21 @@ async::task<refund_answer> yookassa::refund(const provider_account& a, const ref
         co_return read_refund(got.body);
     if (is_key_reused(got))
         co_return co_await find(a, r);
-    // A seller whose keys are refused mends them, and the money goes back then.
+    // Rejected keys do not fail the refund: it goes through once the seller has corrected the keys.
     if (!got.is_no() || got.is_about_keys())
         co_return unclear<refund_answer>(got);
     co_return co_await refused(a, r, got.problem);
 }
 
-// Somebody may have sent all of it back at YooKassa's own pages: then the buyer has this part, too.
+// Handles a refused refund. If the whole payment was refunded in YooKassa's dashboard, the buyer has this
+// part too, and the refund counts as returned.
 async::task<refund_answer> yookassa::refused(
     const provider_account& a, const refund_request& r, std::string why)
 {
     auto path = "/payments/" + base::percent_encode(r.payment.object_id);
     const auto got = co_await get(a, std::move(path));
     const bool is_unknown_there =
-        got.is_no() && !got.is_about_keys(); // the account leads to another shop by now
+        got.is_no() && !got.is_about_keys(); // the account now points to another shop
     if (!got.is_good() && !is_unknown_there)
         co_return unclear<refund_answer>(got);
     const auto amount = amount_in(got.body);
@@ -322,7 +325,7 @@ std::optional<notice> yookassa::read_notice(const provider_account&, const recei
         out.refund_id = fields::text(object, "id");
     }
     else
-        return out; // of nothing that concerns us
+        return out; // an event that does not concern us
     return out.object_id.empty() ? std::nullopt : std::optional(out);
 }
 

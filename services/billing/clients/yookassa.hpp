@@ -1,7 +1,8 @@
 // YooKassa: cards, SBP and wallets, for roubles, with a receipt by 54-FZ.
 //
-// It does once what one Idempotence-Key names, for 24 hours, and says 500 where it does not know what came of it: then the same body
-// goes out again with the same key. Later its list says whether the payment is there. Its notices are not signed: they are hints.
+// Calls are idempotent by Idempotence-Key for 24 hours. Status 500 means that the outcome is unknown: we then
+// retry with the same body and key. After the key has expired we search YooKassa's list for the payment. Its
+// notices are not signed, so they are only hints.
 #pragma once
 
 #include "clients/provider.hpp"

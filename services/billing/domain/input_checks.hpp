@@ -1,4 +1,4 @@
-// What people write into forms and send to the API, and how they are told what is wrong with it.
+// Validation of text from forms and API requests, and the error that says what is wrong.
 #pragma once
 
 #include "coursegate/site/refused.hpp"
@@ -11,13 +11,15 @@
 
 namespace coursegate::billing {
 
-// A "no" that pages say in the reader's language: wrong("days", say("…")). `with` fills the text's places.
+// A validation error that pages show in the reader's language: wrong("days", say("…")). `with` fills the
+// text's placeholders.
 site::refused wrong(
     std::string field, std::string_view text, std::vector<std::pair<std::string, std::string>> with = {});
 
-// One line, cleaned; empty where nothing was written. Throws `refused` naming `field` where it has more than `most` characters.
+// One cleaned line; empty if nothing was typed. Throws `refused` naming `field` if the line has more than
+// `most` characters.
 std::string written_line(std::string_view text, const std::string& field, std::size_t most);
-// The same of several lines: a paragraph each, without empty ones.
+// Like written_line, for several lines: each line is a paragraph, and empty lines are dropped.
 std::string written_text(std::string_view text, const std::string& field, std::size_t most);
 
 } // namespace coursegate::billing

@@ -3,7 +3,7 @@
 namespace coursegate::billing {
 namespace {
 
-// What one account gets, the other gives.
+// A booking that moves `amount` from one account to another.
 booking moved(const char* what, const base::uuid& id, const char* how, const money& amount,
     std::string_view to, std::string_view from)
 {

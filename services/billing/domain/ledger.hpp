@@ -1,13 +1,13 @@
-// Double entry: each booking moves money between accounts, and sums up to 0.
+// Double-entry bookkeeping: each booking moves money between accounts, and its entries sum to 0.
 //
-//   account    what stands there
-//   provider   above 0: money that arrived there and did not leave
-//   buyer      below 0: what is the buyer's, of an order that is not paid yet, or on its way back
-//   sales      below 0: what was earned
+//   account    balance
+//   provider   above 0: money that is held at the provider
+//   buyer      below 0: the buyer's money, for an order that is not paid yet or for a pending refund
+//   sales      below 0: what the seller earned
 //   fees       above 0: what providers kept
 //   disputes   above 0: what banks took back
 //
-// So money is always somebody's: the buyer's account of an order is 0 once it is paid and nothing is to go back.
+// So all money has an owner. An order's buyer account is 0 once the order is paid and no refund is pending.
 #pragma once
 
 #include "domain/money.hpp"
@@ -28,17 +28,18 @@ struct ledger_entry
 
 struct booking
 {
-    std::string key; // "payment/<id>/received": it is booked once
+    std::string key; // "payment/<id>/received"; each key is booked only once
     billing::currency currency = billing::currency::rub;
-    std::vector<ledger_entry> entries; // without those of 0
+    std::vector<ledger_entry> entries; // without entries of amount 0
 };
 
-// A payment succeeded: it is the buyer's money, at the provider. Without the fee, which may be known later.
+// A payment succeeded: the provider holds the buyer's money. The fee is booked separately, because it may
+// become known later.
 booking received(const base::uuid& payment_id, const money& amount);
 booking charged(const base::uuid& payment_id, const money& fee);
-// The order is paid by what is the buyer's.
+// The buyer's money pays the order.
 booking earned(const base::uuid& order_id, const money& total);
-// A refund was decided: of what was earned, so much is the buyer's again.
+// A refund was decided: `amount` moves from sales back to the buyer.
 booking owed_again(const base::uuid& refund_id, const money& amount);
 booking returned(const base::uuid& refund_id, const money& amount);
 booking lost(const base::uuid& dispute_id, const money& amount);

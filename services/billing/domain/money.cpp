@@ -45,7 +45,7 @@ std::int64_t parts_of_one(currency c)
 struct split
 {
     std::string whole;
-    std::string rest; // behind the point, without the zeros at its end
+    std::string rest; // the decimal places, without trailing zeros
 };
 
 split split_of(const money& m)
@@ -71,7 +71,7 @@ std::string grouped(const std::string& digits, std::string_view between)
     return out;
 }
 
-// Of money that has hundredths both digits are written, or none.
+// A currency with two decimal places shows both digits or none.
 void fill(std::string& rest, currency c)
 {
     if (decimals_of(c) == 2 && rest.size() == 1)

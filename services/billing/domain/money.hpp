@@ -18,10 +18,10 @@ enum class currency
     ton,
     stars, // Telegram's
 };
-std::string_view to_string(currency c); // "RUB", …, "XTR" for Stars: as providers and the database have it
+std::string_view to_string(currency c); // "RUB", …, "XTR" for Stars: as in the database and at providers
 std::optional<currency> parse_currency(std::string_view word);
 
-// How many digits stand behind the point: 2 of a rouble, 6 of USDT, 9 of TON, none of Stars.
+// The number of decimal places: 2 for roubles, 6 for USDT, 9 for TON, 0 for Stars.
 int decimals_of(currency c);
 
 struct money
@@ -32,8 +32,8 @@ struct money
     bool operator==(const money&) const = default;
 };
 
-// "1500", "1500.5", "1500,50", "1 500": what people type and providers send. Nothing for anything else: a sign, more digits behind
-// the point than there are parts, more than 10^15 parts.
+// Parses what people type and providers send: "1500", "1500.5", "1500,50", "1 500". Nothing for any other
+// text: a sign, more decimal places than the currency has, more than 10^15 parts.
 std::optional<money> parse_money(std::string_view text, currency c);
 
 // For providers: "1500.00", "2.6" of USDT, "250" of Stars.

@@ -1,4 +1,4 @@
-// What somebody pays: the price, and what a promo code changes of it.
+// What a buyer pays: the price, less the discount of a promo code.
 #pragma once
 
 #include "domain/money.hpp"
@@ -10,44 +10,44 @@
 
 namespace coursegate::billing {
 
-// As the database has it: "весна 5" and "ВЕСНА5" are one code.
+// Normalizes a code to its stored form: "весна 5" and "ВЕСНА5" are the same code.
 std::string code_of(std::string_view typed);
 
-// `percent` or `less` less, never below 0. What is left of a smallest part is the buyer's.
+// The price reduced by `less` if given, else by `percent`; never below 0. Rounds down, in the buyer's favour.
 money reduced(const money& price, int percent, const std::optional<money>& less);
 
-// Why an order does not come to be.
+// Why an order is refused.
 enum class order_refusal
 {
     not_on_sale,
-    no_such_price, // it is not sold for this currency
-    price_changed, // the page had shown another one
+    no_such_price, // the product has no price in this currency
+    price_changed, // the page showed another price
     no_such_code,
-    code_over,     // its time has passed, or it was switched off
-    code_sold_out, // all its uses are taken
-    code_used,     // by this person, as often as it may
+    code_over,     // the code has expired, or is switched off
+    code_sold_out, // the code has no uses left
+    code_used,     // this buyer has reached the code's limit per person
     code_not_for_this,
-    bought_already, // it is theirs, for as long as it would be
-    another_order,  // its id is that of something else, or of somebody else
-    too_many_codes, // that were wrong, within an hour
+    bought_already, // the buyer already owns the contents for at least as long
+    another_order,  // the order id belongs to another product or another buyer
+    too_many_codes, // too many wrong codes within an hour
     too_many_orders,
 };
 
-// A promo code, as one buyer finds it.
+// A promo code, as it applies to one buyer.
 struct code_offer
 {
-    int percent = 0;                         // or
-    std::optional<money> less{};             // so much less, for this currency only
-    bool is_for_it = true;                   // for this product
-    bool counts = true;                      // is switched on, and its time has not passed
-    std::optional<std::int64_t> left_over{}; // uses; nothing: as many as come
+    int percent = 0;                         // the discount is either a percentage,
+    std::optional<money> less{};             // or a fixed amount, valid for its currency only
+    bool is_for_it = true;                   // the code applies to this product
+    bool counts = true;                      // the code is switched on and has not expired
+    std::optional<std::int64_t> left_over{}; // uses left; nothing: unlimited
     std::int64_t left_for_buyer = 1;
 };
 
 struct priced
 {
     std::optional<order_refusal> refusal{};
-    money total; // without a refusal
+    money total; // valid only if there is no refusal
 };
 priced with_code(const money& price, const code_offer& c);
 

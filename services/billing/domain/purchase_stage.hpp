@@ -1,4 +1,5 @@
-// What a buyer reads first of an order, whatever has arrived first: the buyer, the provider's word, or nothing yet.
+// The status that a buyer sees for an order, whichever arrives first: the returning buyer or the provider's
+// answer.
 #pragma once
 
 #include "domain/states.hpp"
@@ -9,14 +10,14 @@ namespace coursegate::billing {
 
 enum class purchase_stage
 {
-    to_choose,  // nobody was asked for money yet
-    preparing,  // the provider was asked for its page, which comes in a moment
+    to_choose,  // the order has no payment yet
+    preparing,  // we have asked the provider for its payment page
     to_pay,     // the provider waits for the buyer
-    refused,    // the last payment did not go through, or never began
-    too_little, // a part has arrived, and nothing is under way for the rest
-    opened,     // it is the buyer's
-    over,       // it was, and its term has ended
-    had,        // it ended unpaid or was paid once more, and its buyer has the same by another one
+    refused,    // the last payment failed, or could not be created
+    too_little, // part of the money has arrived, and no payment is under way for the rest
+    opened,     // the order is paid, and the buyer has access
+    over,       // the order was paid, and its term has ended
+    had,        // the order ended unpaid or was a duplicate; the buyer owns the same through another order
     too_late,   // nobody paid in time
     cancelled,
     given_back,
@@ -25,14 +26,14 @@ enum class purchase_stage
 struct purchase_facts
 {
     order_state order = order_state::open;
-    std::optional<payment_state> last{}; // of its newest payment
-    bool has_part = false;               // some money has arrived, and not all
-    bool is_over = false;                // the term of what was bought
-    bool is_had = false;                 // the buyer has all that it would open
+    std::optional<payment_state> last{}; // the state of the order's newest payment
+    bool has_part = false;               // part of the money has arrived
+    bool is_over = false;                // the purchased term has ended
+    bool is_had = false;                 // the buyer already owns all that the order would open
 };
 purchase_stage stage_of(const purchase_facts& f);
 
-// A provider's answer is under way, of which no event tells.
+// Whether we are waiting for a provider's answer. No event announces that answer.
 bool waits(purchase_stage s);
 
 } // namespace coursegate::billing

@@ -1,4 +1,5 @@
-// What becomes of money that arrived for an order: it pays it, waits for more, or goes back, and the buyer is told why.
+// Decides what happens to money that arrived for an order: it pays the order, waits for the rest, or is
+// refunded with a reason for the buyer.
 #pragma once
 
 #include "domain/states.hpp"
@@ -9,37 +10,37 @@
 
 namespace coursegate::billing {
 
-// Why money goes back by itself.
+// Why money is refunded automatically.
 enum class surplus
 {
     too_much,
     twice,     // the order was paid already
-    too_late,  // not all of it had come in time
-    owned,     // the buyer has the same already
-    sold_out,  // others took the promo code's last uses after the time to pay was over
-    ended,     // what was ordered ended before it was paid
-    cancelled, // the order was
+    too_late,  // only a part of the money arrived in time
+    owned,     // the buyer already owns the contents
+    sold_out,  // the order expired, and other buyers took the promo code's last uses
+    ended,     // the product's term ended before the order was paid
+    cancelled, // the order was cancelled
 };
 
 struct order_standing
 {
     order_state state = order_state::open;
     std::int64_t total = 0;
-    std::int64_t at_hand = 0; // arrived, and neither spent nor on its way back
-    bool is_owned = false;    // the buyer has the same already, for as long
-    bool has_ended = false;   // the day until which it was sold
-    bool has_use = true;      // of the promo code, or needs none
+    std::int64_t at_hand = 0; // received, and neither spent nor being refunded
+    bool is_owned = false;    // the buyer already owns the contents for at least as long
+    bool has_ended = false;   // the product's end date has passed
+    bool has_use = true;      // the order holds a use of its promo code, or needs none
 };
 
 struct settlement
 {
     bool pays = false;
     std::int64_t goes_back = 0;
-    surplus why = surplus::too_much; // where something goes back
+    surplus why = surplus::too_much; // valid only if goes_back > 0
 };
 settlement settled(const order_standing& o);
 
-// Texts of the catalogue. {title} is what was ordered, {amount} what goes back.
+// Translatable texts. {title} is the order's title, {amount} the refunded amount.
 std::string_view in_short(surplus s); // for staff: "Paid twice"
 std::string_view told(surplus s);     // for the buyer: a sentence or two
 

@@ -1,5 +1,5 @@
-// What may follow what: for orders, payments, refunds and disputes one function each. It answers the new state, or nothing where
-// the news changes nothing: it came twice, too late, or in the wrong order.
+// The state machines of orders, payments, refunds and disputes. Each after() returns the new state, or
+// nothing if the news changes nothing because it came twice, too late or out of order.
 #pragma once
 
 #include <optional>
@@ -15,11 +15,11 @@ enum class order_state
     paid,
     expired,   // nobody paid in time
     cancelled, // by the buyer or the seller, before it was paid
-    refunded,  // was paid; nothing of it is the buyer's any more
+    refunded,  // was paid; the buyer has lost access
 };
 enum class order_news
 {
-    covered, // the money for it is there, in time or late
+    covered, // the full amount has arrived, in time or late
     timed_out,
     cancelled,
     taken_back, // a refund of all, or a lost dispute
@@ -28,37 +28,37 @@ std::optional<order_state> after(order_state s, order_news n);
 
 enum class payment_state
 {
-    wanted, // the row stands, nobody was asked
-    asked,  // the provider was, and what came of it is not known
-    open,   // the provider has it and waits for the buyer
+    wanted, // the row exists; we have not called the provider yet
+    asked,  // we have called the provider, and the outcome is unknown
+    open,   // the provider has created the payment and waits for the buyer
     succeeded,
-    cancelled, // the provider will take no money for it any more
-    failed,    // the provider never had it
+    cancelled, // the provider accepts no more money for this payment
+    failed,    // the provider never created the payment
 };
 enum class payment_news
 {
     asking,
     accepted,
-    refused, // it never came to be
+    refused, // the provider did not create the payment
     succeeded,
     cancelled,
 };
-// A payment that is cancelled may still succeed: what a provider read back is truer than what it said earlier.
+// A cancelled payment may still succeed: the provider's latest answer overrides its earlier answers.
 std::optional<payment_state> after(payment_state s, payment_news n);
 
 enum class refund_state
 {
-    decided, // the money is the buyer's; nobody was asked to send it
+    decided, // we owe the buyer the money, and have not called the provider yet
     sent,    // the provider was asked
     returned,
-    stuck, // the provider will not do it by itself: a person has to
+    stuck, // the provider will not refund automatically: staff must act
 };
 enum class refund_news
 {
     asking,
     returned, // by the provider, or by hand; "already refunded", too
     refused,
-    again, // a person wants it tried again
+    again, // staff asked for a retry
 };
 std::optional<refund_state> after(refund_state s, refund_news n);
 
@@ -75,7 +75,8 @@ enum class dispute_news
 };
 std::optional<dispute_state> after(dispute_state s, dispute_news n);
 
-// The same for statements that change many rows at once: which states the news changes, and the one that follows them.
+// after() as data, for SQL statements that update many rows: the states that the news changes, and the
+// resulting state.
 struct state_change
 {
     std::vector<std::string> from;
@@ -91,8 +92,7 @@ std::string_view to_string(order_state s);
 std::string_view to_string(payment_state s);
 std::string_view to_string(refund_state s);
 std::string_view to_string(dispute_state s);
-order_state parse_order_state(
-    std::string_view word); // all four throw std::logic_error for a word that is none
+order_state parse_order_state(std::string_view word); // all four throw std::logic_error for an unknown word
 payment_state parse_payment_state(std::string_view word);
 refund_state parse_refund_state(std::string_view word);
 dispute_state parse_dispute_state(std::string_view word);

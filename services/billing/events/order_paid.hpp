@@ -1,5 +1,6 @@
-// order_paid: somebody has paid for something, or got it for nothing by a promo code. What it opens is open.
-// Published by billing in the transaction that makes it so, once per order; a gift of the staff's is none.
+// order_paid: a buyer has paid an order, or got it free with a promo code. The buyer now has access.
+// billing publishes it once per order, in the transaction that marks the order paid. A gift from staff
+// publishes no order_paid.
 #pragma once
 
 #include "coursegate/events/members.hpp"
@@ -12,7 +13,7 @@ struct order_paid
     static constexpr int version = 1;
 
     base::uuid order_id{};
-    std::int64_t number = 0; // of the order, as people name it
+    std::int64_t number = 0; // the order number that people see
     base::uuid product_id{};
     std::string title;
     base::uuid user_id{};              // the account at Coursegate

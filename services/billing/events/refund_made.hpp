@@ -1,5 +1,6 @@
-// refund_made: money of an order, or a part of it, has arrived back at the buyer.
-// Published by billing in the transaction that notes it, once per refund. Money that came too much is none of the order's, and not told.
+// refund_made: the buyer has received a full or partial refund of an order.
+// billing publishes it once per refund, in the transaction that records the refund. An automatic refund of
+// surplus money publishes no refund_made, because that money was never part of the order.
 #pragma once
 
 #include "coursegate/events/members.hpp"
@@ -13,7 +14,7 @@ struct refund_made
 
     base::uuid refund_id{};
     base::uuid order_id{};
-    std::int64_t number = 0; // of the order, as people name it
+    std::int64_t number = 0; // the order number that people see
     base::uuid product_id{};
     std::string title;
     base::uuid user_id{};       // the account at Coursegate

@@ -1,4 +1,4 @@
-// What billing hears of others.
+// Handlers of the events that billing subscribes to.
 #pragma once
 
 #include "events/order_paid.hpp"
@@ -12,7 +12,8 @@
 
 namespace coursegate::billing {
 
-// An account is new, has changed or has ended. A crash before COMMIT: the event comes again. After it: it changes nothing any more.
+// An account was created, changed or deleted. A crash before COMMIT: the event is redelivered. A crash after
+// COMMIT: the redelivered event changes nothing.
 struct on_account_linked
 {
     db::pool& db;
@@ -22,14 +23,14 @@ struct on_account_linked
         auto body = [&](db::transaction& tx) {
             if (e.joined_to)
                 move_orders(tx, e.user_id, *e.joined_to);
-            forget_who_left(tx, e.joined_to.value_or(e.user_id)); // may have left since
+            forget_who_left(tx, e.joined_to.value_or(e.user_id)); // the account may be deleted by now
         };
         co_await db.transact(body);
         co_return events::verdict::ack();
     }
 };
 
-// The same of a course's lessons.
+// A course's lessons have changed. Crashes are handled as in on_account_linked.
 struct on_course_structure_synced
 {
     db::pool& db;
@@ -43,7 +44,8 @@ struct on_course_structure_synced
     }
 };
 
-// The seller's people hear of it. A crash before COMMIT: the event comes again. After it, too, and nobody is told of one order twice.
+// Notifies the seller's staff of a paid order. After a crash, before or after COMMIT, the event is
+// redelivered, and nobody is notified of one order twice.
 struct on_order_paid
 {
     db::pool& db;

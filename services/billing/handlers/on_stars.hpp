@@ -1,4 +1,5 @@
-// What telegram-bot tells of Stars. Each is a hint: the payment is read again by the payment worker, as after any provider's notice.
+// Handlers of telegram-bot's events about Stars. Each event is a hint: the payment worker reads the payment
+// again, as after any provider's notice.
 #pragma once
 
 #include "storage/star_charges.hpp"
@@ -9,7 +10,8 @@
 
 namespace coursegate::billing {
 
-// A crash before the commit has the event come again. After it the payment is due, and one that was credited is credited once.
+// A crash before the commit: the event is redelivered. A crash after it: the payment is due, and is credited
+// only once.
 struct on_stars_paid
 {
     db::pool& db;

@@ -13,9 +13,9 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::size_t most_calls = 32; // at the same time, of this process
-constexpr auto idle_poll = 2s;         // another instance may have written what is due
-constexpr auto busy_poll = 100ms;      // with more to do than it may at once
+constexpr std::size_t most_calls = 32; // concurrent calls of this process
+constexpr auto idle_poll = 2s;         // polls, because another instance may have stored due work
+constexpr auto busy_poll = 100ms;      // while most_calls are running
 constexpr auto buyers_patience = 6s;
 
 } // namespace
@@ -76,8 +76,8 @@ async::task<std::chrono::microseconds> payment_worker::pay()
     co_return busy_poll;
 }
 
-// A crash before the call, during it, or before its answer is written down: somebody takes the payment again within a minute, and asks with
-// the same key, or reads what it has become.
+// A crash before or during the call, or before its answer is stored: a worker takes the payment again within
+// a minute, and retries with the same key or reads the payment's state.
 async::task<void> payment_worker::look(payment_ptr p)
 {
     auto* by = partner(p->account.provider);
@@ -109,7 +109,7 @@ async::task<void> payment_worker::ask_now(const base::uuid& payment_id)
 {
     auto body = [&](db::transaction& tx) { return take_payment(tx, keys_, payment_id); };
     auto taken = co_await db_.transact(body);
-    if (!taken) { // somebody asks already, after the provider's notice: the answer is here in a moment
+    if (!taken) { // a worker is already asking, after the provider's notice: its answer comes in a moment
         co_await async::sleep_for(400ms);
         co_return;
     }
@@ -137,7 +137,7 @@ async::task<std::chrono::microseconds> payment_worker::return_money()
     co_return busy_poll;
 }
 
-// A crash at any point: as with payments.
+// A crash at any point is handled as for payments, see look().
 async::task<void> payment_worker::send_back(refund_ptr r)
 {
     auto* by = partner(r->account.provider);
@@ -183,8 +183,8 @@ async::task<void> payment_worker::save(site::actor by, account_wish w)
     co_await db_.transact(keep);
 }
 
-// Each page is compared in a transaction of its own. A crash in between: the list is read from its beginning an hour later, and what was
-// found is found once.
+// Each page is compared in its own transaction. A crash between pages: the list is read from its beginning an
+// hour later, and no difference is recorded twice.
 async::task<std::chrono::microseconds> payment_worker::compare_lists()
 {
     auto take = [&](db::transaction& tx) { return take_due_comparison(tx, keys_); };

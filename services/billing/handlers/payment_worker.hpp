@@ -1,4 +1,5 @@
-// Asks providers: makes payments and refunds that are wanted, reads again what may have changed, and compares their lists with ours.
+// Calls the providers: creates the wanted payments and refunds, polls those that may have changed, and
+// compares the providers' lists with ours.
 #pragma once
 
 #include "clients/provider.hpp"
@@ -22,21 +23,22 @@
 
 namespace coursegate::billing {
 
-// Any number of instances may do it at once. A crash between a call and what is written down of its answer has the provider asked
-// again, with the same key.
+// Any number of instances may run at once. After a crash between a call and storing its answer, the call is
+// retried with the same key.
 class payment_worker final : public async::component
 {
 public:
-    // `site_url`: where buyers come back to.
+    // `site_url`: the site to which buyers return from a provider.
     payment_worker(
         async::executor ex, db::pool& db, const base::keyring& keys, providers all, std::string site_url);
     ~payment_worker() override;
 
-    // Asks for it at once, for somebody who waits for the page to pay at; at most for a few seconds. What is not known by then follows by itself.
+    // Calls the provider about this payment now, because a buyer is waiting for the payment page. Waits a few
+    // seconds at most; a later answer is stored in the background.
     async::task<void> ask_now(const base::uuid& payment_id);
 
-    // Tries a seller's account at the provider, and keeps it if it is good. Throws `refused` naming what is wrong, base::dependency_down
-    // where the provider is away.
+    // Tests a seller's account at the provider, and saves the account if it works. Throws `refused` naming
+    // the wrong field, or base::dependency_down if the provider is unreachable.
     async::task<void> save(site::actor by, account_wish w);
 
     const provider* find(std::string_view name) const;
@@ -44,7 +46,7 @@ public:
 
     std::string_view name() const override { return "payments"; }
     async::task<void> start() override { return loops_.start(); }
-    async::task<void> stop() override; // takes no more, and waits for what is under way
+    async::task<void> stop() override; // starts no new calls, and waits for the running calls
     async::health check() const override { return loops_.check(); }
 
 private:

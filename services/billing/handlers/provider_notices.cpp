@@ -1,5 +1,5 @@
-// What providers tell of payments, at POST /billing/notices/{provider}/{token}. It is a hint, whoever sends it: the payment worker reads the
-// payment itself before anything is credited.
+// Providers' notices about payments, at POST /billing/notices/{provider}/{token}. A notice is only a hint,
+// whoever sends it: the payment worker reads the payment from the provider before it credits anything.
 #include "handlers/context.hpp"
 #include "storage/payments.hpp"
 #include "storage/provider_accounts.hpp"
@@ -11,7 +11,8 @@
 namespace coursegate::billing {
 namespace {
 
-// Answered once the hint is stored: a crash before that has the provider send it again. One that comes twice has the payment read twice.
+// Responds after the hint is stored; after a crash before that, the provider resends the notice. A duplicate
+// notice only causes a second read of the payment.
 async::task<http::response> take_notice(const context& d, http::request& request)
 {
     const auto name = request.path_parameters.at("provider");

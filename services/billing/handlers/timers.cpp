@@ -19,7 +19,7 @@ using namespace std::chrono_literals;
 
 constexpr int in_one_transaction = 200;
 
-// Until nothing is left to do.
+// Repeats `some`, one transaction at a time, until nothing is left to do.
 async::task<void> in_slices(db::pool& db, std::function<int(db::transaction&)> some)
 {
     for (int done = in_one_transaction; done == in_one_transaction;)

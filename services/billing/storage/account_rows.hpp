@@ -1,4 +1,4 @@
-// How statements read a seller's account at a provider. For storage/ alone.
+// Helpers that read a seller's account at a provider. Private to storage/.
 #pragma once
 
 #include "clients/provider.hpp"
@@ -15,7 +15,8 @@ namespace coursegate::billing {
 #define ACCOUNT_COLUMNS                                                                                      \
     " a.account_id, a.seller_id, a.provider, a.settings::text as settings, a.secret_box, a.notice_token "
 
-// How the audit log names what belongs to a seller, so that the seller's people find it: "course/5/order/42".
+// The audit log's target for something of a seller's: "course/5/order/42". The course prefix lets the
+// seller's staff find the entry.
 std::string shown_at(db::transaction& tx, const base::uuid& seller_id, const std::string& what);
 
 provider_account read_account(const pqxx::row& r, const base::keyring& keys);

@@ -1,4 +1,5 @@
-// billing.code_tries: how many wrong promo codes somebody has typed within an hour. Each function is one statement: db::pool::autocommit will do.
+// billing.code_tries: how many wrong promo codes a user has typed within an hour. Each function is one
+// statement, so db::pool::autocommit is enough.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"
@@ -6,12 +7,13 @@
 
 namespace coursegate::billing {
 
-// Before a code is looked at: of many at once, no more are looked at than may be wrong. False: they have typed too many wrong ones.
+// Counts a try before the code is checked, so that concurrent requests can't exceed the limit. False: the
+// user has typed too many wrong codes.
 bool take_try(db::transaction& tx, const base::uuid& user_id);
-// The code was right.
+// Takes the try back, because the code exists.
 void give_back_try(db::transaction& tx, const base::uuid& user_id);
 
-// Their hour is over.
+// Deletes the counters whose hour has passed.
 void purge_tries(db::transaction& tx);
 
 } // namespace coursegate::billing

@@ -35,7 +35,7 @@ constexpr db::statement select_code{"billing.find_code", CODE_ROWS " where code_
 
 #undef CODE_ROWS
 
-// Two who make the same code follow each other, and nobody's order waits for them.
+// Serializes two saves of the same code, without blocking orders.
 constexpr db::statement lock_seller{
     "billing.lock_seller", "select from billing.sellers where seller_id = $1 for no key update"};
 
@@ -59,7 +59,7 @@ promo_code read_code(const pqxx::row& r)
 promo_code checked_code(db::transaction& tx, promo_code c)
 {
     c.code = code_of(c.code);
-    // Letters of any language, and no punctuation that is read in two ways.
+    // Letters of any language, but no ambiguous punctuation.
     const auto fits = [](char x) {
         return x < 0 || (x >= 'A' && x <= 'Z') || (x >= '0' && x <= '9') || x == '-' || x == '_';
     };

@@ -17,7 +17,7 @@ namespace {
 constexpr db::statement hurry_comparison{"billing.want_comparison",
     "update billing.provider_accounts set compare_at = now() where seller_id = $1"};
 
-// Payments of three days before are looked at again: somebody may have paid late, or sent it back.
+// The comparison goes back three more days, because a payment may have been completed late, or refunded.
 constexpr db::statement take_comparison{"billing.take_comparison",
     "update billing.provider_accounts a set compare_at = now() + interval '1 hour' where account_id = ("
     "   select account_id from billing.provider_accounts where compare_at <= now()"
@@ -39,14 +39,16 @@ constexpr db::statement select_known_refund{"billing.known_refund", R"(
           and r.object_id is null) as is_under_way
     from billing.payments p where p.account_id = $1 and p.object_id = $2)"};
 
-// A refund that a person has sent by hand, or was to send, by the name that it has there.
+// Matches a refund in the provider's list to a refund that staff sent, or had to send, by hand, and stores
+// the provider's id.
 constexpr db::statement find_by_hand{"billing.name_refund_by_hand", R"(
     update billing.refunds r set object_id = $2, state = 'returned', returned_at = coalesce(returned_at, now()), look_at = null
     from (select refund_id, state from billing.refunds where payment_id = $1 and amount = $3
         and (state = 'stuck' or (state = 'returned' and object_id is null)) order by decided_at limit 1 for update) found
     where r.refund_id = found.refund_id returning r.refund_id, found.state = 'stuck' as is_news)"};
 
-// Those of the last hour may have come after the list was read.
+// Payments that succeeded here and are missing from the provider's list. Skips those of the last hour: they
+// may have succeeded after the list was read.
 constexpr db::statement select_not_there{"billing.payments_not_there", R"(
     select payment_id, order_id, object_id, amount, currency from billing.payments
     where account_id = $1 and state = 'succeeded' and object_id is not null and not object_id = any ($3)
@@ -72,7 +74,7 @@ struct known_payment
     std::optional<money> amount{};
 };
 
-// By the provider's name for them, and by ours.
+// The map has each payment twice: under the provider's id, and under ours.
 std::map<std::string, known_payment> known_payments(
     db::transaction& tx, const base::uuid& account_id, const std::vector<listed_payment>& listed)
 {
@@ -94,7 +96,8 @@ std::map<std::string, known_payment> known_payments(
     return out;
 }
 
-// Paid there, for an order of ours, and we have no such payment. What names no order of ours is the seller's other business.
+// Handles a listed payment that we don't have. It is a difference only if it names one of our orders; other
+// payments are the seller's other business.
 void look_into_unknown(db::transaction& tx, const provider_account& a, const listed_payment& p)
 {
     const auto order_id = order_in(p.reference);
@@ -102,7 +105,7 @@ void look_into_unknown(db::transaction& tx, const provider_account& a, const lis
         add_difference(tx, {difference_kind::unknown, a.account_id, p.object_id, {}, order_id, {}, p.amount});
 }
 
-// False: there is none that it could be.
+// False: no refund by hand matches `f`.
 bool was_sent_by_hand(db::transaction& tx, const provider_account& a, const listed_refund& f,
     const base::uuid& payment_id, const base::uuid& order_id)
 {
@@ -134,7 +137,7 @@ void look_into_refund(db::transaction& tx, const provider_account& a, const list
         const auto order_id = db::get<base::uuid>(found[0], "order_id");
         if (f.amount && was_sent_by_hand(tx, a, f, payment_id, order_id))
             return;
-        // All of it went back there, and a part of it is counted here already.
+        // The provider may list a full refund of which we have already counted a part.
         auto news = f.amount;
         if (news)
             news->parts = std::min(news->parts, db::get<std::int64_t>(found[0], "left_of_it"));
@@ -171,7 +174,7 @@ void compare(db::transaction& tx, const due_comparison& c, const listed_page& pa
         if (ours == known.end() && id)
             ours = known.find(base::to_string(*id));
         const bool is_another = ours != known.end() && !ours->second.object_id.empty() &&
-                                ours->second.object_id != p.object_id; // by the same reference: paid twice
+                                ours->second.object_id != p.object_id; // same reference, other id: paid twice
         if (ours == known.end() || is_another)
             look_into_unknown(tx, c.account, p);
         else if (ours->second.state != payment_state::succeeded)

@@ -43,7 +43,7 @@ constexpr db::statement lock_difference{"billing.lock_difference",
 constexpr db::statement update_settled{"billing.settle_difference",
     "update billing.differences set settled_at = now(), settled_by = $2, remedy = $3 where difference_id = $1"};
 
-// As the provider has it.
+// Marks the payment as succeeded, with the provider's amount and currency.
 constexpr db::statement update_corrected{"billing.correct_payment",
     "update billing.payments set state = $6, amount = $2, currency = $3, object_id = $4, detail = '',"
     " succeeded_at = now(), look_at = null where payment_id = $1 and state = any ($5) returning payment_id"};
@@ -52,7 +52,8 @@ constexpr db::statement insert_foreign_refund{"billing.add_refund_made_there", R
     insert into billing.refunds (refund_id, payment_id, amount, state, decided_by, reason, request_key, object_id, returned_at)
     values ($1, $2, $3, 'returned', $4, '', $1, $5, now()))"};
 
-// The ledger keeps an order in one currency.
+// `can_be_booked` is false for money in another currency, because the ledger keeps each order in one
+// currency.
 std::vector<remedy> remedies_for(difference_kind k, bool can_be_booked)
 {
     if (!can_be_booked || k == difference_kind::not_paid)
@@ -79,7 +80,7 @@ difference read_difference(const pqxx::row& r)
     return out;
 }
 
-// The buyer's money, as much as the provider has.
+// Credits the buyer with the amount that the provider reports.
 void credit_as_there(db::transaction& tx, const pqxx::row& r, const difference& d)
 {
     const auto payment_id = db::get<base::uuid>(r, "payment_id");
@@ -94,7 +95,8 @@ void credit_as_there(db::transaction& tx, const pqxx::row& r, const difference& 
         received(payment_id, theirs));
 }
 
-// It was sent back at the provider's own pages. What was bought stays open as long as a part of it is paid.
+// Records a refund that was made in the provider's dashboard. The buyer keeps access unless the refund covers
+// the order's total.
 void note_refund_made_there(
     db::transaction& tx, const site::actor& by, const pqxx::row& r, const difference& d)
 {

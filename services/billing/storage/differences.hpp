@@ -1,5 +1,6 @@
-// billing.differences: where a provider and we say different things of money. Nothing of it is credited or sent back before a person
-// has decided. They are found when a payment is read, and each night by the provider's own list.
+// billing.differences: mismatches between a provider's records and ours. The money is neither credited nor
+// refunded until staff decide. We find differences when we read a payment, and in the nightly comparison with
+// the provider's list.
 #pragma once
 
 #include "clients/provider.hpp"
@@ -18,19 +19,19 @@ namespace coursegate::billing {
 
 enum class difference_kind
 {
-    other_amount,   // paid there, with another amount or currency than ours
-    other_order,    // paid there, for another order than ours
-    unknown,        // paid there for an order of ours, by a payment that we don't have
-    not_paid,       // paid by what we know, and not by what the provider says
-    refunded_there, // sent back at the provider, and not from here
+    other_amount,   // paid at the provider, with another amount or currency than ours
+    other_order,    // paid at the provider, for another order than ours
+    unknown,        // paid at the provider for one of our orders, by a payment that we don't have
+    not_paid,       // paid in our records, but not in the provider's
+    refunded_there, // refunded at the provider, but not by us
 };
 std::string_view to_string(difference_kind k);
 
 enum class remedy
 {
-    credit, // it is right as the provider has it: of refunded_there, too
-    refund, // the buyer gets all of it back
-    fine,   // it is known, and nothing is to be done
+    credit, // accept the provider's record; also applies to refunded_there
+    refund, // refund the whole amount to the buyer
+    fine,   // acknowledge the difference, and change nothing
 };
 std::string_view to_string(remedy r);
 std::optional<remedy> parse_remedy(std::string_view word);
@@ -40,21 +41,21 @@ struct difference
     base::uuid difference_id{};
     difference_kind kind = difference_kind::other_amount;
     std::string provider;
-    std::string object_id;                // the provider's
+    std::string object_id;                // the provider's id
     std::optional<base::uuid> order_id{}; // ours
     std::optional<std::int64_t> order_number{};
     std::optional<money> ours{};
     std::optional<money> theirs{};
     base::time_point found_at{};
-    std::vector<remedy> remedies; // what can be done
+    std::vector<remedy> remedies; // the remedies that apply
 };
 std::vector<difference> differences_of(db::transaction& tx, const base::uuid& seller_id); // the oldest first
 
-// Throws `refused`: not_found, conflict where it is settled or this can't be done.
+// Throws `refused`: not_found, or conflict if the difference is settled or the remedy does not apply.
 void settle_difference(
     db::transaction& tx, const site::actor& by, const base::uuid& difference_id, remedy how);
 
-// Each once, however often it is found.
+// add_difference() records a difference once, however often it is found.
 struct found_difference
 {
     difference_kind kind = difference_kind::other_amount;
@@ -77,11 +78,11 @@ struct due_comparison
     provider_account account;
     base::time_point since{};
 };
-// Nobody else takes it for an hour; a crash has it begun anew then.
+// Leases the comparison for an hour. After a crash it starts again when the lease ends.
 std::optional<due_comparison> take_due_comparison(db::transaction& tx, const base::keyring& keys);
-// What only the provider knows to be paid is read again, as after a notice.
+// Compares one page. A payment that is paid only in the provider's list is read again, as after a notice.
 void compare(db::transaction& tx, const due_comparison& c, const listed_page& page);
-// `paid`: all that the list had as paid; nothing: there is no list.
+// `paid`: the provider's ids of all paid payments in its list; nothing: the provider has no list.
 void finish_comparison(
     db::transaction& tx, const due_comparison& c, const std::optional<std::vector<std::string>>& paid);
 

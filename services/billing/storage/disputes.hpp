@@ -1,4 +1,5 @@
-// billing.disputes: a buyer's bank wants the money back. Providers tell the seller by letter, and the seller's people write it down here.
+// billing.disputes: chargebacks, in which a buyer's bank demands the money back. Providers notify the seller
+// by mail, and the seller's staff record the dispute here.
 #pragma once
 
 #include "domain/money.hpp"
@@ -28,11 +29,12 @@ struct dispute
 
 std::vector<dispute> disputes_of(db::transaction& tx, const base::uuid& order_id); // the newest first
 
-// Throws `refused` naming "amount" where that is more than is left of the payment; not_found.
+// Throws `refused`: naming "amount" if that exceeds what is left of the payment; not_found.
 dispute open_dispute(db::transaction& tx, const site::actor& by, const base::uuid& payment_id,
     const money& amount, const std::string& note);
 
-// Lost: the money is gone, and what was bought closes. Throws `refused`: not_found, conflict for one that is closed.
+// If the dispute is lost, the money is gone and the buyer loses access. Throws `refused`: not_found, or
+// conflict if the dispute is already closed.
 void close_dispute(
     db::transaction& tx, const site::actor& by, const base::uuid& dispute_id, dispute_news how);
 

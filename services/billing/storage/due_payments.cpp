@@ -12,7 +12,7 @@
 namespace coursegate::billing {
 namespace {
 
-// Beyond the order's own end: the provider's page may be open a while longer.
+// The provider's payment page may stay open this long after the order has expired.
 constexpr std::chrono::hours page_may_be_open{1};
 
 #define TAKE_PAYMENTS(which)                                                                                   \
@@ -38,7 +38,8 @@ constexpr db::statement take_one{"billing.take_payment",
 constexpr db::statement lock_payment{
     "billing.lock_payment", "select state from billing.payments where payment_id = $1 for no key update"};
 
-// What was told of while somebody asked is read once more. Nobody takes it for a second, however often it is told of.
+// If a notice arrived during the call, the payment is read once more. No worker takes the payment for a
+// second, however many notices arrive.
 #define LOOK_AGAIN                                                                                           \
     " look_at = case when is_told_of then now() + interval '1 second' else $2::timestamptz end,"             \
     " taken_until = now() + interval '1 second' "
@@ -103,7 +104,7 @@ due_payment read_due_payment(const pqxx::row& r, const base::keyring& keys)
     return out;
 }
 
-// Nothing: somebody will tell.
+// When to read the payment next. Nothing: don't poll, we will be notified.
 std::optional<base::time_point> next_look(const due_payment& p, const payment_answer& a)
 {
     if (a.look_again_at)
@@ -112,7 +113,7 @@ std::optional<base::time_point> next_look(const due_payment& p, const payment_an
     return now + next_look_in(p.looks, now < p.request.expires_at + page_may_be_open);
 }
 
-// What is paid there is not what we have asked for.
+// How the provider's payment differs from the payment that we asked for, if it does.
 std::optional<difference_kind> difference_in(const payment_request& p, const payment_answer& a)
 {
     if (a.amount != p.amount)

@@ -75,7 +75,7 @@ void note_answer(db::transaction& tx, const due_refund& r, const refund_answer& 
     const auto before = parse_refund_state(db::get<std::string>(tx.exec(lock_state, id)[0], "state"));
     const auto now = a.is_known && a.news ? after(before, *a.news).value_or(before) : before;
     if (before == refund_state::returned || before == refund_state::stuck)
-        return; // a person was faster
+        return; // staff resolved the refund first
     std::optional<base::time_point> next;
     if (now == refund_state::sent || now == refund_state::decided) {
         next = a.look_again_at.value_or(base::now() + next_look_in(r.looks, false));

@@ -27,7 +27,7 @@ constexpr db::statement select_older{"billing.older_orders_to_check", R"(
 constexpr db::statement write_look{"billing.note_ledger_look",
     "update billing.ledger_look set seen_entry = $1, seen_number = $2, looked_at = now()"};
 
-// Each sum of the ledger beside what it stands for.
+// For each order, the ledger's sums next to the payments and refunds that they must equal.
 constexpr db::statement compare_orders{"billing.compare_with_ledger", R"(
     select o.order_id, o.number, o.currency, o.state = 'open' as waits, o.total,
       case when o.state in ('paid', 'refunded') then o.total else 0 end as due, l.*, p.*, r.*
@@ -116,10 +116,10 @@ bool book(db::transaction& tx, const booked_order& o, const std::string& provide
 int check_ledger(db::transaction& tx)
 {
     const auto look = tx.exec(take_look);
-    if (look.empty()) // another instance looks
+    if (look.empty()) // another instance is checking
         return faults_known(tx);
     auto entry = db::get<std::int64_t>(look[0], "seen_entry");
-    std::int64_t number = 0; // from the beginning again
+    std::int64_t number = 0; // if no older orders are left, start over
     std::vector<base::uuid> orders;
     for (const auto& r : tx.exec(select_news, entry, new_entries_in_a_look)) {
         entry = db::get<std::int64_t>(r, "last");

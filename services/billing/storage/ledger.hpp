@@ -15,11 +15,13 @@ struct booked_order
     base::uuid seller_id{};
 };
 
-// Writes it down once; false: it was booked before. `provider` is that of the account 'provider'.
+// Stores the booking once; false: it was booked before. `provider` goes into the entry of the account
+// 'provider'.
 bool book(db::transaction& tx, const booked_order& o, const std::string& provider, const booking& b);
 
-// Compares each order with its payments, refunds and bookings: those with news since the last look, those with faults, and a part of the
-// older ones. Any number of instances may call it. How many have faults; billing.ledger_faults has them in words.
+// Checks orders against their payments, refunds and bookings: orders with new entries since the last check,
+// orders with known faults, and the next batch of older orders. Any number of instances may call it. Returns
+// the number of orders with faults; billing.ledger_faults describes each fault.
 int check_ledger(db::transaction& tx);
 
 } // namespace coursegate::billing

@@ -59,7 +59,7 @@ constexpr db::statement give_orders{
 constexpr db::statement give_rights{"billing.move_rights",
     "update billing.entitlements set user_id = $2 where user_id = $1 returning course_id"};
 
-// Foreign keys are looked at when all is gone.
+// One statement, so that the foreign keys are checked only after all rows are deleted.
 constexpr db::statement delete_old{"billing.purge_orders", R"(
     with old as (select order_id from billing.orders o where email = '' and created_at < now() - make_interval(years => $1)
           and not exists (select from accounts.v_emails where user_id = o.user_id)
@@ -115,7 +115,7 @@ void forget_who_left(db::transaction& tx, const base::uuid& user_id)
     if (const auto joined = tx.exec(select_joined, user_id); !joined.empty()) {
         const auto to = db::get<base::uuid>(joined[0], "joined_to");
         move_orders(tx, user_id, to);
-        return forget_who_left(tx, to); // may have left since
+        return forget_who_left(tx, to); // that account may be deleted by now
     }
     const auto all = order_ids(tx.exec(select_orders_of_who_left, user_id));
     if (all.empty())

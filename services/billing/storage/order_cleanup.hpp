@@ -1,4 +1,5 @@
-// What becomes of orders without anybody asking. Each may be called by any number of instances at once, and answers how many it was about.
+// Background work on orders. Any number of instances may call these functions at once. Those that return int
+// return the number of orders handled.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"
@@ -6,22 +7,25 @@
 
 namespace coursegate::billing {
 
-// Their time to pay has passed: their codes' uses are free again, and a part of the money goes back.
+// Expires orders whose time to pay has passed: releases their promo code uses, and refunds partial payments.
 int expire_orders(db::transaction& tx, int most);
 
-// What is renewed by hand ends within three days: the buyer is told once, unless it goes on already.
+// Reminds the buyer, once, that a monthly or yearly purchase ends within three days, unless the buyer has
+// already renewed it.
 int remind_of_ends(db::transaction& tx, int most);
 
-// The account has ended. Orders stay for the law, under a pseudonym that nobody can lead back; what they opened and what was not paid ends.
+// If the account is deleted: cancels its unpaid orders and ends its entitlements. The orders stay, as the law
+// requires, under a pseudonym that can't be traced back.
 void forget_who_left(db::transaction& tx, const base::uuid& user_id);
 
-// Two accounts are one: orders and what they open are the other's.
+// Two accounts were merged: moves the orders and entitlements of `from` to `to`.
 void move_orders(db::transaction& tx, const base::uuid& from, const base::uuid& to);
 
-// The same for all whose event of it got lost.
+// Does the same for all merged accounts, in case an event was lost.
 void follow_joined(db::transaction& tx);
 
-// Orders of people who left, as old as that, with their payments and refunds. The ledger stays: it names nobody.
+// Deletes the orders of deleted accounts that are older than `years`, with their payments and refunds. The
+// ledger stays, because it names no person.
 int purge_orders(db::transaction& tx, int years, int most);
 
 } // namespace coursegate::billing

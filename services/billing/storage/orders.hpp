@@ -1,7 +1,7 @@
 // billing.orders: who ordered what, at which price, and what it opens.
 //
-// Each change is one transaction with what it leads to: entitlements, entitlement_changed, what the buyer is told. A crash before COMMIT
-// leaves nothing of it; after it the outbox has the events.
+// Each change is one transaction together with its effects: entitlements, entitlement_changed, the buyer's
+// notice. A crash before COMMIT leaves nothing; after COMMIT the outbox has the events.
 #pragma once
 
 #include "domain/money.hpp"
@@ -34,7 +34,7 @@ struct order
     money total;
     std::string code; // the promo code; empty: none
     order_state state = order_state::open;
-    bool is_given = false; // by hand, without money
+    bool is_given = false; // a gift from staff, without payment
     base::time_point created_at{};
     base::time_point expires_at{};
     std::optional<base::time_point> paid_at{};
@@ -45,7 +45,7 @@ struct order
 std::optional<order> find_order(db::transaction& tx, const base::uuid& order_id);
 // The buyer's account is gone, and the order has a pseudonym instead.
 bool has_buyer_left(db::transaction& tx, const base::uuid& user_id);
-// Only where there is none yet.
+// Sets the order's e-mail address if the order has none yet.
 void note_email(db::transaction& tx, const base::uuid& order_id, const std::string& email);
 // Locked until the transaction ends. Throws `refused` (not_found).
 order locked_order(db::transaction& tx, const base::uuid& order_id);
@@ -56,44 +56,46 @@ struct order_search
     base::uuid seller_id{};
     std::string text{}; // a number, or a part of an e-mail or a title; empty: all
     std::optional<order_state> state{};
-    std::int64_t below = 0; // the last number of the page before; 0: from the newest on
+    std::int64_t below = 0; // the last order number of the previous page; 0: start at the newest
     int most = 50;
 };
 std::vector<order> search_orders(db::transaction& tx, const order_search& s); // the newest first
 
-// What is still to be paid: less than the total where a part has arrived, and nothing where nobody waits for money.
+// The amount still to be paid: the total less what has arrived, or 0 if the order is not open.
 money lacking(db::transaction& tx, const order& o);
 
-// Its buyer has all that it would open, for as long.
+// Whether the buyer already owns all that the order would open, for at least as long.
 bool is_had(db::transaction& tx, const base::uuid& order_id);
 
-// An open order waits at least until then: for money that takes its time.
+// Extends an open order's expiry to at least `t`, for slow ways to pay.
 void wait_until(db::transaction& tx, const base::uuid& order_id, base::time_point t);
 
 struct order_wish
 {
-    base::uuid order_id{}; // made by whoever asks: the same one again is the same order
+    base::uuid order_id{}; // chosen by the caller as an idempotency key: same id, same order
     base::uuid product_id{};
     base::uuid user_id{};
     std::string email;
     billing::currency currency = billing::currency::rub;
     std::string code{};              // as typed; empty: none
-    std::optional<money> expected{}; // what the page had shown: another price is refused
-    std::string way{};               // by which to pay ("yookassa"); empty: the buyer says so later
+    std::optional<money> expected{}; // the price that the page showed; any other price is refused
+    std::string way{};               // the way to pay ("yookassa"); empty: the buyer chooses later
 };
 
 struct placed_order
 {
     std::optional<order_refusal> refusal{};
-    billing::order order{};                 // without a refusal; paid at once where nothing is to be paid
-    std::optional<base::uuid> payment_id{}; // where the order is new, and its seller takes money by that way
+    billing::order order{};                 // valid if there is no refusal; a free order is paid at once
+    std::optional<base::uuid> payment_id{}; // set if the order is new and the seller accepts the way to pay
 };
 
-// Locks the buyer, then the buyer's orders, then the promo codes; settling takes the last two in the same order. A crash
-// before COMMIT leaves no order. After COMMIT, and where nobody knows (db::in_doubt), the same order_id finds the order.
+// Locks the buyer, then the buyer's orders, then the promo codes; settling takes the last two in the same
+// order. A crash before COMMIT leaves no order. After COMMIT, or if its outcome is unknown (db::in_doubt), a
+// retry with the same order_id finds the order.
 //
-// A product that is sold for days, months or years goes on from the end of what its buyer has: so the buyer renews it.
-// A second order of the same product expires the unpaid first one; whichever order is paid, the others expire.
+// A product that is sold for days, months or years starts when the buyer's current term ends, so buying it
+// again renews it. A second order of the same product expires the unpaid first one; whichever order is paid,
+// the others expire.
 placed_order place_order(db::transaction& tx, const order_wish& wish);
 
 // What place_order would say, for a page that shows the price first.
@@ -101,25 +103,29 @@ struct quote
 {
     std::optional<order_refusal> refusal{};
     money full_price;
-    money total; // without a refusal
+    money total; // valid only if there is no refusal
     std::optional<base::uuid> code_id{};
 };
 quote quoted(db::transaction& tx, const order_wish& wish);
 
-// Money of this order was booked. An order that has enough is paid, and what was bought opens; domain/settling.hpp says
-// what becomes of the rest, and the buyer is told.
+// Call after money was booked for this order. If the money is enough, marks the order paid and opens what was
+// bought. domain/settling.hpp decides what happens to the rest, and the buyer is notified.
 void settle(db::transaction& tx, const base::uuid& order_id, const events::cause& because = {});
 
-// All that is earned goes back, or a person has decided that what was bought closes: it does so at once, whenever the money arrives.
+// Revokes access, after a full refund or a decision of staff. Access ends at once, however long the refund
+// takes.
 void take_back(db::transaction& tx, const base::uuid& order_id, const events::cause& because = {});
 
-// The money of a refund has arrived at the buyer: publishes refund_made.
+// The buyer has received a refund: notifies the buyer, and publishes refund_made unless the refund was
+// automatic.
 void tell_of_refund(db::transaction& tx, const base::uuid& refund_id, const events::cause& because = {});
 
-// Opens a product to somebody without money; `wish` needs no currency, code or price. Throws `refused` naming "product" or "user".
+// Gives a product to a person without payment; `wish` needs no currency, code or price. Throws `refused`
+// naming "product" or "email".
 order give(db::transaction& tx, const site::actor& by, const order_wish& wish);
 
-// One that is not paid yet: what had arrived for it goes back. Throws `refused` (not_found, conflict).
+// Cancels an unpaid order, and refunds any money that has arrived for it. Throws `refused` (not_found,
+// conflict).
 void cancel(db::transaction& tx, const site::actor& by, const base::uuid& order_id);
 
 } // namespace coursegate::billing

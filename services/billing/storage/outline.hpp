@@ -1,4 +1,4 @@
-// What there is to sell, for a seller to choose from: a course and its lessons, and what other daemons give.
+// What a seller can put into a product: a course's modules and lessons, and other daemons' goods.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"
@@ -24,7 +24,7 @@ struct outlined_module
 std::vector<outlined_module> outline_of(
     db::transaction& tx, std::int64_t course_id); // without lessons that are gone from Stepik
 
-// Other daemons' (billing.v_goods).
+// An item that another daemon offers for sale (billing.v_goods).
 struct good
 {
     std::int64_t course_id = 0;

@@ -36,7 +36,8 @@ constexpr db::statement select_waiting{"billing.payment_that_waits",
     "select" PAYMENT_COLUMNS FROM_PAYMENTS "where p.order_id = $1 and p.account_id = $2 and p.amount = $3"
     " and p.state in ('wanted', 'asked', 'open') order by p.created_at desc limit 1"};
 
-// Who wants it asks for it at once. If they die before that, it is found when it is due.
+// The caller calls the provider at once. If the caller crashes first, the payment worker takes the payment
+// when it is due, 3 seconds later.
 constexpr db::statement insert_payment{"billing.want_payment",
     "insert into billing.payments (payment_id, order_id, account_id, currency, amount, request_key, look_at)"
     " values ($1, $2, $3, $4, $5, $6, now() + interval '3 seconds')"};

@@ -1,7 +1,7 @@
-// billing.payments: each payment's way from "wanted" to the order that it pays.
+// billing.payments: the life of a payment, from "wanted" until it pays its order.
 //
-// The row stands before the provider is asked, so a crash at any point finds it: what was wanted is asked for, what was asked for is
-// asked again with the same key, what is open is read again.
+// The row is committed before the provider is called, so work resumes after a crash at any point: a `wanted`
+// payment is requested, an `asked` payment is retried with the same key, an `open` payment is read again.
 #pragma once
 
 #include "clients/provider.hpp"
@@ -34,16 +34,17 @@ struct payment
     std::optional<base::time_point> succeeded_at{};
 };
 
-// By which ways a seller takes this currency: "yookassa", "transfer".
+// The providers through which a seller accepts this currency: "yookassa", "transfer".
 std::vector<std::string> ways_to_pay(db::transaction& tx, const base::uuid& seller_id, currency c);
 
-bool needs_email(std::string_view provider); // it sends the receipt there
+bool needs_email(std::string_view provider); // the provider e-mails the receipt to the buyer
 
-// A payment of what the order still lacks, by this way; one that waits for the same is given again. The order waits as long as that
-// way takes. Throws `refused` naming "way".
+// Creates a payment for the amount that the order still lacks, or returns a pending payment with the same way
+// and amount. Extends the order's expiry to the time that the way takes. Throws `refused` naming "way".
 payment want_payment(db::transaction& tx, const base::uuid& order_id, const std::string& way);
 
-// The same for a new order: the payment's id. Nothing where the order is paid, or its seller does not take money this way.
+// Like want_payment, for a new order; returns the payment's id. Nothing if the order is paid, or if the
+// seller does not accept this way.
 std::optional<base::uuid> want_first_payment(
     db::transaction& tx, const base::uuid& order_id, const std::string& way);
 
@@ -58,38 +59,43 @@ struct awaited_payment
     std::string email;
     std::string title;
 };
-// Those that nobody but the seller sees arrive: bank transfers. The oldest first.
+// Payments that staff must confirm, because only the seller sees their money arrive: bank transfers. The
+// oldest first.
 std::vector<awaited_payment> awaited_by_hand(db::transaction& tx, const base::uuid& seller_id);
-// So much has arrived, which may be less or more than was asked for. Throws `refused` naming "amount", or not_found.
+// Records that `arrived` has arrived, which may be less or more than the payment asked for. Throws `refused`:
+// naming "amount"; not_found.
 void confirm_by_hand(
     db::transaction& tx, const site::actor& by, const base::uuid& payment_id, const money& arrived);
 
 // ---- What the payment worker does ----
 
-// Payments and refunds that are due are named in this topic (db::pool::on_commit).
+// A commit that makes payments or refunds due wakes this topic (db::pool::on_commit).
 inline constexpr std::string_view payments_topic = "billing.payments";
 
 struct due_payment
 {
     provider_account account;
     payment_request request;
-    int looks = 0; // since something was heard of it
+    int looks = 0; // calls to the provider since its last notice
 };
-// Those whose turn it is. Nobody else takes them for a minute, or until note_answer().
+// Leases the payments that are due. No other worker takes them for 45 seconds, or until note_answer().
 std::vector<due_payment> take_due_payments(db::transaction& tx, const base::keyring& keys, int most);
-// This payment, whenever its turn is. Nothing where somebody has taken it.
+// Leases this payment even if it is not due yet. Nothing if another worker holds the lease, or if the payment
+// is not polled any more.
 std::optional<due_payment> take_payment(
     db::transaction& tx, const base::keyring& keys, const base::uuid& payment_id);
 
-// What the provider answered. Another amount, currency or order than ours is credited to nobody and becomes a difference
-// for staff. A success is booked once, and settles its order (storage/orders.hpp).
+// Stores the provider's answer. If its amount, currency or order differs from ours, nothing is credited and
+// staff get a difference. A success is booked once, and settles its order (storage/orders.hpp).
 void note_answer(db::transaction& tx, const due_payment& p, const payment_answer& a);
 
-// Somebody says that something has happened to it: it is read at once, or once more after whoever reads it now.
+// Handles a hint that the payment has changed: the payment becomes due now or, if a worker is reading it,
+// again after that read.
 void look_soon(db::transaction& tx, const base::uuid& payment_id);
 void look_soon(db::transaction& tx, const base::uuid& account_id, const notice& n);
 
-// How long the oldest has waited for its provider's word; 0 where none does. What waits for a buyer or for staff does not count.
+// How long the oldest payment and the oldest refund have waited for their provider's answer; 0 if none waits.
+// Waiting for a buyer or for staff does not count.
 struct unsettled
 {
     std::chrono::seconds payments{0};
@@ -97,7 +103,8 @@ struct unsettled
 };
 unsettled longest_unsettled(db::transaction& tx);
 
-// Money that a provider has for an order of ours, by a payment that we know nothing of: an invoice was paid twice.
+// Money that a provider holds for one of our orders, from a payment that we have no row for: an invoice was
+// paid twice.
 struct found_payment
 {
     base::uuid order_id{};
@@ -105,7 +112,7 @@ struct found_payment
     std::string object_id;
     money amount;
 };
-// Booked once, and settles the order.
+// Books the money once, and settles the order.
 void credit_found(db::transaction& tx, const found_payment& f, const events::cause& because = {});
 
 } // namespace coursegate::billing

@@ -1,4 +1,4 @@
-// place_order, quoted and give: how an order comes to be.
+// place_order, quoted and give: how an order is created.
 #include "domain/input_checks.hpp"
 #include "domain/price.hpp"
 #include "storage/account_rows.hpp"
@@ -19,10 +19,10 @@ BOOST_DESCRIBE_STRUCT(code_offer, (), (percent, is_for_it, counts, left_over, le
 
 namespace {
 
-// Each order may ask a seller's provider for a payment.
+// A rate limit, because each order may create a payment at the seller's provider.
 constexpr std::int64_t unpaid_orders_an_hour = 20;
 
-// A buyer's first order has no row to lock yet.
+// An advisory lock, because a buyer's first order has no row to lock yet.
 constexpr db::statement lock_buyer{
     "billing.lock_buyer", "select pg_advisory_xact_lock(hashtextextended('billing.buyer/' || $1::uuid, 0))"};
 
@@ -39,7 +39,7 @@ constexpr db::statement lock_codes{"billing.lock_codes", R"(
       union select code_id from billing.orders where order_id = any ($3))
     order by code_id for no key update)"};
 
-// `terms` is what an order keeps of its product, read together with the price.
+// `terms` is the order's copy of the product's fields, read together with the price.
 constexpr db::statement select_offer{"billing.product_to_order", R"(
     select state = 'on_sale' as is_on_sale, coalesce(until <= now(), false) as has_ended, contents = '[]' as is_empty,
       (select amount from billing.prices where product_id = $1 and currency = $3) as price,
@@ -51,7 +51,7 @@ constexpr db::statement select_offer{"billing.product_to_order", R"(
       from billing.product_contents where product_id = $1) listed
     where product_id = $1)"};
 
-// The use of an order that the new order would replace (expire_older) counts as free.
+// A use counts as free if the order that holds it would be replaced by the new order (expire_older).
 constexpr db::statement select_code{"billing.code_to_use", R"(
     select c.code_id, coalesce(c.percent, 0) as percent, c.amount, c.currency,
       c.is_on and coalesce(c.until > now(), true) as counts, coalesce(c.product_id = $1, true) as is_for_it,
@@ -81,7 +81,7 @@ constexpr db::statement select_person_to_give{"billing.person_to_give", R"(
     select user_id, email from accounts.v_emails where user_id = $1 or lower(email) = lower($2)
     order by (user_id = $1) desc limit 1)"};
 
-// A product as one buyer finds it. The defaults describe a product that does not exist.
+// A product as it is offered to one buyer. The defaults describe a product that does not exist.
 struct product_offer
 {
     bool is_on_sale = false;

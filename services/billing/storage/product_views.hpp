@@ -1,4 +1,4 @@
-// billing.product_views: how often a product's page was seen, day by day. Nothing about who saw it.
+// billing.product_views: how often a product's page was viewed each day. Stores nothing about the viewers.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"
@@ -6,7 +6,8 @@
 
 namespace coursegate::billing {
 
-// Somebody sees the page of a product that is on sale. One statement: db::pool::autocommit will do.
+// Counts a view of the product's page if the product is on sale. One statement, so db::pool::autocommit is
+// enough.
 void note_seen(db::transaction& tx, const base::uuid& product_id);
 
 } // namespace coursegate::billing

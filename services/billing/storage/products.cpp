@@ -51,7 +51,7 @@ constexpr db::statement select_on_sale{"billing.on_sale", PRODUCT_ROWS
 
 #undef PRODUCT_ROWS
 
-// Two who save the same product follow each other.
+// Serializes two saves of the same product.
 constexpr db::statement lock_product{
     "billing.lock_product", "select from billing.products where product_id = $1 for no key update"};
 
@@ -76,7 +76,7 @@ constexpr db::statement insert_prices{"billing.save_prices",
     "insert into billing.prices (product_id, currency, amount)"
     " select $1, c, a from unnest($2::text[], $3::bigint[]) as x (c, a)"};
 
-// How many of them are the seller's, and there: at Stepik, or at the daemon whose goods they are.
+// Counts the contents that belong to the seller and exist: at Stepik or, for goods, at their daemon.
 constexpr db::statement count_contents{"billing.count_contents", R"(
     select count(*) from unnest($2::bigint[], $3::bigint[], $4::bigint[], $5::uuid[]) as x (c, m, l, i)
     where exists (select from billing.seller_courses where course_id = c and seller_id = $1)
@@ -85,7 +85,7 @@ constexpr db::statement count_contents{"billing.count_contents", R"(
       and (m = 0 or (l = 0 and exists (select from learning.v_structure where course_id = c and module_id = m)))
       and (l = 0 or exists (select from learning.v_structure where course_id = c and lesson_id = l)))"};
 
-// Lessons whose module is in it as well.
+// The lessons of the given modules, which a product need not list separately.
 constexpr db::statement select_covered{"billing.covered_lessons", R"(
     select distinct s.course_id, s.lesson_id from learning.v_structure s
     join unnest($1::bigint[], $2::bigint[]) as x (c, m) on s.course_id = c and s.module_id = m)"};
@@ -129,7 +129,7 @@ std::vector<product> products_in(const pqxx::result& rows)
     return out;
 }
 
-// As SQL takes them.
+// Contents as parallel arrays, for unnest().
 struct content_columns
 {
     std::vector<std::int64_t> courses{}, modules{}, lessons{};
@@ -151,7 +151,7 @@ bool is_whole_course(const content& c)
     return c.module_id == 0 && c.lesson_id == 0 && c.item_id.is_nil();
 }
 
-// Without what something else in it opens already.
+// Drops duplicates, and contents that another content already includes.
 std::vector<content> needed_contents(db::transaction& tx, std::vector<content> all)
 {
     std::ranges::sort(all);
@@ -173,7 +173,7 @@ std::vector<content> needed_contents(db::transaction& tx, std::vector<content> a
     return all;
 }
 
-// As it is kept, or `refused`.
+// Returns the product in the form that is stored, or throws `refused`.
 product checked_product(db::transaction& tx, product p)
 {
     p.title = written_line(p.title, "title", 120);

@@ -32,7 +32,7 @@ struct content
     std::int64_t course_id = 0;
     std::int64_t module_id = 0; // 0: none
     std::int64_t lesson_id = 0; // 0: none; neither: the whole course
-    base::uuid item_id{};       // of another daemon's goods; nil: it opens lessons
+    base::uuid item_id{};       // an item of another daemon's goods; nil: the content opens lessons
 
     auto operator<=>(const content&) const = default;
 };
@@ -47,29 +47,31 @@ struct product
     int days = 0;                            // of the term `days`
     std::optional<base::time_point> until{}; // of the term `until`
     std::string state = "draft";             // on_sale, withdrawn
-    std::vector<content> contents{};         // in the order of their ids; none covers another
+    std::vector<content> contents{};         // sorted by their ids; no content includes another
     std::vector<money> prices{};             // one for each currency, in the order of `currency`
 
-    bool opens_lessons() const; // not only other daemons' goods
+    bool opens_lessons() const; // false: the product has only other daemons' goods
 };
 
 std::vector<product> products_of(db::transaction& tx, const base::uuid& seller_id); // the newest first
 std::optional<product> find_product(db::transaction& tx, const base::uuid& product_id);
-// On sale, with something of this course in it: what "Buy to open" leads to. What opens the whole course comes first, what opens no lesson last. 0: all that
-// are on sale. One whose last day has passed is not on sale any more.
+// The products on sale that contain part of this course, which "Buy to open" leads to; `course_id` 0: all
+// products on sale. Products that open the whole course come first, those that open no lesson last. A product
+// whose end date has passed is not on sale.
 std::vector<product> on_sale(db::transaction& tx, std::int64_t course_id);
 
-// Adds or changes it, whole, by its id. Throws `refused`: naming "title", "about", "days", "until", "contents" or "prices" where they are wrong
-// (contents are of the seller's courses, and what is on sale has contents and a price); not_found for another seller's.
+// Inserts or replaces the whole product, by its id. Contents must belong to the seller's courses, and a
+// product on sale needs contents and a price. Throws `refused`: naming the wrong field ("title", "about",
+// "days", "until", "contents", "prices"); not_found for another seller's product.
 void save_product(db::transaction& tx, const site::actor& by, const product& p);
 
 struct promo_code
 {
     base::uuid code_id{};
     base::uuid seller_id{};
-    std::string code;            // as code_of() has it (domain/price.hpp)
-    int percent = 0;             // or
-    std::optional<money> less{}; // so much less, for this currency only
+    std::string code;            // normalized by code_of() (domain/price.hpp)
+    int percent = 0;             // the discount is either a percentage,
+    std::optional<money> less{}; // or a fixed amount, valid for its currency only
     std::optional<base::uuid> product_id{};
     std::optional<int> most_uses{};
     int most_per_person = 1;
@@ -79,11 +81,12 @@ struct promo_code
 };
 std::vector<promo_code> codes_of(db::transaction& tx, const base::uuid& seller_id); // the newest first
 std::optional<promo_code> find_code(db::transaction& tx, const base::uuid& seller_id, std::string_view typed);
-// Adds or changes it by its id; `taken` stays what it is. Throws `refused` naming "code", "percent", "less.amount", "product_id", "most_uses", "most_per_person" or
-// "until"; not_found for another seller's.
+// Inserts or updates the code by its id, and leaves `taken` unchanged. Throws `refused`: naming "code",
+// "percent", "less.amount", "product_id", "most_uses", "most_per_person" or "until"; not_found for another
+// seller's code.
 void save_code(db::transaction& tx, const site::actor& by, const promo_code& c);
 
-// What somebody pays with the code. An amount of another currency changes nothing.
+// The price with the code's discount. A fixed discount in another currency changes nothing.
 money reduced(const money& price, const promo_code& c);
 
 } // namespace coursegate::billing

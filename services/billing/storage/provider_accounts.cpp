@@ -43,7 +43,8 @@ constexpr db::statement update_trouble{"billing.note_trouble",
 constexpr db::statement select_course_of_seller{"billing.course_of_seller",
     "select coalesce(min(course_id), 0) as course_id from billing.seller_courses where seller_id = $1"};
 
-// By what never changes, so that of two who save at once each can open what the other has sealed.
+// Binds the encrypted secret to values that never change. If two saves run at once, each can then decrypt
+// what the other has encrypted.
 std::string row_of(const base::uuid& seller_id, const std::string& provider)
 {
     return base::to_string(seller_id) + "/" + provider;
@@ -74,7 +75,8 @@ provider_account read_account(const pqxx::row& r, const base::keyring& keys)
     if (r["secret_box"].is_null())
         return out;
     const auto row = row_of(out.seller_id, out.provider);
-    // Without it the provider refuses us, and the seller reads that the key has to be entered anew. Nobody else's money waits for that.
+    // If the secret can't be decrypted, go on without it: the provider rejects us, and the seller is asked to
+    // enter the key again. Other sellers' payments are not held up.
     if (auto secret = keys.open(box_of(row), db::get_bytes(r, "secret_box")); secret.has_value())
         out.secret = std::move(*secret);
     else

@@ -21,7 +21,7 @@ namespace {
 
 using texts::say;
 
-// What is still there of each payment.
+// The amount of each payment that is neither refunded nor disputed.
 constexpr db::statement select_left{"billing.left_of_payments", R"(
     select p.payment_id, a.provider, p.amount
       - coalesce((select sum(r.amount) from billing.refunds r where r.payment_id = p.payment_id), 0)::bigint
@@ -100,7 +100,7 @@ struct begun_refund
     money amount;
 };
 
-// The newest payments first, until `amount` is reached.
+// Creates refunds against the newest payments first, until `amount` is reached.
 std::vector<begun_refund> begin_refunds(db::transaction& tx, const std::vector<payment_rest>& from,
     money amount, const std::string& by, const std::string& reason)
 {
@@ -125,7 +125,7 @@ struct held_refund
     std::int64_t order_number = 0;
 };
 
-// One that a person has to do something about, locked.
+// Locks and returns a stuck refund; throws `refused` for any other refund.
 held_refund stuck_one(db::transaction& tx, const base::uuid& refund_id)
 {
     const auto found = tx.exec(lock_refund, refund_id);
@@ -206,7 +206,7 @@ void returned_by_hand(
         {{"amount", decimal_of(r.amount)}, {"currency", to_string(r.amount.currency)}, {"proof", proof}});
 }
 
-// It was refused, so nothing of it can still happen: a new key is a new try.
+// The provider refused the old request, so that request can't take effect any more, and a new key is safe.
 void try_again(db::transaction& tx, const site::actor& by, const base::uuid& refund_id)
 {
     const auto held = stuck_one(tx, refund_id);

@@ -1,5 +1,6 @@
-// billing.refunds: money on its way back. The row stands before the provider is asked; a crash between the two, or between the answer and
-// what is written down of it, has the provider asked again with the same key.
+// billing.refunds: money that goes back to buyers. The row is committed before the provider is called. After
+// a crash between the commit and the call, or between the answer and storing it, the call is retried with the
+// same key.
 #pragma once
 
 #include "clients/provider.hpp"
@@ -22,9 +23,9 @@ struct refund
     std::string provider;
     money amount;
     refund_state state = refund_state::decided;
-    bool is_by_itself = false; // nobody decided it, and the reason is a text of the catalogue
+    bool is_by_itself = false; // an automatic refund; `reason` is then a translatable text
     std::string reason;
-    std::string detail; // what keeps it, in the provider's word; "by_hand"; or the proof of who has sent it
+    std::string detail; // the provider's reason for refusing; "by_hand"; or staff's proof of the transfer
     base::time_point decided_at{};
     std::optional<base::time_point> returned_at{};
 };
@@ -32,14 +33,16 @@ struct refund
 struct refund_decision
 {
     base::uuid order_id{};
-    money amount;        // all that is left closes what was bought; 0: nothing goes back, and it only closes
-    bool closes = false; // a part does, too
+    money amount;        // refunding all that is left revokes access; 0, with `closes`: only revoke access
+    bool closes = false; // revoke access even after a partial refund
     std::string reason;
 };
-// One refund for each payment that it takes, the newest first. Throws `refused` naming "amount" where that is more than what was paid and is not on its way back.
+// Creates one refund for each payment that the amount draws on, the newest payment first. Returns all of the
+// order's refunds. Throws `refused` naming "amount" if that exceeds what was paid and is not yet being
+// refunded.
 std::vector<refund> decide_refund(db::transaction& tx, const site::actor& by, const refund_decision& d);
 
-// What came too much goes back by itself. storage/orders.cpp calls it in settle().
+// Refunds surplus money automatically. settle() in storage/settling.cpp calls it.
 void return_surplus(
     db::transaction& tx, const base::uuid& order_id, const money& surplus, const std::string& reason);
 
@@ -52,11 +55,11 @@ struct stuck_refund
     std::int64_t order_number = 0;
     std::string email;
 };
-// Those that wait for a person of the seller's: returned_by_hand() or try_again(). The oldest first.
+// Refunds that wait for the seller's staff to call returned_by_hand() or try_again(). The oldest first.
 std::vector<stuck_refund> stuck_refunds(db::transaction& tx, const base::uuid& seller_id);
 
-// A person has sent the money by other means, or wants the provider asked again. Throw `refused`: not_found, conflict for one that is not
-// stuck; "proof" may not be empty.
+// Staff have sent the money by other means, or ask for a retry at the provider. Both throw `refused`:
+// not_found, or conflict if the refund is not stuck. "proof" may not be empty.
 void returned_by_hand(
     db::transaction& tx, const site::actor& by, const base::uuid& refund_id, const std::string& proof);
 void try_again(db::transaction& tx, const site::actor& by, const base::uuid& refund_id);

@@ -1,4 +1,5 @@
-// billing.entitlements: what was bought, lesson by lesson. Modules are bought with what comes to them later.
+// billing.entitlements: what was bought, lesson by lesson. A bought module includes lessons that are added to
+// it later.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"
@@ -8,10 +9,11 @@
 
 namespace coursegate::billing {
 
-// Of a paid order. Doing it again changes nothing.
+// Creates the entitlements of a paid order. Idempotent.
 void open_what_was_bought(db::transaction& tx, const base::uuid& order_id);
 
-// A course has other lessons in its modules: who bought a module has its new ones, too. What has left the module stays theirs.
+// Call when the lessons in a course's modules have changed. Buyers of a module get its new lessons, and keep
+// the lessons that have left the module.
 void follow_structure(db::transaction& tx, std::int64_t course_id);
 
 } // namespace coursegate::billing

@@ -24,7 +24,7 @@ constexpr db::statement upsert_how{"billing.want_notices", R"(
 constexpr db::statement delete_how{
     "billing.want_no_notices", "delete from billing.sale_notices where seller_id = $1 and user_id = $2"};
 
-// Whoever may change all of the seller's courses.
+// Whether the user may still change all of the seller's courses.
 #define STILL_RUNS_IT                                                                                        \
     " not exists (select from billing.seller_courses c where c.seller_id = n.seller_id"                      \
     "   and not exists (select from accounts.v_roles r where r.user_id = n.user_id"                          \
@@ -36,7 +36,7 @@ constexpr db::statement select_told_of_order{"billing.who_hears_of_order",
     " join accounts.v_notice_settings s on s.user_id = n.user_id"
     " where o.order_id = $1 and n.how = 'each' and" STILL_RUNS_IT};
 
-// A day begins at seven in the evening. What was earned in each currency is a row.
+// A day begins at 19:00 in the user's time zone. Returns one row per user, seller and currency.
 constexpr db::statement take_days{"billing.who_hears_of_day",
     "with before as ("
     "   select n.seller_id, n.user_id, s.locale, n.told_until"

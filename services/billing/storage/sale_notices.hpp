@@ -1,4 +1,4 @@
-// billing.sale_notices: which of a seller's people hear of paid orders, and how often.
+// billing.sale_notices: which of a seller's staff are notified of paid orders, and how often.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"
@@ -15,10 +15,12 @@ std::string notices_for(db::transaction& tx, const base::uuid& seller_id, const 
 void want_notices(
     db::transaction& tx, const base::uuid& seller_id, const base::uuid& user_id, const std::string& how);
 
-// An order is paid: those who want to hear of each are told, if they still run the shop. Again: nobody hears it twice.
+// Notifies the staff who chose "each" of a paid order, if they still run the shop. Idempotent: nobody is
+// notified twice.
 void tell_of_order(db::transaction& tx, const base::uuid& order_id, const events::cause& because);
 
-// Those who want it once a day hear in the evening, where they live, what was paid since the day before. Whoever has left is forgotten.
+// Sends the staff who chose "daily" a summary of the orders paid since the previous summary, in the evening
+// of their time zone. Also deletes the settings of deleted accounts.
 void tell_of_days(db::transaction& tx);
 
 } // namespace coursegate::billing

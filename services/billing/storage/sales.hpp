@@ -31,21 +31,22 @@ struct shown_entry
     std::int64_t entry_id = 0;
     std::string booking; // "payment/<id>/received"
     std::string account;
-    std::string provider; // empty but for the account "provider"
-    money amount;         // as the ledger has it: below 0 is what the account gives
+    std::string provider; // empty except for the account "provider"
+    money amount;         // with the ledger's sign: below 0, money leaves the account
     base::uuid order_id{};
     std::int64_t order_number = 0;
     std::string title;
     std::string email;
     base::time_point at{};
 };
-// The newest first; `below`: older than this one.
+// The newest first; `below`: only entries with a smaller entry_id.
 std::vector<shown_entry> entries(
     db::transaction& tx, const entry_filter& f, std::optional<std::int64_t> below, int most);
-// Of all of them, one for each currency.
+// The sums of all matching entries, one for each currency.
 std::vector<money> sums(db::transaction& tx, const entry_filter& f);
 
-// In which a seller earns, the most frequent one first; before the first sale, those of prices.
+// The currencies in which a seller earns, the most frequent first. Before the first sale, the currencies of
+// the seller's prices.
 std::vector<currency> currencies_of(db::transaction& tx, const base::uuid& seller_id);
 
 struct sales
@@ -60,29 +61,29 @@ struct sales
     struct of_provider
     {
         std::string provider;
-        std::int64_t arrived = 0; // and did not leave: without fees and what went back
+        std::int64_t arrived = 0; // net of fees and refunds
     };
-    std::vector<std::int64_t> days; // earned, without what went back
+    std::vector<std::int64_t> days; // earned on each day, net of refunds
     std::int64_t earned = 0;
-    std::int64_t sold = 0;            // with what went back
-    int orders = 0;                   // that are in `sold`
-    std::vector<of_product> products; // that earned most first
+    std::int64_t sold = 0;            // earned before refunds
+    int orders = 0;                   // the number of orders in `sold`
+    std::vector<of_product> products; // the highest earnings first
     std::vector<of_provider> providers;
 };
-// `days`: where each begins, then where the last one ends.
+// `days`: the start of each day, followed by the end of the last day.
 sales sales_of(
     db::transaction& tx, const base::uuid& seller_id, currency c, const std::vector<base::time_point>& days);
 
-// From a look at a product's page to a paid order.
+// The sales funnel: views of product pages, orders, paid orders.
 struct funnel
 {
     int seen = 0;
     int ordered = 0;
-    int paid = 0; // of those
+    int paid = 0; // of the orders in `ordered`
 };
 funnel funnel_of(db::transaction& tx, const base::uuid& seller_id, base::time_point since);
 
-// Orders in which the checker of the ledger has found something that does not add up.
+// Orders in which check_ledger() has found a fault.
 struct unowned_money
 {
     base::uuid order_id{};

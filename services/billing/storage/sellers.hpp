@@ -1,4 +1,5 @@
-// billing.sellers: whose products, orders and money they are. Whoever may change all courses of a seller runs the seller's shop.
+// billing.sellers: the owners of products, orders and money. Staff who may change all of a seller's courses
+// run the seller's shop.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -18,45 +19,46 @@ struct sold_course
 {
     std::int64_t course_id = 0;
     std::string title;
-    std::optional<base::time_point> for_buyers_since{}; // nothing: everybody comes in
-    std::vector<std::int64_t> free_lessons{};           // that stay open to everybody, by their rules
+    std::optional<base::time_point> for_buyers_since{}; // nothing: the course needs no purchase
+    std::vector<std::int64_t> free_lessons{};           // need no purchase; their rules still apply
 };
 
 struct seller
 {
     base::uuid seller_id{};
     std::string name;    // as buyers read it
-    std::string contact; // where buyers write to: an e-mail, a phone, "@school"
+    std::string contact; // how buyers reach the seller: an e-mail, a phone, "@school"
     std::vector<sold_course> courses;
 };
 
-// What buyers may know of a seller.
+// Checks no rights: buyers may see these details of a seller.
 std::optional<seller> find_seller(db::transaction& tx, const base::uuid& seller_id);
 
-// Those whose courses they see, all of them; the oldest first.
+// The sellers of which the staff member sees every course; the oldest first.
 std::vector<seller> sellers(db::transaction& tx, const site::staff_rights& may);
-// Throws `refused`: not_found for one out of sight, forbidden for one that may only be looked at.
+// Both throw `refused` (not_found) for a seller that the staff member may not see. seller_to_run also throws
+// forbidden if the staff member has read-only access.
 seller seller_to_see(db::transaction& tx, const site::staff_rights& may, const base::uuid& seller_id);
 seller seller_to_run(db::transaction& tx, const site::staff_rights& may, const base::uuid& seller_id);
 
-// Courses that they may change and nobody sells yet.
+// Courses that the staff member may change and that have no seller yet.
 std::vector<sold_course> courses_to_sell(db::transaction& tx, const site::staff_rights& may);
 
 struct seller_wish
 {
     std::string name;
     std::string contact;
-    std::vector<std::int64_t> courses; // which nobody sells yet
+    std::vector<std::int64_t> courses; // must have no seller yet
 };
 // Throws `refused` naming "name", "contact" or "courses".
 seller add_seller(
     db::transaction& tx, const site::actor& by, const site::staff_rights& may, const seller_wish& wish);
-// Another name or contact; `courses` come to those that are the seller's already.
+// Changes the name and the contact, and adds `wish.courses` to the seller's courses.
 seller change_seller(db::transaction& tx, const site::actor& by, const site::staff_rights& may,
     const base::uuid& seller_id, const seller_wish& wish);
 
-// Who joins from now on needs to have bought, but for the free lessons; or nobody does any more. Who is inside stays inside. Publishes
-// access_rule_changed.
+// `yes`: students who join from now on must buy the course, except for the free lessons. Otherwise nobody has
+// to buy it any more. Students who have already joined keep their access. Publishes access_rule_changed.
 void set_for_buyers(db::transaction& tx, const site::actor& by, const site::staff_rights& may,
     std::int64_t course_id, bool yes, const std::vector<std::int64_t>& free_lessons);
 

@@ -1,4 +1,4 @@
-// settle, take_back, cancel and tell_of_refund: what money that came or goes makes of an order.
+// settle, take_back, cancel and tell_of_refund: how incoming money and refunds change an order.
 #include "domain/settling.hpp"
 #include "events/order_paid.hpp"
 #include "events/refund_made.hpp"
@@ -42,7 +42,7 @@ constexpr db::statement take_use_again{"billing.take_use_again", R"(
         returning o.order_id)
     update billing.orders set holds_use = true where order_id in (select order_id from taken))"};
 
-// What was bought for a time goes on from the end of the same that the buyer has.
+// A purchase for days, months or years starts when the buyer's current term for the same contents ends.
 constexpr db::statement update_paid{
     "billing.pay_order", R"(
     update billing.orders o set state = $2, paid_at = now(), begins_at = b.begins_at,
@@ -55,7 +55,8 @@ constexpr db::statement update_paid{
     where o.order_id = b.order_id returning)" ORDER_COLUMNS R"(,
       array(select distinct (c ->> 'course_id')::bigint from jsonb_array_elements(o.contents) c order by 1) as courses)"};
 
-// What the other orders would open is open, or was ordered twice. Money that comes late counts as for any order that has expired.
+// Expires the buyer's other orders that are for the same product, or whose contents the buyer now owns. Money
+// that arrives for them later is handled as for any expired order.
 constexpr db::statement expire_needless{"billing.expire_needless_orders", R"(
     update billing.orders o set state = $3, expires_at = now() from billing.orders p
     where p.order_id = $1 and o.user_id = p.user_id and o.order_id <> p.order_id and o.state = any ($2)
@@ -77,7 +78,7 @@ constexpr db::statement select_refund_made{
 constexpr db::statement select_language{
     "billing.language_of_buyer", "select locale from accounts.v_notice_settings where user_id = $1"};
 
-// As the buyer writes it.
+// Formats the amount in the buyer's language.
 std::string told_amount(db::transaction& tx, const order& o, std::int64_t parts)
 {
     const money m{parts, o.total.currency};
@@ -124,7 +125,7 @@ order_paid event_of(const order& o, std::int64_t course_id)
     return e;
 }
 
-// The order has its money: what was bought opens, and the buyer's other orders of the same expire.
+// Marks the order paid: opens what was bought, and expires the buyer's other orders for the same contents.
 void pay(db::transaction& tx, const base::uuid& order_id, const events::cause& because)
 {
     const auto r = tx.exec(update_paid, order_id, change_by(order_news::covered).to)[0];
@@ -159,7 +160,7 @@ void give_back(db::transaction& tx, const order& o, const settlement& s, const e
 {
     const money amount{s.goes_back, o.total.currency};
     return_surplus(tx, o.order_id, amount, std::string(in_short(s.why)));
-    // Twice the same amount too much are two facts.
+    // The notice gets a fresh key, because two surpluses of the same amount need two notices.
     outbox::add(tx, service,
         notice_about(o, "back/" + base::to_string(base::new_uuid()),
             say("{amount} is on its way back to you"), told(s.why),

@@ -1,4 +1,4 @@
-// What somebody in the shop reads of products: what is in them, as the courses are now.
+// What the shop shows of products: their contents, according to the courses' current structure.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -23,15 +23,14 @@ struct shown_part
     std::string part;   // title of the module, lesson or other daemon's goods; empty: the whole course
     int lessons = 0;
     int videos = 0;
-    std::string path; // of such goods: where the buyer uses them
+    std::string path; // for another daemon's goods: where the buyer uses them
 };
 std::vector<shown_part> parts_of(db::transaction& tx, const std::vector<base::uuid>& products);
 
 struct shown_lesson
 {
     std::string title;
-    std::string
-        free_path; // where it opens to everybody; empty: it is for buyers, or all of the course is for everybody
+    std::string free_path; // set if the lesson is free; empty: it must be bought, or the whole course is free
 };
 struct shown_module
 {
@@ -42,11 +41,11 @@ std::vector<shown_module> modules_of(db::transaction& tx, const base::uuid& prod
 
 // Products with this lesson in them, on sale or not.
 std::set<base::uuid> products_opening(db::transaction& tx, std::int64_t course_id, std::int64_t lesson_id);
-// Products that somebody has bought and whose time is not over.
+// Products that the user has bought and whose term has not ended.
 std::set<base::uuid> products_had(db::transaction& tx, const base::uuid& user_id);
-// Those of them that can be bought again to go on: on sale, and for a time that begins with the purchase.
+// Products that the user has bought and can renew: they are on sale, for a term of days, a month or a year.
 std::set<base::uuid> products_to_renew(db::transaction& tx, const base::uuid& user_id);
-// When this one ends for them, if buying it again would go on from there.
+// When the user's term of this product ends, if buying the product again would extend that term.
 std::optional<base::time_point> renewable_until(
     db::transaction& tx, const base::uuid& user_id, const base::uuid& product_id);
 

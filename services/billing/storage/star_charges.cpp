@@ -101,7 +101,7 @@ void note_star_charge(db::transaction& tx, const events::stars_paid& e, const ev
 {
     const auto found = tx.exec(select_invoiced, e.payment_id, e.charge_id);
     if (found.empty())
-        return; // an invoice of another installation, or nobody has paid it
+        return; // the invoice is another installation's, or is not paid
     if (db::get<bool>(found[0], "is_first"))
         look_soon(tx, e.payment_id);
     else

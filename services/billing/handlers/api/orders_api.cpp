@@ -118,7 +118,7 @@ async::task<http::response> give_route(const context& d, http::request& request,
     co_return co_await site::write(d.db, d.keys, request, by, work);
 }
 
-// The decision closes what was bought in this transaction; the money follows by itself.
+// If the refund revokes access, it does so in this transaction. The payment worker sends the money later.
 async::task<http::response> refund_route(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "order_id");

@@ -19,7 +19,7 @@ std::optional<std::string> seller_in(const http::request& request)
     return out;
 }
 
-// Without ids: those come from the address and the seller.
+// Leaves the ids unset: the product id comes from the URL, the seller id from the seller.
 product product_in(site::body_reader& body)
 {
     product out;

@@ -1,4 +1,4 @@
-// What is sold and ordered, as openapi.yaml describes it, and whose it is.
+// The JSON of sellers, products, codes and orders, as openapi.yaml describes it, and the seller of a request.
 #pragma once
 
 #include "storage/orders.hpp"
@@ -26,8 +26,8 @@ nlohmann::json json_of(const order& o);
 // Throws `refused` naming the amount's or the currency's field.
 money money_in(site::body_reader& body);
 
-// The seller that a request names as `seller_id`; the only one that they see, where it names none. Throws `refused` (missing_field,
-// not_found) naming it.
+// The seller that a request names in `seller_id`. If the request names none, the only seller that the caller
+// sees. Throws `refused` (missing_field, not_found) naming that field.
 seller seller_asked(
     db::transaction& tx, const site::visitor& who, const std::optional<std::string>& seller_id);
 

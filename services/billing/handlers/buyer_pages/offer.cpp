@@ -16,7 +16,7 @@ namespace {
 
 using texts::say;
 
-// What people who read this language pay with; the others come in their own order.
+// Sort key: 0 for the usual currency of the visitor's language; other currencies follow in enum order.
 int likelihood(currency c, const site::visitor& who)
 {
     if (is_in_app(who))

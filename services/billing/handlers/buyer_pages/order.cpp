@@ -19,15 +19,14 @@
 namespace coursegate::billing {
 namespace {
 
-// The form has a name of its own, and so has each choice in it: sent twice it is one order, and whoever comes back and chooses
-// otherwise gets another one.
+// Derives the order id from the buyer, the form's nonce and the choice made. A form that is sent twice gives
+// one order; a buyer who goes back and chooses differently gets a new order.
 base::uuid order_named_by(const visitor& who, const std::string& once, const std::string& chosen)
 {
     const auto hash = base::sha256(base::to_string(who.user_id) + "\n" + once + "\n" + chosen);
     base::uuid out;
     std::copy_n(hash.begin(), out.bytes.size(), out.bytes.begin());
-    out.bytes[6] =
-        static_cast<std::uint8_t>((out.bytes[6] & 0x0F) | 0x80); // RFC 9562: version 8, of one's own making
+    out.bytes[6] = static_cast<std::uint8_t>((out.bytes[6] & 0x0F) | 0x80); // RFC 9562: version 8, custom
     out.bytes[8] = static_cast<std::uint8_t>((out.bytes[8] & 0x3F) | 0x80);
     return out;
 }
@@ -39,7 +38,8 @@ async::task<void> ask_for_money(const context& d, base::uuid order_id, std::stri
     co_await d.money.ask_now(wanted.payment_id);
 }
 
-// Leads to the order's page, which leads on to the provider's: a form's answer may not leave the site.
+// Redirects to the order's page, which forwards to the provider's page: a form's response may not redirect
+// off the site.
 async::task<http::response> lead_to_payment(const context& d, base::uuid order_id, std::string way)
 {
     co_await ask_for_money(d, order_id, std::move(way));
@@ -55,20 +55,21 @@ std::string_view slug_of(order_refusal r)
     case order_refusal::bought_already:
         return "bought_already";
     default:
-        return "not_on_sale"; // no code was named
+        return "not_on_sale"; // the request has no promo code
     }
 }
 
 } // namespace
 
-// A crash before the order is committed: the form can be sent again. After it: the same form finds the same order, whose page
-// offers to pay. After the payment is wanted: it is asked for by itself, and the page shows where to pay.
+// A crash before the order is committed: the buyer can send the form again. A crash after that: the same form
+// finds the same order, whose page offers to pay. A crash after the payment row is stored: the payment worker
+// calls the provider, and the page shows where to pay.
 async::task<http::response> order_form(const context& d, http::request& request, const visitor& who)
 {
     const auto product_id = site::path_uuid(request, "product");
     auto f = site::sent_form(request);
     const auto once = f.text("once");
-    const auto way = f.text_if_sent("way"); // nothing: the code was to be looked at
+    const auto way = f.text_if_sent("way"); // nothing: the buyer only wants to check the code
     typed_order typed;
     typed.email = f.text_or("email", "");
     typed.code = f.text_or("code", "");
@@ -117,7 +118,7 @@ async::task<http::response> lead_back_to_product(const context&, http::request& 
     co_return http::response::redirect(path_of_product(site::path_uuid(request, "product")));
 }
 
-// A crash leaves at most a payment that is wanted: the page shows it.
+// A crash leaves at most a payment in the state `wanted`, which the order's page shows.
 async::task<http::response> pay_form(const context& d, http::request& request, const visitor& who)
 {
     const auto order_id = site::path_uuid(request, "order");
@@ -136,7 +137,8 @@ async::task<http::response> pay_form(const context& d, http::request& request, c
     co_return co_await lead_to_payment(d, order_id, way);
 }
 
-// A crash at any point: under the same Idempotency-Key it is the same order, whose payment is found or wanted again.
+// A crash at any point: a retry with the same Idempotency-Key finds the same order, and finds or creates its
+// payment.
 async::task<http::response> buy_route(const context& d, http::request& request, const visitor& who)
 {
     site::body_reader body(request);

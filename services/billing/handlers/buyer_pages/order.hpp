@@ -6,13 +6,14 @@
 namespace coursegate::billing {
 
 async::task<http::response> order_form(const context& d, http::request& request, const visitor& who);
-// A telephone that brings a tab back loads the form's answer again, without the form.
+// A phone that restores a tab reloads the form's URL with GET, without the form data.
 async::task<http::response> lead_back_to_product(
     const context& d, http::request& request, const visitor& who);
-// What an order still lacks, by the same way or another one.
+// Pays what an order still lacks, by the same way or another way.
 async::task<http::response> pay_form(const context& d, http::request& request, const visitor& who);
 
-// POST /v1/me/purchases: the same for somebody's program, or for the bot that speaks for them. openapi.yaml describes it.
+// POST /v1/me/purchases: buying through the API, for a buyer's program or for the bot acting for a buyer.
+// openapi.yaml describes the route.
 async::task<http::response> buy_route(const context& d, http::request& request, const visitor& who);
 
 } // namespace coursegate::billing

@@ -51,7 +51,7 @@ public:
         : on_(on), language_(pango_language_from_string(language.c_str()))
     {}
 
-    // Its height.
+    // Returns the height of the written text.
     double write(double x, double y, double width, const std::string& text, const lettering& how)
     {
         const layout_ptr layout(pango_cairo_create_layout(on_));

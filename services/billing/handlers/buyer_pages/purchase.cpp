@@ -34,11 +34,11 @@ struct purchase_view
     money left; // to be paid
     std::vector<payment> payments;
     std::vector<refund> refunds;
-    std::vector<std::string> ways; // for what is left
+    std::vector<std::string> ways; // ways to pay what is left
     std::optional<product> what;
-    std::vector<shown_part> parts; // of it
+    std::vector<shown_part> parts; // of the product
     std::optional<seller> sold_by;
-    bool is_had = false; // the same, by another order than this one
+    bool is_had = false; // the buyer owns the same through another order
 
     purchase_stage stage() const
     {
@@ -51,7 +51,7 @@ struct purchase_view
         f.is_had = is_had;
         return stage_of(f);
     }
-    // The provider should have said long ago where to pay.
+    // The provider has taken unusually long to return its payment page.
     bool is_slow() const
     {
         return stage() == purchase_stage::preparing &&
@@ -78,7 +78,7 @@ purchase_view read_purchase(db::transaction& tx, const visitor& who, const base:
     return out;
 }
 
-// ---- What it says ----
+// ---- Texts ----
 
 struct purchase_words
 {
@@ -86,7 +86,7 @@ struct purchase_words
     std::string sentence;
 };
 
-// Why a payment did not go through, where the provider's word says something that helps.
+// Why a payment failed: a specific sentence if the provider's reason helps the buyer, else a general one.
 std::string_view said_failure(std::string_view detail)
 {
     constexpr auto known = std::to_array<std::pair<std::string_view, std::string_view>>({
@@ -112,7 +112,8 @@ bool is_for_buyers(const purchase_view& v)
            });
 }
 
-// The only refund that there is, and that nobody has to send by hand, is what the whole page is about.
+// Whether the page's main message is the refund: the order has exactly one, and staff need not send it by
+// hand.
 bool tells_refund(const purchase_view& v)
 {
     const auto stage = v.stage();
@@ -227,7 +228,7 @@ nlohmann::json buttons_to_pay(const site::page_words& words, const purchase_view
     return out;
 }
 
-// Of those written for staff one speaks of the buyer.
+// Refund reasons are worded for staff. One of them speaks of the buyer in the third person, so reword it.
 std::string_view said_reason(const refund& r)
 {
     return r.reason == in_short(surplus::owned) ? say("You had it already") : std::string_view(r.reason);
@@ -250,7 +251,7 @@ nlohmann::json purchase_data(const site::page_words& words, const purchase_view&
         data["by"] = words.moment(v.order.expires_at);
         data["leads_on"] = leads_on && !p.pay_url.empty();
     }
-    // Who has chosen one way to pay may think better of it.
+    // A buyer who has chosen a way to pay may still switch to another.
     const bool can_change = stage == purchase_stage::to_pay || v.is_slow();
     const bool can_pay = stage == purchase_stage::to_choose || stage == purchase_stage::refused ||
                          stage == purchase_stage::too_little;
@@ -334,8 +335,8 @@ order own_order(db::transaction& tx, const visitor& who, const base::uuid& order
     return std::move(*found);
 }
 
-// Somebody who comes back from the provider wants to know at once: then it is asked. The page itself looks again every few seconds
-// (?again), and only reads what is known here.
+// A buyer who returns from the provider wants the result at once, so we ask the provider. The page also polls
+// every few seconds (?again); those requests only read our database.
 async::task<http::response> purchase_page(const context& d, http::request& request, const visitor& who)
 {
     const auto order_id = site::path_uuid(request, "order");
@@ -343,7 +344,7 @@ async::task<http::response> purchase_page(const context& d, http::request& reque
     auto view = co_await d.db.snapshot(body);
     const bool leads_on = request.query.get("pay").has_value();
     const bool comes_back = !leads_on && !request.query.get("again") && !is_in_app(who);
-    // An order that has ended since may be paid, too.
+    // An order that has expired meanwhile may still have been paid.
     const bool may_have_paid = !view.payments.empty() && view.payments.front().state == payment_state::open &&
                                base::now() < view.order.expires_at + std::chrono::hours(1);
     if (comes_back && may_have_paid) {
@@ -354,7 +355,7 @@ async::task<http::response> purchase_page(const context& d, http::request& reque
     auto data = purchase_data(words, view, leads_on);
     data["in_app"] = is_in_app(who);
     if (is_in_app(who) && view.order.total.currency != currency::stars && view.left.parts > 0) {
-        data["on_site"] = d.site_url + path_of_purchase(order_id); // Telegram allows no other money
+        data["on_site"] = d.site_url + path_of_purchase(order_id); // Telegram allows only Stars in the app
         for (const auto* way : {"pay_url", "first", "has_others"})
             data.erase(way);
     }
@@ -372,10 +373,10 @@ async::task<http::response> purchases_page(const context& d, http::request&, con
     const site::page_words words(d.pages, who);
     nlohmann::json data{
         {"none", all.empty()}, {"purchases", nlohmann::json::array()}, {"unpaid", nlohmann::json::array()}};
-    bool is_first = true; // of those to be paid
+    bool is_first = true; // among the open orders
     for (const auto& o : all) {
         const bool is_unpaid = o.state == order_state::expired || o.state == order_state::cancelled;
-        // The newest purchase says how long it lasts.
+        // Only a product's newest purchase offers renewal, because that purchase decides when access ends.
         const bool can_renew = o.state == order_state::paid && to_renew.erase(o.product_id) > 0;
         auto row = purchase_row(words, o, can_renew);
         row["is_first"] = o.state == order_state::open && std::exchange(is_first, false);

@@ -1,4 +1,4 @@
-// One order as its buyer sees it: waiting for money, paid, or what else became of it; and the list of all.
+// The buyer's pages of orders: one order with its status, and the list of all the buyer's orders.
 #pragma once
 
 #include "handlers/context.hpp"
@@ -10,7 +10,7 @@ namespace coursegate::billing {
 
 std::string path_of_purchase(const base::uuid& order_id);
 
-// Throws `refused` (not_found) for one that is not theirs.
+// Throws `refused` (not_found) if the order is not the visitor's.
 order own_order(db::transaction& tx, const visitor& who, const base::uuid& order_id);
 
 async::task<http::response> purchase_page(const context& d, http::request& request, const visitor& who);

@@ -22,7 +22,7 @@ namespace {
 
 using texts::say;
 
-// "двадцать одна" where what is counted is feminine.
+// `is_feminine`: the counted noun is feminine, as in "двадцать одна".
 std::string number_in_words(std::int64_t n, const std::string& language, bool is_feminine)
 {
     UErrorCode status = U_ZERO_ERROR;
@@ -38,7 +38,7 @@ std::string number_in_words(std::int64_t n, const std::string& language, bool is
     return out;
 }
 
-// "Одна тысяча пятьсот рублей 00 копеек". Empty for what nobody spells out.
+// "Одна тысяча пятьсот рублей 00 копеек". Empty for cryptocurrencies, which nobody spells out.
 std::string said_in_words(const site::page_words& words, const money& m)
 {
     const auto whole = m.currency == currency::stars ? m.parts : m.parts / 100;

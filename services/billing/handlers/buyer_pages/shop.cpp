@@ -31,7 +31,7 @@ struct shop_shelf
 {
     std::vector<product> products;
     std::vector<shown_part> parts;
-    std::set<base::uuid> had; // by who looks
+    std::set<base::uuid> had; // products that the visitor owns
 };
 
 shop_shelf read_shelf(db::transaction& tx, std::int64_t course_id, std::int64_t lesson_id, const visitor& who)
@@ -40,7 +40,7 @@ shop_shelf read_shelf(db::transaction& tx, std::int64_t course_id, std::int64_t 
     out.products = on_sale(tx, course_id);
     const auto opening = lesson_id == 0 ? std::set<base::uuid>() : products_opening(tx, course_id, lesson_id);
     const auto opens_it = [&](const product& p) { return opening.contains(p.product_id); };
-    if (std::ranges::any_of(out.products, opens_it)) // else the rest of the course is still worth a look
+    if (std::ranges::any_of(out.products, opens_it)) // else show the course's other products
         std::erase_if(out.products, std::not_fn(opens_it));
     std::vector<base::uuid> ids;
     for (const auto& p : out.products)
@@ -61,9 +61,9 @@ struct product_view
     std::optional<seller> sold_by;
     std::vector<offered_way> ways;
     std::optional<order_refusal> refusal;
-    bool has_code = false; // one that counts
+    bool has_code = false; // a valid promo code is applied
     bool is_had = false;
-    std::optional<base::time_point> goes_on_from{}; // who buys it now has it already until then
+    std::optional<base::time_point> goes_on_from{}; // set if buying would renew: when the visitor's term ends
 };
 
 bool sees_drafts(const visitor& who, const product& p)
@@ -79,7 +79,7 @@ bool is_about_code(order_refusal r)
            r == code_not_for_this || r == too_many_codes;
 }
 
-// Each price as who looks would pay it.
+// Each price as the visitor would pay it.
 std::vector<money> quoted_prices(
     db::transaction& tx, product_view& v, const typed_order& typed, const visitor& who)
 {
@@ -99,7 +99,7 @@ std::vector<money> quoted_prices(
         else if (!q.refusal && tries_code) {
             price = q.total;
             v.has_code = true;
-            if (v.refusal == order_refusal::price_changed) // by the code, as the page says
+            if (v.refusal == order_refusal::price_changed) // the page shows the code's discount instead
                 v.refusal.reset();
         }
     }
@@ -224,7 +224,7 @@ nlohmann::json product_data(const context& d, const site::page_words& words, con
     return data;
 }
 
-// The seller sees how many came, and how many of them bought.
+// Shows the product and counts the view, so that the seller can compare views with purchases.
 async::task<http::response> visited_product(
     const context& d, const visitor& who, base::uuid product_id, typed_order typed)
 {
@@ -234,7 +234,7 @@ async::task<http::response> visited_product(
     co_return out;
 }
 
-// Who is not signed in sees no code's price: nobody could count their tries.
+// Codes are checked only for signed-in visitors, because we can't rate-limit an anonymous visitor's tries.
 bool is_try(const visitor& who, const std::string& code)
 {
     return !who.user_id.is_nil() && !code_of(code).empty();
@@ -263,7 +263,7 @@ async::task<void> end_try(
 async::task<http::response> show_product(
     const context& d, const visitor& who, base::uuid product_id, typed_order typed)
 {
-    const bool tries_code = !typed.refusal; // else it was tried with the order
+    const bool tries_code = !typed.refusal; // else placing the order already checked the code
     if (tries_code)
         typed.refusal = co_await begin_try(d, who, typed.code);
     const bool may_try = tries_code && !typed.refusal;

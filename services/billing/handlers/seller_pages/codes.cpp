@@ -19,7 +19,7 @@ namespace {
 
 using texts::say;
 
-// As typed: it comes back into the form when something is wrong with it.
+// The form's fields as typed, to fill the form in again after an error.
 struct typed_code
 {
     std::string code, less = "10", in = "percent", product, most_uses, most_per_person = "1", until;
@@ -56,7 +56,7 @@ int number_or(const std::string& typed, const char* field, int otherwise)
     return typed.empty() ? otherwise : static_cast<int>(site::checked_number(typed, field, 0, 1'000'000'000));
 }
 
-// `c` with what was typed.
+// Returns `c` updated with the typed fields.
 promo_code understood_code(promo_code c, const typed_code& typed, const site::reader& seen_by)
 {
     c.code = typed.code;
@@ -176,7 +176,7 @@ async::task<http::response> codes_page(const context& d, http::request& request,
     co_return co_await show_codes(d, who, asked, changes, std::nullopt, nothing);
 }
 
-// Sent again, it saves the same.
+// Idempotent: a resent form saves the same values.
 async::task<http::response> save_code_form(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");

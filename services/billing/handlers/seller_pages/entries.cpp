@@ -19,7 +19,7 @@ namespace {
 using texts::say;
 
 constexpr int entries_of_page = 100;
-constexpr int entries_of_piece = 1000; // of a file
+constexpr int entries_of_piece = 1000; // rows per chunk of the CSV file
 
 constexpr auto account_names = std::to_array<std::pair<std::string_view, std::string_view>>({
     {"sales", say("Earned")},
@@ -47,13 +47,14 @@ std::string booking_name(const shop_words& words, std::string_view booking)
     return std::string(booking);
 }
 
-// What buyers and sellers have stands below 0 in the ledger; whoever reads of one account reads it the other way round.
+// The accounts "buyer" and "sales" have negative balances in the ledger. A page about one of them flips the
+// sign.
 money seen_from(const money& m, const std::string& account)
 {
     return {account == "sales" || account == "buyer" ? -m.parts : m.parts, m.currency};
 }
 
-// "1500,00" where the comma is for decimals.
+// "1500,00" in languages that write a decimal comma.
 std::string for_spreadsheet(const money& m, const shop_words& words)
 {
     auto out = decimal_of(m);
@@ -74,7 +75,7 @@ struct entries_wish
 {
     std::optional<std::string> seller{};
     entry_filter filter{};
-    std::string query{}; // as it was asked, for the page behind it
+    std::string query{}; // the request's query string, for the link to the next page
     std::optional<std::int64_t> below{};
 };
 
@@ -153,7 +154,7 @@ async::task<http::response> ledger_entries(const context& d, http::request& requ
     co_return show_part(d, who, "sales_entries", data);
 }
 
-// What came to the seller's providers and left them, a line each: their sum is what changed on those accounts.
+// One line for each entry of the account "provider", in or out. The lines sum to the change of that balance.
 async::task<http::response> ledger_csv(const context& d, http::request& request, const visitor& who)
 {
     const shop_words words(d.pages, who);
@@ -176,7 +177,7 @@ async::task<http::response> ledger_csv(const context& d, http::request& request,
         const auto rows = co_await d.db.read_once(piece);
         site::csv_piece out;
         for (const auto& r : rows) {
-            const bool is_in = r.amount.parts > 0; // a minus would be a formula
+            const bool is_in = r.amount.parts > 0; // a spreadsheet would read a leading minus as a formula
             const auto amount =
                 for_spreadsheet({is_in ? r.amount.parts : -r.amount.parts, r.amount.currency}, words);
             out.rows += csv.row({site::clock_of(r.at, words.seen_by), std::to_string(r.order_number), r.title,

@@ -115,7 +115,7 @@ async::task<http::response> money_page(const context& d, http::request& request,
     co_return show_part(d, who, "sales_money", data);
 }
 
-// Settled once: whoever comes second is told so.
+// A difference is settled only once: a second request finds it settled.
 async::task<http::response> difference_form(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");

@@ -24,7 +24,7 @@ struct whole_order
     std::vector<payment> payments;
     std::vector<refund> refunds;
     std::vector<dispute> disputes;
-    std::vector<money> earned; // what could still go back
+    std::vector<money> earned; // what could still be refunded
     money missing;
     bool has_buyer_left = false;
 };
@@ -88,7 +88,7 @@ struct order_writer : shop_words
         return out;
     }
 
-    // Transfers that nobody but the seller sees arrive.
+    // Open bank transfers: only the seller can see their money arrive.
     nlohmann::json awaited(const whole_order& w) const
     {
         auto out = nlohmann::json::array();
@@ -177,7 +177,7 @@ async::task<http::response> show_order(
     data["stuck"] = words.stuck(w);
     data["disputes"] = words.disputes(w);
     data["is_open"] = o.state == order_state::open;
-    data["waits"] = std::ranges::any_of(w.refunds, // for its provider's word
+    data["waits"] = std::ranges::any_of(w.refunds, // the page waits for the provider's answer
         [](const refund& r) { return r.state == refund_state::decided || r.state == refund_state::sent; });
     if (o.state == order_state::open && w.missing.parts > 0 && w.missing.parts < o.total.parts)
         data["missing"] = words.sum(w.missing);

@@ -9,13 +9,13 @@
 
 namespace coursegate::billing {
 
-// "paid", a text of the catalogue
+// The order's state as a translatable text: "paid".
 std::string_view state_name(const order& o);
 
-// Throws `refused`: not_found for another seller's, forbidden for whoever may only look.
+// Throws `refused`: not_found for another seller's order, forbidden if the visitor has read-only access.
 order order_to_run(db::transaction& tx, const visitor& who, const base::uuid& order_id);
 
-// What was typed to give money back: it comes back into the form with what was wrong.
+// The refund form's fields as typed, to fill the form in again after an error.
 struct typed_refund
 {
     std::string amount{}, reason{};

@@ -1,4 +1,5 @@
-// What a seller's people do with an order. Each is one transaction, and is done once however often its form is sent.
+// The forms with which a seller's staff change an order. Each form is one transaction, and takes effect once
+// however often it is sent.
 #include "domain/input_checks.hpp"
 #include "handlers/seller_pages/order.hpp"
 #include "handlers/seller_pages/pages.hpp"
@@ -31,7 +32,8 @@ money typed_amount(const std::string& typed, currency c)
     return *m;
 }
 
-// `change` gets the order when it is one that they may change; then its page, with what was wrong.
+// Checks that the visitor may change the order, and runs `change` on it. Then shows the order's page, with
+// the error if there was one.
 async::task<http::response> change_order(const context& d, http::request& request, const visitor& who,
     site::idempotent_call call, order_change change, typed_refund typed)
 {
@@ -108,7 +110,7 @@ async::task<http::response> arrived_form(const context& d, http::request& reques
     co_return co_await change_order(d, request, who, call, change, no_refund);
 }
 
-// A refund that does not go back by itself: somebody has sent it, or wants the provider asked again.
+// Resolves a stuck refund: staff have sent the money by hand, or ask for a retry at the provider.
 async::task<http::response> returned_form(const context& d, http::request& request, const visitor& who)
 {
     auto f = site::sent_form(request);
@@ -128,13 +130,13 @@ async::task<http::response> returned_form(const context& d, http::request& reque
     co_return co_await change_order(d, request, who, call, change, no_refund);
 }
 
-// A buyer's bank wants the money back, or has decided.
+// Opens a dispute (a buyer's bank demands the money back), or records the bank's decision.
 async::task<http::response> dispute_form(const context& d, http::request& request, const visitor& who)
 {
     auto f = site::sent_form(request);
     const auto call = site::once_per_form(who, request, f);
     const auto what = f.text("what");
-    const auto id = site::checked_uuid(f.text("id"), "id"); // of the payment, then of the dispute
+    const auto id = site::checked_uuid(f.text("id"), "id"); // to open: a payment; to close: a dispute
     const auto amount = f.text_or("amount", "");
     const auto note = f.text_or("note", "");
     f.finish();

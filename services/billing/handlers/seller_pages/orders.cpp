@@ -115,7 +115,7 @@ async::task<http::response> orders_page(const context& d, http::request& request
     co_return co_await show_orders(d, who, wish);
 }
 
-// The order's id comes with the form: sent again, it is the same gift.
+// The order's id comes with the form, so a resent form gives no second gift.
 async::task<http::response> give_form(const context& d, http::request& request, const visitor& who)
 {
     auto f = site::sent_form(request);

@@ -38,7 +38,7 @@ struct overview
     std::vector<stuck_refund> stuck;
     std::vector<difference> differences;
     std::vector<unowned_money> unowned;
-    std::vector<sold_course> courses_left; // that nobody sells yet
+    std::vector<sold_course> courses_left; // courses without a seller
     std::string notices;
 };
 
@@ -68,7 +68,7 @@ overview read_overview(db::transaction& tx, const visitor& who, const std::optio
     return out;
 }
 
-// What stands between the first visit and the first sale.
+// One step of the checklist that leads a new seller to the first sale.
 struct first_step
 {
     bool is_done = false;
@@ -99,14 +99,14 @@ struct overview_writer : shop_words
 
     std::string sum_of(std::int64_t parts) const { return sum({parts, o.in}); }
 
-    // The entries that a number is made of.
+    // The link to the ledger entries that make up a figure.
     std::string entries_path(const std::string& account, const std::string& more) const
     {
         return std::string(sales_path) + "/entries?seller=" + base::to_string(o.shops.now().seller_id) +
                "&currency=" + std::string(to_string(o.in)) + "&account=" + account + more;
     }
 
-    // What today has brought; before the first sale, how far that is.
+    // Today's earnings or, before the first sale, the number of steps that are left.
     std::string headline() const
     {
         if (const auto left = std::ranges::count(steps, false, &first_step::is_done); left > 0)

@@ -33,7 +33,7 @@ constexpr auto term_names = std::to_array<std::pair<term, std::string_view>>({
     {term::until, say("until a day")},
 });
 
-// As typed: it comes back into the form when something is wrong with it.
+// The form's fields as typed, to fill the form in again after an error.
 struct typed_product
 {
     std::string title, about, term = "forever", days, until;
@@ -93,7 +93,7 @@ typed_product typed_again(const product& p, const site::reader& seen_by)
     return out;
 }
 
-// `p` with what was typed.
+// Returns `p` updated with the typed fields.
 product understood_product(product p, const typed_product& typed, const site::reader& seen_by)
 {
     p.title = typed.title;
@@ -138,7 +138,7 @@ struct product_form
     std::map<std::int64_t, std::vector<outlined_module>> outlines; // by course
     std::vector<good> goods;                                       // of other daemons
     std::optional<product> saved;
-    std::vector<shown_part> parts; // of it
+    std::vector<shown_part> parts; // of the saved product
 };
 
 nlohmann::json contents_json(const product_form& f, const typed_product& typed)
@@ -226,7 +226,8 @@ async::task<http::response> show_form(const context& d, const visitor& who, std:
     for (const auto& [t, name] : term_names)
         data["terms"].push_back({{"value", std::string(to_string(t))}, {"text", words.text(name)},
             {"chosen", typed.term == to_string(t)}});
-    // In front stand the prices that there are, or the one that readers of this language mostly take; the others are folded.
+    // Shows the currencies that have a price or, if none has, the usual currency of the reader's language.
+    // The other currencies are collapsed.
     const auto usual = words.language() == "uk" ? currency::uah : currency::rub;
     data["prices"] = data["other_prices"] = nlohmann::json::array();
     for (const auto c : all_currencies) {
@@ -260,7 +261,7 @@ async::task<http::response> product_form_page(const context& d, http::request& r
     co_return co_await show_form(d, who, std::nullopt, id, std::nullopt, nothing);
 }
 
-// Sent again, it saves the same.
+// Idempotent: a resent form saves the same values.
 async::task<http::response> save_product_form(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
@@ -285,7 +286,7 @@ async::task<http::response> save_product_form(const context& d, http::request& r
     co_return http::response::redirect(path_of_offer(id));
 }
 
-// On sale, or not any more. Sent again, it changes nothing.
+// Puts the product on sale, or withdraws it. Idempotent.
 async::task<http::response> product_state_form(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");

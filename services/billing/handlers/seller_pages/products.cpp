@@ -28,7 +28,7 @@ std::string prices_of(const shop_words& words, const product& p)
     return out.empty() ? words.text(say("no price yet")) : out;
 }
 
-// To tick those that open to everybody.
+// The course's lessons as checkboxes: the ticked lessons are free for everybody.
 nlohmann::json lessons_to_leave_free(const sold_course& c, const std::vector<outlined_module>& outline)
 {
     auto out = nlohmann::json::array();
@@ -109,7 +109,7 @@ async::task<http::response> products_page(const context& d, http::request& reque
     co_return show_part(d, who, "sales_products", data);
 }
 
-// Sent again, it changes nothing.
+// Idempotent: a resent form changes nothing.
 async::task<http::response> for_buyers_form(const context& d, http::request& request, const visitor& who)
 {
     const auto course_id = site::path_id(request, "id");

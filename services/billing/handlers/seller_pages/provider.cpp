@@ -20,21 +20,21 @@ using texts::say;
 
 using choices = std::vector<std::pair<std::string_view, std::string_view>>;
 
-// A field of a provider's form: storage/provider_accounts.hpp has their meaning.
+// A field of a provider's form; storage/provider_accounts.hpp explains the fields.
 struct provider_setting
 {
     std::string_view name;
     std::string_view label;
-    choices one_of{}; // empty: it is written
+    choices one_of{}; // empty: a text field
     bool has_lines = false;
 };
 
 struct provider_form
 {
     std::vector<provider_setting> settings;
-    std::string_view secret{};  // what it is called there; empty: there is none
-    std::string_view help{};    // where all of it is found
-    std::string_view notices{}; // where the address for notices is entered
+    std::string_view secret{};  // the provider's name for the secret; empty: no secret is needed
+    std::string_view help{};    // where the seller finds these values
+    std::string_view notices{}; // where the seller enters our URL for notices
 };
 
 provider_form form_of(std::string_view provider)
@@ -65,7 +65,7 @@ provider_form form_of(std::string_view provider)
     return {};
 }
 
-// As typed: it comes back into the form when something is wrong with it.
+// The form's fields as typed, to fill the form in again after an error.
 struct typed_account
 {
     std::map<std::string, std::string> settings{};
@@ -146,7 +146,7 @@ async::task<http::response> provider_page(const context& d, http::request& reque
     co_return co_await show_provider(d, who, name, seller, std::nullopt, nothing);
 }
 
-// The account is tried at the provider, and kept if it is good. Sent again, it is tried and saved again.
+// Tests the account at the provider, and saves the account if it works. A resent form tests and saves again.
 async::task<http::response> save_provider_form(const context& d, http::request& request, const visitor& who)
 {
     const auto name = request.path_parameters.at("provider");
@@ -185,7 +185,7 @@ async::task<http::response> save_provider_form(const context& d, http::request& 
     co_return http::response::redirect(std::string(sales_path) + "/money/" + name + "?seller=" + seller);
 }
 
-// On or off. Sent again, it changes nothing.
+// Switches the account on or off. Idempotent.
 async::task<http::response> switch_provider_form(const context& d, http::request& request, const visitor& who)
 {
     const auto name = request.path_parameters.at("provider");

@@ -79,7 +79,7 @@ run_shops shops_of(db::transaction& tx, const visitor& who, const std::optional<
 {
     const auto may = site::rights_of(who);
     run_shops out;
-    for (auto& s : sellers(tx, may)) // some of the staff see more than they may change
+    for (auto& s : sellers(tx, may)) // staff may see sellers that they may not change
         if (std::ranges::all_of(s.courses, [&](const sold_course& c) { return may.changes(c.course_id); }))
             out.all.push_back(std::move(s));
     if (asked) {

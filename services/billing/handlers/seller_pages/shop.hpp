@@ -1,4 +1,4 @@
-// What all pages of a seller's people share: whose shop it is, the way around in it, and the words for money.
+// What all seller pages share: choosing the shop, navigation, and formatting of money.
 #pragma once
 
 #include "domain/money.hpp"
@@ -22,12 +22,12 @@
 namespace coursegate::billing {
 
 inline constexpr std::string_view sales_path = "/admin/sales";
-// In the order of forms.
+// In the order in which forms list them.
 inline constexpr std::array all_currencies{currency::rub, currency::uah, currency::usd, currency::eur,
     currency::usdt, currency::ton, currency::stars};
 
 std::string path_of_order(const base::uuid& order_id);
-std::string path_of_offer(const base::uuid& product_id); // where it is changed
+std::string path_of_offer(const base::uuid& product_id); // the product's edit page
 
 struct shop_words : site::page_words
 {
@@ -39,7 +39,7 @@ struct shop_words : site::page_words
     std::string currency_name(currency c) const;       // "roubles"
 };
 
-// The shops that somebody runs, and the one that a page is about.
+// The shops that the visitor runs, and the shop that the page shows.
 struct run_shops
 {
     std::vector<seller> all;
@@ -47,23 +47,25 @@ struct run_shops
 
     bool none() const { return all.empty(); }
     const seller& now() const { return all.at(at); }
-    // "/admin/sales/codes", with the seller where there are several.
+    // "/admin/sales/codes", with ?seller= if the visitor runs several shops.
     std::string path(std::string_view page) const;
 };
-// `asked`: the query's or form's `seller`; nothing: the first. Throws `refused` (not_found) for somebody else's.
+// `asked`: the `seller` parameter of the query or form; nothing: the first shop. Throws `refused` (not_found)
+// for a shop that the visitor does not run.
 run_shops shops_of(db::transaction& tx, const visitor& who, const std::optional<std::string>& asked);
 
-// `data` with the tabs, of which `page` ("/codes") is the one that is open.
+// Adds the tabs to `data`; `page` ("/codes") is the selected tab.
 nlohmann::json with_tabs(
     nlohmann::json data, const shop_words& words, const run_shops& shops, std::string_view page);
 
-// What was wrong with a form: beside its field where the form has one of `fields`, else on top.
+// Adds a form's error to `data`: beside its field if that is one of `fields`, else at the top of the form.
 void point_out(nlohmann::json& data, const site::fault& f, std::initializer_list<std::string_view> fields);
 
 http::response show_part(
     const context& d, const visitor& who, std::string_view page, const nlohmann::json& data);
 
-// A form that must not happen twice. A crash before COMMIT changes nothing; after it, the form sent again finds that it is done.
+// Runs a form's change at most once. A crash before COMMIT changes nothing. After COMMIT, a resent form finds
+// the change already done.
 async::task<void> change_once(
     const context& d, site::idempotent_call call, std::function<void(db::transaction&)> change);
 

@@ -23,7 +23,7 @@ seller_wish sent_wish(site::form& f)
     for (const auto& id : f.ticked("course-")) {
         std::int64_t course_id = 0;
         std::from_chars(id.data(), id.data() + id.size(), course_id);
-        out.courses.push_back(course_id); // of anything else there is no course
+        out.courses.push_back(course_id); // a malformed id stays 0, which is no course
     }
     return out;
 }
@@ -67,7 +67,7 @@ async::task<http::response> start_selling(const context& d, http::request& reque
     co_return http::response::redirect(std::string(sales_path));
 }
 
-// Sent again, it saves the same.
+// Idempotent: a resent form saves the same values.
 async::task<http::response> change_shop(const context& d, http::request& request, const visitor& who)
 {
     auto f = site::sent_form(request);

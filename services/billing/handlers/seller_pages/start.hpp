@@ -1,4 +1,4 @@
-// The first visit, and what it leads to.
+// The first visit to the sales pages, and the overview that follows it.
 #pragma once
 
 #include "handlers/context.hpp"
@@ -11,12 +11,12 @@
 
 namespace coursegate::billing {
 
-// For whoever sells nothing yet. `typed` comes back into the form with what was wrong.
+// The page for staff who sell nothing yet. `typed` fills the form in again, and `fault` is its error.
 async::task<http::response> first_visit(
     const context& d, const visitor& who, std::optional<seller_wish> typed, site::fault fault);
 
-// The shop that `asked` names, or the first one; `in`: the currency of its numbers ("RUB"), empty: the most frequent one. `fault`: in the
-// form that says who sells.
+// The overview of the shop that `asked` names, or of the first shop. `in`: the currency of the figures
+// ("RUB"); empty: the most frequent currency. `fault`: an error in the form with the seller's details.
 async::task<http::response> show_overview(const context& d, const visitor& who,
     std::optional<std::string> asked, std::string in, site::fault fault);
 
