@@ -35,7 +35,8 @@ try {
         [&db]() -> async::task<void> { co_await db.transact(follow_joined); });
     daemon.every(std::chrono::hours(1), "old-files",
         [&db]() -> async::task<void> { co_await db.transact(forget_old_files); });
-    // It stops first: workers who wait for a task go home, and the server has nobody to wait for.
+    // The task queue stops first: that releases the waiting workers, so the server has no requests to wait
+    // for.
     return daemon.run({calls}, {server, work});
 }
 catch (const std::exception& e) {

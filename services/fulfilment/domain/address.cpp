@@ -23,9 +23,9 @@ constexpr base::words<address_kind, 6> address_kinds{{{{address_kind::telegram, 
 struct web_address
 {
     std::string scheme;             // "https"
-    std::string host;               // in small letters, without "www." and "m."
+    std::string host;               // lower case, without "www." and "m."
     std::string rest;               // from the path on, as written
-    std::vector<std::string> steps; // of the path, none empty
+    std::vector<std::string> steps; // the path's segments, none empty
     std::string query;
 };
 
@@ -106,7 +106,7 @@ bool is_number(std::string_view text)
            std::all_of(text.begin(), text.end(), [](char c) { return c >= '0' && c <= '9'; });
 }
 
-// Each answers the address in its one form, or nothing where it is none of that platform's.
+// Each function returns the normalized address, or an empty string if the address is not that platform's.
 
 std::string telegram_address(const web_address& a)
 {

@@ -1,4 +1,4 @@
-// What a buyer gives a link to: checked per platform, and kept in one form whatever was copied along.
+// The link that a buyer submits: validated per platform, and normalized whatever extras were copied with it.
 #pragma once
 
 #include <optional>
@@ -23,8 +23,9 @@ std::string_view to_string(address_kind k);
 std::optional<address_kind> find_address_kind(std::string_view word);
 const std::vector<address_kind>& all_address_kinds();
 
-// "https://t.me/coursegate/15". Takes what people copy: with or without https, from the phone's site, with what was added to trace
-// them, "@coursegate" for Telegram. Throws `refused` naming `field`, and saying what is allowed.
+// Returns the normalized link: "https://t.me/coursegate/15". Accepts what people copy: with or without https,
+// from the mobile site, with tracking parameters, "@coursegate" for Telegram. Throws `refused` naming
+// `field`, with examples of what is allowed.
 std::string checked_address(
     std::string_view text, const std::vector<address_kind>& allowed, const std::string& field);
 

@@ -1,4 +1,5 @@
-// What an author sells by the day: so many units, what a buyer has to say for each, and how the work is handed out.
+// A package, which an author sells by the day: the units per day, what a buyer submits for each unit, and how
+// tasks are leased.
 #pragma once
 
 #include "domain/address.hpp"
@@ -14,7 +15,7 @@
 
 namespace coursegate::fulfilment {
 
-// Something more that the buyer fills in.
+// An extra field that the buyer fills in.
 struct asked_field
 {
     std::string name; // as the buyer reads it: "Group"
@@ -27,37 +28,38 @@ struct package
     std::int64_t course_id = 0;
     std::string title;
     std::string about;
-    std::string category; // workers may ask for one
+    std::string category; // workers can filter by category
     int units_a_day = 1;
     std::vector<std::string> features{}; // lines that buyers read
     std::vector<std::string> ranges{};
 
-    std::vector<address_kind> address_kinds{}; // of the link that a buyer gives; empty: none is asked for
+    std::vector<address_kind> address_kinds{}; // allowed kinds of link; empty: the form asks for no link
     bool takes_file = false;                   // in place of the link, or beside it
     std::vector<asked_field> fields{};
 
-    std::chrono::seconds lease{
-        std::chrono::hours(1)}; // how long a worker has it before it is somebody else's
-    int most_tries = 3;         // then it is a dead letter
-    std::chrono::seconds rest{std::chrono::minutes(1)}; // after the first try that failed (rest_after())
-    std::optional<std::chrono::seconds> due{};          // when it should be done, counted from the order
+    std::chrono::seconds lease{std::chrono::hours(1)};  // how long a worker may hold a task
+    int most_tries = 3;                                 // after so many failures a task is a dead letter
+    std::chrono::seconds rest{std::chrono::minutes(1)}; // delay after the first failure (rest_after())
+    std::optional<std::chrono::seconds> due{};          // a task's deadline, counted from its creation
 };
 
-// Cleaned. Throws `refused` naming the field as the API has it: "title", "fields[1].name".
+// Returns the package with its texts cleaned. Throws `refused` naming the field as the API does: "title",
+// "fields[1].name".
 package checked(package p);
 
-// What a buyer says for one unit.
+// What a buyer submits for one unit.
 struct unit_words
 {
     std::string address;
     std::string words;
-    std::map<std::string, std::string> fields{}; // by the name of each
+    std::map<std::string, std::string> fields{}; // by field name
     std::string file_name;                       // empty: there is none
     std::string file;                            // its bytes
 };
 inline constexpr std::size_t largest_file = 5 * 1024 * 1024;
 
-// As the package wants it. Throws `refused` naming "address", "words", "file", or the field by its name.
+// Validates and cleans the input against the package's rules. Throws `refused` naming "address", "words",
+// "file", or an extra field by its name.
 unit_words checked(unit_words w, const package& p);
 
 } // namespace coursegate::fulfilment

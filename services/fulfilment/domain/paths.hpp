@@ -1,4 +1,4 @@
-// Where things are on the site: notices, billing and pages lead there.
+// The site's paths that notices, billing and pages link to.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"
@@ -7,12 +7,12 @@
 
 namespace coursegate::fulfilment {
 
-// The buyer's, one page: all that they have, with the form of one package open, or what became of one unit.
+// The buyer has one page. It shows all the buyer's packages, or one package's form, or one unit's status.
 inline std::string path_of_packages()
 {
     return "/work";
 }
-inline std::string path_of_package(const base::uuid& package_id) // v_goods says the same
+inline std::string path_of_package(const base::uuid& package_id) // must match the path in v_goods
 {
     return "/work?package=" + base::to_string(package_id);
 }
@@ -21,7 +21,7 @@ inline std::string path_of_own_task(const base::uuid& task_id)
     return "/work?task=" + base::to_string(task_id);
 }
 
-// The staff's.
+// The staff's pages.
 inline std::string path_of_tasks()
 {
     return "/admin/work";

@@ -9,7 +9,7 @@ namespace {
 
 constexpr auto far_away = base::time_point::max();
 
-// Purchases of which each begins where the one before it ends.
+// A chain of purchases, each beginning when the previous purchase ends.
 struct run
 {
     std::vector<purchase> parts;
@@ -35,7 +35,7 @@ std::vector<run> runs_of(std::vector<purchase> bought)
     return out;
 }
 
-// A purchase of 30 days has 30, whatever the clocks did meanwhile.
+// Rounds to whole days, so that a purchase of 30 days has 30 even if clocks change.
 std::int64_t days_of(const run& r)
 {
     constexpr std::chrono::hours day{24};
@@ -75,7 +75,7 @@ buyer_day day_of_use(base::time_point now, const std::optional<buyer_day>& last,
         return today;
     if (now < last->ends_at)
         return *last;
-    if (today.date <= last->date) // they went west, where that date is not over
+    if (today.date <= last->date) // the buyer moved west, where that date is not over yet
         return {last->date, last_ends_here};
     return today;
 }

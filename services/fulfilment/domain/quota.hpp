@@ -1,10 +1,11 @@
-// How many units somebody may still use today, and of which purchase.
+// How many units a buyer may still use today, and from which purchase.
 //
-// A package gives N units a day while a purchase of it runs, and N for each of its days in all. The day is the buyer's: it begins at
-// midnight in their time zone and has 23 or 25 hours where clocks are changed. A purchase that begins where another ends goes on
-// with it: that day has no second quota.
+// A package gives N units a day while a purchase of it runs, and at most N times the purchase's days in
+// total. The day is the buyer's: it begins at midnight in the buyer's time zone, and has 23 or 25 hours when
+// clocks change. A purchase that begins when another ends continues it, so that day has no second quota.
 //
-// Who changes the time zone gains nothing. A day in which a unit was used runs to the end that it had then, and no date comes twice.
+// Changing the time zone gains a buyer nothing. A day in which a unit was used keeps its original end, and no
+// date comes twice.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -16,15 +17,15 @@
 
 namespace coursegate::fulfilment {
 
-// Of a buyer, by the calendar on their wall.
+// A calendar day in the buyer's time zone.
 struct buyer_day
 {
     std::string date; // "2026-12-21"
     base::time_point ends_at{};
 };
 
-// The day whose units the buyer uses now. `last`: the one in which they last used any. `today` is now's date in their time zone, and
-// `last_ends_here` is where the date of `last` ends there.
+// The day whose units the buyer uses now. `last`: the day on which the buyer last used a unit. `today`: the
+// current date in the buyer's time zone. `last_ends_here`: when the date of `last` ends in that time zone.
 buyer_day day_of_use(base::time_point now, const std::optional<buyer_day>& last, const buyer_day& today,
     base::time_point last_ends_here);
 
@@ -33,16 +34,16 @@ struct purchase
     base::uuid order_id{};
     base::time_point since{};
     std::optional<base::time_point> until{}; // nothing: for ever
-    int used_that_day = 0;                   // units of the day in question
-    int used = 0;                            // of all days
+    int used_that_day = 0;                   // units used on the day in question
+    int used = 0;                            // units used on all days
 };
 
 struct quota
 {
-    int a_day = 0;                       // units, of all purchases that run now
-    int left = 0;                        // of them, until the day ends
-    std::optional<base::uuid> next_of{}; // the purchase that the next unit is of: the one that ends first
-    std::optional<base::time_point> next_at{}; // when there is one again; nothing: now, or never
+    int a_day = 0;                             // units per day, of all running purchases
+    int left = 0;                              // units left until the day ends
+    std::optional<base::uuid> next_of{};       // the purchase that pays for the next unit: the first to end
+    std::optional<base::time_point> next_at{}; // when the next unit is available; nothing: now, or never
     std::optional<base::time_point> until{}; // when the last purchase ends; nothing: never, or there is none
 };
 

@@ -1,4 +1,4 @@
-// What may happen to a task. The order is the only one there is: whoever changes a task's state asks after().
+// The state machine of a task. All code that changes a task's state must ask after().
 //
 //   waiting ──leased──► leased ──done──► done
 //      ▲                 │  │
@@ -15,9 +15,9 @@ namespace coursegate::fulfilment {
 enum class task_state
 {
     waiting,
-    leased, // a worker has it until its lease ends
+    leased, // a worker holds the task until the lease ends
     done,
-    failed, // a dead letter: nobody tries it again until staff sends it back
+    failed, // a dead letter: not retried until staff send it back
     cancelled,
 };
 
@@ -26,13 +26,13 @@ enum class task_news
     leased,
     extended,
     done,
-    tried,    // the lease came to nothing, and somebody may try again
-    given_up, // the same, for the last time
+    tried,    // the lease ended without a result, and the task may be retried
+    given_up, // the lease ended without a result, and there is no retry
     cancelled,
-    sent_back, // by staff: all tries are free again
+    sent_back, // by staff; resets the count of tries
 };
 
-// The new state; nothing where that can't happen now.
+// The new state; nothing if the transition is not allowed.
 std::optional<task_state> after(task_state s, task_news n);
 
 inline bool has_ended(task_state s)
@@ -43,9 +43,9 @@ inline bool has_ended(task_state s)
 // "waiting", as the database and the API have it.
 std::string_view to_string(task_state s);
 std::optional<task_state> find_task_state(std::string_view word);
-task_state parse_task_state(std::string_view word); // throws std::logic_error for a word that is none
+task_state parse_task_state(std::string_view word); // throws std::logic_error for an unknown word
 
-// How long a task rests after `tries` of them failed: `first`, then twice as long each time, at most a day.
+// The retry delay after `tries` failed tries: `first`, doubled with each further try, at most a day.
 std::chrono::seconds rest_after(int tries, std::chrono::seconds first);
 
 } // namespace coursegate::fulfilment

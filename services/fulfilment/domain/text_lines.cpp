@@ -56,7 +56,7 @@ std::string beginning_of(std::string_view text, std::size_t most)
 {
     std::size_t at = 0;
     for (std::size_t n = 0; at < text.size(); ++at)
-        if ((static_cast<unsigned char>(text[at]) & 0xc0) != 0x80 && n++ == most) // not in the middle of one
+        if ((static_cast<unsigned char>(text[at]) & 0xc0) != 0x80 && n++ == most) // skips continuation bytes
             break;
     return std::string(text.substr(0, at)) + (at < text.size() ? "…" : "");
 }

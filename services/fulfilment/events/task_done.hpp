@@ -1,5 +1,5 @@
-// task_done: what a buyer used a unit for is done.
-// Published by fulfilment in the transaction that accepts the result, once per task.
+// task_done: the task for which a buyer used a unit is done.
+// fulfilment publishes it once per task, in the transaction that accepts the result.
 #pragma once
 
 #include "coursegate/events/members.hpp"
@@ -12,7 +12,7 @@ struct task_done
     static constexpr int version = 1;
 
     base::uuid task_id{};
-    std::int64_t number = 0; // of the task, as people name it
+    std::int64_t number = 0; // the task number that people see
     base::uuid package_id{};
     std::string title;                   // the package's
     base::uuid user_id{};                // the account at Coursegate

@@ -1,5 +1,5 @@
-// unit_used: a buyer has used a unit of a package, and somebody has to do what it is for.
-// Published by fulfilment in the transaction that makes the task.
+// unit_used: a buyer has used a unit of a package, and a task now waits for a worker.
+// fulfilment publishes it in the transaction that creates the task.
 #pragma once
 
 #include "coursegate/events/members.hpp"
@@ -12,7 +12,7 @@ struct unit_used
     static constexpr int version = 1;
 
     base::uuid task_id{};
-    std::int64_t number = 0; // of the task, as people name it
+    std::int64_t number = 0; // the task number that people see
     base::uuid package_id{};
     std::string title;          // the package's
     base::uuid user_id{};       // the account at Coursegate

@@ -1,4 +1,4 @@
-// What pages and API work with.
+// The dependencies of the page and API handlers.
 #pragma once
 
 #include "handlers/task_queue.hpp"
@@ -22,17 +22,17 @@ struct context
     const base::keyring& keys;
     const site::pages& pages;
     task_queue& work;
-    std::string site_url{}; // as people reach it
+    std::string site_url{}; // the site's public URL
 };
 
 // The tables of routes, a file for each.
 std::vector<site::inner_route> buyer_pages(const context& d);
 std::vector<site::inner_route> staff_pages(const context& d);
 std::vector<site::inner_route> task_api(const context& d);  // openapi.yaml: workers, tasks, packages
-std::vector<site::inner_route> buyer_api(const context& d); // the same for buyers' programs
+std::vector<site::inner_route> buyer_api(const context& d); // openapi.yaml: for buyers' programs
 std::vector<site::inner_route> older_api(const context& d); // for workers of an older system
 
-// All that slice.json lists.
+// All routes that slice.json lists.
 std::vector<site::inner_route> routes(const context& d);
 
 } // namespace coursegate::fulfilment

@@ -1,4 +1,4 @@
-// Whose account has ended is forgotten; who had two accounts has all in one.
+// Erases the data of a deleted account, and moves the data of a merged account to the remaining account.
 #pragma once
 
 #include "storage/tasks.hpp"
@@ -8,7 +8,8 @@
 
 namespace coursegate::fulfilment {
 
-// A crash before COMMIT: the event comes again. After it: it changes nothing any more.
+// A crash before COMMIT: the event is redelivered. A crash after COMMIT: the redelivered event changes
+// nothing.
 struct on_account_linked
 {
     db::pool& db;
@@ -18,7 +19,7 @@ struct on_account_linked
         auto body = [&](db::transaction& tx) {
             if (e.joined_to)
                 follow_account(tx, e.user_id, *e.joined_to);
-            forget_who_left(tx, e.joined_to.value_or(e.user_id)); // may have left since
+            forget_who_left(tx, e.joined_to.value_or(e.user_id)); // the account may be deleted by now
         };
         co_await db.transact(body);
         co_return events::verdict::ack();

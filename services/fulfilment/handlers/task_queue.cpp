@@ -12,7 +12,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr int expired_in_a_transaction = 200;
-constexpr std::chrono::microseconds work_poll = 3s; // the truth behind NOTIFY
+constexpr std::chrono::microseconds work_poll = 3s; // fallback poll, in case a NOTIFY is lost
 constexpr std::chrono::microseconds shortest_rest = 50ms;
 constexpr std::chrono::microseconds silence_poll = 10s;
 
@@ -26,7 +26,7 @@ task_queue::task_queue(async::executor ex, db::pool& db) : executor_(ex), db_(db
 
 async::task<void> task_queue::stop()
 {
-    is_stopping_ = true; // who waits goes home with nothing
+    is_stopping_ = true; // waiting workers return without tasks
     wake();
     co_await loops_.stop();
 }
@@ -39,7 +39,7 @@ void task_queue::wake()
 
 async::task<std::vector<task>> task_queue::lease(wanted_work what, lease_wish wish, std::chrono::seconds wait)
 {
-    struct seat // before the first look: what comes up behind it wakes us
+    struct seat // registered before the first query, so that no wake-up after it is missed
     {
         seat(std::set<async::signal*>& all, const async::executor& ex) : room(all), called(ex)
         {
@@ -77,7 +77,7 @@ async::task<std::chrono::microseconds> task_queue::take_back()
     const auto taken = co_await db_.transact(expired);
     if (taken == expired_in_a_transaction)
         co_return 0us;
-    wake(); // what rests after a failed try calls nobody when its rest is over
+    wake(); // no NOTIFY is sent when a failed task's retry delay ends
     auto next = [](db::transaction& tx) {
         return std::min(next_free(tx).value_or(base::time_point::max()),
             next_expiry(tx).value_or(base::time_point::max()));

@@ -1,6 +1,6 @@
-// Hands out work: workers come for tasks, and report what became of them.
+// Leases tasks to workers, and takes the workers' reports.
 //
-// A worker that finds no task waits here until there is one (NOTIFY, from whichever instance), and does not poll.
+// A worker that finds no task waits here until a NOTIFY from any instance wakes it, so workers need not poll.
 #pragma once
 
 #include "storage/leases.hpp"
@@ -16,18 +16,19 @@
 
 namespace coursegate::fulfilment {
 
-// Any number of instances may do it at once. Crashes: storage/leases.hpp says what they leave.
+// Any number of instances may run at once. storage/leases.hpp says what a crash leaves.
 class task_queue final : public async::component
 {
 public:
     task_queue(async::executor ex, db::pool& db);
 
-    // web-gateway gives up after 25 s, and it has 64 connections for all pages and calls of this daemon.
+    // Limits of long polling: web-gateway times out after 25 s, and has 64 connections for all pages and
+    // calls of this daemon.
     static constexpr std::chrono::seconds longest_wait{20};
-    static constexpr std::size_t most_waiting = 40; // whoever comes then is answered at once
+    static constexpr std::size_t most_waiting = 40; // further workers get their answer without waiting
 
-    // Up to `wish.most` tasks; none when nothing came up in `wait`. A worker that goes away meanwhile leaves what it was just given to
-    // the end of its lease.
+    // Leases up to `wish.most` tasks; returns none if no task came up within `wait`. If the worker
+    // disconnects meanwhile, the tasks that it was just given stay leased until the lease expires.
     async::task<std::vector<task>> lease(wanted_work what, lease_wish wish, std::chrono::seconds wait);
 
     async::task<report_answer> report(lease_report r);

@@ -32,7 +32,8 @@ constexpr db::statement select_locked{"fulfilment.lock_task", R"(
     from fulfilment.tasks t join fulfilment.packages p using (package_id)
     where t.task_id = $1 for no key update of t)"};
 
-// A task that is cancelled without a lease ($7 is false) gets a token all the same: the reason stands under it.
+// A task that is cancelled without a lease ($7 is false) still gets a token, because the reason is stored
+// under the token.
 constexpr db::statement write_end{"fulfilment.end_lease", R"(
     with changed as (
       update fulfilment.tasks set state = $2, tries = $3, free_at = now() + make_interval(secs => $4),

@@ -1,4 +1,4 @@
-// How leases end: every way there is goes through end_lease(). For storage/ alone.
+// How leases end: every path goes through end_lease(). Private to storage/.
 #pragma once
 
 #include "domain/task.hpp"
@@ -15,14 +15,14 @@
 
 namespace coursegate::fulfilment {
 
-// What clients of the API switch on, beside the general ones.
+// This service's own error codes, which API clients switch on.
 namespace slug {
-inline constexpr std::string_view task_state = "task_state"; // it can't happen to the task now
-inline constexpr std::string_view lease_lost = "lease_lost"; // somebody else has the task, or had it
+inline constexpr std::string_view task_state = "task_state"; // not allowed in the task's current state
+inline constexpr std::string_view lease_lost = "lease_lost"; // another worker has or had the task
 inline constexpr std::string_view no_unit_left = "no_unit_left";
 } // namespace slug
 
-// A task whose row is locked, and what is needed to decide.
+// A task whose row is locked, with the fields that decide its next state.
 struct locked_task
 {
     base::uuid task_id{};
@@ -43,25 +43,27 @@ std::optional<locked_task> lock_task(db::transaction& tx, const base::uuid& task
 
 struct lease_end
 {
-    task_news news = task_news::done; // done, tried, given_up or cancelled, that after() allows
+    task_news news = task_news::done; // done, tried, given_up or cancelled; after() must allow it
     std::string outcome;              // "done", "failed", "expired", "cancelled"
     std::string said;
     site::actor by{};
 };
-// Writes the task, what became of its lease, the event, and the notice to the buyer.
+// Updates the task, records the lease's outcome, and publishes the event and the buyer's notice.
 void end_lease(db::transaction& tx, const locked_task& t, const lease_end& e);
 
-// tried, or given_up where that was the last try. Who let a lease run out and had not begun has tried nothing.
+// Both return tried, or given_up if that was the last try. An expired lease is no try if the worker had not
+// begun the task.
 task_news after_failure(const locked_task& t);
 task_news after_expiry(const locked_task& t);
 
-// False where after() does not allow it. The second one is for the buyer: nobody has it, and nobody is told.
+// Both return false if after() does not allow cancelling. cancel_waiting is for the buyer: it cancels only a
+// waiting task, and notifies nobody.
 bool cancel(db::transaction& tx, const site::actor& by, const base::uuid& task_id, const std::string& reason);
 bool cancel_waiting(db::transaction& tx, const site::actor& by, const base::uuid& task_id);
 
-// Once this is committed, workers that wait for a task look again.
+// Wakes the workers that wait for a task when this transaction commits.
 void call_workers(db::transaction& tx);
 inline constexpr std::string_view work_channel =
-    "fulfilment_work"; // of NOTIFY, and the topic of wake_after_commit
+    "fulfilment_work"; // the NOTIFY channel, and the topic of wake_after_commit
 
 } // namespace coursegate::fulfilment

@@ -110,7 +110,7 @@ worker worker_of(const site::visitor& who, const std::string& name)
     if (!who.user_id.is_nil())
         out.user_id = who.user_id;
     out.name = name;
-    if (name.empty() && !who.api_key_id) // a person is called by their name, a program by what it says
+    if (name.empty() && !who.api_key_id) // a person goes by their own name, a program by the name it sends
         out.name = who.first_name + (who.last_name.empty() ? "" : " " + who.last_name);
     if (out.name.empty())
         out.name = who.program;

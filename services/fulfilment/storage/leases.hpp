@@ -1,11 +1,11 @@
 // The workers' side: tasks are leased, and each lease ends once.
 //
-// A lease has a token, a number that only grows. Whoever ends a lease shows it: a worker that was given up, and comes back after
-// somebody else has had the task, shows an older one and changes nothing. A lease that has run out is the worker's until it was taken
-// back, which return_expired() does.
+// Each lease has a fencing token, a number that only grows. A worker presents the token to end the lease. A
+// worker that comes back after its task went to another worker presents an older token, and changes nothing.
+// An expired lease stays valid until return_expired() takes it back.
 //
-// A crash before COMMIT: the tasks are as they were. After COMMIT, before the worker has heard: a lease runs out and the
-// task is free again; a result that is sent again is the same result.
+// A crash before COMMIT leaves the tasks unchanged. A crash after COMMIT, before the worker has the response:
+// a new lease expires, which frees the task; a resent result counts as the same result.
 #pragma once
 
 #include "storage/tasks.hpp"
@@ -22,12 +22,12 @@
 
 namespace coursegate::fulfilment {
 
-// Who works: a program by its key, somebody of the staff by their account.
+// A worker: a program, identified by its API key, or a staff member, identified by the account.
 struct worker
 {
     base::uuid worker_id{};
-    std::optional<base::uuid> user_id{}; // whose it is
-    std::string name;                    // empty: as before
+    std::optional<base::uuid> user_id{}; // the account that the worker belongs to
+    std::string name;                    // empty: keep the stored name
 };
 worker worker_of(const site::visitor& who, const std::string& name = {});
 
@@ -36,7 +36,7 @@ struct wanted_work
 {
     std::optional<std::vector<std::int64_t>> courses{}; // that the worker may change; nothing: all
     std::optional<base::uuid> package_id{};
-    std::optional<base::uuid> task_id{}; // this one alone: somebody has picked it from a list
+    std::optional<base::uuid> task_id{}; // only this task, which was picked from a list
     std::string category;                // empty: any
 };
 
@@ -44,29 +44,29 @@ struct lease_wish
 {
     worker who;
     int most = 1;
-    bool begun = true; // false: it only has them, and will say when it begins
+    bool begun = true; // false: the worker will report later that it has begun
 };
-// The oldest first; there may be none.
+// Leases the oldest tasks first; the result may be empty.
 std::vector<task> lease_tasks(db::transaction& tx, const wanted_work& what, const lease_wish& wish);
 
-// When there is something to lease that rests now; nothing: nothing rests.
+// When the next retry delay ends; nothing: no task is delayed.
 std::optional<base::time_point> next_free(db::transaction& tx);
 
 enum class lease_answer
 {
     accepted,
-    repeated, // the same was said before: nothing has changed
-    lost,     // another lease has come since, or this one was taken back
-    ended,    // the task has ended, in another way
+    repeated, // a duplicate of an earlier report: nothing has changed
+    lost,     // a newer lease exists, or this lease was taken back
+    ended,    // the task has already ended in another way
     unknown,  // there is no such task that the worker may touch
 };
 
 enum class lease_word
 {
-    extended, // from now on, as long as a lease is
+    extended, // renews the lease for its full duration, from now
     done,
-    failed,   // it is tried again, as often as the package says
-    hopeless, // it is a dead letter at once
+    failed,   // the task is retried, up to the package's most_tries
+    hopeless, // the task becomes a dead letter at once
 };
 
 struct lease_report
@@ -82,13 +82,13 @@ struct lease_report
 struct report_answer
 {
     lease_answer answer = lease_answer::unknown;
-    task_state state = task_state::waiting;         // the task's, now
-    std::optional<base::time_point> leased_until{}; // of one that was extended
+    task_state state = task_state::waiting;         // the task's state after the report
+    std::optional<base::time_point> leased_until{}; // set if the lease was extended
 };
-// A report whose lease was lost, or had ended otherwise, stands in the audit log.
+// Applies a worker's report. A report that is refused as `lost` or `ended` is written to the audit log.
 report_answer report(db::transaction& tx, const lease_report& r);
 
-// Takes back leases that have run out, at most `most`; how many.
+// Takes back at most `most` expired leases; returns how many.
 int return_expired(db::transaction& tx, int most);
 
 // When the next lease runs out.

@@ -1,4 +1,4 @@
-// How a package stands in its row. For storage/ alone.
+// Reads a package from its row. Private to storage/.
 #pragma once
 
 #include "domain/package.hpp"

@@ -58,7 +58,7 @@ std::vector<std::string> kind_words(const package& p)
     return out;
 }
 
-// What the audit log shows of it.
+// The package as the audit log shows it.
 nlohmann::json audited(const package& p)
 {
     nlohmann::json out{{"title", p.title}, {"about", p.about}, {"category", p.category},

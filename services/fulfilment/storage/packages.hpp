@@ -1,4 +1,4 @@
-// fulfilment.packages: what authors sell by the day. Whoever may change a course may change its packages.
+// fulfilment.packages: what authors sell by the day. Staff who may change a course may change its packages.
 #pragma once
 
 #include "domain/package.hpp"
@@ -14,13 +14,14 @@ namespace coursegate::fulfilment {
 
 inline constexpr std::string_view service = "fulfilment"; // as events and the audit log name it
 
-// Of the courses that they see, by title.
+// The packages of the courses that the staff member sees, sorted by title.
 std::vector<package> packages(db::transaction& tx, const site::staff_rights& may);
 
 std::optional<package> find_package(db::transaction& tx, const base::uuid& package_id);
 
-// A new one, or changes to one that is there; the same again changes nothing. Throws `refused`: what checked() finds, a course that is
-// not theirs or not connected, another course than before, and fewer units a day than somebody has bought ("units_a_day").
+// Creates or updates the package; idempotent. Throws `refused` for: the errors of checked(); a course that
+// the staff member may not change or that is not connected; a change of course; fewer units a day than a
+// buyer has bought ("units_a_day").
 package save_package(db::transaction& tx, const site::actor& by, const site::staff_rights& may, package p);
 
 } // namespace coursegate::fulfilment

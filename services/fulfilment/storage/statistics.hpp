@@ -1,4 +1,4 @@
-// What an author wants to know of the work at a glance.
+// Task statistics for authors.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -14,16 +14,16 @@
 
 namespace coursegate::fulfilment {
 
-// Of tasks that were ordered in some time.
+// Counts of the tasks that were created within a period.
 struct task_counts
 {
     int waiting = 0;
     int leased = 0;
-    int begun = 0; // of those leased: the worker has said that it is at it
+    int begun = 0; // leased tasks that the worker has begun
     int done = 0;
     int failed = 0;
     int cancelled = 0;
-    int late = 0;                                   // open, and their time is over; or done after it
+    int late = 0;                                   // open and overdue, or done after the deadline
     std::optional<std::chrono::milliseconds> p95{}; // from order to result; nothing: none is done
 
     int all() const { return waiting + leased + done + failed + cancelled; }
@@ -36,11 +36,11 @@ struct package_counts
     std::string title;
     task_counts counts;
 };
-// Of the courses that they see, by title; without packages of which nobody ordered anything.
+// For the courses that the staff member sees, sorted by title. Omits packages without tasks.
 std::vector<package_counts> counts_by_package(
     db::transaction& tx, const site::staff_rights& may, base::time_point since);
 
-// All of them together.
+// The totals over those packages.
 task_counts counts(db::transaction& tx, const site::staff_rights& may, base::time_point since);
 
 } // namespace coursegate::fulfilment

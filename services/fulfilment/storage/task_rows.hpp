@@ -1,4 +1,4 @@
-// How a task stands in its row. For storage/ alone.
+// Reads a task from its row. Private to storage/.
 #pragma once
 
 #include "storage/tasks.hpp"
@@ -18,7 +18,7 @@ namespace coursegate::fulfilment {
 
 task read_task(const pqxx::row& r);
 
-// As the audit log has it: its course's authors read of it.
+// The task's target in the audit log. The course prefix lets the course's authors see the entry.
 std::string target_of(std::int64_t course_id, std::int64_t number);
 
 } // namespace coursegate::fulfilment

@@ -95,7 +95,7 @@ refused no_such_task()
     return refused(refusal::not_found, site::slug::not_found, "There is no such task.", "task_id");
 }
 
-// One that may be changed.
+// Returns the task if the staff member may change it, else throws `refused`.
 task task_to_change(db::transaction& tx, const site::staff_rights& may, const base::uuid& task_id)
 {
     auto out = task_seen_by(tx, may, task_id);
@@ -234,7 +234,7 @@ void forget_who_left(db::transaction& tx, const base::uuid& user_id)
     if (const auto joined = tx.exec(select_joined, user_id); !joined.empty()) {
         const auto to = db::get<base::uuid>(joined[0], "joined_to");
         follow_account(tx, user_id, to);
-        return forget_who_left(tx, to); // may have left since
+        return forget_who_left(tx, to); // that account may be deleted by now
     }
     site::actor by;
     by.who = "user/" + base::to_string(user_id);

@@ -1,4 +1,4 @@
-// fulfilment.tasks: what became of each unit, for its buyer and for the staff.
+// fulfilment.tasks: one task for each used unit, as its buyer and the staff see it.
 #pragma once
 
 #include "domain/task.hpp"
@@ -20,7 +20,7 @@ namespace coursegate::fulfilment {
 struct task
 {
     base::uuid task_id{};
-    std::int64_t number = 0; // as people name it
+    std::int64_t number = 0; // the task number that people see
     base::uuid package_id{};
     std::int64_t course_id = 0;
     std::string title; // the package's
@@ -29,22 +29,21 @@ struct task
     std::string address;  // empty: none
     std::string words;
     std::map<std::string, std::string> fields{};
-    std::string file; // its name; empty: there is none
+    std::string file; // the file's name; empty: no file
 
     task_state state = task_state::waiting;
-    int tries = 0; // leases that came to nothing
+    int tries = 0; // leases that ended without a result
     base::time_point created_at{};
-    base::time_point free_at{};               // while it waits: when it may be leased (again)
+    base::time_point free_at{};               // for a waiting task: when it may be leased
     std::optional<base::time_point> due_at{}; // when it should be done
     std::optional<base::time_point> ended_at{};
-    std::string
-        said; // once it has ended: the result, or why there is none; while it waits: what the last try said
+    std::string said; // ended task: the result, or why there is none; waiting task: the last try's message
 
     std::int64_t token = 0;                // of the last lease
-    std::optional<base::uuid> worker_id{}; // who has it, or had it last
-    std::string worker;                    // their name; empty: none is known
+    std::optional<base::uuid> worker_id{}; // the current or the last worker
+    std::string worker;                    // that worker's name; empty: unknown
     std::optional<base::time_point> leased_until{};
-    bool begun = false; // the worker has said that it is at it
+    bool begun = false; // the worker has reported that it has begun
 
     // Not done in time.
     bool is_late(base::time_point now) const
@@ -54,20 +53,21 @@ struct task
     }
 };
 
-// ---- The buyer's ----
+// ---- For the buyer ----
 
-// The newest first; from `before` on, a task's number, for the next page.
+// The newest first. `before` is the cursor: only tasks with a smaller number.
 std::vector<task> tasks_of(db::transaction& tx, const base::uuid& user_id, int most,
     std::optional<base::uuid> package_id = {}, std::optional<std::int64_t> before = {});
 
-// Nothing where it is somebody else's.
+// Nothing if the task belongs to another buyer.
 std::optional<task> own_task(db::transaction& tx, const base::uuid& user_id, const base::uuid& task_id);
 
-// The buyer does not want it any more, and has the unit back for that day. Throws `refused`: not_found; conflict once a worker has it.
+// The buyer cancels a waiting task, and gets the unit back for that day. Throws `refused`: not_found, or
+// conflict if the task is not waiting any more.
 void cancel_own(
     db::transaction& tx, const site::actor& by, const base::uuid& user_id, const base::uuid& task_id);
 
-// ---- The staff's ----
+// ---- For staff ----
 
 struct task_filter
 {
@@ -76,16 +76,16 @@ struct task_filter
     std::optional<task_state> state{};
     std::optional<base::uuid> worker_id{};
     std::optional<base::uuid> user_id{};
-    bool only_late = false;               // still open, and its time is over
-    std::optional<std::int64_t> before{}; // a task's number, for the next page
+    bool only_late = false;               // only open tasks that are overdue
+    std::optional<std::int64_t> before{}; // cursor: only tasks with a smaller number
 };
-// Of the courses that they see, the newest first.
+// The tasks of the courses that the staff member sees, the newest first.
 std::vector<task> tasks(db::transaction& tx, const site::staff_rights& may, const task_filter& f, int most);
 
-// Throws `refused` (not_found) for one of a course out of sight, too.
+// Throws `refused` (not_found), also for a task of a course that the staff member may not see.
 task task_seen_by(db::transaction& tx, const site::staff_rights& may, const base::uuid& task_id);
 
-// Each lease that has ended, the first one first.
+// A lease that has ended; past_leases() lists the oldest first.
 struct past_lease
 {
     std::string worker; // empty: none is known
@@ -96,8 +96,9 @@ struct past_lease
 };
 std::vector<past_lease> past_leases(db::transaction& tx, const base::uuid& task_id);
 
-// Both throw `refused`: as task_seen_by(), forbidden where they may only look, conflict where it can't happen now; the second, too,
-// without a reason. The buyer is told of a cancelled one, and has the unit back for that day.
+// Both throw `refused`: like task_seen_by(); forbidden if the staff member has read-only access; conflict if
+// the task's state does not allow the change. cancel_task also refuses an empty reason. The buyer of a
+// cancelled task is notified, and gets the unit back for that day.
 void send_back(
     db::transaction& tx, const site::actor& by, const site::staff_rights& may, const base::uuid& task_id);
 void cancel_task(db::transaction& tx, const site::actor& by, const site::staff_rights& may,
@@ -111,17 +112,18 @@ struct task_file
     std::string content;
 };
 std::optional<task_file> file_of(db::transaction& tx, const base::uuid& task_id);
-// Those of tasks that ended 90 days ago.
+// Deletes the files of tasks that ended more than 90 days ago.
 void forget_old_files(db::transaction& tx);
 
 // ---- People ----
 
-// Empty: the account has gone.
+// Empty: the account is deleted.
 std::string email_of(db::transaction& tx, const base::uuid& user_id);
-// Two accounts are one: what was the first one's is the other's.
+// Two accounts were merged: moves the data of `from` to `to`.
 void follow_account(db::transaction& tx, const base::uuid& from, const base::uuid& to);
-void follow_joined(db::transaction& tx); // the same for all whose event of it got lost
-// An account has gone: what waits of its tasks is cancelled, and what they said is forgotten. Doing it again changes nothing.
+void follow_joined(db::transaction& tx); // the same for all merged accounts, in case an event was lost
+// If the account is deleted: cancels its open tasks, and erases the texts and files of all its tasks.
+// Idempotent.
 void forget_who_left(db::transaction& tx, const base::uuid& user_id);
 
 } // namespace coursegate::fulfilment

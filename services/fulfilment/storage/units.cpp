@@ -23,7 +23,8 @@ constexpr db::statement select_items{"fulfilment.bought_packages", R"(
 constexpr db::statement select_day{"fulfilment.buyer_day",
     "select day::text as day, ends_at from fulfilment.buyer_days where user_id = $1 and package_id = $2"};
 
-// Whoever comes next waits here until this transaction ends, and sees the unit that it has used.
+// Locks the row of this buyer and package. The next transaction waits here, and then sees the unit that this
+// transaction has used.
 constexpr db::statement lock_day{"fulfilment.lock_buyer_day", R"(
     insert into fulfilment.buyer_days as d (user_id, package_id) values ($1, $2)
     on conflict (user_id, package_id) do update set day = d.day returning day::text as day, ends_at)"};

@@ -1,6 +1,7 @@
-// The buyer's side: what somebody has, and using a unit of it.
+// The buyer's side: the packages that a buyer has, and using a unit of a package.
 //
-// What was bought stands in billing.v_bought_goods, what was used in fulfilment.tasks; there is no third place that could differ.
+// Purchases are read from billing.v_bought_goods and used units from fulfilment.tasks. No separate counter
+// exists that could disagree with them.
 #pragma once
 
 #include "domain/package.hpp"
@@ -32,16 +33,16 @@ struct holding
     package what;
     quota left;
 };
-// All packages that they have now, or will have; the one that ends first is the first. `now` decides what day it is.
+// The buyer's current and future packages, the first to end first. `now` decides what day it is.
 std::vector<holding> holdings_of(db::transaction& tx, const buyer& who, base::time_point now = base::now());
 
-// Nothing where they have never bought it.
+// Nothing if the buyer has never bought the package.
 std::optional<holding> holding_of(
     db::transaction& tx, const buyer& who, const base::uuid& package_id, base::time_point now = base::now());
 
 struct unit_wish
 {
-    base::uuid task_id{}; // chosen by the form or the caller: the same one again is the same task
+    base::uuid task_id{}; // chosen by the form or the caller as an idempotency key: same id, same task
     base::uuid package_id{};
     unit_words said{};
 };
@@ -49,12 +50,13 @@ struct unit_wish
 struct used_unit
 {
     std::optional<task> made{}; // nothing: no unit is left
-    quota left;                 // after it; `next_at` says when there is a unit again
+    quota left;                 // the quota afterwards; `next_at` says when the next unit is available
 };
 
-// One transaction with the event that tells of it. Those who use units of one package for one person wait for each other, nobody else
-// does. Throws `refused`: what checked() finds, not_found for a package that they don't have, conflict for a task_id that is taken. A
-// crash before COMMIT leaves nothing; after it the same wish finds its task.
+// Creates the task and publishes unit_used in one transaction. Only calls for the same buyer and package wait
+// for each other. Throws `refused`: the errors of checked(); not_found for a package that the buyer does not
+// have; conflict for a task_id that is taken. A crash before COMMIT leaves nothing; after COMMIT, a retry
+// with the same wish finds its task.
 used_unit use_unit(db::transaction& tx, const site::actor& by, const buyer& who, const unit_wish& wish,
     base::time_point now = base::now());
 

@@ -1,4 +1,4 @@
-// fulfilment.workers: who works, how well, and who has fallen silent.
+// fulfilment.workers: the workers, their statistics, and which of them have fallen silent.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -20,23 +20,23 @@ struct worker_score
 {
     base::uuid worker_id{};
     std::string name;
-    int has = 0;    // tasks at this moment
-    int leased = 0; // in all, those that it has included
+    int has = 0;    // tasks that the worker holds now
+    int leased = 0; // all leases, including the current ones
     int done = 0;
-    int failed = 0;                                 // that it gave back, and that ran out
+    int failed = 0;                                 // leases that failed or expired
     std::optional<std::chrono::milliseconds> p95{}; // from lease to result; nothing: none is done
     base::time_point last_seen_at{};
-    std::optional<base::time_point> silent_since{}; // a lease of it ran out, and it was not heard of for two
+    std::optional<base::time_point> silent_since{}; // a lease expired, and no call came for two lease periods
 };
-// Of work in the courses that they see, since then; the busiest first.
+// Covers the work from `since` on in the courses that the staff member sees; the busiest worker first.
 std::vector<worker_score> scoreboard(
     db::transaction& tx, const site::staff_rights& may, base::time_point since);
 
-// The worker is there. This is written down at most once a second.
+// Records that the worker was seen. Writes the row at most once a second.
 void note_worker(db::transaction& tx, const worker& seen);
 
-// Marks workers that let a lease run out and were not heard of for two, and tells the authors of the courses that wait for them; how
-// many are silent now.
+// Marks workers as silent that let a lease expire and have not called for two lease periods, and notifies the
+// authors of the affected courses. Returns how many workers are silent now.
 int note_silent(db::transaction& tx);
 
 } // namespace coursegate::fulfilment

@@ -1,4 +1,4 @@
-// What buyers do on the site, for programs of theirs, and for the bot that speaks for them.
+// The API for what buyers do on the site. Buyers' programs call it, and so does the bot on a buyer's behalf.
 #include "handlers/api/shapes.hpp"
 #include "handlers/context.hpp"
 #include "storage/lease_ends.hpp"

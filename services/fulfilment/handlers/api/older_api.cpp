@@ -1,5 +1,6 @@
-// What the workers of an older system know: they ask for a list, and write a status. They know of no lease; one is kept for them, by
-// their key. Whoever asks for the list has what stands in it for as long as a lease is; the others get other tasks.
+// The API for workers of an older system, which fetch a list of tasks and write a status. They know no
+// leases, so we keep the lease for them, by their API key. Fetching the list leases its tasks to the caller;
+// other workers get other tasks.
 #include "domain/text_lines.hpp"
 #include "handlers/api/shapes.hpp"
 #include "handlers/context.hpp"
@@ -50,7 +51,7 @@ older_outcome pending_route(const context& d, http::request& request, const visi
     const auto leased = co_await d.db.read_once(body);
     auto rows = nlohmann::json::array();
     for (auto t = leased.rbegin(); t != leased.rend(); ++t)
-        if (!t->begun) // it stood in the last answer, which may have got lost
+        if (!t->begun) // the task was in the last response, which may have been lost
             rows.push_back(older_json(*t));
     if (const auto more = limit - static_cast<int>(rows.size()); more > 0) {
         const lease_wish wish{worker_of(who), more, false};

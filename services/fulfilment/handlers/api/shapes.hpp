@@ -1,4 +1,4 @@
-// How the API writes what storage/ knows, and reads what callers send.
+// The API's JSON: writes the structs of storage/, and reads request bodies.
 #pragma once
 
 #include "storage/leases.hpp"
@@ -19,13 +19,15 @@ nlohmann::json json_of(const task& t);
 nlohmann::json json_of(const task_counts& c);
 nlohmann::json json_of(const worker_score& s);
 
-// All but its id.
+// Reads all fields of a package except its id.
 package package_in(site::body_reader& body);
 
-// Of the courses whose tasks somebody may do; nothing: all. Throws `refused` (forbidden) for those who may do none.
+// The courses whose tasks the visitor may do; nothing: all courses. Throws `refused` (forbidden) if the
+// visitor may do no tasks.
 std::optional<std::vector<std::int64_t>> courses_to_work_in(const site::visitor& who);
 
-// What somebody says of a task that they have: all but the token, the word and the words. Throws as courses_to_work_in().
+// Starts the visitor's report on a task; the caller sets `token`, `word` and `said`. Throws like
+// courses_to_work_in().
 lease_report report_by(const site::visitor& who, const http::request& request, const base::uuid& task_id);
 
 // Throws `refused` where the report was not accepted, as openapi.yaml says.

@@ -16,7 +16,7 @@ constexpr std::chrono::hours counted_for = std::chrono::hours(24 * 30);
 
 using outcome = async::task<http::response>;
 
-// ---- Workers: what is sent twice is settled by the lease itself, so no Idempotency-Key is read ----
+// ---- Workers: the lease itself handles duplicate requests, so no Idempotency-Key is read ----
 
 outcome lease_route(const context& d, http::request& request, const visitor& who)
 {

@@ -1,4 +1,4 @@
-// What buyers do with their packages, on the site and in the Mini App: one page, with a unit's own behind it.
+// The buyer's page of packages, on the site and in the Mini App, and the page of one unit.
 #include "domain/paths.hpp"
 #include "handlers/context.hpp"
 #include "handlers/pages/work_words.hpp"
@@ -71,20 +71,20 @@ answer show_unit(const context& d, const visitor& who, base::uuid task_id)
     co_return answer_of(d.pages.draw("work_unit", data, reader_of(who)));
 }
 
-// ---- All of it ----
+// ---- All packages ----
 
 struct work_view
 {
     std::vector<holding> all;
     std::vector<task> sent;
-    std::optional<std::size_t> chosen{}; // of `all`
+    std::optional<std::size_t> chosen{}; // index into `all`
 };
 
-// What the page was asked for.
+// The page's query parameters.
 struct wanted_page
 {
     std::optional<base::uuid> package_id{};
-    std::optional<std::int64_t> before{}; // a unit's number
+    std::optional<std::int64_t> before{}; // cursor: a unit's number
 
     std::string path() const
     {
@@ -101,7 +101,7 @@ work_view read_work(db::transaction& tx, const visitor& who, const wanted_page& 
     work_view out;
     out.all = holdings_of(tx, whose);
     const auto is_it = [&](const holding& h) { return h.what.package_id == what.package_id; };
-    if (what.package_id && std::ranges::none_of(out.all, is_it)) { // one that is over
+    if (what.package_id && std::ranges::none_of(out.all, is_it)) { // a package that has ended
         auto old = holding_of(tx, whose, *what.package_id);
         if (!old)
             throw no_such_package();
@@ -177,7 +177,8 @@ answer show_work(const context& d, const visitor& who, wanted_page what, typed_u
     nlohmann::json data{{"none", view.all.empty()},
         {"is_one_of_many", chosen != nullptr && view.all.size() > 1},
         {"heading", chosen != nullptr ? chosen->what.title : words.text(say("Services"))},
-        // What was typed and is wrong stays until it is sent again: such a page does not follow what happens.
+        // A page that shows rejected input does not update itself, so that the input stays until it is sent
+        // again.
         {"from", typed.wrong.empty() ? what.path() : std::string()},
         {"fault", typed.wrong.field.empty() ? typed.wrong.sentence : std::string()}};
     data["chosen"] = data["packages"] = nlohmann::json::array();
@@ -241,11 +242,12 @@ unit_wish sent_unit(const http::request& request, const package& p)
     out.said.file = f.content("file");
     out.said.file_name = f.file_name("file");
     if (!out.said.file.empty() && out.said.file_name.empty())
-        out.said.file_name = "file"; // its own name is too long
+        out.said.file_name = "file"; // the file's own name is too long
     return out;
 }
 
-// The form's own id is the task's. A crash before COMMIT leaves nothing; after it, the form sent again finds its task.
+// The form's nonce is the task's id. A crash before COMMIT leaves nothing; after COMMIT, a resent form finds
+// its task.
 answer use_form(const context& d, http::request& request, const visitor& who)
 {
     const auto package_id = site::path_uuid(request, "package");
@@ -271,7 +273,7 @@ answer use_form(const context& d, http::request& request, const visitor& who)
     co_return co_await show_work(d, who, same, typed);
 }
 
-// Where a worker has it already, the page says so. Sent again, it changes nothing.
+// If a worker already has the task, nothing is cancelled, and the task's page shows that. Idempotent.
 answer cancel_form(const context& d, http::request& request, const visitor& who)
 {
     const auto task_id = site::path_uuid(request, "task");

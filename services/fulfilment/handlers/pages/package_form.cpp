@@ -1,4 +1,4 @@
-// What an author sells by the day: the list, and the form beside what buyers see of it.
+// The author's pages of packages: the list, and the form with a preview of what buyers see.
 #include "domain/paths.hpp"
 #include "domain/text_lines.hpp"
 #include "handlers/pages/staff.hpp"
@@ -25,14 +25,14 @@ using namespace std::chrono_literals;
 
 constexpr std::string_view packages_tab = "/packages";
 
-// Each input of the form by its name, as typed: it comes back when something is wrong with it.
+// The form's inputs by name, as typed, to fill the form in again after an error.
 using typed_package = std::map<std::string, std::string>;
 
 constexpr std::array<std::string_view, 12> package_inputs{"course", "title", "about", "units_a_day",
     "due_hours", "needed_fields", "other_fields", "features", "ranges", "category", "lease_minutes",
     "most_tries"};
 
-// What is wrong with these is said beside them.
+// An error in one of these inputs is shown beside the input.
 constexpr std::array<std::string_view, 5> checked_inputs{
     "title", "units_a_day", "due_hours", "lease_minutes", "most_tries"};
 
@@ -113,7 +113,7 @@ int number_in(const typed_package& typed, const std::string& input, int least, i
                    {{"typed", text}, {"least", std::to_string(least)}, {"most", std::to_string(most)}}});
 }
 
-// `p` with what was typed.
+// Returns `p` updated with the typed fields.
 package understood_package(package p, const typed_package& typed)
 {
     p.course_id = site::checked_stepik_id(typed.at("course"), "course");
@@ -180,7 +180,7 @@ page_answer show_package(const context& d, const visitor& who, base::uuid packag
     data["at_field"] = is_beside;
     data["courses"] = data["kinds"] = data["preview"] = nlohmann::json::array();
     for (const auto& c : view.courses)
-        if (!view.saved || view.saved->course_id == c.course_id) // it stays with its course
+        if (!view.saved || view.saved->course_id == c.course_id) // a package can't change its course
             data["courses"].push_back({{"id", c.course_id}, {"course_title", c.title},
                 {"chosen", typed.at("course") == std::to_string(c.course_id)}});
     for (const auto kind : all_address_kinds()) {
@@ -223,7 +223,7 @@ page_answer package_page(const context& d, http::request& request, const visitor
     return show_package(d, who, id, std::nullopt, {});
 }
 
-// Sent again, it saves the same.
+// Idempotent: a resent form saves the same values.
 page_answer save_package_form(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");

@@ -33,10 +33,10 @@ constexpr auto work_tabs = std::to_array<std::pair<std::string_view, std::string
     {"/workers", say("Who works")},
 });
 
-// What a list can be narrowed to. The first one has what needs a hand.
+// The filters of the task list. The first shows the tasks that need attention.
 struct shown_list
 {
-    std::string_view word; // in the address
+    std::string_view word; // the value in the URL
     std::string_view name;
     int task_counts::*count = nullptr;
 };
@@ -68,7 +68,7 @@ struct work_section
 {
     std::string_view name;
     std::vector<task> tasks;
-    bool is_own = false; // the reader has them in work
+    bool is_own = false; // the visitor holds these tasks
 };
 
 struct work_list_view
@@ -76,10 +76,10 @@ struct work_list_view
     bool has_packages = false;
     task_counts counted;
     std::vector<work_section> sections;
-    std::optional<std::int64_t> more; // the number behind which there are more
+    std::optional<std::int64_t> more; // cursor of the next page: a task's number
 };
 
-// What needs a hand, the most urgent first. None stands in two sections.
+// The tasks that need attention, the most urgent first. No task appears in two sections.
 std::vector<work_section> urgent_sections(db::transaction& tx, const visitor& who)
 {
     const auto may = site::rights_of(who);
@@ -175,7 +175,7 @@ page_answer work_list_page(const context& d, http::request& request, const visit
     co_return show_staff(d, who, "work_list", "", std::move(data));
 }
 
-// A crash after the lease was written: it stands below "You are at it".
+// After a crash that follows the lease's commit, the task appears under "You are at it".
 page_answer take_next_form(const context& d, http::request& request, const visitor& who)
 {
     site::sent_form(request).finish();

@@ -1,4 +1,4 @@
-// What the pages of those who sell work and do it share: /admin/work.
+// What the staff's pages below /admin/work share.
 #pragma once
 
 #include "handlers/context.hpp"
@@ -14,15 +14,15 @@ namespace coursegate::fulfilment {
 
 using page_answer = async::task<http::response>;
 
-// `data` with the tabs, of which `path` is the one that is open, as the wide page `name`.
+// Renders the wide page `name` from `data`, with the tabs; `path` is the selected tab.
 http::response show_staff(const context& d, const visitor& who, std::string_view name, std::string_view path,
     nlohmann::json data, const std::string& fault = {});
 
-// staff.cpp: what waits, and who needs a hand; taking the next task
+// staff.cpp: the tasks that wait or need attention; taking the next task
 page_answer work_list_page(const context& d, http::request& request, const visitor& who);
 page_answer take_next_form(const context& d, http::request& request, const visitor& who);
 
-// task.cpp: one task, and all that somebody can do about it
+// task.cpp: one task and its actions
 page_answer task_page(const context& d, http::request& request, const visitor& who);
 page_answer task_file_answer(const context& d, http::request& request, const visitor& who);
 page_answer take_form(const context& d, http::request& request, const visitor& who);
@@ -36,7 +36,7 @@ page_answer new_package_page(const context& d, http::request& request, const vis
 page_answer package_page(const context& d, http::request& request, const visitor& who);
 page_answer save_package_form(const context& d, http::request& request, const visitor& who);
 
-// workers.cpp: who works, how well, and how a program does
+// workers.cpp: the workers' statistics, and how to connect a program as a worker
 page_answer workers_page(const context& d, http::request& request, const visitor& who);
 
 } // namespace coursegate::fulfilment

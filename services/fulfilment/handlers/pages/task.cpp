@@ -1,4 +1,4 @@
-// One task, for whoever does it: what was sent, the result, and what else can become of it.
+// The staff's page of one task: what the buyer sent, the result, and the actions on the task.
 #include "domain/paths.hpp"
 #include "domain/text_lines.hpp"
 #include "handlers/api/shapes.hpp"
@@ -60,7 +60,7 @@ std::string said_outcome(const site::page_words& words, const past_lease& l)
                                   : words.text(say("cancelled, does not count"));
 }
 
-// `typed` is a result that could not be taken: it comes back into the form.
+// `typed`: a result that was rejected, to fill the form in again.
 page_answer show_task(
     const context& d, const visitor& who, base::uuid task_id, std::string typed, std::string fault)
 {
@@ -106,7 +106,8 @@ async::task<std::optional<task>> take(const context& d, const visitor& who, base
     co_return given.empty() ? std::nullopt : std::optional(std::move(given.front()));
 }
 
-// Whose time was over while they wrote, and nobody has taken the task since, is not told to begin again.
+// If the lease expired while the visitor was writing, and the task is still waiting, leases it again and
+// repeats the report. The visitor then need not start over.
 async::task<report_answer> report_for(const context& d, const visitor& who, lease_report r)
 {
     auto out = co_await d.work.report(r);
@@ -127,7 +128,7 @@ page_answer task_page(const context& d, http::request& request, const visitor& w
     return show_task(d, who, id, "", "");
 }
 
-// Never shown as a page, whatever is in it.
+// Always a download, never rendered as a page, whatever the file contains.
 page_answer task_file_answer(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
@@ -144,7 +145,8 @@ page_answer task_file_answer(const context& d, http::request& request, const vis
     co_return out;
 }
 
-// Also for more time, by whoever has it. A crash after the lease was written: it stands among what they are at.
+// Leases the task or, with a token, extends the visitor's lease. After a crash that follows the lease's
+// commit, the task appears under "You are at it".
 page_answer take_form(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
@@ -168,7 +170,7 @@ page_answer take_form(const context& d, http::request& request, const visitor& w
     co_return http::response::redirect(path_of_task(id));
 }
 
-// Sent again, it is the same result.
+// Idempotent: a resent form repeats the same result.
 page_answer result_form(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
@@ -193,7 +195,7 @@ page_answer result_form(const context& d, http::request& request, const visitor&
     co_return http::response::redirect(r.word == lease_word::done ? path_of_tasks() : path_of_task(id));
 }
 
-// Sent again, it finds nothing to do, and the page says how things are.
+// Idempotent: a resent form changes nothing, and the page shows the task's current state.
 page_answer send_back_form(const context& d, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");

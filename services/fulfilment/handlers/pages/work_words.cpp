@@ -86,7 +86,7 @@ std::string input_of_field(std::size_t n)
 nlohmann::json inputs_json(const site::page_words& words, const package& p, const typed_unit& typed)
 {
     auto out = nlohmann::json::array();
-    // `field` is what `refused` calls it.
+    // `field` is the input's name in a `refused` error.
     const auto add = [&](const std::string& input, std::string label, const std::string& field,
                          const std::string& value) -> nlohmann::json& {
         out.push_back({{"input", input}, {"label", std::move(label)}, {"value", value}, {"help", ""},

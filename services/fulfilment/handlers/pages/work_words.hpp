@@ -1,4 +1,4 @@
-// What pages say of packages, quotas and tasks, to buyers and to the staff.
+// The texts about packages, quotas and tasks that buyers' and staff's pages share.
 #pragma once
 
 #include "domain/package.hpp"
@@ -16,16 +16,16 @@
 
 namespace coursegate::fulfilment {
 
-// "3 h 12 min", "40 min"; a minute that has begun counts.
+// "3 h 12 min", "40 min"; rounded up to whole minutes.
 std::string said_wait(const site::page_words& words, base::duration wait);
 // "2 requests left today", "Again in 3 h 12 min"
 std::string said_quota(const site::page_words& words, const quota& q);
 
-// Of a text that people wrote, as text_lines.part.html shows it. A line that is nothing but an address is a link.
+// A person's text as data for text_lines.part.html. A line that contains only a URL becomes a link.
 nlohmann::json text_lines(std::string_view text);
 // All that the buyer sent, for unit_sent.part.html.
 nlohmann::json sent_json(const site::page_words& words, const task& t);
-// The same in a few words: the link, the file's name, or how the comment begins.
+// What the buyer sent, in short: the link, else the file's name, else the beginning of the comment.
 std::string sent_in_short(const task& t);
 
 // What a buyer fills in, for unit_inputs.part.html.
@@ -35,7 +35,7 @@ struct typed_unit
     site::fault wrong{};
 };
 nlohmann::json inputs_json(const site::page_words& words, const package& p, const typed_unit& typed);
-// How the form calls the n-th field of the package's own.
+// The input name of the package's n-th extra field.
 std::string input_of_field(std::size_t n);
 
 } // namespace coursegate::fulfilment

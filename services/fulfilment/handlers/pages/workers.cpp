@@ -1,4 +1,4 @@
-// Who works and how well, and how a program does it.
+// The workers' statistics, and how to connect a program as a worker.
 #include "storage/workers.hpp"
 #include "handlers/pages/staff.hpp"
 
