@@ -18,7 +18,7 @@ using site::visitor;
 
 constexpr const char* path = "/admin/guests";
 
-// As typed: it comes back into the page when something is wrong with it.
+// The form's fields as typed, to fill the form in again after an error.
 struct typed_invitation
 {
     std::string course, email, until;
@@ -54,7 +54,7 @@ async::task<http::response> show(
     co_return answer_of(part, error.empty() ? 200 : 422);
 }
 
-// A day means: until it is over where the author is.
+// The end of `day` in the author's time zone.
 std::optional<base::time_point> end_of(const std::string& day, const visitor& who)
 {
     if (day.empty())
@@ -65,7 +65,7 @@ std::optional<base::time_point> end_of(const std::string& day, const visitor& wh
     return span->to;
 }
 
-// Crash before COMMIT: nobody was invited. After it, and for a form that is sent twice: inviting again changes nothing.
+// A crash before COMMIT invites nobody. Inviting is idempotent, so a form that is sent again changes nothing.
 async::task<http::response> invite_form(
     db::pool& db, const site::pages& pages, http::request& request, const visitor& who)
 {

@@ -1,4 +1,4 @@
-// The page on which an author invites guests and lets them go.
+// The page on which an author invites and removes guests.
 #pragma once
 
 #include "coursegate/db/pool.hpp"
@@ -8,7 +8,7 @@
 
 namespace coursegate::guest_list {
 
-// Both live as long as the routes.
+// `db` and `pages` must outlive the routes.
 std::vector<site::inner_route> guest_pages(db::pool& db, const site::pages& pages);
 
 } // namespace coursegate::guest_list

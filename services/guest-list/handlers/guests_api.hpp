@@ -1,4 +1,4 @@
-// The same for an author's programs: openapi.yaml.
+// The API for guests, for an author's programs; openapi.yaml describes it.
 #pragma once
 
 #include "coursegate/base/keyring.hpp"
@@ -9,7 +9,7 @@
 
 namespace coursegate::guest_list {
 
-// Both live as long as the routes.
+// `db` and `keys` must outlive the routes.
 std::vector<site::inner_route> guests_api(db::pool& db, const base::keyring& keys);
 
 } // namespace coursegate::guest_list

@@ -28,7 +28,7 @@ async::task<http::response> show_own(db::pool& db, const site::pages& pages, con
     co_return answer_of(pages.draw("invitations", data, reader_of(who)));
 }
 
-// A crash before COMMIT changes nothing. After it, and sent again: there is no such invitation any more.
+// A crash before COMMIT changes nothing. After COMMIT, a resent form finds no such invitation.
 async::task<http::response> decline_form(db::pool& db, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");

@@ -1,4 +1,4 @@
-// What a guest sees of their invitations, on the site and in the Mini App.
+// The page on which a guest sees their invitations, on the site and in the Mini App.
 #pragma once
 
 #include "coursegate/db/pool.hpp"
@@ -8,7 +8,7 @@
 
 namespace coursegate::guest_list {
 
-// Both live as long as the routes.
+// `db` and `pages` must outlive the routes.
 std::vector<site::inner_route> invitation_pages(db::pool& db, const site::pages& pages);
 
 } // namespace coursegate::guest_list

@@ -1,4 +1,5 @@
-// Somebody has an account here, or another e-mail: they may be a guest already. Or they have left: they are none any more.
+// An account is new or has a new e-mail address: activates the invitations of that address. An account is
+// deleted: removes its invitations.
 #pragma once
 
 #include "storage/guests.hpp"
@@ -8,7 +9,8 @@
 
 namespace coursegate::guest_list {
 
-// A crash before COMMIT: the event comes again. After it: it changes nothing any more.
+// A crash before COMMIT: the event is redelivered. A crash after COMMIT: the redelivered event changes
+// nothing.
 struct on_account_linked
 {
     db::pool& db;

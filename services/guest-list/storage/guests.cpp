@@ -78,7 +78,8 @@ std::string target_of(const guest& g)
     return "course/" + std::to_string(g.course_id) + "/guest/" + base::to_string(g.guest_id);
 }
 
-// What the audit log keeps of a guest. No address: it outlives people who leave, and nobody's login may change it.
+// What the audit log keeps of a guest. It stores no e-mail address, because the log outlives deleted accounts
+// and no database login may change it.
 nlohmann::json account_of(const std::optional<base::uuid>& user_id)
 {
     return {{"user_id", user_id ? nlohmann::json(base::to_string(*user_id)) : nullptr}};
@@ -93,7 +94,7 @@ void tell(
     outbox::add(tx, service, e, because);
 }
 
-// The guest hears of it once, whatever becomes of the end.
+// The guest is notified once, even if the invitation's end changes later.
 void welcome(
     db::transaction& tx, const base::uuid& user_id, const base::uuid& guest_id, std::int64_t course_id)
 {
@@ -196,7 +197,7 @@ void follow_account(db::transaction& tx, const base::uuid& from, const base::uui
 
 void forget_who_left(db::transaction& tx, const std::optional<base::uuid>& only)
 {
-    for (const auto& r : tx.exec(select_joined, only)) // the event of it may come late
+    for (const auto& r : tx.exec(select_joined, only)) // the event of a merge may come late
         follow_account(tx, db::get<base::uuid>(r, "user_id"), db::get<base::uuid>(r, "joined_to"));
     tx.exec(delete_left, only);
 }

@@ -1,9 +1,9 @@
-// guests.guests: who is a guest of which course. An author writes an e-mail down; whoever has it here, now or later, sees the
-// course's videos until the end that the author set.
+// guests.guests: the guests of each course. An author invites an e-mail address. The account that has this
+// address, now or later, sees the course's videos until the end that the author set.
 //
-// Each change is one transaction with what it leads to: boomstream-grant is told to look (entitlement_changed), the guest hears
-// of it once (notice_wanted), and the audit log has who did it. A crash before COMMIT leaves nothing of it; after it the outbox
-// has the events.
+// Each change is one transaction together with its effects: entitlement_changed for boomstream-grant, one
+// notice to the guest (notice_wanted), and the audit row. A crash before COMMIT leaves nothing; after COMMIT
+// the outbox has the events.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -29,13 +29,14 @@ struct guest
     base::time_point invited_at{};
 };
 
-// A guest's access ends at `until`, which is midnight where the author has named a day.
+// A time within the guest's last day. Access ends at `until`, which is the following midnight if the author
+// named a day.
 inline base::time_point last_day(base::time_point until)
 {
     return until - std::chrono::seconds(1);
 }
 
-// Of the courses that they see; the newest first.
+// The guests of the courses that the staff member sees, the newest first.
 std::vector<guest> guests(db::transaction& tx, const site::staff_rights& may);
 
 struct invitation
@@ -44,10 +45,11 @@ struct invitation
     std::string email;
     std::optional<base::time_point> until{};
 };
-// Who is there already gets the new end. Throws `refused` (course_not_found) naming "course".
+// If the address is already invited, updates the end. Throws `refused` (course_not_found) naming "course".
 guest invite(db::transaction& tx, const site::actor& by, const invitation& i);
 
-// Throws `refused`: not_found for a guest of a course out of sight, too; forbidden for one that may only be looked at.
+// Throws `refused`: not_found, also for a guest of a course that the staff member may not see; forbidden if
+// the staff member has read-only access.
 void remove_guest(
     db::transaction& tx, const site::actor& by, const site::staff_rights& may, const base::uuid& guest_id);
 
@@ -57,21 +59,22 @@ struct own_invitation
     std::string course; // its title
     std::optional<base::time_point> until{};
 };
-// Those that have not ended.
+// The user's invitations that have not ended.
 std::vector<own_invitation> invitations_of(db::transaction& tx, const base::uuid& user_id);
 
-// The guest wants to be none. Throws `refused` (not_found) where the invitation is somebody else's.
+// The guest gives up the invitation. Throws `refused` (not_found) if the invitation is not this user's.
 void decline(
     db::transaction& tx, const site::actor& by, const base::uuid& user_id, const base::uuid& guest_id);
 
-// Somebody has an account, or another e-mail: are they a guest? Not by an e-mail that an author of other courses wrote down. Doing
-// it again changes nothing. True: they have become one.
+// Links the account to the invitations of its e-mail address; call it when an account or its address is new.
+// An address that an author entered for the account counts only for invitations by the same author.
+// Idempotent. True: the account has become a guest.
 bool recognise(db::transaction& tx, const base::uuid& user_id);
 
-// Two accounts are one: what the first was invited to is the other's.
+// Two accounts were merged: moves the invitations of `from` to `to`.
 void follow_account(db::transaction& tx, const base::uuid& from, const base::uuid& to);
 
-// Guests whose account is gone: this one, or all.
+// Deletes the guests whose account is deleted: those of the account `only`, or all.
 void forget_who_left(db::transaction& tx, const std::optional<base::uuid>& only = {});
 
 } // namespace coursegate::guest_list
