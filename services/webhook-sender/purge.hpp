@@ -1,5 +1,4 @@
-// The hourly tick that forgets what is past its time: what webhooks were told after 30 days, and the webhooks of people
-// who have left.
+// The hourly cleanup: deletes deliveries that are older than 30 days, and the webhooks of deleted accounts.
 #pragma once
 
 #include "coursegate/async/task.hpp"
@@ -7,7 +6,8 @@
 
 namespace coursegate::webhook_sender {
 
-// In slices, each its own transaction, so that nobody waits for it. Any number of instances may do it at once.
+// Works in batches, one transaction each, so that no other work waits long for it. Any number of instances
+// may run it at once.
 async::task<void> purge(db::pool& db);
 
 } // namespace coursegate::webhook_sender

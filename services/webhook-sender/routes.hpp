@@ -1,4 +1,5 @@
-// Start here: what people and programs reach through web-gateway, a line for each route of slice.json.
+// Start here: the routes that people and programs reach through web-gateway, one line for each route of
+// slice.json.
 #pragma once
 
 #include "handlers/context.hpp"
@@ -9,6 +10,6 @@
 
 namespace coursegate::webhook_sender {
 
-std::vector<site::inner_route> routes(const context& d); // `d` outlives them
+std::vector<site::inner_route> routes(const context& d); // `d` must outlive the routes
 
 } // namespace coursegate::webhook_sender

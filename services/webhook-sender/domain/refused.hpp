@@ -1,4 +1,4 @@
-// What only this service refuses; the rest is in coursegate/site/refused.hpp.
+// This service's own error codes; the others are in coursegate/site/refused.hpp.
 #pragma once
 
 #include "coursegate/site/refused.hpp"
@@ -8,7 +8,7 @@
 
 namespace coursegate::webhook_sender {
 
-using namespace site; // here its words go by their plain names
+using namespace site; // so that this service needs no `site::` prefix
 
 // Public: listed in openapi.yaml (a test compares).
 namespace slug {

@@ -79,7 +79,7 @@ std::optional<base::time_point> next_webhook_try(
         return std::nullopt;
     base::backoff steps(pauses);
     std::chrono::milliseconds pause{0};
-    for (int n = 0; n < std::min(tries, 20); ++n) // more are as long
+    for (int n = 0; n < std::min(tries, 20); ++n) // the delay stops growing before that
         pause = steps.next();
     return std::min(now + std::max(pause, asked_for), end);
 }
@@ -87,7 +87,7 @@ std::optional<base::time_point> next_webhook_try(
 std::string kept_answer(std::string body)
 {
     body.resize(std::min(body.size(), most_answer_kept));
-    // It may have been cut within a character.
+    // The cut may have split a UTF-8 character.
     for (int cut = 0; cut < 4 && !body.empty() && !is_utf8(body); ++cut)
         body.pop_back();
     return is_utf8(body) && body.find('\0') == body.npos ? body : std::string();

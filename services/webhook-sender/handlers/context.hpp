@@ -1,4 +1,4 @@
-// What pages and API work with.
+// The dependencies of the page and API handlers.
 #pragma once
 
 #include "coursegate/base/keyring.hpp"

@@ -1,4 +1,4 @@
-// Somebody's account has changed: whoever has left has no webhooks any more.
+// An account has changed: if it is deleted, deletes its webhooks.
 #pragma once
 
 #include "storage/webhooks.hpp"
@@ -8,7 +8,8 @@
 
 namespace coursegate::webhook_sender {
 
-// A crash before COMMIT: the event comes again. After it: it changes nothing any more.
+// A crash before COMMIT: the event is redelivered. A crash after COMMIT: the redelivered event changes
+// nothing.
 struct on_account_linked
 {
     db::pool& db;

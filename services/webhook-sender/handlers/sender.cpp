@@ -14,7 +14,7 @@ namespace {
 constexpr int page_rows = 500;
 constexpr std::size_t most_at_once = 64; // requests of this process
 constexpr std::chrono::seconds patience{10};
-// The truth behind NOTIFY, and how late a try may be.
+// The fallback poll in case a NOTIFY is lost. It also bounds how late a retry may start.
 constexpr std::chrono::seconds poll{3};
 constexpr std::chrono::milliseconds unsettled_poll{100};
 constexpr std::chrono::seconds measured_every{15};
@@ -26,7 +26,7 @@ http::client_settings careful(bool private_too)
     out.public_addresses_only = !private_too;
     out.metrics_host = "webhooks";
     out.connections_per_host = most_at_once;
-    // People share hosts: what one of them has broken there must not silence the others.
+    // No circuit breaker: webhooks share hosts, and one owner's broken endpoint must not block the others.
     out.circuit_after = std::numeric_limits<int>::max();
     return out;
 }
@@ -153,7 +153,7 @@ async::task<void> sender::deliver(std::shared_ptr<const due_webhook> w, const du
 {
     const auto began = std::chrono::steady_clock::now();
     webhook_try t;
-    // The owner may have lost the role since it happened.
+    // The owner may have lost the role since the event happened.
     if (w->secrets.empty()) {
         t = outcome_of(
             d, base::fail(base::errc::unknown_key, "Its secret does not open any more: make a new one."));

@@ -1,4 +1,4 @@
-// Tells authors' programs what happens: turns the event log into deliveries, and sends those that are due.
+// Notifies authors' programs: turns the event log into deliveries, and sends the deliveries that are due.
 #pragma once
 
 #include "coursegate/async/component.hpp"
@@ -16,9 +16,9 @@ namespace coursegate::webhook_sender {
 struct due_delivery;
 struct due_webhook;
 
-// Any number of instances may do it at once. A crash between a request and what is written down of its answer has the event
-// sent again, under the same id; storage/deliveries.hpp says the rest. stop() takes no more and waits for what is under way,
-// at most as long as a try may last.
+// Any number of instances may run at once. After a crash between a request and storing its response, the
+// event is sent again under the same id; see storage/deliveries.hpp. stop() starts no new tries and waits for
+// the running tries, at most for the timeout of one try.
 class sender final : public async::component
 {
 public:
@@ -26,7 +26,7 @@ public:
     sender(async::executor ex, db::pool& db, const base::keyring& keys, bool private_too);
     ~sender() override;
 
-    void wake() { loop_.wake(); } // something may have happened, or be due (NOTIFY)
+    void wake() { loop_.wake(); } // an event may be new, or a delivery due (NOTIFY)
 
     std::string_view name() const override { return "webhooks"; }
     async::task<void> start() override { return loop_.start(); }
@@ -35,7 +35,7 @@ public:
 
 private:
     async::task<std::chrono::microseconds> work();
-    async::task<bool> note_events(); // true: there are more that wait for an older transaction
+    async::task<bool> note_events(); // true: more events wait for an older transaction to end
     async::task<void> send_due();
     async::task<void> measure();
     async::task<void> deliver(std::shared_ptr<const due_webhook> w, const due_delivery& d);

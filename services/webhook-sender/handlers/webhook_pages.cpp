@@ -34,14 +34,14 @@ std::string_view word_of(const std::string& state)
     return state == "active" ? say("active") : state == "paused" ? say("paused") : say("switched off");
 }
 
-// Whoever only looks has no webhooks.
+// Staff with read-only access have no webhooks.
 void must_be_allowed(const visitor& who)
 {
     if (!rights_of(who).changes_any())
         throw refused(refusal::forbidden, slug::forbidden, "Webhooks are for authors and admins.");
 }
 
-// As typed: it comes back into the page when something is wrong with it.
+// The form's fields as typed, to fill the form in again after an error.
 webhook_settings typed_in(form& f)
 {
     webhook_settings out;
@@ -259,8 +259,8 @@ async::task<http::response> webhooks_page(const context& d, http::request& reque
     co_return co_await show_list(d, who, usual, done, "");
 }
 
-// The webhook, its audit row and the sealed answer are one transaction. A crash before COMMIT leaves none;
-// after it the form sent again shows the same secret.
+// The webhook, its audit row and the encrypted response are stored in one transaction. A crash before COMMIT
+// leaves none of them; after COMMIT, a resent form shows the same secret.
 async::task<http::response> create_webhook_form(const context& d, http::request& request, const visitor& who)
 {
     must_be_allowed(who);
@@ -295,7 +295,7 @@ async::task<http::response> webhook_page(const context& d, http::request& reques
     co_return co_await show_one(d, request, who, std::nullopt, "");
 }
 
-// A crash before COMMIT changes nothing; sent again, the form saves the same.
+// A crash before COMMIT changes nothing; a resent form saves the same values.
 async::task<http::response> change_webhook_form(const context& d, http::request& request, const visitor& who)
 {
     must_be_allowed(who);
@@ -319,7 +319,8 @@ async::task<http::response> change_webhook_form(const context& d, http::request&
     co_return back_to(id, "saved");
 }
 
-// As above; a test that is asked for twice is sent twice.
+// Crashes and resent forms: as in change_webhook_form, except that a test that is requested twice is sent
+// twice.
 async::task<http::response> webhook_command_form(const context& d, http::request& request, const visitor& who)
 {
     must_be_allowed(who);
@@ -347,7 +348,7 @@ async::task<http::response> webhook_command_form(const context& d, http::request
     co_return back_to(id, what == "test" ? "test" : "saved");
 }
 
-// As create_webhook_form.
+// Crashes and resent forms: as in create_webhook_form.
 async::task<http::response> webhook_secret_form(const context& d, http::request& request, const visitor& who)
 {
     must_be_allowed(who);
@@ -367,7 +368,7 @@ async::task<http::response> webhook_secret_form(const context& d, http::request&
     co_return show_secret(d, who, made);
 }
 
-// A crash before COMMIT sends nothing again. What is asked for twice and not sent yet is sent once.
+// A crash before COMMIT resends nothing. An event that is requested twice before it goes out is sent once.
 async::task<http::response> resend_form(const context& d, http::request& request, const visitor& who)
 {
     must_be_allowed(who);

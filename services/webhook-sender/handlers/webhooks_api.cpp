@@ -39,7 +39,7 @@ nlohmann::json json_of(const webhook& w)
         {"old_secret_until", json_of(w.old_secret_until)}, {"created_at", base::to_iso8601(w.created_at)}};
 }
 
-// The secret is in this one answer and nowhere else.
+// Only this one response contains the secret.
 nlohmann::json with_secret(const webhook& w, const base::secret& secret)
 {
     auto out = json_of(w);

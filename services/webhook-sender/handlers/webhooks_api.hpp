@@ -1,4 +1,4 @@
-// Webhooks, for programs: by a key, or the admin token.
+// The API for webhooks. Programs call it with an API key or the admin token.
 #pragma once
 
 #include "handlers/context.hpp"

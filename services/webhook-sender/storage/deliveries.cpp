@@ -42,11 +42,11 @@ constexpr db::statement select_listening{"webhooks.listening",
     "select w.webhook_id, w.types, w.course_id, " OWNER_COLUMNS
     " from webhooks.webhooks w where w.state <> 'off'"};
 
-// In one order, so that two who take several never wait for each other.
+// Locks in id order, so that two transactions that lock several webhooks can't deadlock.
 constexpr db::statement lock_webhooks{"webhooks.lock_those_of_deliveries",
     "select 1 from webhooks.webhooks where webhook_id = any ($1) order by webhook_id for update"};
 
-// Lists of equal length, a row for each place; 0 stands for NULL.
+// Takes arrays of equal length, and inserts one row per index; course_id 0 stands for NULL.
 constexpr db::statement insert_deliveries{"webhooks.add_deliveries", R"(
     insert into webhooks.deliveries (webhook_id, event_id, type, course_id, about, body)
     select t.webhook_id, t.event_id, t.type, nullif(t.course_id, 0), t.about, t.body
@@ -56,8 +56,8 @@ constexpr db::statement insert_deliveries{"webhooks.add_deliveries", R"(
     -- deleted just now
     order by t.nth on conflict (webhook_id, event_id) do nothing)"};
 
-// Of what waits and is about the same, the first is due and the others are not. Leaves alone what somebody is
-// at: it comes here again when it is settled.
+// Among the waiting deliveries with the same `about`, makes the first due and the others not due. Skips a
+// group with a leased delivery: settling that delivery runs this statement again.
 constexpr db::statement arrange{"webhooks.arrange_deliveries", R"(
     update webhooks.deliveries d set due_at = case when d.delivery_id = q.first then now() end
     from (select w.webhook_id, w.about, min(w.delivery_id) as first
@@ -68,7 +68,7 @@ constexpr db::statement arrange{"webhooks.arrange_deliveries", R"(
     where d.webhook_id = q.webhook_id and d.about = q.about and d.state = 'waiting'
       and (d.due_at is null) = (d.delivery_id = q.first))"};
 
-// Of several, each gets its turn.
+// Picks at random among the webhooks with due deliveries, so that each gets its turn.
 constexpr db::statement lock_ready{"webhooks.lock_with_something_due", R"(
     select w.webhook_id, w.url, w.failing_since is not null as fails, w.secret_box,
       case when w.old_secret_until > now() then w.old_secret_box end as old_secret_box, )" OWNER_COLUMNS R"(
@@ -79,7 +79,7 @@ constexpr db::statement lock_ready{"webhooks.lock_with_something_due", R"(
         and d.taken_until > now()) < case when w.failing_since is null then $1 else 1 end
     order by random() limit 1 for update of w skip locked)"};
 
-// Longer than a try and what is written down of it may last.
+// The lease of 30 seconds is longer than a try and storing its outcome may take.
 constexpr db::statement take_due{"webhooks.take_due_deliveries", R"(
     update webhooks.deliveries set tries = tries + 1, tried_at = now(),
       first_tried_at = coalesce(first_tried_at, now()),
@@ -157,7 +157,7 @@ std::string target_of(const webhook& w)
     return webhook_target(w.webhook_id, w.settings.course_id);
 }
 
-// The callers hold the rows of these webhooks.
+// The caller must have locked the rows of these webhooks.
 void arrange_about(
     db::transaction& tx, const std::vector<base::uuid>& webhooks, const std::vector<std::string>& about)
 {
@@ -171,7 +171,7 @@ void tell_owner(db::transaction& tx, const actor& by, const due_webhook& w, cons
     using texts::say;
     const auto owner = db::get_optional<base::uuid>(found, "user_id");
     if (!owner)
-        return; // the admin token has made it: whoever has that reads the audit log
+        return; // created with the admin token, whose holder reads the audit log
     const auto id = base::to_string(w.webhook_id);
     events::notice_wanted n(*owner, "webhook_off/" + id + "/" + std::to_string(d.delivery_id),
         say("Your webhook was switched off"),
@@ -303,7 +303,7 @@ void settle_delivery(db::transaction& tx, const due_webhook& w, const due_delive
 std::chrono::seconds longest_wait(db::transaction& tx)
 {
     const auto seconds = db::get<std::int64_t>(tx.exec(select_longest_wait)[0], "seconds");
-    return std::chrono::seconds(std::max<std::int64_t>(0, seconds)); // below 0: the next is due later
+    return std::chrono::seconds(std::max<std::int64_t>(0, seconds)); // below 0: nothing is due yet
 }
 
 std::vector<webhook_delivery> deliveries_of(db::transaction& tx, const base::uuid& webhook_id,
@@ -348,7 +348,7 @@ int resend_failed(db::transaction& tx, const actor& by, const webhook& w, base::
     return n;
 }
 
-// What waited for one that goes must not wait for ever.
+// Rearranges the rest, so that a delivery that waited behind a deleted delivery does not wait for ever.
 int purge_deliveries(db::transaction& tx, int most)
 {
     if (tx.exec(lock_old).empty())

@@ -1,5 +1,6 @@
-// The event log, as web-gateway publishes it (accounts.v_feed): every event once, in an order that is read up to the oldest
-// transaction that is still running, so that one that commits late is never stepped over.
+// The event log that web-gateway publishes (accounts.v_feed), with every event once. We read it in
+// transaction order and only up to the oldest running transaction, so that an event that commits late is
+// never skipped.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"
@@ -35,9 +36,9 @@ struct logged_event
 struct log_page
 {
     std::vector<logged_event> events;  // of the types that webhooks can ask for
-    std::optional<log_position> end{}; // of the page; nothing: there was none
+    std::optional<log_position> end{}; // the position of the page's last row; nothing: the page is empty
     bool is_full = false;
-    bool more_unsettled = false; // events are there that wait for an older transaction to end
+    bool more_unsettled = false; // more events wait for an older transaction to end
 };
 log_page read_log(db::transaction& tx, const log_position& from, int limit);
 

@@ -18,7 +18,8 @@ BOOST_DESCRIBE_STRUCT(
 
 namespace {
 
-// Of two at the same moment the second counts what the first has made.
+// Serializes the checks of the limits, so that the second of two concurrent calls counts the first call's
+// webhook.
 constexpr db::statement lock_all{
     "webhooks.lock_webhooks", "lock table webhooks.webhooks in share row exclusive mode"};
 
@@ -54,7 +55,7 @@ constexpr db::statement update_state{"webhooks.change_webhook_state",
     "update webhooks.webhooks set state = $2, off_because = null, failing_since = null where webhook_id = "
     "$1"};
 
-// The old box stays sealed for the column that it came from.
+// The old secret is not encrypted anew: it stays bound to the column secret_box.
 constexpr db::statement update_secret{"webhooks.replace_webhook_secret",
     "update webhooks.webhooks set old_secret_box = secret_box,"
     " old_secret_until = now() + make_interval(hours => $3), secret_box = $2 where webhook_id = $1"};
@@ -68,7 +69,8 @@ constexpr db::statement delete_left{"webhooks.delete_those_of_who_left", R"(
         and not exists (select from accounts.v_notice_settings o where o.user_id = w.user_id)
       limit $1))"};
 
-// What people wrote about somebody who has left. The event itself may still be on its way.
+// Erases the free text that people wrote about a deleted account. The delivery stays, because it may still
+// have to be sent.
 constexpr db::statement forget_words{"webhooks.forget_words_about_who_left", R"(
     update webhooks.deliveries set body = (body::jsonb - 'reason' - 'for_student' - 'result')::text
     where type in ('grant_revoked', 'task_done') and body like '%' || $1::uuid::text || '%' and not exists (select from accounts.v_notice_settings where user_id = $1))",
@@ -82,7 +84,8 @@ std::optional<base::uuid> person_of(const visitor& who)
     return who.program.empty() ? std::optional(who.user_id) : std::nullopt;
 }
 
-// Sealed when the table stood in `accounts`: a box opens under the name that it was sealed for.
+// The table was once in the schema `accounts`. An encrypted secret is bound to the name that it was encrypted
+// under, so the old name stays.
 base::box_owner owner_of(const std::string& row)
 {
     return {"accounts.webhooks", "secret_box", row};
@@ -258,7 +261,7 @@ void delete_webhook(db::transaction& tx, const actor& by, const visitor& who, co
         audit_view(w.settings, w.state), nullptr);
 }
 
-// Their webhooks tell nothing from the moment on in which their roles have ended.
+// The delay does no harm: a webhook gets no events from the moment its owner's roles end.
 int purge_webhooks(db::transaction& tx, int most)
 {
     return static_cast<int>(tx.exec(delete_left, most, std::optional<base::uuid>()).affected_rows());

@@ -1,6 +1,6 @@
-// webhooks.webhooks: where authors' own programs want to be told what happens. People have their own, admins
-// and the admin token all of them; somebody else's does not exist for them. Every change is one transaction
-// with its audit row; the secret and what follows the host in an address never stand in it.
+// webhooks.webhooks: the endpoints at which authors' programs receive events. A person sees only their own
+// webhooks; admins and the admin token see all. Every change is one transaction with its audit row, which
+// never contains the secret or the part of the URL after the host.
 #pragma once
 
 #include "domain/refused.hpp"
@@ -29,7 +29,7 @@ struct webhook
 {
     base::uuid webhook_id{};
     webhook_settings settings;
-    std::string owner;                        // their e-mail; empty: the admin token
+    std::string owner;                        // the owner's e-mail; empty: the admin token
     std::string state;                        // active, paused, off
     std::optional<std::string> off_because{}; // gone, failing
     std::optional<base::time_point> failing_since{};
@@ -44,49 +44,49 @@ struct new_webhook
     bool is_paused = false;
     base::secret secret;
 };
-// Throws `refused`: course_not_found, forbidden, too_many_webhooks. The field is "course_id" where the course
-// is to blame.
+// Throws `refused`: course_not_found, forbidden, too_many_webhooks. The error names the field "course_id" if
+// the course is the cause.
 webhook create_webhook(db::transaction& tx, const base::keyring& keys, const actor& by, const visitor& who,
     const new_webhook& w);
 
-// In the order of creation, behind `after`.
+// In the order of creation; `after` is the cursor.
 std::vector<webhook> webhooks_of(
     db::transaction& tx, const visitor& who, const std::optional<base::uuid>& after, int limit);
 
-// All below throw `refused` (not_found, webhook_not_found) naming "webhook_id".
+// The functions below throw `refused` (not_found, webhook_not_found) naming "webhook_id".
 webhook webhook_named(db::transaction& tx, const visitor& who, const base::uuid& webhook_id);
 
-struct webhook_changes // what is left out stays
+struct webhook_changes // a field that is not set stays unchanged
 {
     std::optional<std::string> url{};
     std::optional<std::set<std::string>> types{};
     std::optional<std::optional<std::int64_t>> course_id{};
     std::optional<std::string> state{}; // active, paused
 };
-// What waits while it is paused or off is sent when it is active again. Changing nothing leaves no audit row.
-// Another course is refused as above.
+// Deliveries that wait while the webhook is paused or off are sent when it is active again. A call that
+// changes nothing writes no audit row. A new course is checked as in create_webhook().
 webhook change_webhook(db::transaction& tx, const actor& by, const visitor& who, const base::uuid& webhook_id,
     const webhook_changes& changes);
 
-// The one it had signs beside the new one for old_secret_lasts.
+// For old_secret_lasts, messages are signed with the old secret as well.
 webhook replace_webhook_secret(db::transaction& tx, const base::keyring& keys, const actor& by,
     const visitor& who, const base::uuid& webhook_id, const base::secret& secret);
 
-// With its deliveries.
+// Deletes the webhook's deliveries too.
 void delete_webhook(db::transaction& tx, const actor& by, const visitor& who, const base::uuid& webhook_id);
 
-// Forgets those of people who have left; returns how many.
+// Deletes up to `most` webhooks of deleted accounts; returns how many.
 int purge_webhooks(db::transaction& tx, int most);
 
-// The webhooks of this person, if they have left.
+// If the account is deleted: deletes its webhooks, and erases free text about the person from deliveries.
 void forget_if_gone(db::transaction& tx, const base::uuid& user_id);
 
 // ---- For storage/deliveries ----
 
-// As the audit log names it: authors see what concerns their courses there.
+// The webhook's target in the audit log. The course prefix lets the course's authors see the entry.
 std::string webhook_target(const base::uuid& webhook_id, const std::optional<std::int64_t>& course_id);
 
-// Empty where it does not open: SECRET_KEY has lost its key.
+// Empty if the secret can't be decrypted, because SECRET_KEY no longer contains its key.
 base::secret open_webhook_secret(
     const base::keyring& keys, const base::uuid& webhook_id, const std::string& box);
 
