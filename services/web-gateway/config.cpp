@@ -17,7 +17,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// Guessing it must not be an option.
+// Long enough that the token can't be guessed.
 constexpr std::size_t least_token_length = 16;
 constexpr std::size_t least_daemon_token_length = 24;
 
@@ -39,8 +39,8 @@ bool is_daemon_name(std::string_view text)
     return !text.empty() && std::all_of(text.begin(), text.end(), fits);
 }
 
-// A daemon may have two, so that a new one can come before the old one goes. Faults count the entries: of one
-// that is not written as it should be nobody knows which part is secret.
+// A daemon may have two tokens, so that a token can be rotated. Faults name an entry by its number, because
+// any part of a malformed entry may be the secret.
 std::vector<daemon_token> read_daemons(runtime::environment& env)
 {
     constexpr std::string_view between = ", \t\r\n";
@@ -73,7 +73,8 @@ std::vector<daemon_token> read_daemons(runtime::environment& env)
     return out;
 }
 
-// A request carries a word on who it is, signed with the daemon's token: without one it could not be forwarded.
+// A forwarded request carries the caller's identity, signed with the daemon's token, so every daemon here
+// needs a token.
 std::map<std::string, std::string> read_daemon_urls(
     runtime::environment& env, const std::vector<daemon_token>& tokens)
 {
@@ -99,8 +100,8 @@ std::map<std::string, std::string> read_daemon_urls(
     return out;
 }
 
-// Without it everybody behind a proxy has the proxy's address, and the limits on guessing would hold for all
-// at once.
+// Without this setting all clients behind a proxy have the proxy's address and share one limit on failed
+// sign-ins.
 std::vector<std::string> read_proxies(runtime::environment& env)
 {
     const auto setting = env.text("TRUSTED_PROXIES",
@@ -160,7 +161,7 @@ std::optional<course_settings> read_course(runtime::environment& env)
     return out;
 }
 
-// Without a client id it is off; half of one is a fault.
+// The provider is off without a client id. An id without a secret, or the reverse, is a fault.
 oidc_settings read_provider(
     runtime::environment& env, const std::string& prefix, const std::string& whose, const std::string& issuer)
 {
@@ -182,7 +183,7 @@ bool is_bot_username(const std::string& text)
     return text.size() >= 5 && text.size() <= 32 && std::all_of(text.begin(), text.end(), fits);
 }
 
-// As telegram-bot reads them: it says what is wrong with a name.
+// Reads the same settings as telegram-bot, which is the daemon that validates the names.
 std::vector<base::secret> read_other_bots(runtime::environment& env)
 {
     std::vector<base::secret> out;
@@ -228,7 +229,7 @@ provider_settings read_providers(runtime::environment& env, const std::string& s
         env.fault("TELEGRAM_BOT_USERNAME: 5 to 32 letters, digits and '_', without '@'");
     out.telegram_web_url = env.url("TELEGRAM_WEB_URL",
         "where Telegram runs in a browser: it may show the Mini App in a frame", "https://web.telegram.org");
-    // Where Telegram is played, t.me would lead to somebody else's bot of that name.
+    // When the sandbox simulates Telegram, t.me would lead to somebody else's bot of that name.
     const bool is_played = out.telegram_web_url.find("telegram.org") == std::string::npos;
     out.telegram_link_url = is_played ? out.telegram_web_url : "https://t.me";
     out.telegram_widget_url =
@@ -240,7 +241,7 @@ provider_settings read_providers(runtime::environment& env, const std::string& s
     stepik.client_secret =
         env.secret("STEPIK_LOGIN_CLIENT_SECRET", "sign-in by Stepik: client secret", false);
     stepik.url = stepik_url;
-    // compose.yaml comes with the sandbox's application; the real Stepik knows none of that name.
+    // compose.yaml defaults to the sandbox's application, which the real Stepik does not know.
     if (stepik.client_id == "sandbox-client" && stepik_url.starts_with("https://")) {
         stepik.client_id.clear();
         stepik.client_secret = {};

@@ -1,4 +1,4 @@
-// What the daemon reads from the environment beside what all do.
+// The settings that this daemon reads from the environment, besides those common to all daemons.
 #pragma once
 
 #include "domain/boundary/daemon_token.hpp"
@@ -18,15 +18,15 @@ namespace coursegate::web_gateway {
 struct config
 {
     base::secret admin_token;
-    std::vector<daemon_token> daemons;              // that speak for people
-    std::map<std::string, std::string> daemon_urls; // by name: where requests for their routes go
+    std::vector<daemon_token> daemons;              // daemons that act for people
+    std::map<std::string, std::string> daemon_urls; // by daemon name: where its routes are forwarded
     int port = 0;
     std::vector<std::string> trusted_proxies; // addresses
     std::optional<course_settings> environment_course{};
     std::string play_url;                 // without a slash at its end
-    provider_settings providers;          // to sign in with somebody else's word
-    std::optional<mail::settings> mail{}; // own passwords are there where it is
-    std::string stepik_url;               // where courses are tried when their keys are given
+    provider_settings providers;          // identity providers for sign-in
+    std::optional<mail::settings> mail{}; // password sign-in needs it
+    std::string stepik_url;               // for checking a course's keys when they are entered
     std::string boomstream_url;           // the same
     int api_requests_per_minute = 0;      // of each API key; 0: no limit
 };

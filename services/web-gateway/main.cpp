@@ -86,9 +86,10 @@ try {
     listening.port = cfg.port;
     listening.metrics_name = "api";
     listening.trusted_proxies = cfg.trusted_proxies;
-    listening.connections_per_address = 2'000; // a school behind one address has room
+    listening.connections_per_address = 2'000; // enough for a school behind one address
     listening.query_fields = 100;
-    // Ten thousand open pages hold a stream each, and for a while the connection by which they looked.
+    // Each of ten thousand open pages holds a stream, and for a while also the connection that loaded the
+    // page.
     listening.max_connections = 18'000;
     listening.word_refusal = [&site](const http::request& request, http::response& answer) {
         word_refusal(site, request, answer);
@@ -98,7 +99,7 @@ try {
     daemon.every(std::chrono::hours(1), "purge", [&db] { return purge(db); });
     daemon.every(std::chrono::seconds(2), "school", [&g] { return follow_school(g); });
     daemon.every(std::chrono::minutes(1), "people in need", [&g] { return look_for_people_in_need(g); });
-    // Crash before COMMIT: it is told in the next run. After it: the outbox has the notices.
+    // Crash before COMMIT: the next run writes the notices. After COMMIT: the outbox has them.
     daemon.every(std::chrono::minutes(10), "ending keys", [&db]() -> async::task<void> {
         static auto& ending = metrics::get_gauge(
             "coursegate_api_keys_ending", "Personal API keys in use every day that end within three days");
@@ -106,7 +107,7 @@ try {
     });
     daemon.every(std::chrono::minutes(1), "backups", [&db] { return show_backups(db); });
     daemon.every(std::chrono::seconds(2), "ways in", [&g] { return tell_ways_in(g); });
-    // Crash before COMMIT: it is told in the next second. After it: the outbox has the event.
+    // Crash before COMMIT: the next run writes the event. After COMMIT: the outbox has it.
     daemon.every(std::chrono::seconds(1), "ended access", [&db]() -> async::task<void> {
         auto body = [](db::transaction& tx) { tell_ended_access(tx); };
         co_await db.transact(body);

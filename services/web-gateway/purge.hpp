@@ -1,7 +1,7 @@
-// The hourly tick that forgets what is past its time: events and requests after 30
-// days, idempotency keys after 24 h, sessions when they have expired, failed sign-ins after the hour in which
-// they count, links to videos an hour after they have ended, imports a day after they were uploaded, letters
-// a day after they were written, links in them when they are too old.
+// The hourly job that deletes expired rows: events and requests after 30 days, idempotency keys after 24 h,
+// sessions when they have expired, failed sign-ins after the hour in which they count, links to videos an
+// hour after they expire, imports a day after the upload, letters a day after they were written, and the
+// links in letters when they are too old.
 #pragma once
 
 #include "coursegate/async/task.hpp"
@@ -9,7 +9,8 @@
 
 namespace coursegate::web_gateway {
 
-// In slices, each its own transaction, so that nobody waits for it. Any number of gateways may do it at once.
+// Deletes in batches, one transaction each, so that it blocks no other work. Any number of gateways may run
+// it at once.
 async::task<void> purge(db::pool& db);
 
 } // namespace coursegate::web_gateway

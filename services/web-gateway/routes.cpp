@@ -1,6 +1,7 @@
-// Start here. Every way in over HTTP, one line each: method, path, use. What goes in and comes out is
-// described in proto-schemas/http/openapi.yaml (a test compares the two lists; what is neither below /v1 nor
-// /healthz is a page for people and not described there); uses live in handlers/, one file per subject.
+// Start here. Every HTTP route has one line: method, path, use case. proto-schemas/http/openapi.yaml
+// describes requests and responses, and a test compares the two lists. Paths other than /healthz and those
+// below /v1 are pages for people and are not described there. The use cases are in handlers/, one file per
+// subject.
 #include "routes.hpp"
 
 #include "handlers/boundary/more_proof.hpp"
@@ -76,7 +77,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// ---- How much a request may bring: what a line of the table does not say is its boundary's ----
+// ---- Body size limits: a line of the table that gives none gets its boundary's limit ----
 
 constexpr std::size_t kilobyte = 1024;
 constexpr std::size_t by_strangers = 4 * kilobyte;
@@ -84,12 +85,12 @@ constexpr std::size_t by_people = 16 * kilobyte;
 constexpr std::size_t a_list = 64 * kilobyte;    // of lessons or of a lesson's videos
 constexpr std::size_t a_table = 1024 * kilobyte; // of students or of a course's videos
 
-// Tries to sign in may have to wait for their turn (login_browser.hpp).
+// The deadline for sign-in attempts, which may have to wait in a queue (login_browser.hpp).
 constexpr std::chrono::seconds with_patience{60};
 
 struct way_in
 {
-    way_in(http::handler h) : handler(std::move(h)) {} // of people whom the boundary knows
+    way_in(http::handler h) : handler(std::move(h)) {} // for authenticated callers
     way_in(http::handler h, std::size_t most, std::chrono::seconds longest = {})
         : handler(std::move(h)), body_limit(most), deadline(longest)
     {}
@@ -104,7 +105,7 @@ struct line
     const char* method;
     const char* pattern;
     way_in leads_to;
-    std::size_t body_limit = 0; // 0: as the way in has it
+    std::size_t body_limit = 0; // 0: the limit of `leads_to`
 };
 
 async::task<http::response> healthz(http::request&)
@@ -117,7 +118,7 @@ async::task<http::response> healthz(http::request&)
 std::vector<http::route> routes(gateway& g)
 {
     using namespace api_scope;
-    // By the admin token, and by keys of people with this scope where they reach so far.
+    // Accepts the admin token, and personal keys that have `scope` and whose owner satisfies `over`.
     const auto tools = [&g](std::string_view scope, reach over, use u) {
         return for_tools(g, {scope, over}, u);
     };
@@ -209,7 +210,7 @@ std::vector<http::route> routes(gateway& g)
         {"GET", "/v1/school", admin(school_route)},
         {"PUT", "/v1/school", admin(put_school_route), a_table},
 
-        // Looking
+        // Reports
         {"GET", "/v1/grants", tools(read, reach::own, list_grants_route)},
         {"GET", "/v1/grants/times", tools(read, reach::own, access_times_route)},
         {"GET", "/v1/grants/stream", tools(read, reach::own, stream_route)},
@@ -220,7 +221,7 @@ std::vector<http::route> routes(gateway& g)
 
         // Telling authors' programs what happens
 
-        // People about themselves, by their key or, for looking, their session
+        // A person's own account: by API key or, for reads, by session
         {"GET", "/v1/me", for_person(g, own_account_route)},
         {"PATCH", "/v1/me", for_person(g, change_own_account_route)},
         {"GET", "/v1/me/dashboard", for_person(g, own_dashboard_route)},
@@ -234,7 +235,7 @@ std::vector<http::route> routes(gateway& g)
         {"GET", "/v1/me/data", for_person(g, own_data_route)},
         {"POST", "/v1/me/sign-in-links", for_person(g, make_own_link_route)},
 
-        // Our bot: whose Telegram account somebody's is
+        // For our bot: linking Telegram accounts to users
         {"POST", "/v1/telegram-links", daemons(link_telegram_route)},
         {"POST", "/v1/telegram-links/letters", daemons(mail_telegram_code_route)},
         {"POST", "/v1/telegram-links/pages", daemons(make_telegram_page_route)},
@@ -393,7 +394,7 @@ std::vector<http::route> routes(gateway& g)
         {"GET", "/profile/sessions/end-all", for_visitor(g, sign_out_everywhere_page)},
         {"POST", "/profile/sessions/end-all", for_visitor(g, end_all_sessions_form)},
 
-        // Signing in with somebody else's word, and by a link
+        // Signing in through an identity provider, and by a link
         {"GET", "/login/google", open(start_provider_page)},
         {"GET", "/login/google/callback", open(provider_callback_page)},
         {"GET", "/login/telegram", open(start_provider_page)},

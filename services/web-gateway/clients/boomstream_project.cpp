@@ -16,10 +16,10 @@ namespace {
 using namespace std::chrono_literals;
 using nlohmann::json;
 
-constexpr auto call_deadline = 6s;                       // as Stepik's
+constexpr auto call_deadline = 6s;                       // the same as for Stepik
 constexpr std::size_t largest_answer = 16 * 1024 * 1024; // some 5 KB a video
 
-// Member `name` in any spelling; nullptr without.
+// The member `name`, in any letter case; nullptr if it is missing.
 const json* member(const json& object, std::string_view name)
 {
     if (!object.is_object())
@@ -36,7 +36,8 @@ std::string text(const json& object, std::string_view name)
     return found && found->is_string() ? found->get<std::string>() : std::string();
 }
 
-// Words seen in answers to a wrong key; "Application not found" is one of them, so this is asked first.
+// Phrases seen in answers to a wrong key. "Application not found" is one of them, so check this before
+// looking for "not found".
 bool is_about_the_key(const std::string& message)
 {
     constexpr std::array<std::string_view, 5> phrases{
@@ -51,7 +52,7 @@ struct parsed_answer
     json content;
 };
 
-// HTTP 200 says nothing: `Status` does, and may be left out.
+// HTTP 200 does not mean success: the member `Status` decides, and it may be missing.
 parsed_answer read(const base::result<http::client_response>& answer)
 {
     parsed_answer out;
@@ -76,7 +77,8 @@ parsed_answer read(const base::result<http::client_response>& answer)
     return out;
 }
 
-// A list comes as [...], {"Item": [...]} or {"Item": {...}}; an empty one also as "" or null. nullopt: none.
+// A list comes as [...], {"Item": [...]} or {"Item": {...}}; an empty list also as "" or null. nullopt: the
+// member is missing.
 std::optional<std::vector<json>> list_of(const json& content, std::string_view name)
 {
     const auto* list = member(content, name);
@@ -133,7 +135,7 @@ async::task<std::optional<course_fault>> boomstream_project::look(base::secret a
     std::optional<std::string> none;
     auto answer = co_await post(std::move(method), std::move(api_key), std::move(none), call_deadline);
     const auto fault = read(answer).fault;
-    // That a project has nothing to list is no fault of its key.
+    // A project with nothing to list still has a valid key.
     co_return fault == course_fault::subscription_not_found ? std::nullopt : fault;
 }
 

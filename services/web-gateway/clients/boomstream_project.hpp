@@ -1,5 +1,5 @@
-// Boomstream, asked with an author's API key: is the key good, and what is in a subscription? Only reads:
-// opening and closing is boomstream-grant's.
+// Calls Boomstream with an author's API key, to check the key and to list a subscription's videos. It only
+// reads: boomstream-grant opens and closes videos.
 #pragma once
 
 #include "domain/catalog/course_check.hpp"
@@ -35,13 +35,13 @@ struct subscription_list
     std::vector<std::string> codes{};
 };
 
-// Lives on one executor. Boomstream's raw answers may hold the key: nothing of them is logged or shown.
+// Runs on one executor. Boomstream's raw answers may hold the key, so they are never logged or shown.
 class boomstream_project
 {
 public:
     boomstream_project(http::client& web, std::string url) : web_(web), url_(std::move(url)) {}
 
-    // The key alone.
+    // Checks only the key.
     async::task<std::optional<course_fault>> look(base::secret api_key);
 
     async::task<subscription_list> subscriptions(base::secret api_key, std::chrono::milliseconds deadline);
@@ -50,7 +50,7 @@ public:
     async::task<subscription_view> videos(
         base::secret api_key, std::string subscription, std::chrono::milliseconds deadline);
 
-    // Its videos, and whether its codes open one video or all.
+    // The videos of a subscription, and whether its codes open one video or all.
     async::task<subscription_view> look(base::secret api_key, std::string subscription);
 
 private:

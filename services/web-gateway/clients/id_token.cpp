@@ -17,7 +17,7 @@ namespace {
 
 constexpr std::size_t longest_token = 16 * 1024;
 constexpr std::size_t most_keys = 100;
-constexpr std::size_t coordinate = 32; // bytes of a number of P-256
+constexpr std::size_t coordinate = 32; // bytes of a P-256 coordinate
 constexpr int least_rsa_bits = 2048;
 
 template <auto Free>

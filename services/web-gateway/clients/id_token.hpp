@@ -15,17 +15,17 @@ namespace coursegate::web_gateway {
 enum class oidc_errc
 {
     unreachable = 1, // no answer; the person may try again
-    bad_answer,      // not what OpenID Connect says
-    refused,         // the provider does not take the code
+    bad_answer,      // the answer violates OpenID Connect
+    refused,         // the provider rejects the code
     unknown_key,     // the token is signed with a key that is not in the set
-    not_genuine,     // the signature is not the provider's, or of a kind that proves nothing
-    wrong_claims,    // genuine, and not for us or not for now
+    not_genuine,     // the signature is not the provider's, or its algorithm is not accepted
+    wrong_claims,    // genuine, but not for us or not valid now
 };
 const std::error_category& oidc_category() noexcept;
 std::error_code make_error_code(oidc_errc e) noexcept;
 
-// A provider's public keys by their names. RSA and P-256; whatever else stands in a set is skipped, so that a
-// new kind of key breaks nothing. Copies share the keys.
+// A provider's public keys by key id. Supports RSA and P-256 and skips other keys in a set, so that a new
+// kind of key breaks nothing. Copies share the keys.
 class key_set
 {
 public:
@@ -35,8 +35,8 @@ public:
 
     std::size_t size() const { return keys_.size(); }
 
-    // The claims of a token whose signature is good. The key says which signature it makes: a token that
-    // names another is refused. Errors: bad_answer, unknown_key, not_genuine.
+    // Verifies the token's signature and returns its claims. The key determines the algorithm: a token that
+    // names another algorithm is refused. Errors: bad_answer, unknown_key, not_genuine.
     base::result<id_token_claims> verified(std::string_view token) const;
 
 private:

@@ -6,7 +6,7 @@
 
 namespace coursegate::web_gateway {
 
-// The member `name` where it is a text, else empty: what somebody else's answer lacks is found by its value.
+// The member `name` if it is a string, else empty. Callers detect a missing member by the empty value.
 inline std::string text_of(const nlohmann::json& j, const char* name)
 {
     const auto at = j.find(name);

@@ -35,7 +35,7 @@ async::task<base::result<http::client_response>> fetch(http::client& web, std::s
     co_return std::move(*answer);
 }
 
-// A provider that is spoken to over TLS sends neither us nor a browser anywhere without.
+// If the issuer uses TLS, all its endpoints must use TLS.
 bool is_as_safe(const std::string& url, const std::string& issuer)
 {
     return url.starts_with("https://") || (url.starts_with("http://") && issuer.starts_with("http://"));
@@ -130,7 +130,7 @@ async::task<base::result<std::string>> oidc_client::id_token(const addresses& at
         co_return base::fail(oidc_errc::unreachable, answer.error().code.message());
     const auto j = nlohmann::json::parse(answer->body, nullptr, false);
     if (answer->status >= 400 && answer->status < 500) {
-        // Only words of the standard are repeated: anything else may be what we sent.
+        // Repeat only the standard's error codes: other text may echo what we sent.
         const auto said = j.is_object() ? text_of(j, "error") : std::string();
         const bool is_known = said == "invalid_grant" || said == "invalid_client" ||
                               said == "invalid_request" || said == "unauthorized_client";
@@ -162,7 +162,8 @@ async::task<base::result<id_token_claims>> oidc_client::redeem(oidc_return back)
         co_return known.error();
     auto claims = known->verified(*token);
     if (!claims.has_value() && claims.error().code == oidc_errc::unknown_key) {
-        // Providers change their keys; once, so that a token with a made-up key costs one call.
+        // Providers rotate their keys. Reload them only once, so that a token with a made-up key costs one
+        // call.
         const auto fresh = co_await keys(*at, true);
         if (!fresh.has_value())
             co_return fresh.error();

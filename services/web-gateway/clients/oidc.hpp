@@ -1,5 +1,6 @@
-// A provider of OpenID Connect (Google, Telegram, or any other by its issuer): where to send a browser, and
-// who came back. Addresses and keys come from discovery and are kept as long as the provider says.
+// The client of an OpenID Connect provider (Google, Telegram, or any other by its issuer): builds the address
+// to send a browser to, and identifies the person who comes back. Endpoints and keys come from discovery and
+// are cached as long as the provider allows.
 #pragma once
 
 #include "clients/id_token.hpp"
@@ -19,11 +20,12 @@ struct oidc_settings
     std::string client_id;
     base::secret client_secret;
     std::string scope = "openid";
-    // How the client shows its secret: client_secret_basic (Telegram), else in the form (Google).
+    // How the client sends its secret: client_secret_basic (Telegram), else in the form (Google).
     bool secret_in_header = false;
 };
 
-// What a browser takes along. `challenge` belongs to a verifier that stays here.
+// The parameters that the browser takes to the provider. `challenge` is made from a PKCE verifier, which the
+// provider does not get yet.
 struct oidc_start
 {
     std::string redirect_uri;
@@ -35,13 +37,13 @@ struct oidc_start
 struct oidc_return
 {
     std::string code;
-    std::optional<std::string> issuer{}; // the parameter `iss` (RFC 9207), where it came
+    std::optional<std::string> issuer{}; // the parameter `iss` (RFC 9207), if present
     std::string redirect_uri;
     std::string nonce;
     std::string verifier;
 };
 
-// Lives on one executor. Errors are oidc_errc; their details name neither code nor token.
+// Runs on one executor. Errors are oidc_errc; their details contain neither the code nor the token.
 class oidc_client
 {
 public:
@@ -49,8 +51,8 @@ public:
 
     async::task<base::result<std::string>> address_of(oidc_start start);
 
-    // Gives the code back for an id_token and checks it. A code is good once: what broke on the way is begun
-    // again by the person.
+    // Exchanges the code for an id_token and checks the token. A code is single-use: after a failure the
+    // person starts the sign-in again.
     async::task<base::result<id_token_claims>> redeem(oidc_return back);
 
 private:
@@ -72,7 +74,8 @@ private:
     base::time_point keys_until_{};
 };
 
-// What "Cache-Control: max-age=n" grants, within a minute and a day; an hour without it.
+// The cache lifetime from "Cache-Control: max-age=n", clamped between a minute and a day; an hour without
+// max-age.
 std::chrono::seconds kept_for(const http::headers& h);
 
 } // namespace coursegate::web_gateway

@@ -12,7 +12,7 @@ using namespace std::chrono_literals;
 
 constexpr auto call_deadline = 6s; // the author waits, for up to four calls within a request's 30 s
 constexpr std::size_t largest_answer = 1024 * 1024;
-constexpr std::size_t most_people = 5; // an e-mail is one person's; more are a list to choose from
+constexpr std::size_t most_people = 5; // an e-mail has one owner; more matches are a list to choose from
 
 stepik_course_view only(course_fault f)
 {
@@ -21,7 +21,8 @@ stepik_course_view only(course_fault f)
     return out;
 }
 
-// What Stepik says to the application itself; a proxy's 403 is not about it.
+// Maps the token endpoint's error to a fault. A 403 may come from a proxy, so it does not mean a wrong
+// secret.
 course_fault fault_of_token(const http::client_response& answer)
 {
     if (answer.status == 429 || answer.status == 497)
@@ -80,7 +81,7 @@ stepik_people no_people(course_fault f)
     return out;
 }
 
-// The objects of the list `name`; nothing: this is no such answer.
+// The objects of the list `name`; nothing if the call failed or the answer has no such list.
 std::optional<nlohmann::json> list_of(const base::result<http::client_response>& answer, const char* name)
 {
     if (!answer.has_value() || answer->status != 200)

@@ -1,5 +1,5 @@
-// Stepik, asked with an author's application: does it let us read this course, and who in it has an e-mail?
-// Nothing is kept: reading the course for good is stepik-sync's.
+// Calls Stepik with an author's application, to check that it can read a course and to find learners by
+// e-mail. It stores nothing: stepik-sync does the regular reading of the course.
 #pragma once
 
 #include "domain/catalog/course_check.hpp"
@@ -25,8 +25,8 @@ struct stepik_application
 struct stepik_course_view
 {
     std::vector<course_fault> faults;
-    std::string title;                            // as Stepik has it; empty where it was not read
-    std::optional<std::int64_t> learners_group{}; // nothing: the owner is not shown it
+    std::string title;                            // from Stepik; empty if it was not read
+    std::optional<std::int64_t> learners_group{}; // nothing: Stepik hides it from the owner
 };
 
 struct stepik_person
@@ -41,25 +41,26 @@ struct stepik_people
     std::vector<stepik_person> people; // a few at most
 };
 
-// Lives on one executor. All calls only read, so a crash during them leaves nothing anywhere. Answers are
+// Runs on one executor. All calls only read, so a crash during them leaves nothing anywhere. Answers are
 // never logged.
 class stepik_course
 {
 public:
     stepik_course(http::client& web, std::string url) : web_(web), url_(std::move(url)) {}
 
-    // A token by the application's id and secret, then the course as its owner sees it.
+    // Gets a token with the application's id and secret, then reads the course as the application's owner
+    // sees it.
     async::task<stepik_course_view> look(stepik_application app);
 
-    // The learners of the course whom Stepik finds by `email`. It may find others by a part of it: whoever
-    // asks must see who they are.
+    // The learners of the course that Stepik finds for `email`. Stepik may also match a part of the address,
+    // so the caller must check who they are.
     async::task<stepik_people> find(stepik_application app, std::string email);
 
 private:
     struct given_token
     {
         base::secret token;
-        course_fault fault = course_fault::stepik_away; // where there is none
+        course_fault fault = course_fault::stepik_away; // why `token` is empty
     };
     async::task<given_token> token(const stepik_application& app);
     async::task<base::result<http::client_response>> get(std::string path, const base::secret& token);

@@ -13,7 +13,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr auto call_deadline = 10s;                     // the person waits
-constexpr std::size_t largest_answer = 4 * 1024 * 1024; // a hundred courses with all their words
+constexpr std::size_t largest_answer = 4 * 1024 * 1024; // a hundred courses with all their texts
 constexpr std::size_t most_ids = 100;                   // in one request: Stepik refuses long addresses
 constexpr std::size_t most_emails = 10;
 constexpr std::size_t longest_name = 100;
@@ -23,7 +23,7 @@ base::error no_answer(const char* whose, int status)
     return base::fail(oidc_errc::unreachable, std::string(whose) + " answered " + std::to_string(status));
 }
 
-// ---- Reading what Stepik says, which may be anything ----
+// ---- Parsing Stepik's answers, which may have any shape ----
 
 nlohmann::json list_in(const nlohmann::json& j, const char* name)
 {
@@ -56,7 +56,7 @@ std::string name_in(const nlohmann::json& j, const char* name)
     }
 }
 
-// The one that is written to first.
+// The primary address comes first.
 std::vector<std::string> verified_emails(const nlohmann::json& answer)
 {
     std::vector<std::string> out;
@@ -68,9 +68,9 @@ std::vector<std::string> verified_emails(const nlohmann::json& answer)
             const bool is_first = one.value("is_primary", nlohmann::json()) == true;
             out.insert(is_first ? out.begin() : out.end(), std::move(email));
         }
-        catch (const refused&) { // an address that we would not take from anybody
+        catch (const refused&) { // skip an address that fails our validation
         }
-        catch (const nlohmann::json::exception&) { // or none
+        catch (const nlohmann::json::exception&) { // skip an "email" that is not a string
         }
     }
     return out;
@@ -148,7 +148,7 @@ async::task<base::result<stepik_visitor>> stepik_login::redeem(std::string code,
     const auto given = co_await token(std::move(code), std::move(redirect_uri));
     if (!given.has_value())
         co_return given.error();
-    const auto answer = co_await get("/api/stepics/1", *given); // always the one whom the token belongs to
+    const auto answer = co_await get("/api/stepics/1", *given); // always returns the token's owner
     if (!answer.has_value())
         co_return answer.error();
     const auto person = first_of(*answer, "users");

@@ -1,5 +1,5 @@
-// Stepik as a way to prove who somebody is there: its authorization code grant, and what their own token then
-// tells. The token is kept nowhere.
+// Sign-in through Stepik: runs its authorization code grant, then reads the person's account with the
+// person's token. The token is never stored.
 #pragma once
 
 #include "clients/id_token.hpp"
@@ -22,15 +22,15 @@ struct stepik_login_settings
     base::secret client_secret;
 };
 
-// Somebody who has just agreed at Stepik.
+// A person who has just given consent at Stepik.
 struct stepik_visitor
 {
     stepik_account who; // without e-mails and courses
     base::secret token;
-    std::vector<std::int64_t> email_ids{}; // by which Stepik keeps the addresses
+    std::vector<std::int64_t> email_ids{}; // Stepik's ids of the person's e-mail addresses
 };
 
-// Lives on one executor. Errors are oidc_errc.
+// Runs on one executor. Errors are oidc_errc.
 class stepik_login
 {
 public:
@@ -38,11 +38,11 @@ public:
 
     std::string address_of(const std::string& redirect_uri, const std::string& state) const;
 
-    // Who gave `code`; a guest is refused.
+    // Exchanges `code` for a token and identifies the person. A Stepik guest is refused.
     async::task<base::result<stepik_visitor>> redeem(std::string code, std::string redirect_uri);
 
-    // With the e-mails, and which of `courses` they learn in (the first hundred are asked for). What Stepik
-    // does not tell stays empty.
+    // Adds the person's e-mails, and those of `courses` that the person is enrolled in (only the first
+    // hundred are checked). A field stays empty if Stepik does not answer.
     async::task<stepik_account> look_closer(stepik_visitor v, std::vector<std::int64_t> courses);
 
 private:

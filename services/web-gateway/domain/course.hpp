@@ -1,4 +1,4 @@
-// What authors decide about a course; what students meet of it is in libs/courses.
+// What authors decide about a course. The part that students see is in libs/courses.
 #pragma once
 
 #include "domain/names.hpp"
@@ -22,15 +22,15 @@ struct course : courses::course
     std::string source; // environment, admin
     std::string stepik_client_id;
     bool has_boomstream_key = false;
-    std::optional<int> sweep_seconds{}; // empty: the pace that stepik-sync is set to
+    std::optional<int> sweep_seconds{}; // empty: stepik-sync's configured interval
     base::time_point connected_at{};
     base::time_point changed_at{};
-    std::optional<base::time_point> stepik_keys_at{};    // when they were given; empty: before that was noted
+    std::optional<base::time_point> stepik_keys_at{};    // when entered; empty: before this was stored
     std::optional<base::time_point> boomstream_key_at{}; // the same
 };
 
-// What a PUT or the environment says; left out: as it is (or the default for a new course), an inner empty:
-// none.
+// Settings from a PUT or from the environment. An empty optional keeps the current value (the default for a
+// new course); an empty inner optional clears the value.
 struct course_settings
 {
     std::int64_t id = 0;
@@ -41,10 +41,9 @@ struct course_settings
     std::optional<std::optional<base::secret>> boomstream_api_key{};
     std::optional<std::optional<std::string>> default_subscription{};
     std::optional<std::optional<base::time_point>> access_until{};
-    std::int64_t closes_earlier_for =
-        0; // so many people lose access earlier by it, as its author has been told
+    std::int64_t closes_earlier_for = 0; // how many people lose access earlier, as the author was told
     std::optional<std::optional<int>> sweep_seconds{};
-    std::optional<std::string> contact{}; // as domain/catalog/contact.hpp has it
+    std::optional<std::string> contact{}; // in the form of domain/catalog/contact.hpp
 };
 
 inline constexpr std::array<std::string_view, 6> rule_names{

@@ -1,4 +1,4 @@
-// What pages and an API need anywhere is in libs/site: here it goes by its plain names.
+// Brings the common names for pages and APIs from libs/site into this namespace.
 #pragma once
 
 namespace coursegate::site {}

@@ -1,4 +1,4 @@
-// What only this service refuses; the rest is in coursegate/site/refused.hpp.
+// The refusals specific to this service; the rest are in coursegate/site/refused.hpp.
 #pragma once
 
 #include "domain/names.hpp"
@@ -38,10 +38,11 @@ inline constexpr std::array own{course_ambiguous, given_by_environment, has_anot
     single_subscription, structure_unknown, too_many_keys, user_not_found, wrong_code};
 } // namespace slug
 
-// Of stepik_user_id, which an author would write to an account.
+// Refuses a stepik_user_id that an author enters for an account, because that student also learns in another
+// author's course.
 refused others_student();
 
-// Where a lesson is named, and more than one course has it.
+// The refusal for a lesson id that more than one course contains.
 inline refused several_courses(const std::vector<std::int64_t>& ids)
 {
     std::string names;

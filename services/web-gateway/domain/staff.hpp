@@ -1,4 +1,4 @@
-// Who may do what with people and rules, beyond what coursegate/site/staff.hpp says of courses.
+// Staff permissions over people and rules. Permissions over courses are in coursegate/site/staff.hpp.
 #pragma once
 
 #include "domain/names.hpp"
@@ -11,36 +11,38 @@
 
 namespace coursegate::web_gateway {
 
-// `always` opens to everybody with an account, whose names and codes the course's author would see.
+// Only an admin may set `always`: it opens lessons to everybody with an account, and the course's author
+// would see their names and codes.
 void must_set_rule(const staff_rights& may, const std::string& rule);
 
-// One of the staff, on the site or by their key.
+// A staff member, on the site or with an API key.
 struct staff_member
 {
     staff_rights rights;
-    std::string name;                    // as the audit log has it
+    std::string name;                    // the name in the audit log
     std::optional<base::uuid> user_id{}; // nothing: the admin token
-    bool is_key = false;                 // a key of theirs, or a daemon that speaks for them
+    bool is_key = false;                 // the member's API key, or a daemon that acts for the member
 
     bool may_create_people() const { return rights.changes_any(); }
-    // Authors the accounts that they have made, as long as they are a student's.
+    // An author may change the accounts that the author created, unless the account has a staff role.
     bool may_change_account(bool is_staff, const std::string& created_by) const
     {
         return rights.changes_all || (may_create_people() && !is_staff && created_by == name);
     }
-    // A link into an account, and joining two of one person, show what somebody has in all courses: only an
-    // admin may where these are `is_shared` among authors, or where there is a role. Never by a key. Whoever was only
-    // given something by an author is not their student (`is_own`).
+    // A sign-in link, or a merge of two accounts, exposes a person's data in all courses. So only an admin
+    // may use them if the person's courses belong to several authors (`is_shared`) or the person has a role.
+    // An API key never may. A person who only got a gift from an author is not that author's student
+    // (`is_own`).
     bool may_let_in_again(bool is_staff, bool is_own, bool is_shared) const
     {
         const bool is_theirs =
             (rights.helps_people || !rights.own.empty()) && is_own && !is_staff && !is_shared;
         return !is_key && (rights.changes_all || is_theirs);
     }
-    // Whoever gets hold of an admin's key must not become an admin by it.
+    // An API key may not give access to a staff account: a stolen admin key must not make the thief an admin.
     bool may_let_in(bool is_staff) const { return !is_key || !is_staff; }
-    // E-mail and accounts elsewhere let people in: by giving them others an author could take an account
-    // over. They are the author's to mend until the person has signed in.
+    // The e-mail and linked accounts are sign-in methods: by changing them an author could take over an
+    // account. So the author may correct them only until the person first signs in.
     bool may_change_ways_in(bool is_staff, const std::string& created_by, bool has_signed_in) const
     {
         return may_let_in(is_staff) &&

@@ -38,13 +38,13 @@ struct new_user
     std::string last_name;
     std::optional<std::int64_t> stepik_user_id{};
     std::optional<std::string> phone{};
-    std::optional<base::secret> first_code{}; // that the person knows already; left out: one is generated
-    bool is_code_given = true;                // somebody is shown it, who tells the person
+    std::optional<base::secret> first_code{}; // a code the person already knows; empty: generate one
+    bool is_code_given = true;                // the code is shown to somebody who passes it on
     std::string locale = "ru";
-    bool is_locale_given = false; // somebody chose it; else the browser may
+    bool is_locale_given = false; // chosen explicitly; else the browser may set it
 };
 
-// What to change; left out: as it is.
+// What to change; an empty optional keeps the current value.
 struct user_changes
 {
     std::optional<std::string> email{};
@@ -59,7 +59,7 @@ struct user_changes
     {
         return !email && !first_name && !last_name && !stepik_user_id && !telegram_id && !phone && !locale;
     }
-    // Whether others could sign in afterwards than before.
+    // Whether the changes affect who can sign in to the account.
     bool changes_ways_in(const user& now) const
     {
         return (email && *email != now.email) || (stepik_user_id && *stepik_user_id != now.stepik_user_id) ||

@@ -38,9 +38,9 @@ struct grant_filter
     std::optional<std::int64_t> lesson_id{};
     std::optional<std::string> state{};
     std::optional<std::string> cause{};
-    std::optional<std::string> provider_reason{}; // what Boomstream answered last, as it stands
-    std::optional<base::time_point> from{};       // confirmed from here
-    std::optional<base::time_point> to{};         // to here, not included
+    std::optional<std::string> provider_reason{}; // Boomstream's last answer, verbatim
+    std::optional<base::time_point> from{};       // confirmed at or after this
+    std::optional<base::time_point> to{};         // confirmed before this
     std::optional<base::uuid> before{};           // newest first: ids are ordered by time of creation
     int limit = 50;
 };
@@ -52,17 +52,17 @@ std::vector<trail_grant> grants_of_lesson(
 std::optional<trail_decision> decision_of(
     db::transaction& tx, const base::uuid& user_id, std::int64_t course_id, std::int64_t lesson_id);
 
-// What people decided by hand about somebody's lessons, for their colleagues; by (course, lesson).
+// Manual grants and revokes of a student's lessons, shown to staff; keyed by (course, lesson).
 struct decision_by_hand
 {
     bool open = false;
-    std::string by; // an e-mail where it is one of ours
+    std::string by; // an e-mail if the decider is a user here
     std::string because;
 };
 std::map<std::pair<std::int64_t, std::int64_t>, decision_by_hand> decisions_by_hand(
     db::transaction& tx, const base::uuid& user_id);
 
-// How Boomstream answers for a course, and what is waiting for it.
+// The health of a course's calls to Boomstream, and how much work waits.
 struct provider_health
 {
     bool ok = true;
@@ -72,7 +72,7 @@ struct provider_health
     double rate_per_second = 0;
     int waiting_fresh = 0;
     int waiting_backfill = 0;
-    int ends_to_follow = 0; // buyers that Boomstream is still to be told another end of access of
+    int ends_to_follow = 0; // buyers whose new end of access is not yet sent to Boomstream
 };
 std::map<std::int64_t, provider_health> provider_health_of_courses(db::transaction& tx);
 std::optional<provider_health> provider_health_of(db::transaction& tx, std::int64_t course_id);
@@ -85,7 +85,7 @@ struct request_state
 };
 std::optional<request_state> grant_request(db::transaction& tx, const base::uuid& request_id);
 
-// Of a request about devices or buyers.
+// The state of a request about devices or buyers.
 std::optional<request_state> buyer_request(db::transaction& tx, const base::uuid& request_id);
 
 struct audit_state
@@ -103,10 +103,10 @@ struct audit_state
 };
 std::optional<audit_state> audit_request(db::transaction& tx, const base::uuid& request_id);
 
-// Of one course, asked for or daily, newest first, `limit` of them behind the first `skip`; findings left
-// out.
+// The audits of one course, requested or daily, newest first: skips `skip` and returns up to `limit`, without
+// findings.
 std::vector<audit_state> audits_of(db::transaction& tx, std::int64_t course_id, int skip, int limit);
-// The last three of each course. No `courses`: all.
+// The last three audits of each course. No `courses`: all courses.
 std::map<std::int64_t, std::vector<audit_state>> last_audits(
     db::transaction& tx, const std::optional<std::vector<std::int64_t>>& courses);
 

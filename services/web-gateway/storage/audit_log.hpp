@@ -1,5 +1,5 @@
-// The audit log: every write by a person leaves who, what, when, why, before and after, in the transaction of
-// the change itself. Secrets never come here: callers pass what they changed as "changed".
+// The audit log: every write by a person stores who, what, when, why, before and after, in the transaction of
+// the change itself. Secrets are never stored: callers pass "changed" in place of a secret's value.
 #pragma once
 
 #include "domain/names.hpp"
@@ -20,22 +20,24 @@ namespace coursegate::web_gateway {
 // The name events carry as their source.
 inline constexpr std::string_view service_name = "web-gateway";
 
-// A person, who acts or who is concerned: "user/<id>".
+// The name of a person in the log, as actor or as target: "user/<id>".
 std::string name_in_log(const base::uuid& user_id);
 
 void write_audit(db::transaction& tx, const actor& by, std::string_view what, const std::string& target,
     const nlohmann::json& before, const nlohmann::json& after);
 
-// What one request has written since then: a list of {what, target, before, after}.
+// last_audited returns the newest row's id. audited_since returns the rows that one request wrote after that
+// id: a list of {what, target, before, after}.
 std::int64_t last_audited(db::transaction& tx);
 nlohmann::json audited_since(db::transaction& tx, std::int64_t last, const std::string& request_id);
 
-// Somebody takes along much at once: a table as a file, the log itself, all that is known of them. Written before the
-// first byte leaves. The same again within ten minutes is the same row, so that nobody fills the log by reading.
+// Logs a bulk download: a table as a file, the log itself, or all of a person's data. Call it before sending
+// the first byte. A repeat within ten minutes adds no row, so that reads can't flood the log.
 void write_download(db::transaction& tx, const actor& by, std::string_view what, const std::string& target,
     const nlohmann::json& after);
 
-// What another daemon notes of a person's change there, with the time of the change. A message that comes twice is one row.
+// Logs a change that a person made in another daemon, with the time of the change. Idempotent per
+// `message_id`.
 void write_noted(db::transaction& tx, const std::string& message_id, const events::audit_noted& e);
 
 } // namespace coursegate::web_gateway

@@ -19,7 +19,7 @@ constexpr db::statement select_progress{"learning.lesson_state",
     "select passed, steps_passed, steps_total, missing_steps, passed_after, passed_before, seen_at, backfill"
     " from learning.v_lesson_state where course_id = $1 and stepik_user_id = $2 and lesson_id = $3"};
 
-// In the order of the lesson; a step that has left it since has no position and comes last.
+// Sorted by position in the lesson. A step that was removed from the lesson has no position and comes last.
 constexpr db::statement select_missing_steps{"learning.missing_steps", R"(
     select m.step_id, s.position from unnest($3::bigint[]) as m(step_id) left join learning.v_steps s
       on s.course_id = $1 and s.lesson_id = $2 and s.step_id = m.step_id

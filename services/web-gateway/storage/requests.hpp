@@ -38,20 +38,21 @@ base::uuid request_sync(db::transaction& tx, const actor& by, std::int64_t cours
 base::uuid request_audit(
     db::transaction& tx, const actor& by, std::int64_t course_id, bool dry_run, int budget);
 
-// New devices for all that is used up in the course; with a lesson only a look at how many are left, because its
-// player did not start: then the request of the last ten minutes is enough, and nothing is audited.
+// Asks for new devices wherever the student has used them up in the course. With a lesson (its player did not
+// start) it only asks how many are left: then a request from the last ten minutes is reused, and nothing is
+// audited.
 base::uuid request_devices(db::transaction& tx, const actor& by, const base::uuid& user_id,
     std::int64_t course_id, std::optional<std::int64_t> lesson_to_look_at = {});
 
-// What becomes of a buyer that nobody made here: it is the student's from now on.
+// Asks to assign a foreign buyer (a buyer that Coursegate did not create) to the student.
 base::uuid request_takeover(db::transaction& tx, const actor& by, std::int64_t course_id,
     const base::uuid& buyer_id, const base::uuid& user_id, bool keeps_what_is_open);
-// All of the course are left alone.
+// Asks to leave all foreign buyers of the course alone.
 base::uuid request_leaving_alone(db::transaction& tx, const actor& by, std::int64_t course_id);
 
 std::optional<work_request> find_request(db::transaction& tx, const base::uuid& request_id);
 
-// Forgets up to `most` requests older than 30 days; returns how many.
+// Deletes up to `most` requests older than 30 days; returns how many.
 int purge_requests(db::transaction& tx, int most);
 
 } // namespace coursegate::web_gateway

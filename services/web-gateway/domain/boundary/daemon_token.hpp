@@ -1,4 +1,4 @@
-// A daemon of ours that calls the API for the people it talks with: DAEMON_TOKENS.
+// A daemon of ours that calls the API on behalf of its users: an entry of DAEMON_TOKENS.
 #pragma once
 
 #include "coursegate/base/secret.hpp"
@@ -9,7 +9,7 @@ namespace coursegate::web_gateway {
 
 struct daemon_token
 {
-    std::string daemon; // "telegram-bot": so the audit log names it
+    std::string daemon; // its name in the audit log: "telegram-bot"
     base::secret token;
 };
 

@@ -13,7 +13,7 @@ allowance rate_limiter::take(const std::string& caller, clock::time_point now)
 {
     forget_full(now);
     auto& full_at = full_at_.try_emplace(caller, now).first->second;
-    const auto missing = std::max(full_at, now) - now; // as time: what has been taken and is not back
+    const auto missing = std::max(full_at, now) - now; // the missing tokens, as time to refill
     const auto after = missing + each_;
     const auto whole = each_ * limit_;
 
@@ -30,8 +30,8 @@ allowance rate_limiter::take(const std::string& caller, clock::time_point now)
     return out;
 }
 
-// A full bucket is as good as none. Looking costs as much as the map is long, so it is done when the map has
-// doubled.
+// A full bucket need not be stored. The scan is linear in the size of the map, so it runs only when the map
+// has doubled.
 void rate_limiter::forget_full(clock::time_point now)
 {
     if (full_at_.size() < look_again_at_)

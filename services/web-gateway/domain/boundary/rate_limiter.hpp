@@ -1,6 +1,6 @@
-// How many requests a caller may send: a bucket that holds a minute's worth and fills evenly, so that a burst
-// is served and a steady stream is held to the rate. Of this process alone: with several gateways behind a
-// balancer a caller has as many buckets.
+// The rate limit per caller: a token bucket that holds a minute's requests and refills evenly, so a burst is
+// served and a steady stream is held to the rate. Buckets are per process: behind a load balancer a caller
+// has one bucket per gateway.
 #pragma once
 
 #include <chrono>
@@ -13,12 +13,12 @@ struct allowance
 {
     bool allowed = true;
     int limit = 0;                   // requests a minute
-    int remaining = 0;               // that would be let through now
+    int remaining = 0;               // requests that would be allowed now
     std::chrono::seconds full_in{0}; // until `remaining` is `limit` again, rounded up
-    std::chrono::seconds next_in{0}; // when not allowed: until one would be, at least 1
+    std::chrono::seconds next_in{0}; // when not allowed: until the next allowed request, at least 1
 };
 
-// One thread at a time.
+// Not thread-safe.
 class rate_limiter
 {
 public:
@@ -28,17 +28,19 @@ public:
 
     bool is_on() const { return limit_ > 0; }
 
-    // Where there is a limit: takes one of `caller`'s requests, if one is left; a refused one costs nothing.
+    // Call only if is_on(). Takes a token from the bucket of `caller`, if one is left. A refused request
+    // costs no token.
     allowance take(const std::string& caller, clock::time_point now);
 
-    // Callers that are remembered: those with less than a full bucket, and some that have filled up since.
+    // The number of stored buckets: all that are not full, and some that have refilled since the last
+    // cleanup.
     std::size_t size() const { return full_at_.size(); }
 
 private:
     void forget_full(clock::time_point now);
 
     int limit_;
-    clock::duration each_; // in which one request's worth comes back
+    clock::duration each_; // the time to refill one token
     std::unordered_map<std::string, clock::time_point> full_at_;
     std::size_t look_again_at_ = 1000;
 };

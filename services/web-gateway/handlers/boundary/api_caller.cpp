@@ -15,7 +15,7 @@ async::task<http::response> worked(const api_work& work, std::optional<allowance
         co_return co_await work(left);
     }
     catch (const db::constraint_violation& lost) {
-        // Two requests wrote the same at the same moment, and the other one was first.
+        // Two concurrent requests wrote the same unique value, and the other request won.
         const auto field = field_of_constraint(lost.constraint);
         if (!field)
             throw;
@@ -23,7 +23,7 @@ async::task<http::response> worked(const api_work& work, std::optional<allowance
     }
 }
 
-// All are compared, in constant time. Empty: none of them.
+// The name of the daemon with this token, or empty. Compares with all tokens, in constant time.
 std::string daemon_with(const gateway& g, const std::string& bearer)
 {
     std::string out;

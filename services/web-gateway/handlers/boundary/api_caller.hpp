@@ -1,5 +1,5 @@
-// Who calls the JSON API: the holder of the admin token, a person's program by its key, or one of our daemons
-// for a person. Told apart once, for all routes, with how often a key may call.
+// Identifies the caller of the JSON API: the holder of the admin token, a program with a personal API key, or
+// one of our daemons on behalf of a person. All routes share this code, and the rate limit of keys.
 #pragma once
 
 #include "domain/boundary/rate_limiter.hpp"
@@ -15,35 +15,35 @@
 
 namespace coursegate::web_gateway {
 
-// What stands in "Authorization: Bearer …"; nothing without one.
+// The token in "Authorization: Bearer …"; nothing without that header.
 std::optional<std::string> bearer_of(const http::request& request);
 
-// Somebody's program, by a key; or a daemon, which speaks for a person as far as a key of theirs with all
-// scopes would reach.
+// A program with a personal API key, or a daemon. A daemon that acts for a person has the rights of that
+// person's key with all scopes.
 struct key_caller
 {
     api_key_owner owner;
-    std::string key_hash{};          // to look again whether it is still good; empty: it is a daemon
-    std::string daemon{};            // "telegram-bot"; empty: it is a key
-    bool is_for_itself = false;      // a daemon that names nobody: then there is no owner
+    std::string key_hash{};          // to check later that the key is still valid; empty for a daemon
+    std::string daemon{};            // "telegram-bot"; empty for a key
+    bool is_for_itself = false;      // a daemon that names no person; `owner` is then unset
     std::optional<allowance> left{}; // nothing: there is no limit
 
     bool has_scope(std::string_view name) const { return !daemon.empty() || owner.scopes.contains(name); }
 };
 
-// By what `request` brings. Nothing for what is no token or key of ours, or none any more. Using a key is
-// written down at most every five minutes; a crash before that loses the note and nothing else. Throws
-// `refused` (unauthorized) where a daemon names somebody who is not here.
+// Identifies the caller by the bearer token of `request`. Returns nothing for an unknown or no longer valid
+// token or key. A key's last use is stored at most every five minutes; a crash before that loses only this
+// timestamp. Throws `refused` (unauthorized) if a daemon names an unknown user.
 async::task<std::optional<key_caller>> find_key_caller(gateway& g, const http::request& request);
 
 // 429 with Retry-After.
 http::response too_many_requests(const allowance& left);
 
-// Answers one call, whatever comes of `work`: 4xx for `refused`, 503 while the database is away (nothing was
-// changed, or, when the connection broke during COMMIT, nobody knows: the client repeats with its
-// Idempotency-Key). What is read has a tag and is answered 304 to whoever has it already; all else is never
-// stored by caches. What `work` says of the key's limit goes with any answer, as RateLimit-Limit, -Remaining
-// and -Reset (seconds), which the drafts of the IETF's httpapi group name.
+// Runs `work` and turns its outcome into a response: 4xx for `refused`, 503 while the database is down. After
+// a 503 nothing has changed, unless the connection broke during COMMIT: then the outcome is unknown, and the
+// client retries with its Idempotency-Key. Reads get an ETag, and 304 if the client has that version; no
+// other response may be cached. If `work` sets `left`, every response carries RateLimit-Limit, -Remaining and
+// -Reset (seconds), as in the drafts of the IETF's httpapi group.
 using api_work = std::function<async::task<http::response>(std::optional<allowance>& left)>;
 async::task<http::response> answer_call(http::request& request, api_work work);
 

@@ -42,7 +42,8 @@ arrival arrival_of(const gateway& g, live_session s, const std::string& token)
     out.who = visitor_of(std::move(s));
     out.who.session_id = session_id;
     out.who.shown = shown;
-    // A form of another session, or of none, can't know it; and it tells nothing about the token.
+    // Forms of other sessions, or without a session, can't know this value, and it reveals nothing about the
+    // token.
     out.who.csrf = base::to_hex(g.keys.hmac("session_csrf", token));
     return out;
 }
@@ -62,8 +63,8 @@ bool only_looks(const http::request& request)
     return request.method == "GET" || request.method == "HEAD";
 }
 
-// A crash between note_seen and the answer leaves a cookie that ends up to an hour before its session: the
-// next page after that hour renews both.
+// After a crash between note_seen and the response, the cookie expires up to an hour before its session. The
+// first page after that hour renews both.
 async::task<http::response> page_for(
     gateway& g, http::request& request, const page_use& u, const arrival& came)
 {

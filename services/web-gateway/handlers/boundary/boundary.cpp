@@ -18,7 +18,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// W3C trace context, or empty: a malformed one is dropped, as the standard has it.
+// The W3C trace context, or empty. A malformed header is dropped, as the standard requires.
 std::string traceparent_of(const http::request& request)
 {
     const auto header = request.headers.get("traceparent");
@@ -71,7 +71,7 @@ call call_of(const std::optional<key_caller>& key, http::request& request)
     const auto actor = request.headers.get("X-Actor");
     out.user_id = out.staff.user_id;
     if (key && !key->daemon.empty()) {
-        out.by.address.clear(); // is the daemon's, and says nothing of the person
+        out.by.address.clear(); // the address is the daemon's, not the person's
         if (key->is_for_itself)
             out.daemon = key->daemon;
         else
@@ -99,7 +99,7 @@ bool only_reads(const http::request& request)
     return request.method == "GET" || request.method == "HEAD";
 }
 
-// Throws `refused`. The course that a body or a query names is the use's to look at.
+// Throws `refused`. If the body or the query names a course, the use case must check that course.
 void must_be_in_reach(const needs& n, const call& c, const std::optional<key_caller>& key)
 {
     if (!key)
@@ -135,7 +135,8 @@ refused unknown_caller(bool brought_something)
                           : "A token or key is needed: Authorization: Bearer <token>.");
 }
 
-// Some uses have a dry run of their own, which tells more. The others refuse the word before they do anything.
+// Some use cases have their own, more detailed dry run. The others refuse the field "dry_run" before they do
+// anything, and then run again here without it.
 async::task<http::response> tried(gateway& g, call& c, const needs& n, const use& u)
 {
     try {
@@ -154,7 +155,7 @@ async::task<http::response> tried(gateway& g, call& c, const needs& n, const use
     co_return co_await u(g, c);
 }
 
-// Thrown, so that what was done is undone.
+// Thrown to roll the transaction back.
 struct only_tried
 {
     nlohmann::json changes;
@@ -178,7 +179,7 @@ async::task<http::response> dry_write(
     co_return http::response::json(200, out);
 }
 
-// The use's answer, or a refusal that lies with the caller. `left` is told with either.
+// Returns the use case's response, or refuses the caller. Sets `left` in both cases.
 async::task<http::response> served(
     gateway& g, http::request& request, needs n, const use& u, std::optional<allowance>& left)
 {
@@ -202,7 +203,8 @@ async::task<http::response> served(
     const person_limits::work answer = [&] { return tried(g, c, n, u); };
     const auto person = person_of(c);
     auto place = u.place_of(person);
-    // A program that waits for work at a daemon holds up none of the person's others: each key has places of its own there.
+    // A program that waits for work at a daemon must not block the person's other programs, so each key has
+    // its own slots there.
     if (place != person && c.who.api_key_id)
         place += " " + base::to_string(*c.who.api_key_id);
     co_return co_await g.person_limits.serve(place, request, answer);

@@ -1,5 +1,5 @@
-// The edge between HTTP and our uses, once for all routes: who is asking, what a refusal looks like, what is
-// said while the database is away, and how a write is made exactly once.
+// The boundary between HTTP and our use cases, shared by all routes: it identifies the caller, formats
+// refusals, answers while the database is down, and makes writes idempotent.
 #pragma once
 
 #include "domain/boundary/api_scope.hpp"
@@ -16,30 +16,30 @@
 
 namespace coursegate::web_gateway {
 
-// One request of somebody we know.
+// One request of an authenticated caller.
 struct call
 {
     http::request& request;
     actor by;
     staff_member staff;                        // the owner of the key; the admin token may do everything
-    std::optional<std::string> api_key_hash{}; // nothing: it came with the admin token, or by a daemon
-    std::optional<base::uuid> user_id{};       // the owner of the key, or whom a daemon speaks for
-    std::string daemon{};                      // one that speaks for itself
-    visitor who{};                             // all of this, as daemons behind web-gateway are told it
-    bool is_dry = false;                       // write() tells what it would change, and undoes it
+    std::optional<std::string> api_key_hash{}; // nothing for the admin token and for daemons
+    std::optional<base::uuid> user_id{};       // the key's owner, or the person a daemon acts for
+    std::string daemon{};                      // set if a daemon acts for itself
+    visitor who{};                             // the caller, as passed on to daemons behind web-gateway
+    bool is_dry = false;                       // write() reports its changes and rolls back
 };
 
-// For person_limits.hpp; empty: nobody's.
+// The caller's key for person_limits.hpp; empty if the caller is not a person.
 std::string person_of(const call& c);
 
-// What a route wants of whoever calls it by a key.
+// What a route requires of a caller that has an API key.
 enum class reach
 {
-    admin_token, // no key will do
-    daemons,     // neither: it is for our daemons, by themselves, and for the admin token
-    a_course,    // the {course_id} of its path: seen by the owner; changed by the owner where it is a write
-    repairs,     // the {course_id} of its path: the owner may have done again there what failed
-    own,         // the use shows and changes what is the caller's: it looks at call::staff
+    admin_token, // no key is accepted
+    daemons,     // no key either: only daemons that act for themselves, and the admin token
+    a_course,    // the owner may see the {course_id} of the path, and for a write may change it
+    repairs,     // the owner may retry failed work in the {course_id} of the path
+    own,         // the use case itself checks the caller's rights, by call::staff
     anybody,     // the same, and no role is needed
 };
 
@@ -47,21 +47,22 @@ struct needs
 {
     std::string_view scope = api_scope::read;
     reach over = reach::admin_token;
-    bool acts_outside = false; // not by one write() alone: it can't be tried without being done
+    bool acts_outside = false; // has effects outside a single write(), so it has no dry run
 };
 
-// One use of the gateway. Throws `refused`; the boundary answers it.
+// One use case of the gateway. Throws `refused`, which the boundary turns into a response.
 using use = route_use<gateway&, call&>;
 
-// 401 without the admin token, a daemon's or a key, 403 for a key whose scopes or whose owner's roles don't
-// reach, 429 for one that calls too often; the rest as answer_call() has it.
+// Answers 401 without the admin token, a daemon's token or a key; 403 if the key's scopes or its owner's
+// roles are not enough; 429 if the key exceeds its rate limit. For the rest see answer_call().
 http::handler for_tools(gateway& g, needs n, use u);
 
-// Runs `work` in one transaction and answers what it returns. With an Idempotency-Key it is done once
-// (see coursegate/site/idempotency.hpp). `work` may run more than once and leaves nothing behind when it throws
-// `refused`. With "dry_run": true in its body any write of the API answers what the audit log would have of it, and leaves nothing.
+// Runs `work` in one transaction and responds with its result. With an Idempotency-Key the work takes effect
+// once (see coursegate/site/idempotency.hpp). `work` may run more than once; if it throws `refused`, the
+// transaction rolls back. With "dry_run": true in the body, any write of the API responds with the audit rows
+// that it would write, and rolls back.
 async::task<http::response> write(gateway& g, call& c, std::function<kept_response(db::transaction&)> work);
-// The same for who is no caller of for_tools(); `by` and `request` live as long as the task.
+// The same for callers that do not come through for_tools(). `by` and `request` must outlive the task.
 async::task<http::response> write(gateway& g, const http::request& request, const actor& by,
     std::function<kept_response(db::transaction&)> work);
 

@@ -1,4 +1,4 @@
-// Where a browser says that the person in front of it is: taken over until they choose otherwise.
+// The time zone that the browser reports. It applies until the person chooses one.
 #pragma once
 
 #include "coursegate/http/server.hpp"
@@ -7,8 +7,8 @@
 
 namespace coursegate::web_gateway {
 
-// By the cookie that pages/assets/zone.js sets. Empty: it says nothing, or no zone that we know. UTC counts as
-// nothing: that is what browsers say which give nothing away.
+// Reads the cookie that pages/assets/zone.js sets. Empty if the cookie is missing or names an unknown zone.
+// UTC counts as missing: browsers that hide their zone report UTC.
 std::string time_zone_of(const http::request& request);
 
 } // namespace coursegate::web_gateway

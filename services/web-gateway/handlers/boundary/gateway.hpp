@@ -1,4 +1,4 @@
-// What the routes work with: made once in main, passed to every use.
+// The dependencies of the routes: built once in main, passed to every use case.
 #pragma once
 
 #include "domain/boundary/daemon_token.hpp"
@@ -44,14 +44,14 @@ struct gateway
     own_passwords& passwords;                  // hashing and letters, where a mail server is set up
     web_gateway::dead_letters& dead_letters;   // in the broker
     course_checks& checks;                     // asks Stepik and Boomstream about a course's keys
-    rate_limiter& api_limits;                  // of API keys
-    web_gateway::person_limits& person_limits; // who has how much going on
+    rate_limiter& api_limits;                  // the rate limit of API keys
+    web_gateway::person_limits& person_limits; // limits concurrent requests per person
     site_addresses addresses;
     base::secret admin_token;                            // ADMIN_API_TOKEN
     std::vector<daemon_token> daemons{};                 // DAEMON_TOKENS
     std::optional<course_settings> environment_course{}; // the course that STEPIK_COURSE_ID and the rest give
     std::vector<slices::navigation_entry> navigation{};  // of daemons that have pages behind this one
-    std::string pages_in_app{}; // theirs that the Mini App has: "/guests /guests/{id}"
+    std::string pages_in_app{}; // the daemons' pages in the Mini App: "/guests /guests/{id}"
     std::shared_ptr<log::repeats> failed_sign_ins = std::make_shared<log::repeats>(30); // see sign_in_log.hpp
 };
 

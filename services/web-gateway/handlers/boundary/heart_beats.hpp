@@ -1,5 +1,5 @@
-// What players report while they play, for all who do within a moment: whoever reports while it is written is in the next
-// transaction.
+// Batches the progress reports of video players. Reports that arrive while one transaction runs go into the
+// next.
 #pragma once
 
 #include "storage/student/watching.hpp"
@@ -11,13 +11,14 @@
 
 namespace coursegate::web_gateway {
 
-// Lives on `ex`, longer than every request.
+// Runs on `ex` and outlives every request.
 class heart_beats
 {
 public:
     heart_beats(async::executor ex, db::pool& db);
 
-    // Fills in what note_beats says of it. A crash before COMMIT: the next report says it again. After it: that adds nothing.
+    // Stores the report and fills in the results of note_beats. After a crash before COMMIT, the next report
+    // repeats the progress. After a crash behind COMMIT, that repetition adds nothing.
     async::task<void> note(std::shared_ptr<reported_beat> one);
 
 private:

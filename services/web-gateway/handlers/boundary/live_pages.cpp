@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::size_t in_a_statement = 50;
 constexpr std::size_t fewest_a_turn = 20;
-// So many pages may come in a second; each costs a few milliseconds.
+// How many pages may reconnect per second; each costs a few milliseconds.
 constexpr std::size_t pages_a_second = 400;
 
 metrics::gauge& pages_gauge()
@@ -61,7 +61,8 @@ async::task<std::shared_ptr<live_pages::page>> live_pages::enter(
     co_return out;
 }
 
-// Meanwhile it hears of everything, so that nothing falls between the reading and the first event.
+// While the query runs, the page is notified of every event, so no change is lost between the query and the
+// first event.
 async::task<void> live_pages::meet(std::shared_ptr<page> p)
 {
     unknown_.insert(p.get());

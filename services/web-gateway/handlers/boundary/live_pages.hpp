@@ -1,6 +1,6 @@
-// The pages that people look at in this process, each with its stream: who is told that something of theirs has
-// changed. What changes for one student is told at once. What changes for a whole course is told page by page,
-// because every page that hears it asks for its part again.
+// The pages that are open on this process, each with its event stream, and which of them to notify of a
+// change. A change for one student is sent at once. A change for a whole course is spread over time, because
+// every notified page fetches its content again.
 #pragma once
 
 #include "storage/student/live_pages.hpp"
@@ -20,15 +20,15 @@
 
 namespace coursegate::web_gateway {
 
-// Lives on one executor, longer than every request.
+// Runs on one executor and outlives every request.
 class live_pages
 {
 public:
-    // Of one person; the oldest gives way to the next.
+    // When a person opens one page more, the oldest page's stream ends.
     static constexpr std::size_t most_per_person = 10;
-    // Within this time all pages look again, or come back after a restart.
+    // Within this time all pages refresh, or reconnect after a restart.
     static constexpr std::chrono::seconds longest_spread{25};
-    // Between two turns of those that wait.
+    // The interval between two calls of next_turn().
     static constexpr std::chrono::milliseconds turn{100};
 
     class page;
@@ -36,29 +36,30 @@ public:
     live_pages(async::executor ex, db::pool& db);
     ~live_pages();
 
-    // Somebody's page, told of everything from now on; it leaves with its last owner. `session_id` is nil for
-    // a program. `age`: how many seconds ago what it shows was asked for; what has changed since is news.
-    // Throws base::dependency_down.
+    // Registers a page, which is notified of changes from now on and unregisters when it is destroyed.
+    // `session_id` is nil for a program. `age`: how many seconds ago the page's content was requested;
+    // changes since then count as news. Throws base::dependency_down.
     async::task<std::shared_ptr<page>> enter(base::uuid user_id, base::uuid session_id, std::int64_t age);
-    // Reads once more whose page it is (the account was linked, or the student enrolled somewhere), and what it may have missed.
+    // Reloads the Stepik id and the courses of the page's user (after an account link or an enrolment), and
+    // checks whether the page has missed a change.
     async::task<void> meet(std::shared_ptr<page> p);
 
     std::size_t count() const { return by_user_.size(); }
     async::signal& first_came() { return first_came_; }
 
-    // Something has happened: to a student, known by either id, or to a course.
+    // Notifies pages of an event about a student (identified by either id) or about a course.
     void tell(const std::optional<base::uuid>& user_id, const std::optional<std::int64_t>& stepik_user_id,
         const std::optional<std::int64_t>& course_id, std::string_view event_type);
-    // Nobody has told them of anything until now. In turns, too.
+    // Makes every page check for changes that it has missed so far. Also spread over turns.
     void meet_everybody();
     bool somebody_waits() const { return !waiting_.empty(); }
     void next_turn();
 
     std::vector<base::uuid> sessions() const;
     void end(const std::vector<base::uuid>& sessions);
-    std::vector<std::int64_t> stepik_users() const; // who looks, each once
+    std::vector<std::int64_t> stepik_users() const; // users with an open page, no duplicates
 
-    // Within what time a page whose stream breaks is to come back, by how many there are.
+    // The time within which a page should reconnect if its stream breaks. Grows with the number of pages.
     std::chrono::milliseconds spread() const;
 
 private:
@@ -68,10 +69,10 @@ private:
     async::executor executor_;
     async::signal first_came_;
     async::batcher<std::shared_ptr<newcomer>> newcomers_;
-    std::multimap<base::uuid, page*> by_user_; // of each the oldest first
+    std::multimap<base::uuid, page*> by_user_; // per user, the oldest page first
     std::multimap<std::int64_t, page*> by_stepik_user_;
-    std::set<page*> unknown_;                 // whatever happens may be about them
-    std::deque<std::weak_ptr<page>> waiting_; // for their turn
+    std::set<page*> unknown_;                 // ids not loaded yet: any event may concern these pages
+    std::deque<std::weak_ptr<page>> waiting_; // pages that wait for their turn
 };
 
 class live_pages::page : public std::enable_shared_from_this<page>
@@ -87,18 +88,18 @@ public:
     enum class ending
     {
         none,
-        session, // it is over
-        newer,   // this person has opened enough others
+        session, // the session has ended
+        newer,   // the person has opened too many newer pages
     };
 
-    std::chrono::steady_clock::time_point shown_at{}; // when what it shows was asked for
+    std::chrono::steady_clock::time_point shown_at{}; // when its content was requested
 
-    // What its stream has to do; `rung` is set with each change of it.
+    // What the page's stream has to do. Each change of these fields sets `rung`.
     bool has_news = false;
-    bool is_to_meet = false; // again
+    bool is_to_meet = false; // meet() must run again
     ending over = ending::none;
     async::signal rung;
-    std::function<void()> when_over{}; // for a stream that waits for something else than `rung`
+    std::function<void()> when_over{}; // for a stream that does not wait on `rung`
 
 private:
     friend class live_pages;

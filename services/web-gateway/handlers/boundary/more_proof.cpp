@@ -16,9 +16,9 @@ namespace {
 constexpr std::string_view back_cookie = "__Host-back";
 constexpr std::chrono::minutes back_lasts{15};
 constexpr std::string_view offer_for_staff = "/profile/second-factor?for=staff";
-constexpr std::size_t longest_wish = 2600; // sealed and in base64 it is a cookie that browsers keep
+constexpr std::size_t longest_wish = 2600; // encrypted and in base64, it still fits a cookie
 
-// Only the person themselves finds it again, whoever signs in next in this browser.
+// The box is bound to the user id, so the next person who signs in with this browser can't open it.
 std::string sealed(const gateway& g, const visitor& who, const std::string& wish)
 {
     const auto owner = base::to_string(who.user_id);
@@ -37,7 +37,7 @@ std::string opened(const gateway& g, const http::request& request, const visitor
     return wish.has_value() ? wish->expose() : std::string();
 }
 
-// A page's address, or a form's with what was filled in behind it.
+// The address of a page, or the address of a form followed by a newline and the form's body.
 std::string wish_in(const http::request& request, const std::string& begins_anew_at)
 {
     if (!begins_anew_at.empty())
@@ -81,7 +81,7 @@ http::response lead_to_proof(
 {
     auto out = http::response::redirect(std::string(address_of(no.what)));
     const auto wish = wish_in(request, no.begins_anew_at);
-    // Who was led to that page and is led on still wants what they wanted first.
+    // If the person was redirected to that page and is now redirected again, keep the first destination.
     const bool is_on_the_way = request.target == offer_for_staff && !way_back_of(request).empty();
     if (wish.size() < longest_wish && !is_on_the_way)
         out.headers.add("Set-Cookie", set_cookie(back_cookie, sealed(g, who, wish), back_lasts));

@@ -1,5 +1,5 @@
-// Where somebody must show who they are once more before they go on: they are led there and back, and the form that
-// they sent comes along, sealed, in a cookie of their own browser.
+// Re-authentication: redirects a person to prove their identity again, and back afterwards. The form that
+// they had sent is kept, encrypted, in a cookie of their browser.
 #pragma once
 
 #include "domain/refused.hpp"
@@ -10,12 +10,12 @@
 
 namespace coursegate::web_gateway {
 
-// A use begins with this where it gives, changes or takes away a way into the account: a sign-in that is older than ten
-// minutes is not enough, and no key is. Throws what the boundary answers. `begins_anew_at` is for a form with a
-// secret in it, which is not kept: the page where it stands.
+// A use case calls this first if it adds, changes or removes a sign-in method. Requires a sign-in within the
+// last ten minutes; an API key is never enough. Throws more_proof_needed, which the boundary handles. A form
+// that holds a secret is not kept: pass the address of its page as `begins_anew_at`.
 void require_fresh_sign_in(const visitor& who, std::string begins_anew_at = {});
 
-// The same for what wants a code of the person's device, shown within ten minutes.
+// The same for actions that require a second-factor code entered within the last ten minutes.
 void require_fresh_factor(const visitor& who);
 
 class more_proof_needed : public refused
@@ -31,16 +31,17 @@ public:
     std::string begins_anew_at;
 };
 
-// Where `what` is made good.
+// Redirects to the page where the person gives the missing proof, `no.what`.
 http::response lead_to_proof(
     const gateway& g, const http::request& request, const visitor& who, const more_proof_needed& no);
 
-// Where every way of showing it ends.
+// Every re-authentication ends at this path.
 inline constexpr const char* way_back = "/login/back";
-// The same for who comes by a link that knows no way on. Empty: this browser was not led away.
+// `way_back`, for a person who comes by a link that names no next page. Empty if this browser was not
+// redirected for proof.
 std::string way_back_of(const http::request& request);
 
-// GET /login/back: the page they wanted, or a button that sends their form.
+// GET /login/back: redirects to the page that the person wanted, or shows a button that sends their form.
 async::task<http::response> way_back_page(gateway& g, http::request& request, const visitor& who);
 
 } // namespace coursegate::web_gateway

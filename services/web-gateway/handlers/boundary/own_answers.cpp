@@ -11,7 +11,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// By the key that their program brought, or for whom a daemon speaks. Throws `refused`.
+// Serves a program with a person's key, or a daemon that acts for a person. Throws `refused`.
 async::task<http::response> own_answer_by_key(
     gateway& g, http::request& request, const page_use& u, std::optional<allowance>& left)
 {
@@ -39,7 +39,7 @@ async::task<http::response> own_answer_by_key(
     co_return co_await g.person_limits.serve(base::to_string(who.user_id), request, answer);
 }
 
-// As above; what only looks also by the session.
+// As above, but a read may also use the session.
 async::task<http::response> own_answer(
     gateway& g, http::request& request, const page_use& u, std::optional<allowance>& left)
 {

@@ -12,7 +12,8 @@ namespace {
 using clock = std::chrono::steady_clock;
 
 constexpr std::size_t most_streams = 10;
-// A page that gives way is told so by its own stream (live_pages); this is for those that are not.
+// live_pages tells a replaced page through the page's own stream. Other streams are cut off after this grace
+// period.
 constexpr std::chrono::seconds to_say_so{1};
 
 fair_queue::limits each(
@@ -75,7 +76,7 @@ struct person_limits::followed
         const seat& mine_;
     };
 
-    std::unordered_map<std::string, std::list<seat*>> seats; // of each the oldest first
+    std::unordered_map<std::string, std::list<seat*>> seats; // per name, the oldest first
 };
 
 person_limits::person_limits()

@@ -1,5 +1,5 @@
-// What people have going on here at the same moment, counted by person and not by connection, so that nobody's thirty
-// connections take the place, the database or the processor of all others. Of this process alone.
+// Limits concurrent work per person, not per connection, so that one person with thirty connections can't
+// take the slots, the database or the processor from everybody else. The limits are per process.
 #pragma once
 
 #include "domain/sign_in/sign_in_pace.hpp"
@@ -16,7 +16,7 @@
 
 namespace coursegate::web_gateway {
 
-// Lives on the server's executor, longer than every request.
+// Runs on the server's executor and outlives every request.
 class person_limits
 {
 public:
@@ -24,16 +24,16 @@ public:
 
     person_limits();
 
-    // What `w` answers, which begins when fewer than two other requests of this person are in progress. Of the live streams
-    // that a person follows at one address the oldest gives way to the eleventh; files follow one another. `person` is
-    // empty for tools with the admin token, which are not counted. Throws async::busy.
+    // Runs `w` once fewer than two other requests of this person are in progress, and returns its response. A
+    // person has at most ten live streams per path: the eleventh ends the oldest. A person's file downloads
+    // run one at a time. `person` is empty for tools with the admin token, which have no limit. Throws busy.
     async::task<http::response> serve(std::string person, const http::request& request, work w);
 
-    // For as long as it is kept: a search or an import. One of a person, two of everybody: the database has more connections.
-    // Throws async::busy.
+    // A slot for a search or an import, held until the result is destroyed. One slot per person and two in
+    // all, which leaves database connections for other work. Throws busy.
     async::task<fair_queue::place> alone(std::string person);
 
-    // Reads what a request brought. What is long is read on a thread of its own, which gives way to all others.
+    // Runs `how`, which parses the request's body. A long body is parsed on a separate low-priority thread.
     template <class F>
     auto read(const http::request& request, F how) -> async::task<std::invoke_result_t<F&>>
     {
@@ -47,10 +47,11 @@ public:
         co_return co_await readers_.run(std::move(how));
     }
 
-    // For reading what is long ago in the event log, a page at a time: a stream may ask for 30 days of it.
+    // Queues reads of old events from the event log, one page at a time: a stream may ask for 30 days of
+    // events.
     fair_queue looks_back;
 
-    // Those who are not signed in, by network.
+    // Queues requests of people who are not signed in, per network.
     fair_queue tries;
     sign_in_pace pace;
 

@@ -1,4 +1,4 @@
-// What a route does once its boundary knows who asks.
+// What a route does after its boundary has identified the caller.
 #pragma once
 
 #include "coursegate/async/task.hpp"
@@ -17,7 +17,7 @@ class route_use
 public:
     using function = std::function<async::task<http::response>(Args...)>;
 
-    // `by`: the daemon that does it; empty: web-gateway.
+    // `by`: the daemon that serves the route; empty for web-gateway.
     template <class F>
     requires std::is_constructible_v<function, F> route_use(F f, std::string by = {})
         : does_(std::move(f)), by_(std::move(by))
@@ -25,7 +25,8 @@ public:
 
     async::task<http::response> operator()(Args... args) const { return does_(std::forward<Args>(args)...); }
 
-    // For person_limits::serve: somebody's requests to a daemon that is slow take none of the places that they have elsewhere.
+    // The key for person_limits::serve. It differs per daemon, so a person's requests to a slow daemon do not
+    // use up that person's slots elsewhere.
     std::string place_of(const std::string& person) const
     {
         return person.empty() || by_.empty() ? person : person + " " + by_;

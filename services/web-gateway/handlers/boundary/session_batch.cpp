@@ -4,7 +4,7 @@ namespace coursegate::web_gateway {
 
 namespace {
 
-// While the database looks for some, others' pages are written.
+// Small batches: while the database looks up one batch, the pages of another are rendered.
 constexpr std::size_t in_a_statement = 8;
 constexpr std::size_t statements_at_once = 2;
 
@@ -28,7 +28,7 @@ session_batch::session_batch(async::executor ex, db::pool& db)
               const auto found = co_await db.read_once(find);
               for (const auto& one : all)
                   if (const auto place = found.find(one->token_hash); place != found.end())
-                      one->found = place->second; // a copy: a browser asks for several things at once
+                      one->found = place->second; // copy: several requests may share a session
           },
           statements_at_once)
 {}

@@ -1,5 +1,5 @@
-// What nearly every page begins with, for all who come within a moment: whoever asks while a statement runs
-// is in the next one. Alone, one waits for nobody.
+// Batches the session lookup that nearly every page begins with. Lookups that arrive while a statement runs
+// go into the next statement. A single lookup does not wait.
 #pragma once
 
 #include "handlers/boundary/heart_beats.hpp"
@@ -16,7 +16,7 @@
 
 namespace coursegate::web_gateway {
 
-// Lives on `ex`, longer than every request.
+// Runs on `ex` and outlives every request.
 class session_batch
 {
 public:
@@ -26,13 +26,13 @@ public:
     // As find_session.
     async::task<std::optional<live_session>> session(std::string token_hash);
 
-    courses::shared_look looks; // of students at their courses
-    live_pages live;            // that people look at
-    heart_beats beats;          // of players on them
+    courses::shared_look looks; // batches students' reads of their courses
+    live_pages live;            // the open pages
+    heart_beats beats;          // batches the reports of video players
 
 private:
     struct arrival;
-    async::batcher<std::shared_ptr<arrival>> arrivals_; // a request that is given up leaves its place behind
+    async::batcher<std::shared_ptr<arrival>> arrivals_; // shared: the entry outlives a cancelled request
 };
 
 } // namespace coursegate::web_gateway

@@ -10,7 +10,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// Enough to tell accounts apart, and to find the lines about one.
+// Enough bytes to tell accounts apart and to find the lines about one account.
 constexpr std::size_t shown_of_hmac = 8;
 
 std::string mark_of(const gateway& g, std::string_view account)

@@ -12,7 +12,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// There are few, and each is made small once.
+// Assets are few, so each is compressed once and cached.
 const std::string& small_asset(const std::string& name, const std::string& content)
 {
     thread_local std::map<std::string, std::string> all;
@@ -64,12 +64,12 @@ async::task<http::response> language_route(gateway& g, http::request& request)
         chosen = f.text_or("lang", "");
         back = f.text_or("back", "/");
     }
-    catch (const refused&) { // by no page of ours
+    catch (const refused&) { // none of our pages sends such a form
     }
     if (std::find(languages.begin(), languages.end(), chosen) == languages.end())
         co_return g.pages.problem(404, reader_of(request));
     auto out = http::response::redirect(local_path(std::move(back)));
-    // Nothing secret, so it also works where the site has no TLS.
+    // The cookie holds no secret, so it is also set where the site has no TLS.
     const bool has_tls = g.addresses.site.starts_with("https://");
     out.headers.set("Set-Cookie", "lang=" + chosen + "; Path=/; Max-Age=31536000; HttpOnly; SameSite=Lax" +
                                       (has_tls ? "; Secure" : ""));

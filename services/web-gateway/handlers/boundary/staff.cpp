@@ -19,7 +19,8 @@ struct section
     std::string_view name;
 };
 
-// What an author comes for; templates/sections.part.html has their names. The key says which one the page is in.
+// The sections that authors use most; templates/sections.part.html has their titles. `name` is the template
+// key that is true while the page is in the section.
 constexpr auto main_sections = std::to_array<section>({
     {"/admin/students", "in_students"},
     {"/admin/courses", "in_courses"},

@@ -1,5 +1,5 @@
-// The admin area's own boundary: who gets in, which courses they see, and what every admin page shows
-// around itself.
+// The boundary of the admin area: who may enter, which courses they see, and the frame around every admin
+// page.
 #pragma once
 
 #include "domain/course.hpp"
@@ -22,21 +22,22 @@ http::handler for_staff(gateway& g, page_use u);
 
 staff_member member_of(const visitor& who);
 
-// How somebody's lessons stand, of the courses that who looks may see.
+// The state of a student's lessons, limited to the courses that `may` sees.
 student_view view_of_student(db::transaction& tx, const staff_rights& may, const base::uuid& user_id);
 
 // The page of one student.
 std::string path_of_student(const base::uuid& id);
 
-// The courses that somebody of the staff sees, and the choice among them for a page's filter.
+// The courses that a staff member may see, and the options made of them for a page's filter.
 std::vector<course> courses_seen_by(db::transaction& tx, const staff_rights& may);
 nlohmann::json course_choices(const std::vector<course>& courses, const std::optional<std::int64_t>& chosen);
 
-// What the frame of an admin page shows: the sections that this person may open, with the one marked that `here` (a path) is in.
+// The data of an admin page's frame: the sections that this person may open. The section that contains the
+// path `here` is marked.
 nlohmann::json admin_frame(const gateway& g, const visitor& who, std::string_view here);
 
-// templates/<page>.html with the admin area's frame: the navigation with `here` (the path of a section,
-// "/admin/trouble") marked, wide.
+// Renders templates/<page>.html in the admin area's wide frame. The navigation marks `here`, the path of a
+// section such as "/admin/trouble".
 http::response show_admin(gateway& g, const visitor& who, std::string_view here, std::string_view page,
     nlohmann::json data, int status = 200);
 

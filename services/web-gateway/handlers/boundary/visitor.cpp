@@ -26,7 +26,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// What only looks needs none.
+// GET and HEAD need no csrf field.
 bool has_csrf(const http::request& request, const std::string& wanted)
 {
     if (only_looks(request))
@@ -56,7 +56,7 @@ http::response to_login(const http::request& request)
 
 struct audience
 {
-    std::vector<std::string_view> roles{}; // one of them; empty: everybody
+    std::vector<std::string_view> roles{}; // any of them is enough; empty: everybody
     bool halfway = false;                  // the second factor may be missing
     bool strangers = false;                // need not sign in
 
@@ -94,8 +94,8 @@ async::task<std::optional<visitor>> who_is_signed_in(gateway& g, const http::req
     co_return std::nullopt;
 }
 
-// What caches may keep of it, the page itself says, but for people who are signed in. While nobody can tell whether they are, they get
-// no page: one for strangers would tell a buyer to sign in first.
+// The page sets its own Cache-Control, except for signed-in people. If the session can't be looked up, no
+// page is shown: the anonymous page would tell a buyer to sign in first.
 async::task<http::response> page_for_anybody(gateway& g, http::request& request, const page_use& u)
 {
     auto who = co_await who_is_signed_in(g, request);

@@ -1,5 +1,5 @@
-// Somebody in front of a browser: who they are, which pages are for them, and what their forms must carry.
-// The counterpart of boundary.hpp, which is for tools with a token.
+// The boundary for people with a browser: it identifies the visitor, checks access to the page, and checks
+// the csrf field of forms. The counterpart of boundary.hpp, which is for tools with a token.
 #pragma once
 
 #include "handlers/boundary/gateway.hpp"
@@ -15,30 +15,34 @@
 
 namespace coursegate::web_gateway {
 
-// One page, or one form sent from a page. Throws `refused` as uses of the API do; the boundary shows a page.
+// One page, or one form sent from a page. Throws `refused` like the API's use cases; the boundary then shows
+// an error page.
 using page_use = route_use<gateway&, http::request&, const visitor&>;
 
-// Strangers are sent to /login and come back to where they wanted (302 with `next`; a form they sent is lost:
-// 303 without). A form without the session's csrf field is refused (403 page). 503 page while the database is
-// away. Pages are never stored by caches. Using a page keeps the session: its expiry moves at most once an
-// hour, and the browser's cookie with it. The visitor lives as long as the use: a stream takes a copy.
+// Redirects anonymous visitors to /login and back afterwards (302 with `next`; a form that they sent is lost:
+// 303 without `next`). A form without the session's csrf field gets a 403 page. While the database is down,
+// the response is a 503 page. Pages are never cached. A request extends the session and the browser's cookie,
+// at most once an hour. The visitor lives only as long as the use case runs: a stream must copy it.
 http::handler for_visitor(gateway& g, page_use u);
 
-// The same for people who have one of `roles`; 403 page for others. Who lacks a second factor for it
-// (domain/sign_in/proof) is led there and back.
+// The same for people who have one of `roles`; 403 page for others. A person who lacks the required second
+// factor (domain/sign_in/proof) is redirected to give it, and back.
 http::handler for_roles(gateway& g, std::vector<std::string_view> roles, page_use u);
 
-// For strangers, too, who are a visitor without an id. So is whoever sends a form without the csrf field of their session.
+// Also admits anonymous people, as a visitor without an id. A signed-in person who sends a form without the
+// session's csrf field counts as anonymous.
 http::handler for_anybody(gateway& g, page_use u);
 
-// Also for who has not shown the second factor yet: the page that asks for it, and the way out.
+// Also admits a person who has not given the second factor yet: for the page that asks for it, and for
+// sign-out.
 http::handler for_halfway_visitor(gateway& g, page_use u);
 
-// The signed-in visitor of a request, or nothing (for pages open to anybody; also while the database is
-// away, and before a second factor was shown). Keeps nothing alive: that is for_visitor's.
+// The signed-in visitor of a request, for pages open to anybody. Returns nothing without a session, while the
+// database is down, and before a required second factor was given. Unlike for_visitor, it does not extend the
+// session.
 async::task<std::optional<visitor>> find_visitor(gateway& g, http::request& request);
 
-// The token a request came with, where it looks like one. It opens a session: it goes nowhere but into its
+// The request's session token, if it is well-formed. The token opens a session, so use it only to compute its
 // hash.
 std::optional<std::string> token_of(const http::request& request);
 
