@@ -1,4 +1,4 @@
-// Who vouches for people beside ourselves, and how an account there is named here.
+// The external identity providers, and how an account at one of them is named here.
 #pragma once
 
 #include <array>
@@ -42,13 +42,13 @@ constexpr std::optional<identity_provider> provider_named(std::string_view name)
     return std::nullopt;
 }
 
-// Somebody, as the other side has just proved.
+// A person whom a provider has just proved.
 struct identity
 {
     identity_provider provider = identity_provider::google;
     std::string subject; // Google's `sub`; the number of the Telegram or Stepik account in decimal
-    std::string shown;   // Google's e-mail, Telegram's user name: for the person to know it by; may be empty
-    // Where the other side has checked the e-mail (Google): whose it is.
+    std::string shown;   // Google's e-mail or Telegram's user name, for display; may be empty
+    // The person's e-mail, if the provider has verified it (Google).
     std::optional<std::string> verified_email{};
     std::string first_name;
     std::string last_name;

@@ -68,7 +68,7 @@ bool is_signed(
     return out;
 }
 
-// Some clients hand out the same launch for a day.
+// Some clients reuse the same launch data for a day.
 bool is_old(const field_map& fields, base::time_point now)
 {
     const auto at = fields.find("auth_date");
@@ -95,7 +95,7 @@ init_data checked_init_data(
     auto fields = fields_of(text);
     init_data out;
     out.hash = take(fields, "hash");
-    // All the others are signed, `signature` (Telegram's for third parties) among them.
+    // The hash covers all other fields, including `signature` (Telegram's signature for third parties).
     std::string signed_text;
     for (const auto& [name, value] : fields)
         signed_text += (signed_text.empty() ? "" : "\n") + name + "=" + value;

@@ -1,5 +1,6 @@
-// What Telegram tells a Mini App about who opened it: `initData`, fields as in a query string, signed with
-// the bot's token. Another thing than the login widget's fields, whose signature has another key.
+// `initData`: what Telegram tells a Mini App about the person who opened it. Its fields have the form of a
+// query string and are signed with the bot's token. The login widget's fields differ: their signature uses
+// another key.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -18,15 +19,15 @@ struct init_data
     static constexpr std::size_t most_bytes = 8 * 1024;
     static constexpr std::size_t most_fields = 32;
 
-    std::string user;        // who, as JSON
+    std::string user;        // the person, as JSON
     std::string start_param; // of the link that opened the app; may be empty
-    std::string hash;        // Telegram's signature: it names this one launch
-    bool is_old = false;     // signed longer ago than init_data_lasts: it begins nothing any more
+    std::string hash;        // Telegram's signature: it identifies this launch
+    bool is_old = false;     // older than init_data_lasts: it can't start a session
 };
 
-// Throws `refused` (invalid_value), which never repeats a value: too long, too many fields, a field twice or
-// without a name, an escape that is none, text that is not UTF-8 or has control characters in it, no or a
-// wrong signature (`text` is of none of these bots), of the future, no user.
+// Throws `refused` (invalid_value), whose message never repeats a value. Reasons: too long, too many fields,
+// a repeated or unnamed field, a bad escape, text that is not UTF-8 or has control characters, a missing or
+// wrong signature (none of these bots signed `text`), a date in the future, no user.
 init_data checked_init_data(
     std::string_view text, const std::vector<base::secret>& bot_tokens, base::time_point now);
 

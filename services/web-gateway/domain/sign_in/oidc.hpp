@@ -1,5 +1,5 @@
-// The rules of signing in by somebody else's word (OpenID Connect, authorization code with PKCE): what a
-// browser takes along, and what an id_token must say. Without network, keys or JSON: those are clients/'s.
+// The rules of signing in through OpenID Connect (authorization code with PKCE): what a browser takes to the
+// provider, and what an id_token must say. Network, keys and JSON are in clients/.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -14,7 +14,7 @@ namespace coursegate::web_gateway {
 
 // ---- What goes out (RFC 7636, RFC 6749 §10.12) ----
 
-// RFC 4648 §5 without padding: what may stand in a URL.
+// RFC 4648 §5 without padding: safe in a URL.
 std::string to_base64url(std::string_view bytes);
 
 // S256.
@@ -22,8 +22,8 @@ std::string code_challenge_of(std::string_view verifier);
 
 // ---- What comes back ----
 
-// Signatures by a key pair, and only those we can check. Never "none", and never HS*: there the "key" would
-// be something that is not secret.
+// Accepts only the asymmetric algorithms that we can verify. Never "none", and never HS*, where the "key"
+// would be a public value.
 bool is_signature_known(std::string_view alg);
 
 struct id_token_claims
@@ -33,9 +33,9 @@ struct id_token_claims
     std::vector<std::string> audience;
     std::optional<std::string> authorized_party{}; // azp
     std::optional<std::string> nonce{};
-    std::optional<std::int64_t> expires{}; // seconds since 1970, as the other two
+    std::optional<std::int64_t> expires{}; // seconds since 1970, like `issued`
     std::optional<std::int64_t> issued{};
-    // Of the person
+    // Claims about the person
     std::string email;
     bool email_verified = false;
     std::string given_name;
@@ -51,8 +51,8 @@ struct id_token_wish
     std::string nonce;
 };
 
-// Why a token whose signature is good is still not for us, now; empty: it is. A sentence for the log; it
-// repeats nothing of the token.
+// Checks the claims of a token whose signature is good. Returns why the token is not valid for us now, or
+// empty if it is valid. The sentence is for the log and repeats nothing from the token.
 std::string fault_of(const id_token_claims& claims, const id_token_wish& wish, base::time_point now);
 
 } // namespace coursegate::web_gateway

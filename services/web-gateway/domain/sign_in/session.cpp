@@ -17,9 +17,10 @@ bool is_printable(char c)
     return c > 0x20 && c < 0x7F;
 }
 
-using names = std::pair<std::string_view, std::string_view>; // as the header has it, and for people
+using names = std::pair<std::string_view, std::string_view>; // the text in the header, and the name to show
 
-// The first one that is there: most browsers say that they are Chrome and Safari as well, and phones that they are computers.
+// The first match wins: most browsers also claim to be Chrome and Safari, and phones also claim to be
+// computers.
 constexpr std::array<names, 12> browsers{{{"YaBrowser/", "Yandex Browser"}, {"Edg", "Edge"},
     {"OPR/", "Opera"}, {"SamsungBrowser/", "Samsung Internet"}, {"MiuiBrowser/", "Mi Browser"},
     {"Vivaldi/", "Vivaldi"}, {"Firefox/", "Firefox"}, {"FxiOS/", "Firefox"}, {"CriOS/", "Chrome"},

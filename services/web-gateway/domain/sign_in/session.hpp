@@ -13,23 +13,24 @@ namespace coursegate::web_gateway {
 // ---- Sessions ----
 
 inline constexpr std::chrono::hours session_lasts{30 * 24}; // since it was last seen
-inline constexpr std::chrono::hours app_session_lasts{12};  // of the Mini App: each launch begins a new one
+// of the Mini App: each launch starts a new session
+inline constexpr std::chrono::hours app_session_lasts{12};
 inline constexpr std::chrono::hours session_ends_after{90 * 24}; // however much it is used
-inline constexpr std::chrono::hours session_seen_every{1};       // more often it is not written down
+inline constexpr std::chrono::hours session_seen_every{1};       // a use is stored at most this often
 
 // True when the use of a session at `now` is worth a write.
 bool is_worth_noting(base::time_point last_seen, base::time_point now);
 
-// A token: 64 hexadecimal digits of 32 random bytes. Anything else is not worth a look-up.
+// A token: 32 random bytes as 64 hexadecimal digits. Anything else needs no look-up.
 bool is_token(std::string_view text);
 
 // The first characters of a User-Agent header, for the list of one's own sessions: printable ASCII, at most
 // 200.
 std::string shortened_user_agent(std::string_view header);
-// "Firefox, Linux", for people; what is no browser keeps its own name.
+// "Firefox, Linux", for display. A user agent that is not a known browser is returned unchanged.
 std::string name_of_browser(std::string_view user_agent);
 
-// ---- Where to ----
+// ---- Redirects ----
 
 inline constexpr std::string_view home = "/dashboard";
 
@@ -40,7 +41,7 @@ std::string safe_next(std::string_view next);
 
 // ---- Cookies ----
 
-// Both bind to this host and path "/" and are refused by the browser without https (or loopback).
+// Both cookies are bound to this host and path "/". Browsers refuse them without https (or loopback).
 inline constexpr std::string_view session_cookie = "__Host-session";
 inline constexpr std::string_view login_cookie =
     "__Host-login"; // ties the sign-in form to the browser it was shown to
@@ -48,7 +49,7 @@ inline constexpr std::string_view login_cookie =
 // The value of a cookie in a Cookie header; nothing when it is not there, or there twice with two values.
 std::optional<std::string> cookie_of(std::string_view header, std::string_view name);
 
-// Set-Cookie. Nobody but HTTP reads it, and no other site's form sends it.
+// The value for Set-Cookie. Scripts can't read the cookie, and forms of other sites don't send it.
 std::string set_cookie(std::string_view name, std::string_view value, std::chrono::seconds max_age);
 std::string clear_cookie(std::string_view name);
 

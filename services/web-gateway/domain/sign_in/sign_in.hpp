@@ -1,4 +1,4 @@
-// How often somebody may guess, without a database or a clock of its own.
+// The limit on failed sign-ins per account. Needs no database and no clock of its own.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -8,21 +8,22 @@
 
 namespace coursegate::web_gateway {
 
-// ---- Limits (a code has 9 digits: 10 guesses an hour are 10^8 hours) ----
+// ---- Limits (a code has 9 digits: at 10 guesses an hour, trying all takes 10^8 hours) ----
 
 inline constexpr int failures_per_account = 10;
 inline constexpr std::chrono::hours failures_count_for{1};
 
-// The failed sign-ins of the last hour at one account. Those of a network only slow it down (sign_in_pace.hpp).
+// The failed sign-ins of the last hour at one account. Failures from a network only slow that network down
+// (sign_in_pace.hpp).
 struct failures
 {
     int of_account = 0;
-    // When the limit's worth of failures has one less: the time of the failure that keeps the limit reached.
-    // Nothing below the limit.
+    // The time of the oldest failure that keeps the count at the limit; the block ends when that failure
+    // expires. Nothing below the limit.
     std::optional<base::time_point> account_blocked_by{};
 };
 
-// How long nobody may try, at least one whole second; nothing when a try is allowed.
+// How long the account is blocked, at least one whole second; nothing if a try is allowed.
 std::optional<std::chrono::seconds> must_wait(const failures& f, base::time_point now);
 
 } // namespace coursegate::web_gateway

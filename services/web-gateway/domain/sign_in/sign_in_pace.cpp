@@ -15,7 +15,8 @@ double left_of(double failures, clock::duration since, double free)
     return std::max(0.0, failures - free * (seconds(since) / seconds(remembered)));
 }
 
-// Between two turns. Twice the free failures: 500 people take 20 seconds; ten times: one try a second.
+// The interval between two attempts. At twice the free failures, 500 people take 20 seconds; at ten times,
+// one attempt passes per second.
 clock::duration between(double failures, double free, bool has_failed)
 {
     const auto times = failures / free;
@@ -61,7 +62,7 @@ void sign_in_pace::note_failure(
     }
 }
 
-// Looking costs as much as the maps are long, so it is done when they have doubled.
+// The scan is linear in the size of the maps, so it runs only when they have doubled.
 void sign_in_pace::forget_old(clock::time_point now)
 {
     if (networks_.size() + failed_at_.size() < look_again_at_)

@@ -1,4 +1,4 @@
-// Somebody at Stepik, as Stepik itself has just told us.
+// A Stepik user, as Stepik has just described them.
 #pragma once
 
 #include <cstdint>
@@ -10,12 +10,12 @@ namespace coursegate::web_gateway {
 struct stepik_account
 {
     std::int64_t id = 0;
-    std::string first_name; // lines that we would take from anybody, or empty
+    std::string first_name; // validated like any other input, or empty
     std::string last_name;
-    std::vector<std::string> emails{};   // that Stepik has verified, the first one first
-    std::vector<std::int64_t> courses{}; // connected here, where they learn
+    std::vector<std::string> emails{};   // verified by Stepik, the primary first
+    std::vector<std::int64_t> courses{}; // connected courses that the person is enrolled in
 
-    // For the person to know it by.
+    // Name and id, so that the person recognises the account.
     std::string shown() const
     {
         const auto name = first_name + (first_name.empty() || last_name.empty() ? "" : " ") + last_name;

@@ -1,5 +1,5 @@
 // The legacy Telegram Login widget (and login_url buttons of a bot): fields in a query string, signed with
-// the bot's token. Another thing than a Mini App's initData, whose signature has another key.
+// the bot's token. A Mini App's initData differs: its signature uses another key.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -18,8 +18,8 @@ inline constexpr std::chrono::hours widget_lasts{1}; // since the person agreed
 struct widget_login
 {
     std::int64_t telegram_id = 0;
-    std::string username;  // empty: has none
-    std::string signature; // the hash as sent: it names this one consent
+    std::string username;  // empty: the person has none
+    std::string signature; // the hash as sent: it identifies this consent
 };
 
 // Throws `refused` (invalid_value): a field twice, no or a wrong signature, older than widget_lasts, from the

@@ -23,7 +23,7 @@ constexpr std::string_view section = "/profile/api-keys";
 constexpr std::size_t longest_name = 100;
 constexpr std::array days_on_offer{30, 90, 365};
 
-// Of all services, web-gateway's own first.
+// The scopes of all services, web-gateway's own first.
 std::vector<slices::api_scope> every_scope()
 {
     auto out = slices::find("web-gateway").scopes;
@@ -33,7 +33,7 @@ std::vector<slices::api_scope> every_scope()
     return out;
 }
 
-// Students have no use for those of staff.
+// Students are not offered the scopes for staff.
 std::vector<slices::api_scope> scopes_for(const visitor& who)
 {
     auto out = every_scope();
@@ -128,8 +128,8 @@ async::task<http::response> api_keys_page(gateway& g, http::request& request, co
     co_return co_await show_keys(g, who, above);
 }
 
-// The key, its audit row and the sealed answer are one transaction. A crash before COMMIT leaves no key;
-// after it the form sent again shows the same one.
+// One transaction stores the key, its audit row and the encrypted response. A crash before COMMIT leaves no
+// key. After COMMIT, sending the form again shows the same key.
 async::task<http::response> create_api_key_form(gateway& g, http::request& request, const visitor& who)
 {
     require_fresh_sign_in(who);
@@ -158,7 +158,7 @@ async::task<http::response> create_api_key_form(gateway& g, http::request& reque
     co_return g.pages.show("new_api_key", nlohmann::json::parse(made.body), reader_of(who));
 }
 
-// A crash before COMMIT leaves the key good; sent again, the form ends it.
+// A crash before COMMIT leaves the key valid; sending the form again revokes it.
 async::task<http::response> revoke_api_key_form(gateway& g, http::request& request, const visitor& who)
 {
     auto f = sent_form(request);

@@ -1,4 +1,4 @@
-// A person's keys to the JSON API: what they may, when they were used, a new one, and the end of one.
+// Pages for a person's API keys: list them with scopes and last use, create a key, revoke a key.
 #pragma once
 
 #include "handlers/boundary/visitor.hpp"
@@ -8,7 +8,7 @@ namespace coursegate::web_gateway {
 // GET /profile/api-keys
 async::task<http::response> api_keys_page(gateway& g, http::request& request, const visitor& who);
 
-// POST /profile/api-keys: the new key is on the page that answers, and nowhere else.
+// POST /profile/api-keys: the new key appears only in this response.
 async::task<http::response> create_api_key_form(gateway& g, http::request& request, const visitor& who);
 
 // POST /profile/api-keys/revoke

@@ -122,8 +122,8 @@ async::task<http::response> own_account_route(gateway& g, http::request& request
     co_return http::response::json(200, out);
 }
 
-// Here and below: a crash before COMMIT leaves everything as it was; after it the change is there, and the
-// same request once more changes nothing.
+// Here and below: a crash before COMMIT changes nothing. After COMMIT the change is stored, and repeating the
+// request changes nothing more.
 async::task<http::response> change_own_account_route(gateway& g, http::request& request, const visitor& who)
 {
     const auto wish = read_changes(request);

@@ -1,6 +1,6 @@
-// What the pages of the profile show and change, for the person's own programs. Deleting the account, making
-// keys, linking accounts elsewhere and setting a password stay with the pages: a key that got into wrong
-// hands must not become more than it is.
+// The profile as a JSON API for the person's own programs. Deleting the account, creating keys, linking
+// external accounts and setting a password are possible only on the pages: a stolen key must not lead to more
+// access.
 #pragma once
 
 #include "handlers/boundary/visitor.hpp"
@@ -10,7 +10,7 @@ namespace coursegate::web_gateway {
 // GET, PATCH /v1/me
 async::task<http::response> own_account_route(gateway& g, http::request& request, const visitor& who);
 async::task<http::response> change_own_account_route(gateway& g, http::request& request, const visitor& who);
-// GET, DELETE /v1/me/sessions: where the person is signed in, and the end of all that.
+// GET, DELETE /v1/me/sessions: lists the person's sessions, or ends them all.
 async::task<http::response> own_sessions_route(gateway& g, http::request& request, const visitor& who);
 async::task<http::response> end_own_sessions_route(gateway& g, http::request& request, const visitor& who);
 // DELETE /v1/me/sessions/{id}

@@ -45,14 +45,14 @@ http::response show(const gateway& g, const visitor& who, const page_notice& s, 
     return g.pages.show("own_email", data, reader_of(who), status);
 }
 
-// How long nobody may ask; nothing: a letter is on its way.
+// Returns how long to wait if the limit is reached. Nothing: a letter is queued.
 std::optional<std::chrono::seconds> ask_for_letter(db::transaction& tx, const gateway& g, const visitor& who,
     const attempt_keys& keys, const std::string& email, const std::string& token)
 {
     const auto s = sign_in_standing_of(tx, keys, email);
     if (const auto wait = must_wait(s.failures, s.now))
         return wait;
-    note_failure(tx, keys); // each letter counts: nobody fills the mailboxes of others from here
+    note_failure(tx, keys); // each letter counts, so nobody can flood other people's mailboxes
     if (s.user_id && *s.user_id != who.user_id)
         write_letter(tx, g.keys, *s.user_id, "email_taken");
     else {
@@ -62,7 +62,7 @@ std::optional<std::chrono::seconds> ask_for_letter(db::transaction& tx, const ga
     return std::nullopt;
 }
 
-// False: the link is gone.
+// False: the link is used up or expired.
 bool change_email(db::transaction& tx, const gateway& g, const actor& by, const base::uuid& user_id,
     const std::string& hash)
 {
@@ -70,12 +70,12 @@ bool change_email(db::transaction& tx, const gateway& g, const actor& by, const 
     wish.email = take_email_link(tx, user_id, hash);
     if (!wish.email)
         return false;
-    write_letter(tx, g.keys, user_id, "email_changed"); // to the old one
+    write_letter(tx, g.keys, user_id, "email_changed"); // to the old address
     change_user(tx, by, user_id, wish);
     return true;
 }
 
-// A letter's link opened once more, most often: the page says which e-mail the account has.
+// Most often the link was just opened again, so the page shows the account's current e-mail.
 http::response gone(const gateway& g, const visitor& who)
 {
     page_notice above;
@@ -101,8 +101,8 @@ async::task<http::response> own_email_page(gateway& g, http::request& request, c
     co_return show(g, who, above);
 }
 
-// A crash before COMMIT leaves nothing, and the person asks again; after it the letter goes out by the tick
-// of any gateway.
+// A crash before COMMIT stores nothing, and the person asks again. After COMMIT the timer of any gateway
+// sends the letter.
 async::task<http::response> own_email_form(gateway& g, http::request& request, const visitor& who)
 {
     if (!g.passwords.mails())
@@ -123,7 +123,7 @@ async::task<http::response> own_email_form(gateway& g, http::request& request, c
         above.error = g.pages.text(who.language, say("This is the e-mail of your account already."));
     if (!above.error.empty())
         co_return show(g, who, above, 422);
-    // It is aimed at the person who asks: whatever they type, there is one limit.
+    // The limit is keyed by the person who asks, so it is the same whatever address they type.
     const auto keys = attempt_keys_of(g, request, base::to_string(who.user_id), "email_letter");
     const auto token = new_token();
     auto body = [&](db::transaction& tx) { return ask_for_letter(tx, g, who, keys, email, token); };
@@ -155,7 +155,8 @@ async::task<http::response> confirm_email_page(gateway& g, http::request& reques
     co_return g.pages.show("confirm_email", data, reader_of(who));
 }
 
-// A crash before COMMIT leaves link and e-mail; after it the change is there, and the link is gone.
+// A crash before COMMIT keeps the link and the old e-mail. After COMMIT the e-mail is changed and the link is
+// used up.
 async::task<http::response> confirm_email_form(gateway& g, http::request& request, const visitor& who)
 {
     if (!g.passwords.mails())
@@ -169,11 +170,11 @@ async::task<http::response> confirm_email_form(gateway& g, http::request& reques
         const bool done = co_await g.db.transact(body);
         co_return done ? http::response::redirect(std::string(address) + "?changed=1") : gone(g, who);
     }
-    catch (const refused& no) { // somebody else was given it since the letter was written
+    catch (const refused& no) { // another user got the address after the letter was written
         if (no.kind() != refusal::conflict)
             throw;
     }
-    catch (const db::constraint_violation&) { // at this very moment
+    catch (const db::constraint_violation&) { // another user got it at the same moment
     }
     co_return taken(g, who);
 }

@@ -1,6 +1,6 @@
-// /profile/email: people give their account another e-mail. Letters there must reach them, which a link in
-// one shows, and the one who opens it must be the one who asked. The page never tells whether somebody else
-// has an address: only whoever reads its letters learns that.
+// /profile/email: changes an account's e-mail. A mailed link proves that the new address works, and only the
+// person who asked can use the link. The page never reveals whether another user has an address: only the
+// reader of that mailbox learns it.
 #pragma once
 
 #include "handlers/boundary/visitor.hpp"

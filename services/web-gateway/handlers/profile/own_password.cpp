@@ -25,7 +25,7 @@ namespace {
 
 constexpr const char* address = "/profile/password";
 
-// Letters reach them.
+// The page offers a mailed link if letters can reach the person.
 async::task<http::response> show(
     gateway& g, const visitor& who, std::string error, std::string done, int status = 200)
 {
@@ -35,8 +35,7 @@ async::task<http::response> show(
         return password_hash_of(tx, who.user_id).has_value();
     };
     const bool has_one = co_await g.db.transact(body);
-    std::erase_if(
-        ways, [](const sign_in_method& w) { return w.name == "password"; }); // this page gives another
+    std::erase_if(ways, [](const sign_in_method& w) { return w.name == "password"; }); // about to be replaced
     nlohmann::json data;
     data["held"] = listed_ways(page_words(g.pages, who), ways, who.shown.signed_in_by);
     data["has_one"] = has_one;
@@ -63,7 +62,7 @@ wished read_wish(const http::request& request)
     out.password = f.text("password");
     out.again = f.text("again");
     out.kept = kept_ways_in(f);
-    out.kept.insert("password"); // the new one
+    out.kept.insert("password"); // the new password
     f.finish();
     return out;
 }
@@ -71,7 +70,7 @@ wished read_wish(const http::request& request)
 // What is known before anything is hashed.
 struct standing
 {
-    std::string hash; // of the present one; empty: there is none
+    std::string hash; // of the present password; empty: there is none
     std::optional<std::chrono::seconds> wait{};
 };
 
@@ -79,7 +78,7 @@ struct standing
 
 async::task<http::response> own_password_page(gateway& g, http::request& request, const visitor& who)
 {
-    if (!g.passwords.mails_to(who.email)) // nobody types a new one and is then asked to come again
+    if (!g.passwords.mails_to(who.email)) // ask now, not after the person has typed a new password
         require_fresh_sign_in(who);
     std::string done;
     if (request.query.get("sent"))
@@ -89,9 +88,9 @@ async::task<http::response> own_password_page(gateway& g, http::request& request
     co_return co_await show(g, who, "", std::move(done));
 }
 
-// Whoever sits at a browser that somebody left open must not make it theirs: the present password is asked for,
-// and counts like a try to sign in. A crash before COMMIT leaves the old password; after it, and before the
-// answer has arrived, the new one is set and the person signs in with it.
+// Somebody at a browser that was left open must not take over the account, so the form asks for the present
+// password, and a guess counts as a sign-in try. A crash before COMMIT keeps the old password. After a crash
+// between COMMIT and the response, the new password is set and the person signs in with it.
 async::task<http::response> set_own_password_form(gateway& g, http::request& request, const visitor& who)
 {
     if (g.passwords.mails_to(who.email) || is_nobodys(who.email))
@@ -140,7 +139,7 @@ async::task<http::response> set_own_password_form(gateway& g, http::request& req
     co_return signed_in_answer(token, std::string(address) + "?saved=1");
 }
 
-// As password_letter_form, for somebody whom we know already.
+// As password_letter_form, for a signed-in person.
 async::task<http::response> own_password_letter_form(gateway& g, http::request& request, const visitor& who)
 {
     if (!g.passwords.mails_to(who.email))
@@ -159,7 +158,7 @@ async::task<http::response> own_password_letter_form(gateway& g, http::request& 
     co_return http::response::redirect(std::string(address) + "?sent=1");
 }
 
-// A crash before COMMIT leaves the password; after it sending the form again finds none.
+// A crash before COMMIT keeps the password. After COMMIT, sending the form again finds no password.
 async::task<http::response> remove_password_form(gateway& g, http::request& request, const visitor& who)
 {
     require_fresh_sign_in(who);

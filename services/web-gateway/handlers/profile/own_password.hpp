@@ -1,5 +1,5 @@
-// One's own password: there is one or not, and it is set and removed. By a letter where a mail server is set up;
-// without one on the page itself, with the present password, or right after signing in.
+// Shows whether a person has a password, and sets or removes it. With a mail server it is set by a mailed
+// link. Without one it is set on the page itself, with the present password or right after signing in.
 #pragma once
 
 #include "handlers/boundary/visitor.hpp"

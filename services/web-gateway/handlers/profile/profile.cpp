@@ -62,7 +62,7 @@ nlohmann::json page_data(const gateway& g, const visitor& who, const page_words&
     out["last_name"] = who.last_name;
     out["own_languages"] = {option("ru", "Русский", who.language == "ru"),
         option("uk", "Українська", who.language == "uk"), option("en", "English", who.language == "en")};
-    // Most find theirs among the cities; where it is not, it is chosen below them.
+    // Most people find their zone among the cities. Any other zone is selected in the list below the cities.
     const auto own_zone = name_today(who.time_zone);
     out["cities"] = nlohmann::json::array();
     for (const auto& c : cities())
@@ -92,7 +92,7 @@ nlohmann::json page_data(const gateway& g, const visitor& who, const page_words&
     return out;
 }
 
-// With a complaint, or what was done. `typed` is what the form of notices goes on with.
+// Shows the page with an error or a success message. `typed` refills the form of notices.
 async::task<http::response> show(gateway& g, const visitor& who, int status, std::string_view error,
     std::string_view done, const std::optional<notice_settings>& typed = std::nullopt)
 {
@@ -194,8 +194,8 @@ async::task<http::response> profile_page(gateway& g, http::request& request, con
     co_return co_await show(g, who, 200, "", saved ? say("Saved.") : std::string_view());
 }
 
-// Here and below: a crash before COMMIT leaves everything as it was; after it the change is there, and
-// sending the form again changes nothing more.
+// Here and below: a crash before COMMIT changes nothing. After COMMIT the change is stored, and sending the
+// form again changes nothing more.
 async::task<http::response> profile_form(gateway& g, http::request& request, const visitor& who)
 {
     auto work = [&]() -> async::task<void> {
@@ -216,7 +216,7 @@ async::task<http::response> notices_form(gateway& g, http::request& request, con
         typed = read_notices(request);
         const auto wish = checked(*typed);
         const auto by = who.acting(request);
-        const auto zone = time_zone_of(request); // by which they think of these hours
+        const auto zone = time_zone_of(request); // the zone in which the person means these hours
         auto body = [&](db::transaction& tx) {
             take_time_zone(tx, who.session_id, zone);
             change_notices(tx, by, who.user_id, wish);

@@ -6,8 +6,8 @@
 
 namespace coursegate::web_gateway {
 
-// What a wish must look like, whatever way it came. Throw `refused` naming the field. A time zone that the
-// system has lost may stay.
+// Validate a change from a page or from the API. Both throw `refused` naming the field. The current time zone
+// may stay even if the system no longer knows it.
 own_profile checked(own_profile wish, const std::string& time_zone_now);
 notice_settings checked(notice_settings wish);
 
@@ -19,7 +19,7 @@ async::task<http::response> profile_form(gateway& g, http::request& request, con
 async::task<http::response> notices_form(gateway& g, http::request& request, const visitor& who);
 // GET /profile/data, GET /v1/me/data: everything about the person as one file.
 async::task<http::response> own_data_route(gateway& g, http::request& request, const visitor& who);
-// POST /profile/delete: the person leaves; confirmed by the own e-mail, typed.
+// POST /profile/delete: deletes the account; the person confirms by typing their e-mail.
 async::task<http::response> delete_account_form(gateway& g, http::request& request, const visitor& who);
 
 } // namespace coursegate::web_gateway

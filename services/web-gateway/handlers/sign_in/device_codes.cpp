@@ -65,7 +65,7 @@ std::string typed_secret(const base::secret& s)
 picture picture_of(const base::secret& s, const std::string& account)
 {
     auto name = site::name_of_school();
-    std::erase(name, ':'); // it stands between the two
+    std::erase(name, ':'); // a colon separates issuer and account
     const auto issuer = base::percent_encode(name);
     picture out;
     out.says = "otpauth://totp/" + issuer + ":" + base::percent_encode(account) +

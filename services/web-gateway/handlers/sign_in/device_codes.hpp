@@ -1,5 +1,5 @@
-// The six digits that an app on a person's own device shows, new each half minute (TOTP, RFC 6238, by liboath), and how
-// app and site come to know the same secret: by a picture (QR, by libqrencode) or by typing it.
+// The six digits that an authenticator app shows, new every 30 seconds (TOTP, RFC 6238, by liboath), and how
+// the app gets the site's secret: from a QR code (by libqrencode) or by typing.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -20,19 +20,20 @@ std::string typed_secret(const base::secret& s);
 
 struct picture
 {
-    int size = 0;     // squares, its quiet border included
-    std::string path; // of the dark ones, for an SVG
-    std::string says; // an address that an app on this very device opens
+    int size = 0;     // in squares, including the quiet border
+    std::string path; // the SVG path of the dark squares
+    std::string says; // the otpauth URL, which an app on the same device can open
 };
-// What the app calls it has the school's name and `account`.
+// The app labels the entry with the school's name and `account`.
 picture picture_of(const base::secret& s, const std::string& account);
 
-// Which half minute `digits` belong to: this one, the one before or after it. Nothing: they are wrong.
+// The 30-second step that `digits` belong to: the current one, the previous or the next. Nothing: the digits
+// are wrong.
 std::optional<std::int64_t> step_of(const base::secret& s, const std::string& digits, base::time_point now);
 
-// For who has the device no more: ten, each works once. In groups, as people copy them.
+// Ten single-use codes for a person who has lost the device. They are split into groups for copying.
 std::vector<std::string> new_recovery_codes();
-// As it is compared, however it was typed.
+// Normalises a typed recovery code for comparison.
 std::string known_recovery_code(std::string_view typed);
 
 } // namespace coursegate::web_gateway

@@ -1,4 +1,5 @@
-// Asking for the second factor: at the end of a sign-in, in the admin area, and before the bot obeys.
+// Asks for the second factor: at the end of a sign-in, in the admin area, and to unlock the bot's staff
+// commands.
 #include "domain/sign_in/sign_in.hpp"
 #include "handlers/boundary/more_proof.hpp"
 #include "handlers/boundary/sign_in_log.hpp"
@@ -45,8 +46,8 @@ bool fits(
     return true;
 }
 
-// Tries take turns, so a hundred at once count like a hundred in a row. Whoever comes so far knows the first way in:
-// with the last try that is allowed the owner hears of it.
+// A lock serialises the tries, so a hundred at once count like a hundred in a row. A caller who gets here has
+// passed the first factor, so the last allowed failure notifies the owner.
 tried try_code(db::transaction& tx, const gateway& g, const visitor& who, const actor& by,
     const attempt_keys& keys, const std::string& typed)
 {
@@ -78,8 +79,8 @@ async::task<http::response> factor_code_page(gateway& g, http::request&, const v
     co_return show(g, who, "");
 }
 
-// A crash before COMMIT leaves everything as it was. After it, and before the answer has arrived, the page that they
-// wanted opens: the session has shown it.
+// A crash before COMMIT changes nothing. After a crash between COMMIT and the response, the wanted page
+// opens, because the session has recorded the factor.
 async::task<http::response> factor_code_form(gateway& g, http::request& request, const visitor& who)
 {
     auto f = sent_form(request);
@@ -106,7 +107,7 @@ async::task<http::response> bots_commands_page(gateway& g, http::request&, const
     co_return g.pages.show("bots_commands", nlohmann::json::object(), reader_of(who));
 }
 
-// A crash before COMMIT leaves them closed; sent again, the form opens them.
+// A crash before COMMIT leaves the commands locked; sending the form again unlocks them.
 async::task<http::response> open_bots_commands_form(gateway& g, http::request& request, const visitor& who)
 {
     require_fresh_factor(who);

@@ -63,7 +63,7 @@ async::task<http::response> identities_page(gateway& g, http::request& request, 
     co_return g.pages.show("identities", data, reader_of(who));
 }
 
-// A crash before COMMIT leaves it linked; after it the person sees the page at the next visit.
+// A crash before COMMIT leaves the account linked. After COMMIT the person sees the result at the next visit.
 async::task<http::response> unlink_identity_form(gateway& g, http::request& request, const visitor& who)
 {
     const auto w = provider_named(request.path_parameters.at("way"));

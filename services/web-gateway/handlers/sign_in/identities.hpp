@@ -1,5 +1,5 @@
-// /profile/identities: which accounts elsewhere are a person's own, and taking one away. Linking one is a
-// round trip: providers.hpp.
+// /profile/identities: lists a person's linked accounts, and unlinks one. Linking needs a round trip to the
+// provider: providers.hpp.
 #pragma once
 
 #include "handlers/boundary/visitor.hpp"

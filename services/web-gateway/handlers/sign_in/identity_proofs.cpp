@@ -25,7 +25,7 @@ identity of_google(const id_token_claims& c)
             out.shown = *out.verified_email;
         }
         catch (const refused&) {
-            out.verified_email.reset(); // an address that we would not take from anybody
+            out.verified_email.reset(); // the address fails our validation
         }
     }
     const auto name = [](const std::string& text) {
@@ -51,7 +51,7 @@ std::string shown_username(const std::string& name)
     }
 }
 
-// Telegram's `sub` is a number of its own; bot, widget and Mini App know a person by `id`.
+// Telegram's `sub` is a separate number; bot, widget and Mini App identify a person by `id`.
 base::result<identity> of_telegram(const id_token_claims& c)
 {
     if (!c.telegram_id || *c.telegram_id <= 0)
@@ -63,8 +63,8 @@ base::result<identity> of_telegram(const id_token_claims& c)
     return out;
 }
 
-// The state came back among the signed fields, and is ours. A crash after COMMIT leaves a consent that is
-// used up: the person presses the button again.
+// `state` is our own parameter and arrives beside the signed fields, so it is removed before the check. A
+// crash after COMMIT leaves the consent used up: the person presses the button again.
 async::task<base::result<identity>> prove_by_widget(const gateway& g, const http::request& request)
 {
     auto fields = request.query.all();

@@ -1,7 +1,7 @@
-// What Google, Telegram or Stepik say of a browser that was sent to them and came back.
+// Verifies who a browser's user is when the browser comes back from Google, Telegram or Stepik.
 //
-// One random number is in its cookie. What must come back (state), what must stand in the token (nonce), and
-// what only we may know until then (the PKCE verifier) are made from it under our key.
+// The browser's cookie holds one random number. The state (which must come back), the nonce (which must be in
+// the token) and the PKCE verifier (which only we know until then) are HMACs of that number under our key.
 #pragma once
 
 #include "handlers/sign_in/providers.hpp"
@@ -19,11 +19,11 @@ std::string state_of(const gateway& g, const std::string& cookie);
 std::string nonce_of(const gateway& g, const std::string& cookie);
 std::string verifier_of(const gateway& g, const std::string& cookie);
 
-// OpenID Connect is Telegram's own successor of the widget and needs no script of theirs: where both are set
-// up there is one button, and it leads there.
+// True if Telegram sign-in uses the legacy widget. OpenID Connect is Telegram's successor of the widget and
+// needs no Telegram script, so if both are set up, the one button leads to OpenID Connect.
 bool leads_to_widget(const gateway& g, identity_provider w);
 
-// An error where the provider, or the browser, does not prove who came: its detail is for the log.
+// Returns an error if the provider or the browser does not prove who came. The error's detail is for the log.
 async::task<base::result<identity>> prove(
     const gateway& g, const http::request& request, identity_provider w, const std::string& cookie);
 async::task<base::result<stepik_visitor>> prove_by_stepik(const gateway& g, const http::request& request);

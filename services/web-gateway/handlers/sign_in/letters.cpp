@@ -17,7 +17,7 @@ struct letter_words
     std::string_view subject;
     std::string_view before;
     std::string_view after;
-    std::string_view leads_to; // the token of its link follows, where it has one; empty: the token alone
+    std::string_view leads_to; // the link's token, if any, is appended; empty: the token alone
 };
 
 letter_words words_of(std::string_view kind)

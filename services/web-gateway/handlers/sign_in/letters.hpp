@@ -1,4 +1,4 @@
-// What letters about accounts say, and who hears of changed ways in.
+// The texts of letters about accounts, and the notices of changed sign-in methods.
 #pragma once
 
 #include "handlers/boundary/gateway.hpp"
@@ -8,10 +8,10 @@
 
 namespace coursegate::web_gateway {
 
-// For the queue that hands them over. `g` outlives it.
+// The hooks for the mail queue. `g` must outlive the queue.
 mail::queue_hooks letters_of(const gateway& g);
 
-// Hands over what is due of storage/accounts/way_in_notices; the tick of every gateway.
+// Sends the due notices of storage/accounts/way_in_notices. Every gateway runs it on a timer.
 async::task<void> tell_ways_in(gateway& g);
 
 } // namespace coursegate::web_gateway

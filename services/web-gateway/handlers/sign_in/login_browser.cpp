@@ -24,7 +24,7 @@ std::optional<std::string> browser_of(const http::request& request)
     return browser && is_token(*browser) ? browser : std::nullopt;
 }
 
-// "<number>.<HMAC of account and number>": it fits one account, and tells nobody which.
+// "<number>.<HMAC of account and number>": it fits one account and does not reveal which.
 constexpr std::string_view known_cookie = "__Host-known";
 constexpr std::chrono::hours known_for{180 * 24};
 
@@ -33,7 +33,7 @@ std::string mark_of_browser(const gateway& g, const std::string& account, const 
     return number + "." + base::to_hex(g.keys.hmac("known_browser", account + "\n" + number));
 }
 
-// Empty where it has not signed in to this account.
+// Empty if the browser has not signed in to this account.
 std::string number_at(const gateway& g, const http::request& request, const std::string& account)
 {
     const auto header = request.headers.get("Cookie");
@@ -77,7 +77,7 @@ void keep_browser(http::response& answer, const known_browser& b)
 http::response show_to_browser(const gateway& g, const http::request& request, std::string_view purpose,
     std::string_view page, const nlohmann::json& data, int status)
 {
-    // The same number as before where there is one: a second tab must not spoil the first one's form.
+    // Reuse the browser's number if it has one: a second tab must not invalidate the first tab's form.
     const auto browser = browser_for(request);
     auto who = reader_of(request);
     who.csrf = csrf_for(g, purpose, browser.number);
@@ -140,7 +140,7 @@ void sign_in_try::failed()
 
 async::task<sign_in_try> begin_try(gateway& g, const http::request& request, const attempt_keys& keys, aim at)
 {
-    constexpr double letters = 4; // for one failure
+    constexpr double letters = 4; // letters allowed per allowed failure
     sign_in_try out;
     out.pace = &g.person_limits.pace;
     out.account = keys.account;

@@ -16,7 +16,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// "telegram" for all that Telegram's word has opened.
+// Maps every sign-in through Telegram to "telegram".
 std::string way_of(std::string_view signed_in_by)
 {
     return std::string(is_telegrams_word(signed_in_by) ? "telegram" : signed_in_by);
@@ -41,8 +41,8 @@ async::task<http::response> show(gateway& g, const visitor& who, std::string err
     co_return g.pages.show("sign_out_everywhere", data, words.seen_by, status);
 }
 
-// Nobody locks themselves out: where nothing else is left, the way by which they have just come stays. False: that was
-// a link, and nothing would open the account any more.
+// Prevents a lock-out: if no other method is kept, it keeps the method that the person has just signed in
+// with. False: the person came by a link, and nothing would open the account any more.
 bool keep_one(
     const std::vector<sign_in_method>& ways, std::set<std::string>& kept, const visitor& who, bool mails)
 {
@@ -94,8 +94,8 @@ async::task<http::response> sign_out_everywhere_page(gateway& g, http::request&,
     co_return co_await show(g, who, "");
 }
 
-// A crash before COMMIT leaves everything as it was, and the person does it again; after it all is over, whatever the
-// browser still keeps.
+// A crash before COMMIT changes nothing, and the person tries again. After COMMIT all sessions have ended,
+// whatever cookie the browser still has.
 async::task<http::response> end_all_sessions_form(gateway& g, http::request& request, const visitor& who)
 {
     require_fresh_sign_in(who);

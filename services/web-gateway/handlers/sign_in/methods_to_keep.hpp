@@ -1,4 +1,5 @@
-// The list of ways in on a page (templates/ways_held.part.html), each with a tick: what is not ticked ends.
+// The list of sign-in methods on a page (templates/ways_held.part.html), each with a checkbox. Methods that
+// are not ticked are removed.
 #pragma once
 
 #include "domain/names.hpp"
@@ -16,7 +17,8 @@
 
 namespace coursegate::web_gateway {
 
-// Null where there is none. Ticked by itself is what has been there for a day, and the way by which the person has just come.
+// Null if there are no methods. Ticked by default are methods older than a day, and the method that the
+// person has just signed in with.
 nlohmann::json listed_ways(
     const page_words& words, const std::vector<sign_in_method>& ways, std::string_view came_by);
 

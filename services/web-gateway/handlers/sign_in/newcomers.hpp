@@ -1,16 +1,17 @@
-// Who may come in by themselves. A student whom no course lists has most likely come with the wrong account elsewhere, and is told so; whoever
-// comes from a page for everybody, such as a shop's, or says to be a guest, gets an account.
+// Who may sign up without staff. A student whom no course lists has most likely used the wrong external
+// account, and is told so. A person who comes from a public page, such as a shop, or who says they are a
+// guest, gets an account.
 #pragma once
 
 #include <string>
 
 namespace coursegate::web_gateway {
 
-// Whether strangers see the page `next`, of whatever daemon.
+// Whether the page `next`, of any daemon, is open to anonymous visitors.
 bool is_for_strangers(const std::string& next);
 
-// The site's own name, for addresses in place of an e-mail: it is one that exists, and nobody but its operator could get letters
-// there.
+// The domain for placeholder e-mails: the site's own host name. That domain exists, and only the site's
+// operator could receive mail there.
 std::string mail_domain_of(const std::string& site);
 
 } // namespace coursegate::web_gateway

@@ -10,8 +10,8 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// RFC 9106 4 and OWASP's list: more memory than the least they name (19 MiB, 2 passes), less than would let a
-// few sign-ins fill a small machine.
+// See RFC 9106 section 4 and OWASP's list. This is more memory than their minimum (19 MiB, 2 passes), but not
+// so much that a few sign-ins fill a small machine.
 constexpr unsigned long long passes = 3;
 constexpr std::size_t memory = 32 * 1024 * 1024; // bytes
 constexpr int hashing_threads = 2;
@@ -49,7 +49,7 @@ fair_queue::limits for_hashing()
     return out;
 }
 
-// Of a password nobody knows.
+// The hash of a random password that nobody knows.
 const std::string& nobodys_hash()
 {
     static const auto hash = hash_now(base::secret(base::to_string(base::new_uuid())));

@@ -23,19 +23,19 @@ struct own_passwords
     bool mails_to(std::string_view email) const { return mails() && !is_nobodys(email); }
 
     std::optional<mail::settings> mail;
-    // A hash takes 32 MiB and about 50 ms of a core: bounded, so that sign-ins can't starve everything else, and shared
-    // out, so that no network keeps others waiting for longer than a hash takes.
+    // A hash takes 32 MiB and about 50 ms of a core. The pool is bounded, so sign-ins can't starve other
+    // work. Its queue is fair, so no network delays the others for longer than one hash.
     async::workers hashing;
     fair_queue hashers;
 };
 
-// argon2id by libsodium (RFC 9106). `by`: who must not take the turns of all others, a network or a person. Throw
-// async::busy when too many wait already.
+// argon2id by libsodium (RFC 9106). `by`: the key in the fair queue, a network or a person. Both functions
+// throw busy if too many calls wait already.
 async::task<std::string> hash_password(own_passwords& p, base::secret password, std::string by = {});
-// `hash` empty: the work of one that fits nobody, so that time does not tell who has a password.
+// With an empty `hash` it verifies against a dummy hash, so that timing does not reveal who has a password.
 async::task<bool> fits_password(
     own_passwords& p, base::secret password, std::string hash, std::string by = {}, bool goes_first = false);
-// Made with lower costs than today's.
+// Whether the hash was made with lower costs than the current ones.
 bool is_old_hash(const std::string& hash);
 
 } // namespace coursegate::web_gateway

@@ -29,7 +29,7 @@ constexpr std::string_view sign_in_purpose = "password_csrf";
 constexpr std::string_view letter_purpose = "password_letter_csrf";
 constexpr std::string_view set_purpose = "password_set_csrf";
 constexpr std::size_t shortest_password = 10;  // characters
-constexpr std::size_t longest_password = 1024; // bytes: more is no password
+constexpr std::size_t longest_password = 1024; // bytes
 
 constexpr auto wrong = say("This e-mail and this password do not belong together.");
 constexpr auto link_heading = say("This link does not work");
@@ -59,7 +59,7 @@ struct sent
     std::string token;
     std::string next;
     std::set<std::string> kept{};
-    nlohmann::json held{}; // ways in, to be ticked
+    nlohmann::json held{}; // the sign-in methods, for the checkboxes
 };
 
 sent read_form(
@@ -74,7 +74,7 @@ sent read_form(
         for (const auto& [name, member] : wanted)
             out.*member = f.text_or(name, "");
         out.kept = kept_ways_in(f);
-        out.kept.insert("password"); // the one that is set
+        out.kept.insert("password"); // the password that is being set
         f.finish();
     }
     catch (const refused&) {
@@ -109,7 +109,7 @@ struct looked_up
 {
     std::optional<std::chrono::seconds> wait{};
     std::optional<base::uuid> user_id{};
-    std::string hash; // empty: nobody, or without a password
+    std::string hash; // empty: no such user, or no password
 };
 
 looked_up look_up(db::transaction& tx, const attempt_keys& keys, const std::string& email)
@@ -118,7 +118,7 @@ looked_up look_up(db::transaction& tx, const attempt_keys& keys, const std::stri
     const auto s = sign_in_standing_of(tx, keys, email);
     out.wait = must_wait(s.failures, s.now);
     out.user_id = s.user_id;
-    // The same statement whether there is somebody or not.
+    // Run the same statement whether or not the user exists.
     out.hash = password_hash_of(tx, s.user_id.value_or(base::uuid{})).value_or("");
     return out;
 }
@@ -129,8 +129,8 @@ struct tried
     std::optional<std::chrono::seconds> wait{};
 };
 
-// Guesses that were hashed at the same moment are counted one after the other: once the limit is reached, the
-// right one among the rest is refused as well.
+// Guesses that were hashed concurrently are counted one after the other. Once the limit is reached, even a
+// right guess is refused.
 tried settle(db::transaction& tx, const http::request& request, const attempt_keys& keys,
     const looked_up& who, bool fits, new_session session)
 {
@@ -151,8 +151,8 @@ tried settle(db::transaction& tx, const http::request& request, const attempt_ke
     return out;
 }
 
-// Costs have grown since it was hashed: while the password is at hand it is hashed anew. The person is signed
-// in already: lost to a crash or to somebody's being away, the next sign-in does it.
+// Rehashes the password while it is at hand, if the costs have grown since it was hashed. The person is
+// signed in already. If a crash or an outage prevents the rehash, the next sign-in does it.
 async::task<void> renew(gateway& g, base::uuid user_id, std::string hash, base::secret password)
 {
     if (!is_old_hash(hash))
@@ -216,7 +216,7 @@ void send_link(db::transaction& tx, const gateway& g, const base::uuid& user_id,
 
 // ---- Setting ----
 
-// Whose the link was; nothing: it is gone.
+// Returns the link's owner; nothing if the link is used up or expired.
 std::optional<base::uuid> use_link(db::transaction& tx, const http::request& request, const sent& s,
     const std::string& hash, new_session session)
 {
@@ -233,7 +233,7 @@ std::optional<base::uuid> use_link(db::transaction& tx, const http::request& req
     return user_id;
 }
 
-// Who is in already sees that there is a password.
+// A person who is already signed in is led to the profile, which shows that a password is set.
 async::task<http::response> gone_link(gateway& g, http::request& request)
 {
     const auto here = co_await find_visitor(g, request);
@@ -243,7 +243,7 @@ async::task<http::response> gone_link(gateway& g, http::request& request)
     co_return say_why(g, reader_of(request), 404, link_heading, link_is_gone, "/login/password/letter");
 }
 
-// The form was sent twice: the second time it finds the session that the first one began.
+// If the form was sent twice, the second request finds the session that the first one started.
 async::task<http::response> set_already(gateway& g, http::request& request, const std::string& session_token)
 {
     const bool is_in = co_await goes_on(g, session_token);
@@ -252,15 +252,14 @@ async::task<http::response> set_already(gateway& g, http::request& request, cons
     co_return co_await gone_link(g, request);
 }
 
-// What else opens the account of whoever has the link.
+// Adds the other sign-in methods of the link's owner to the form.
 async::task<sent> with_ways(gateway& g, http::request& request, sent s, base::uuid owner)
 {
     const auto here = co_await find_visitor(g, request);
     std::vector<sign_in_method> ways;
     auto look = [&](db::transaction& tx) { ways = sign_in_methods(tx, owner); };
     co_await g.db.transact(look);
-    std::erase_if(
-        ways, [](const sign_in_method& w) { return w.name == "password"; }); // this page gives another
+    std::erase_if(ways, [](const sign_in_method& w) { return w.name == "password"; }); // about to be replaced
     const page_words words(g.pages, reader_of(request));
     s.held =
         listed_ways(words, ways, here && here->user_id == owner ? here->shown.signed_in_by : std::string());
@@ -296,7 +295,7 @@ async::task<http::response> set_by_link(gateway& g, http::request& request, cons
     co_return signed_in_answer(session_token, "");
 }
 
-// What all forms for strangers share: only where passwords are, and 503 while something is away.
+// Shared by the forms for anonymous people: answers 503 while the database is down or hashing is overloaded.
 using stranger_use = async::task<http::response> (*)(gateway&, http::request&, const sent&);
 
 async::task<http::response> guarded(gateway& g, http::request& request, const sent& s, stranger_use u)
@@ -351,8 +350,8 @@ std::optional<std::chrono::seconds> ask_for_password_letter(db::transaction& tx,
     const auto s = sign_in_standing_of(tx, keys, email);
     if (const auto wait = must_wait(s.failures, s.now))
         return wait;
-    note_failure(tx, keys); // each letter counts like a failed try: nobody's mailbox is filled by it
-    send_link(tx, g, s.user_id.value_or(base::uuid{}), token); // known or not, the same statements
+    note_failure(tx, keys); // each letter counts as a failed try, so nobody can flood a mailbox
+    send_link(tx, g, s.user_id.value_or(base::uuid{}), token); // same statements for an unknown e-mail
     return std::nullopt;
 }
 
@@ -381,8 +380,8 @@ async::task<http::response> password_page(gateway& g, http::request& request)
     co_return show(g, request, sign_in_purpose, "password", s);
 }
 
-// A crash before the second COMMIT leaves nothing: not the session, not the failure. After it and before the
-// answer has arrived there is a session whose token nobody knows; it shows in the person's list and expires.
+// A crash before the second COMMIT stores neither the session nor the failure. A crash between COMMIT and the
+// response leaves a session whose token nobody knows; it shows in the person's list and expires.
 async::task<http::response> password_form(gateway& g, http::request& request)
 {
     const auto s =
@@ -402,8 +401,8 @@ async::task<http::response> password_letter_page(gateway& g, http::request& requ
     co_return show(g, request, letter_purpose, "password_letter", nothing);
 }
 
-// A crash before COMMIT leaves nothing, and the person asks again; after it the letter goes out by the tick
-// of any gateway.
+// A crash before COMMIT stores nothing, and the person asks again. After COMMIT the timer of any gateway
+// sends the letter.
 async::task<http::response> password_letter_form(gateway& g, http::request& request)
 {
     if (!g.passwords.mails())
@@ -426,8 +425,8 @@ async::task<http::response> set_password_page(gateway& g, http::request& request
     co_return co_await guarded(g, request, s, show_set);
 }
 
-// A crash before COMMIT leaves the link and the old password; after it, and before the answer has arrived,
-// the same browser gets the session that was begun when it sends the form again.
+// A crash before COMMIT keeps the link and the old password. After a crash between COMMIT and the response,
+// the same browser sends the form again and gets the session that was started.
 async::task<http::response> set_password_form(gateway& g, http::request& request)
 {
     if (!g.passwords.mails())

@@ -1,5 +1,6 @@
-// Signing in by e-mail and a password of one's own, and the letters by which it is set: these are there where
-// mail is set up (own_passwords.hpp), 404 else. Without it: handlers/profile/own_password.
+// Signing in by e-mail and password, and setting a password by a mailed link. The pages for the link exist
+// only if mail is set up (own_passwords.hpp), and are 404 otherwise. Setting a password without mail:
+// handlers/profile/own_password.
 #pragma once
 
 #include "handlers/boundary/visitor.hpp"
@@ -12,8 +13,8 @@
 
 namespace coursegate::web_gateway {
 
-// Open to anybody: /login/password. The same answer for a wrong password, an e-mail without one, and one that
-// nobody has; limits and Retry-After as for codes (domain/sign_in/sign_in.hpp).
+// Open to anybody: /login/password. The response is the same for a wrong password, an account without a
+// password, and an unknown e-mail. Limits and Retry-After are those of codes (domain/sign_in/sign_in.hpp).
 async::task<http::response> password_page(gateway& g, http::request& request);
 async::task<http::response> password_form(gateway& g, http::request& request);
 
@@ -26,11 +27,12 @@ async::task<http::response> password_letter_form(gateway& g, http::request& requ
 async::task<http::response> set_password_page(gateway& g, http::request& request);
 async::task<http::response> set_password_form(gateway& g, http::request& request);
 
-// How long nobody may ask; nothing: it is on its way, if there is anybody.
+// Returns how long to wait if the limit is reached. Nothing: the letter is queued, if the account exists.
 std::optional<std::chrono::seconds> ask_for_password_letter(db::transaction& tx, const gateway& g,
     const attempt_keys& keys, const std::string& email, const std::string& token);
 
-// What is wrong with a new one, a text of the catalogue; empty: nothing. `about` whom it is: names and e-mail.
+// What is wrong with a new password, as a text of the catalogue; empty if it is fine. `about`: the person's
+// names and e-mail.
 std::string_view fault_of_password(
     const std::string& password, const std::string& again, std::vector<std::string> about);
 

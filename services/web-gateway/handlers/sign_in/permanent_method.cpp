@@ -17,7 +17,8 @@ namespace coursegate::web_gateway {
 std::string path_to_lasting_way(const std::string& next)
 {
     const auto wanted = safe_next(next);
-    // Who is on the way to their profile finds it there; who was asked to sign in once more goes on with what they did.
+    // A person who is going to the profile finds the choice there. A person who had to sign in again
+    // continues the interrupted action.
     return wanted.starts_with("/profile") || wanted.starts_with(way_back)
                ? wanted
                : "/profile/way-in?next=" + base::percent_encode(wanted);

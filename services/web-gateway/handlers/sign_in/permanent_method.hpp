@@ -1,4 +1,4 @@
-// /profile/way-in: whoever came in by the code that the account was handed out with chooses how to sign in from then on.
+// /profile/way-in: a person who signed in with the first code chooses a permanent sign-in method.
 #pragma once
 
 #include "handlers/boundary/visitor.hpp"
@@ -7,7 +7,7 @@
 
 namespace coursegate::web_gateway {
 
-// From there they go on to where they wanted.
+// The path of that page, which then leads on to `next`.
 std::string path_to_lasting_way(const std::string& next);
 
 async::task<http::response> lasting_way_page(gateway& g, http::request& request, const visitor& who);

@@ -76,8 +76,8 @@ async::task<base::result<std::string>> address_of(
     co_return co_await provider.address_of(start);
 }
 
-// What is asked of those who come back with nothing to prove: a page that is loaded again, a button pressed
-// twice. Who is in already goes on; nobody else comes in by it.
+// Answers a browser that comes back without a pending attempt: a reloaded page, or a button pressed twice. A
+// signed-in person goes on; nobody is signed in by it.
 async::task<http::response> too_late(gateway& g, http::request& request, identity_provider w)
 {
     const auto here = co_await find_visitor(g, request);
@@ -88,7 +88,7 @@ async::task<http::response> too_late(gateway& g, http::request& request, identit
         g, reader_of(request), 403, not_signed_in, too_old, "/login/" + std::string(name_of(w)));
 }
 
-// A crash leaves an attempt that nobody comes back to; it is forgotten in ten minutes.
+// A crash leaves an unused attempt, which expires in ten minutes.
 async::task<http::response> send_away(
     gateway& g, http::request& request, identity_provider w, sign_in_attempt a)
 {
@@ -112,7 +112,7 @@ async::task<http::response> send_away(
     co_return out;
 }
 
-// ---- Who came back ----
+// ---- The browser comes back ----
 
 enum class sign_in_result
 {
@@ -121,8 +121,8 @@ enum class sign_in_result
     nobody,
 };
 
-// Never by e-mail: whoever has an address today may not be whom we know by it. Only where nobody has it, the
-// provider's word about it makes a new account (people come by themselves).
+// Never matches an account by e-mail: the address may have a new owner by now. A verified e-mail only creates
+// a new account, and only if no user has it (self sign-up).
 sign_in_result sign_in(db::transaction& tx, const gateway& g, const http::request& request,
     const identity& who, const std::string& next, new_session session)
 {
@@ -142,7 +142,8 @@ sign_in_result sign_in(db::transaction& tx, const gateway& g, const http::reques
         owner = create_user(tx, g.keys, by, wish).user.id;
         link_identity(tx, by, *owner, who);
     }
-    // Telegram tells no e-mail: most whom nobody knows by it have an account, which it is not linked to yet.
+    // Telegram gives no e-mail, and most people with an unknown Telegram account already have an account here
+    // that is not linked yet. So create an account only for a public page.
     if (!owner && who.provider == identity_provider::telegram && is_for_strangers(next)) {
         actor by = signing.acting(request);
         by.who = "sign-in/telegram";
@@ -162,11 +163,11 @@ sign_in_result sign_in(db::transaction& tx, const gateway& g, const http::reques
     return sign_in_result::signed_in;
 }
 
-// A crash before COMMIT leaves nothing but the attempt, which is gone: the person begins again.
+// A crash before COMMIT stores nothing, and the attempt is used up: the person starts again.
 async::task<http::response> sign_in_answer(
     gateway& g, http::request& request, const identity& who, const sign_in_attempt& a)
 {
-    const auto token = new_token(); // never one that the browser brought
+    const auto token = new_token(); // never reuse a token that the browser brought
     const auto session = session_for(request, token, name_of(who.provider));
     auto body = [&](db::transaction& tx) { return sign_in(tx, g, request, who, a.next, session); };
     const auto done = co_await g.db.transact(body);
@@ -184,8 +185,8 @@ async::task<http::response> sign_in_answer(
         done == sign_in_result::email_known ? email_known : nobody, "/login", title_of(who.provider));
 }
 
-// Both sides are proved: that of the other by the round trip, ours by the session that began it and still is
-// this browser's.
+// Both sides are proved: the external account by the round trip, and our account by the session that started
+// the trip and still belongs to this browser.
 async::task<http::response> link_answer(
     gateway& g, http::request& request, const identity& who, const sign_in_attempt& a)
 {
@@ -215,7 +216,7 @@ async::task<http::response> came_back(gateway& g, http::request& request, identi
 {
     const auto cookie = attempt_in(request);
     const auto state = request.query.get("state").value_or("");
-    // Looked at before the attempt is taken: a link to here from another site spoils nobody's sign-in.
+    // Check the state before consuming the attempt, so that a link from another site can't spoil a sign-in.
     if (!cookie || !base::equal_in_constant_time(state, state_of(g, *cookie)))
         co_return co_await too_late(g, request, w);
     const auto hash = base::sha256(*cookie);
@@ -231,7 +232,7 @@ async::task<http::response> came_back(gateway& g, http::request& request, identi
         co_return say_why(g, reader_of(request), 403, heading, not_agreed, back, title_of(w));
     const auto not_proved = [&](const base::error& why) {
         sign_in_failed(g, request, name_of(w), "not_proved", {}, why.detail);
-        if (why.code == oidc_errc::refused) // what the browser brought is old, or nobody's
+        if (why.code == oidc_errc::refused) // the browser's proof is old or invalid
             return say_why(g, reader_of(request), 403, heading, too_old, back);
         return say_why(g, reader_of(request), 502, heading, no_answer, back, title_of(w));
     };
@@ -350,7 +351,7 @@ async::task<http::response> provider_callback_page(gateway& g, http::request& re
 {
     const auto w = provider_of(request);
     try {
-        // Nobody here began it: a login_url button of the bot did.
+        // This sign-in did not start here: it comes from a login_url button of the bot.
         if (w == identity_provider::telegram && !g.providers.telegram_bot_token.empty() &&
             request.query.get("hash") && !request.query.get("state"))
             co_return co_await widget_came(g, request);
@@ -361,7 +362,7 @@ async::task<http::response> provider_callback_page(gateway& g, http::request& re
         co_return out;
     }
     catch (const refused&) {
-        // Somebody else was given the e-mail at this very moment.
+        // Another user got the e-mail at the same moment.
         co_return say_why(g, reader_of(request), 409, not_signed_in, too_old, "/login");
     }
     catch (const db::constraint_violation&) {
@@ -372,9 +373,9 @@ async::task<http::response> provider_callback_page(gateway& g, http::request& re
     co_return database_is_away(g, request);
 }
 
-// The only page where a script of somebody else's runs. It finds nothing there: the page is a stranger's
-// whoever looks, so no form of it is worth sending, and it may ask nobody but Telegram. A popup is opened by
-// the frame, and has to find back to it (Cross-Origin-Opener-Policy).
+// The only page that runs a third party's script. The script finds nothing there: the page is rendered as for
+// an anonymous visitor, so none of its forms is worth sending, and it may contact only Telegram. The frame
+// opens a popup, which must be able to reach the frame again (Cross-Origin-Opener-Policy).
 async::task<http::response> widget_page(gateway& g, http::request& request)
 {
     if (!leads_to_widget(g, identity_provider::telegram))
@@ -387,7 +388,7 @@ async::task<http::response> widget_page(gateway& g, http::request& request)
     data["bot"] = g.addresses.telegram_bot;
     data["callback"] = "/login/telegram/callback?state=" + state_of(g, *cookie);
     data["here"] = widget_address;
-    data["strangers_script"] = true; // beside it none of ours
+    data["strangers_script"] = true; // leaves out our own scripts
     auto out = g.pages.show("telegram_widget", data, reader_of(request));
     out.headers.set("Cache-Control", "no-store");
     out.headers.set("Cross-Origin-Opener-Policy", "same-origin-allow-popups");

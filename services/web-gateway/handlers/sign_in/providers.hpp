@@ -1,6 +1,6 @@
-// Signing in by Google, Telegram and Stepik: sending a browser there, and what happens when it comes back.
-// The same round trip links such an account to somebody who is signed in. Each way is there when its settings
-// are, and its addresses are 404 otherwise.
+// Signing in through Google, Telegram and Stepik: redirects a browser to the provider and handles its return.
+// The same round trip links such an account to a signed-in person. A provider is on if its settings are
+// present; otherwise its addresses are 404.
 #pragma once
 
 #include "clients/oidc.hpp"
@@ -17,21 +17,22 @@
 
 namespace coursegate::web_gateway {
 
-// What the environment says about them.
+// The providers' settings from the environment.
 struct provider_settings
 {
     std::string site; // APP_URL: where browsers come back to; without a trailing slash
     std::optional<oidc_settings> google{};
     std::optional<oidc_settings> telegram{};
     std::optional<stepik_login_settings> stepik{};
-    base::secret telegram_bot_token; // of the bot whose legacy widget and login_url buttons are believed
+    base::secret telegram_bot_token; // of the bot whose legacy widget and login_url buttons we trust
     // Where the widget's script is, and where the frame with its button.
     std::string telegram_widget_url = "https://telegram.org";
     std::string telegram_frame_url = "https://oauth.telegram.org";
-    // The Mini App is there for the people of the bot above and of these; nothing: there is none.
+    // The Mini App admits the users of the bot above and of these bots. Without any token there is no Mini
+    // App.
     std::vector<base::secret> other_bot_tokens{};
-    std::string telegram_bot_username{}; // where to open it, and whose widget it is; empty: nobody says
-    std::string telegram_web_url = "https://web.telegram.org"; // who may show it in a frame
+    std::string telegram_bot_username{}; // for the Mini App's link and the widget; empty: not set
+    std::string telegram_web_url = "https://web.telegram.org"; // may frame the Mini App
     std::string telegram_link_url = "https://t.me";            // what links to bots begin with
 };
 
@@ -45,19 +46,19 @@ struct identity_providers
     std::unique_ptr<oidc_client> google;
     std::unique_ptr<oidc_client> telegram;
     std::unique_ptr<stepik_login> stepik;
-    std::string stepik_site; // where people sign in and out there
+    std::string stepik_site; // Stepik's own site, to sign in and out there
     base::secret telegram_bot_token;
-    std::vector<base::secret> app_bot_tokens; // whose initData is believed
+    std::vector<base::secret> app_bot_tokens; // of the bots whose initData we trust
     std::string telegram_widget_url;
     std::string telegram_frame; // an origin
 
     std::string callback_of(identity_provider w) const; // the redirect URI to register there
 };
 
-// Those that a browser can be sent to.
+// The providers that are set up.
 std::set<identity_provider> providers_that_are_on(const gateway& g);
 
-// Where somebody begins to sign in by it; `next`: where they want to go, or empty.
+// The path that starts a sign-in through `w`. `next`: where to go afterwards, or empty.
 std::string path_to_provider(identity_provider w, const std::string& next);
 
 // For the sign-in page: {"first": [{"address", "label", "main", "is_stepik"}], "others": …}.
@@ -70,7 +71,7 @@ async::task<http::response> provider_callback_page(gateway& g, http::request& re
 // /login/telegram/widget: where a browser is sent instead of to Telegram when only the bot is set up.
 async::task<http::response> widget_page(gateway& g, http::request& request);
 
-// For visitors: sends the browser away to prove who they are there, too. {way} in the path.
+// For visitors: redirects the browser to the provider, to link an account there. {way} is in the path.
 async::task<http::response> link_identity_form(gateway& g, http::request& request, const visitor& who);
 
 } // namespace coursegate::web_gateway

@@ -64,7 +64,7 @@ std::vector<std::string> hmacs_of(
     return out;
 }
 
-// The codes are on the page that answers, and nowhere else.
+// The codes appear only in this response.
 kept_response made_codes(db::transaction& tx, const gateway& g, const actor& by, const base::uuid& user_id)
 {
     const auto codes = new_recovery_codes();
@@ -98,8 +98,8 @@ async::task<http::response> second_factor_page(gateway& g, http::request&, const
     co_return co_await show(g, who, "");
 }
 
-// Factor, recovery codes and the sealed answer are one transaction. A crash before COMMIT leaves the offer; after it the
-// form sent again shows the same codes.
+// One transaction stores the factor, the recovery codes and the encrypted response. A crash before COMMIT
+// keeps the offer. After COMMIT, sending the form again shows the same codes.
 async::task<http::response> turn_on_factor_form(gateway& g, http::request& request, const visitor& who)
 {
     require_fresh_sign_in(who, address);
@@ -152,7 +152,7 @@ async::task<http::response> recovery_codes_form(gateway& g, http::request& reque
     co_return show_codes(g, request, who, made);
 }
 
-// A crash before COMMIT leaves it on; sent again, the form finds it off.
+// A crash before COMMIT leaves the factor on. After COMMIT, sending the form again finds it off.
 async::task<http::response> turn_off_factor_form(gateway& g, http::request& request, const visitor& who)
 {
     require_fresh_sign_in(who);
@@ -167,7 +167,8 @@ async::task<http::response> turn_off_factor_form(gateway& g, http::request& requ
     co_return http::response::redirect("/profile?saved=1");
 }
 
-// Whoever had got in by then is out, and so is the person: they sign in, and an admin sets up another one.
+// Ends all sessions, an intruder's as well as the person's. The person signs in again, and an admin must then
+// set up a new factor.
 async::task<http::response> reset_factor_route(gateway& g, call& c)
 {
     const auto id = path_uuid(c.request, "id");

@@ -1,4 +1,5 @@
-// What every way in ends with: a session for a browser, and a page that says so or why not.
+// The last step of every sign-in method: a session for the browser, and a page that reports success or the
+// reason for failure.
 #pragma once
 
 #include "handlers/boundary/gateway.hpp"
@@ -15,26 +16,28 @@ struct reader;
 
 namespace coursegate::web_gateway {
 
-// 64 hexadecimal digits of 32 random bytes, as domain/sign_in/sign_in.hpp knows a token.
+// 32 random bytes as 64 hexadecimal digits, the form that is_token in domain/sign_in/session.hpp accepts.
 std::string new_token();
 
-// A session that waits for its user; the browser's earlier one ends with its start.
+// A new session whose user is not set yet. Starting it ends the browser's previous session.
 new_session session_for(
     const http::request& request, const std::string& token, std::string_view signed_in_by);
 
-// The same token however often this browser brings the same proof: pressed twice, or after an answer that got
-// lost, a one-time link goes on with the session that it began. 64 hexadecimal digits, too.
+// Derives the same token whenever this browser brings the same proof. So after a double click or a lost
+// response, a one-time link continues the session that it started. Also 64 hexadecimal digits.
 std::string token_by(const gateway& g, const http::request& request, const std::string& proof);
-// Nothing: that session is over, or never was.
+// False if the token's session has ended or never existed.
 async::task<bool> goes_on(gateway& g, const std::string& token);
 
-// What Stepik said in this browser, while its owner is not signed in yet (storage/accounts/stepik_arrivals).
+// Points to the Stepik proof of this browser while its user is not signed in yet
+// (storage/accounts/stepik_arrivals).
 inline constexpr std::string_view stepik_cookie = "__Host-stepik";
 
-// To where they wanted, with the session's cookie.
+// Redirects to `next` and sets the session's cookie.
 http::response signed_in_answer(const std::string& token, const std::string& next);
 
-// One sentence and where to go on. Texts of the catalogue; both are never kept.
+// A page with one sentence and a link onward; heading and sentence are texts of the catalogue. The responses
+// of both functions are never cached.
 http::response say_why(const gateway& g, const reader& who, int status, std::string_view heading,
     std::string_view sentence, const std::string& way_on, std::string_view way_title = {});
 

@@ -33,8 +33,8 @@ namespace {
 constexpr std::size_t longest_email = 254;
 constexpr std::size_t code_digits = 9;
 
-// One sentence for a wrong code, one that has ended, an e-mail nobody has, and one that is none: the page tells nobody
-// who is here, nor what was right.
+// One sentence for a wrong code, an ended code, an unknown e-mail and an invalid e-mail. The page must not
+// reveal who has an account, or which part was right.
 constexpr auto wrong = say(
     "This e-mail and this code do not belong together. Check both; the code has 9 digits. It ends once you have "
     "another way to sign in: then use that one.");
@@ -56,11 +56,11 @@ struct typed
 struct said
 {
     std::string error{};
-    bool is_mailed = false; // a link, if there is somebody
+    bool is_mailed = false; // a link was mailed, if the account exists
     std::string next_step{};
 };
 
-// What most people need comes first; the rest is folded where there is something before it.
+// The most common methods come first. The other methods are folded away, if any method comes before them.
 async::task<http::response> show_login(
     gateway& g, const http::request& request, int status, said above, typed t)
 {
@@ -78,7 +78,7 @@ async::task<http::response> show_login(
     data["mails"] = g.passwords.mails();
     auto ways = providers_for_page(g, reader_of(request).language, next);
     data["first"] = ways.at("first");
-    const bool came_by_stepik = data["stepik"].contains("has_account"); // and needs another way, once
+    const bool came_by_stepik = data["stepik"].contains("has_account"); // and needs another method once
     for (auto& way : data["first"])
         way["main"] = way["main"].get<bool>() && !came_by_stepik;
     data["others"] = ways.at("others");
@@ -102,7 +102,7 @@ typed read_form(const http::request& request, std::string& csrf)
     return out;
 }
 
-// Nothing where it is no form of ours.
+// Returns empty fields if the request is not one of our forms.
 typed form_in(const http::request& request, std::string& csrf)
 {
     try {
@@ -120,8 +120,8 @@ enum class try_result
 {
     signed_in,
     wrong,
-    mailed,    // the code is right, and the rest is in a letter
-    not_alone, // the same, and there is no letter
+    mailed,    // the code is right; a mailed link completes the sign-in
+    not_alone, // the code is right but not enough, and no letter can be sent
     must_wait,
 };
 
@@ -137,7 +137,7 @@ struct attempt
     std::string email;
     base::secret code;
     new_session session;    // without its user
-    std::string mail_token; // of the letter that may be needed
+    std::string mail_token; // for the letter, if one is needed
 };
 
 attempt attempt_of(const gateway& g, const http::request& request, const typed& t, const std::string& token)
@@ -179,7 +179,7 @@ tried try_once(db::transaction& tx, const gateway& g, const http::request& reque
     if (needs_more_than_code(tx, user_id) &&
         !(a.session.stepik_proof && is_proved_owner(tx, user_id, *a.session.stepik_proof)))
     {
-        note_failure(tx, a.keys); // each letter counts
+        note_failure(tx, a.keys); // each letter counts as a failed try
         out.result = try_result::not_alone;
         if (g.passwords.mails_to(a.email)) {
             out.result = try_result::mailed;
@@ -215,7 +215,7 @@ http::response signed_out()
 {
     auto out = http::response::redirect("/login");
     out.headers.add("Set-Cookie", clear_cookie(session_cookie));
-    out.headers.set("Clear-Site-Data", "\"storage\""); // of pages: they themselves are kept by nobody
+    out.headers.set("Clear-Site-Data", "\"storage\""); // what scripts stored; pages are never cached
     return out;
 }
 
@@ -233,9 +233,9 @@ async::task<http::response> login_page(gateway& g, http::request& request)
     co_return co_await show_login(g, request, 200, nothing, t);
 }
 
-// A crash before COMMIT leaves nothing: not the session, not the failure. After it and before the answer has
-// arrived there is a session whose token nobody knows: it shows in the person's list and expires; the one it
-// replaced is over, so the person signs in again. The same when nobody knows whether COMMIT happened.
+// A crash before COMMIT stores neither the session nor the failure. A crash between COMMIT and the response
+// leaves a session whose token nobody knows; it shows in the person's list and expires. The session that it
+// replaced has ended, so the person signs in again. The same holds if the outcome of COMMIT is unknown.
 async::task<http::response> login_form(gateway& g, http::request& request)
 {
     std::string csrf;
@@ -246,14 +246,14 @@ async::task<http::response> login_form(gateway& g, http::request& request)
         above.error = in_words(g, request, complaint);
         co_return co_await show_login(g, request, 403, above, t);
     }
-    // What can't be a code is no guess.
+    // Input that can't be a code does not count as a guess.
     if (input::typed_code(t.code).size() != code_digits) {
         sign_in_failed(g, request, "code", "wrong", t.email);
         above.error = in_words(g, request, wrong);
         co_return co_await show_login(g, request, 422, above, t);
     }
 
-    const auto token = new_token(); // never one that the browser brought
+    const auto token = new_token(); // never reuse a token that the browser brought
     const auto a = attempt_of(g, request, t, token);
     try {
         auto mine = co_await begin_try(g, request, a.keys);
@@ -295,8 +295,8 @@ async::task<http::response> login_form(gateway& g, http::request& request)
     co_return database_is_away(g, request);
 }
 
-// A crash before COMMIT leaves nothing, and the person asks again; after it the letter goes out by the tick of
-// any gateway.
+// A crash before COMMIT stores nothing, and the person asks again. After COMMIT the timer of any gateway
+// sends the letter.
 async::task<http::response> mail_link_form(gateway& g, http::request& request)
 {
     if (!g.passwords.mails())
@@ -337,8 +337,8 @@ async::task<http::response> mail_link_form(gateway& g, http::request& request)
     co_return database_is_away(g, request);
 }
 
-// Here and below: a crash before COMMIT leaves the session as it was, and the person sees no answer and does
-// it again; after it the session is over, whatever the browser still keeps.
+// Here and below: a crash before COMMIT keeps the session; the person gets no response and tries again. After
+// COMMIT the session has ended, whatever cookie the browser still has.
 async::task<http::response> logout_form(gateway& g, http::request& request, const visitor& who)
 {
     const auto by = who.acting(request);
@@ -347,7 +347,8 @@ async::task<http::response> logout_form(gateway& g, http::request& request, cons
     co_return signed_out();
 }
 
-// A session that is over already, or somebody else's, is not there: the answer is the same, and nothing ends.
+// For a session that has already ended, or belongs to somebody else, the response is the same and nothing
+// ends.
 async::task<http::response> end_session_form(gateway& g, http::request& request, const visitor& who)
 {
     auto f = sent_form(request);

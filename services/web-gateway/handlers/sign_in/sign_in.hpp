@@ -14,19 +14,21 @@ namespace coursegate::web_gateway {
 // Open to anybody.
 async::task<http::response> login_page(gateway& g, http::request& request);
 async::task<http::response> login_form(gateway& g, http::request& request);
-// POST /login/letter: a link by mail instead of the code; there where a mail server is set up.
+// POST /login/letter: a link by mail instead of the code; only if a mail server is set up.
 async::task<http::response> mail_link_form(gateway& g, http::request& request);
 
 // For visitors.
 async::task<http::response> logout_form(gateway& g, http::request& request, const visitor& who);
 async::task<http::response> end_session_form(gateway& g, http::request& request, const visitor& who);
 
-// How long nobody may ask; nothing: it is on its way, if there is anybody. Each letter counts like a failed try,
-// so that nobody's mailbox is filled by it; known or not, the same statements.
+// Returns how long to wait if the limit is reached. Nothing: the letter is queued, if the account exists.
+// Each letter counts as a failed try, so nobody can flood a mailbox. The same statements run for an unknown
+// e-mail.
 std::optional<std::chrono::seconds> mail_link(db::transaction& tx, const gateway& g, const attempt_keys& keys,
     const std::string& email, const std::string& token);
 
-// To the sign-in page; the browser forgets session and all that pages have kept.
+// Redirects to the sign-in page, and makes the browser drop the session cookie and all that pages have
+// stored.
 http::response signed_out();
 
 } // namespace coursegate::web_gateway

@@ -30,7 +30,7 @@ struct own_ways
     std::map<identity_provider, std::string> linked;
 };
 
-// What Telegram says is not enough for who could do more than a student.
+// Telegram alone is not enough for staff without a second factor.
 bool is_telegram_enough(const visitor& who)
 {
     return !rights_of(who).is_staff() || who.shown.has_factor;
@@ -77,8 +77,8 @@ async::task<http::response> sign_in_again_page(gateway& g, http::request& reques
     co_return co_await show(g, who, "", request.query.get("sent").has_value());
 }
 
-// A guess counts like one on the sign-in page. A crash before COMMIT leaves the session as it was; after it, and before
-// the answer has arrived, the browser is signed out, and the person signs in.
+// A guess counts like one on the sign-in page. A crash before COMMIT keeps the old session. After a crash
+// between COMMIT and the response, the browser is signed out, and the person signs in.
 async::task<http::response> sign_in_again_form(gateway& g, http::request& request, const visitor& who)
 {
     auto f = sent_form(request);
@@ -119,8 +119,8 @@ async::task<http::response> sign_in_again_form(gateway& g, http::request& reques
     co_return co_await show(g, who, std::move(wrong), false, 422);
 }
 
-// A crash before COMMIT leaves nothing, and the person asks again; after it the letter goes out by the tick of any
-// gateway.
+// A crash before COMMIT stores nothing, and the person asks again. After COMMIT the timer of any gateway
+// sends the letter.
 async::task<http::response> sign_in_again_letter_form(gateway& g, http::request& request, const visitor& who)
 {
     if (!g.passwords.mails_to(who.email))

@@ -1,5 +1,5 @@
-// /login/again: somebody who is signed in shows once more who they are, by any way they have, and goes on where they
-// were (boundary/more_proof). Each way begins a new session in the place of the old one.
+// /login/again: a signed-in person authenticates again, by any of their methods, and continues where they
+// were (boundary/more_proof). Each method starts a new session in place of the old one.
 #pragma once
 
 #include "handlers/boundary/visitor.hpp"

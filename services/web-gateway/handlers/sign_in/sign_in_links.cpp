@@ -54,7 +54,8 @@ kept_response made_link(db::transaction& tx, const gateway& g, const actor& by, 
     return json_response(201, out);
 }
 
-// Whoever has a Telegram account has the bot's word, and whoever has the bot's token; an operator's is worth more.
+// Anybody with the Telegram account or the bot's token can get a link from the bot, so such a link is marked
+// as weaker than an operator's.
 kept_response made_link_of_bot(db::transaction& tx, const gateway& g, const actor& by,
     const base::uuid& user_id, const std::string& token)
 {
@@ -79,7 +80,7 @@ std::optional<sign_in_link> use_link(
     return link;
 }
 
-// Who is in already goes on; nobody else comes in by it.
+// A signed-in person goes on; nobody is signed in by a used or expired link.
 async::task<http::response> gone(gateway& g, http::request& request)
 {
     const auto here = co_await find_visitor(g, request);
@@ -118,7 +119,7 @@ async::task<http::response> make_link_route(gateway& g, call& c)
     co_return co_await write(g, c, work);
 }
 
-// A key signs nobody in: whoever has a stolen one must not get a session for it.
+// Refuses API keys: a stolen key must not be exchanged for a session.
 async::task<http::response> make_own_link_route(gateway& g, http::request& request, const visitor& who)
 {
     body_reader(request).finish();
@@ -150,8 +151,8 @@ async::task<http::response> link_page(gateway& g, http::request& request)
     co_return show_to_browser(g, request, csrf_purpose, "link", data);
 }
 
-// A crash before COMMIT leaves the link unused; after it, and before the answer has arrived, the same browser
-// gets the session that was begun when it sends the form again.
+// A crash before COMMIT leaves the link unused. After a crash between COMMIT and the response, the same
+// browser sends the form again and gets the session that was started.
 async::task<http::response> link_form(gateway& g, http::request& request)
 {
     std::string token;
@@ -192,8 +193,9 @@ async::task<http::response> link_form(gateway& g, http::request& request)
     co_return co_await gone(g, request);
 }
 
-// The browser comes with nothing that binds it to the person: anybody could send a link that signs the
-// person in as somebody else. So Telegram's word becomes a one-time link, whose button the person presses.
+// Nothing in this request binds the browser to the person, so an attacker could send a link that signs the
+// person in as somebody else. Therefore Telegram's proof becomes a one-time link, whose button the person
+// must press.
 async::task<http::response> widget_came(gateway& g, http::request& request)
 {
     widget_login login;
@@ -204,7 +206,8 @@ async::task<http::response> widget_came(gateway& g, http::request& request)
         sign_in_failed(g, request, "telegram", "not_proved", {}, no.message());
         co_return say_why(g, reader_of(request), 403, heading, not_from_telegram, "/login");
     }
-    // This browser gets the same link however often it brings the same consent, and no other one gets any.
+    // This browser gets the same link whenever it brings the same consent, and no other browser gets a link
+    // for that consent.
     const auto browser = browser_for(request);
     const auto token = base::to_hex(g.keys.hmac("widget_link", browser.number + "/" + login.signature));
     std::optional<base::uuid> user;

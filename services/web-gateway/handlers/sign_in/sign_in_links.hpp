@@ -1,6 +1,6 @@
-// One-time links: the bot asks for one and gives it to the person it talks with, and what the legacy Telegram
-// widget brings becomes one. Opening a link shows a button; only the button signs in, so that what opens
-// links by itself (previews, mail filters) spends none.
+// One-time sign-in links. The bot requests one for the person it talks with, and a sign-in through the legacy
+// Telegram widget also becomes one. Opening a link shows a button, and only the button signs in, so programs
+// that open links by themselves (previews, mail filters) do not use it up.
 #pragma once
 
 #include "handlers/boundary/boundary.hpp"
@@ -10,11 +10,11 @@ namespace coursegate::web_gateway {
 
 // POST /v1/sign-in-links
 async::task<http::response> make_link_route(gateway& g, call& c);
-// POST /v1/me/sign-in-links: for whom a daemon speaks
+// POST /v1/me/sign-in-links: for the person that a daemon acts for
 async::task<http::response> make_own_link_route(gateway& g, http::request& request, const visitor& who);
 
-// For somebody who has lost every way in, from staff (handlers/people/let_in_again): good for a day. The person
-// is told, by mail and by the bot.
+// A link from staff for a person who has lost every sign-in method (handlers/people/let_in_again), valid for
+// a day. The person is notified by mail and by the bot.
 kept_response let_in_again(db::transaction& tx, const gateway& g, const actor& by, const base::uuid& user_id,
     const std::string& token);
 

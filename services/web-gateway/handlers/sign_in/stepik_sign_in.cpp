@@ -28,12 +28,12 @@ std::optional<std::string> proof_in(const http::request& request)
     return cookie && is_token(*cookie) ? std::optional(base::sha256(*cookie)) : std::nullopt;
 }
 
-// A crash before COMMIT leaves nothing, and the person presses the button again. After it, and before the
-// answer has arrived, the account is there, and the next try comes in to it.
+// A crash before COMMIT stores nothing, and the person presses the button again. After a crash between COMMIT
+// and the response, the account exists, and the next try signs in to it.
 async::task<http::response> come_in(
     gateway& g, http::request& request, stepik_account who, std::string next, bool starts_anew)
 {
-    const auto token = new_token(); // never one that the browser brought
+    const auto token = new_token(); // never reuse a token that the browser brought
     const auto session = session_for(request, token, "stepik");
     const auto cookie = new_token();
     stepik_newcomer n;
@@ -119,7 +119,7 @@ async::task<nlohmann::json> stepik_notice(gateway& g, const http::request& reque
     out["who"] = proof->who.shown();
     if (now.how == stepik_standing::has_account) {
         out["has_account"]["email"] = now.email;
-        out["has_account"]["may_begin"] = may_begin; // a second account is for whom a course here lists
+        out["has_account"]["may_begin"] = may_begin; // only if a course here lists the person
         for (const auto w : providers_that_are_on(g))
             if (ways.contains(w)) {
                 out["has_account"]["way"] = title_of(w);

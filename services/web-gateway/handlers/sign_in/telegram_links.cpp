@@ -29,7 +29,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr std::size_t code_digits = 8; // 50 guesses an hour are 200 years
+constexpr std::size_t code_digits = 8; // at 50 guesses an hour, trying all takes 200 years
 constexpr std::size_t longest_username = 64;
 constexpr std::chrono::minutes own_link_lasts{30};
 
@@ -58,7 +58,7 @@ identity identity_of(const telegram_account& who)
     return out;
 }
 
-// By which people know it again.
+// The name by which people recognise the account.
 std::string shown(const telegram_account& who)
 {
     return who.username.empty() ? std::to_string(who.id) : "@" + who.username;
@@ -74,7 +74,7 @@ telegram_account telegram_in(body_reader& body)
     return out;
 }
 
-// One of them is there.
+// Exactly one field is set.
 struct given_proof
 {
     std::optional<std::string> token{};
@@ -114,14 +114,15 @@ nlohmann::json linked_json(db::transaction& tx, const base::uuid& user_id, bool 
     return out;
 }
 
-// A proof that is gone, brought by somebody whom we know: they used it themselves, most often.
+// For a proof that is no longer valid, brought by a Telegram account that is already linked. Most often that
+// person has used the proof before.
 std::optional<kept_response> known_already(db::transaction& tx, const telegram_account& telegram)
 {
     const auto whose = user_of_telegram(tx, telegram.id);
     return whose ? std::optional(json_response(200, linked_json(tx, *whose, false))) : std::nullopt;
 }
 
-// It is the person's act, who has just proved both sides.
+// The audit log names the person as the actor: the person has just proved both sides.
 kept_response link(
     db::transaction& tx, const call& c, const base::uuid& user_id, const telegram_account& telegram)
 {
@@ -167,13 +168,13 @@ kept_response link_by(db::transaction& tx, const gateway& g, const call& c, cons
         return *known;
     if (!tried.is_open)
         throw not_proved("code", "No code is open for this account: it is too old, or was tried too often.");
-    // An answer, not an exception: the try must count.
+    // Return a response and do not throw: the transaction must commit, so that the try counts.
     const auto no =
         http::response::error(409, std::string(slug::wrong_code), "This is not the code.", "code");
     return kept_response{no.status, no.body};
 }
 
-// Letters are counted for the mailbox and for who asks: nobody fills the mailboxes of others from here.
+// Letters are limited per mailbox and per requester, so nobody can flood other people's mailboxes.
 struct letter_limits
 {
     attempt_keys mailbox;
@@ -220,7 +221,7 @@ std::string token_in(http::request& request)
     return out;
 }
 
-// Whose Telegram is linked already goes on: most often the page was opened once more.
+// A person whose Telegram is already linked goes on: most often the page was just opened again.
 async::task<http::response> gone(gateway& g, const visitor& who)
 {
     auto body = [&](db::transaction& tx) { return identities_of(tx, who.user_id); };
@@ -232,7 +233,7 @@ async::task<http::response> gone(gateway& g, const visitor& who)
 
 } // namespace
 
-// Telegram takes 64 characters behind start=, so it is shorter than our other tokens: 128 bits.
+// Telegram allows 64 characters after start=, so this token is shorter than our others: 128 bits.
 std::string new_bot_token()
 {
     return base::to_hex(base::random_bytes(16));
@@ -248,8 +249,8 @@ bool has_bot(const gateway& g)
     return !g.addresses.telegram_bot.empty();
 }
 
-// Here and below: the proof is used up and the account linked in one transaction. A crash before COMMIT
-// leaves both as they were; after it the request sent again finds the answer under its Idempotency-Key.
+// Here and below: one transaction uses up the proof and links the account. A crash before COMMIT changes
+// neither. After COMMIT, a retry finds the response under its Idempotency-Key.
 async::task<http::response> link_telegram_route(gateway& g, call& c)
 {
     body_reader body(c.request);
@@ -330,7 +331,8 @@ async::task<http::response> nobodys_telegram(
         title_of(identity_provider::telegram));
 }
 
-// A crash before COMMIT leaves no link, and after it one that nobody has seen: the person presses again.
+// A crash before COMMIT leaves no link, and a crash after COMMIT a link that nobody has seen. Either way the
+// person presses again.
 async::task<http::response> own_bot_link_form(gateway& g, http::request& request, const visitor& who)
 {
     if (!has_bot(g))
@@ -367,7 +369,8 @@ async::task<http::response> confirm_telegram_page(gateway& g, http::request& req
     co_return g.pages.show("confirm_telegram", data, reader_of(who));
 }
 
-// The page's token lasts its half hour: pressed twice, the second answer is the one that is seen.
+// The form does not use up the page's token, which lasts half an hour: after a double click the person sees
+// the second response, so that must succeed, too.
 async::task<http::response> confirm_telegram_form(gateway& g, http::request& request, const visitor& who)
 {
     require_fresh_sign_in(who);

@@ -1,6 +1,6 @@
-// Whose Telegram account somebody's is, by way of the bot. Telegram's side is proved by the bot, which has it
-// from Telegram; the person's by one of four: a link of the site, opened in Telegram; a code that was
-// mailed; the phone number; or a page of the site where the person is signed in. (By way of a browser:
+// Links a Telegram account to a user through the bot. The bot proves the Telegram side, which it knows from
+// Telegram. The user's side has one of four proofs: a link from the site, opened in Telegram; a mailed code;
+// the phone number; or a page of the site where the person is signed in. (Linking through a browser:
 // providers.hpp.)
 #pragma once
 
@@ -14,18 +14,19 @@ namespace coursegate::web_gateway {
 
 // POST /v1/telegram-links: with a proof of the person
 async::task<http::response> link_telegram_route(gateway& g, call& c);
-// POST /v1/telegram-links/letters: a code, to whoever has the e-mail
+// POST /v1/telegram-links/letters: mails a code to the user with that e-mail
 async::task<http::response> mail_telegram_code_route(gateway& g, call& c);
 // POST /v1/telegram-links/pages: an address for the person to open, and which other proofs there are
 async::task<http::response> make_telegram_page_route(gateway& g, call& c);
 
-// The same address for whoever has Telegram's word for it by another way. `signature` is Telegram's, under
-// that word: however often it comes, it leads to one page, which lasts half an hour from the last time.
+// The same address for a person whom Telegram has proved in another way. `signature` is Telegram's signature
+// of that proof. The same signature always leads to the same page, which lasts half an hour from the last
+// call.
 async::task<std::string> page_for_telegram(
     gateway& g, const telegram_account& who, const std::string& signature);
 
-// The answer to who wants to sign in by a Telegram account that nobody here has linked, though staff may have written its
-// number down: it leads on to that page, by way of any other sign-in.
+// The response to a sign-in with a Telegram account that no user has linked (staff may have noted its id). It
+// leads to that page, by way of any other sign-in method.
 async::task<http::response> nobodys_telegram(
     gateway& g, const http::request& request, const telegram_account& who, const std::string& signature);
 
@@ -39,7 +40,7 @@ async::task<http::response> confirm_telegram_form(gateway& g, http::request& req
 
 // Whether there is a bot that links could lead to.
 bool has_bot(const gateway& g);
-// What a person opens in Telegram, to prove there that this account is theirs.
+// The address that a person opens in Telegram to prove there that this account is theirs.
 std::string address_in_bot(const gateway& g, const std::string& token);
 std::string new_bot_token();
 

@@ -18,7 +18,7 @@ BOOST_DESCRIBE_STRUCT(listed_api_key, (), (key_id, name, hint, created_at, expir
 
 namespace {
 
-// Of two at the same moment the second counts what the first has made.
+// Locks the owner, so that the second of two concurrent calls counts the key that the first created.
 constexpr db::statement lock_owner{
     "accounts.lock_api_key_owner", "select 1 from accounts.users where id = $1 for update"};
 

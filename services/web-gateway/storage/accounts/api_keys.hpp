@@ -1,5 +1,5 @@
-// accounts.api_keys: a person's keys to the JSON API. The database knows the SHA-256 of a key and never the
-// key. Every start and end is one change with its audit row, in the caller's transaction.
+// accounts.api_keys: a person's keys to the JSON API. The database stores the SHA-256 of a key, never the
+// key. Creating and revoking a key each write an audit row, in the caller's transaction.
 #pragma once
 
 #include "domain/boundary/api_scope.hpp"
@@ -27,7 +27,7 @@ struct new_api_key
     std::string hint;
     std::string key_hash;                      // 32 raw bytes
     std::set<std::string, std::less<>> scopes; // domain/boundary/api_scope.hpp
-    std::optional<int> days{};                 // it is good for; nothing: until it is revoked
+    std::optional<int> days{};                 // lifetime; nothing: until it is revoked
 };
 // Throws `refused` (conflict, naming "name") when the person has most_api_keys already.
 void create_api_key(db::transaction& tx, const actor& by, const new_api_key& k);
@@ -49,10 +49,10 @@ std::vector<listed_api_key> api_keys_of(db::transaction& tx, const base::uuid& u
 bool revoke_api_key(
     db::transaction& tx, const actor& by, const base::uuid& user_id, const base::uuid& key_id);
 
-// All of them, at the end of what they opened.
+// Deletes all of the user's keys, when the access that they gave ends.
 void drop_api_keys(db::transaction& tx, const base::uuid& user_id);
 
-// Whoever a key belongs to.
+// The owner of a key.
 struct api_key_owner
 {
     base::uuid key_id{};
@@ -63,11 +63,11 @@ struct api_key_owner
 // One statement. Nothing for a key that is unknown, revoked or expired.
 std::optional<api_key_owner> find_api_key(db::transaction& tx, const std::string& key_hash);
 
-// Of several at the same moment one writes.
+// Of several concurrent calls only one writes.
 void note_api_key_used(db::transaction& tx, const base::uuid& key_id);
 
-// Keys that programs use, and that end within a week: their owners are told, once for each key. Returns how many of them go on
-// being used although they end within three days.
+// Notifies the owners of keys that are in use and expire within a week, once per key. Returns how many keys
+// are still in use although they expire within three days.
 int tell_of_ending_api_keys(db::transaction& tx);
 
 } // namespace coursegate::web_gateway

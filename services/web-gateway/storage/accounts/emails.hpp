@@ -1,4 +1,5 @@
-// accounts.email_links: who wants to have another e-mail, until they show that letters there reach them.
+// accounts.email_links: pending changes of e-mail, until the person shows that mail to the new address
+// arrives.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"
@@ -15,11 +16,11 @@ inline constexpr std::chrono::minutes email_link_lasts{60};
 void remember_email_link(
     db::transaction& tx, const base::uuid& user_id, const std::string& email, const std::string& token_hash);
 
-// The e-mail that a link is about; nothing for another person's. Looks, and takes nothing: mail programs open
-// links by themselves.
+// The e-mail that a link confirms; nothing for another person's link. Does not consume the link, because mail
+// programs open links by themselves.
 std::optional<std::string> email_of_link(
     db::transaction& tx, const base::uuid& user_id, const std::string& token_hash);
-// Once; the person's others go with it.
+// Consumes the link and deletes the person's other links.
 std::optional<std::string> take_email_link(
     db::transaction& tx, const base::uuid& user_id, const std::string& token_hash);
 

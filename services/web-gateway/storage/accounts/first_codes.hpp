@@ -1,9 +1,9 @@
-// The code that a new account is handed out with: 9 digits, typed with the e-mail. Boomstream never hears of it, and
-// it ends when its owner has another way in. Codes from before this was so, and those that stand in authors' tables, may be
-// known to others: they end on a day, too.
+// The first code of a new account: 9 digits, typed with the e-mail. It is never sent to Boomstream, and it
+// ends when its owner has another sign-in method. Codes from before this rule, and codes from authors'
+// tables, may be known to others, so they also have an expiry date.
 //
-// Staff and whoever may read Boomstream know codes. So a code alone opens no account with a role, and none that shows courses
-// of several authors: there it counts together with a letter or with Stepik's word.
+// Staff, and anybody who can read Boomstream, know codes. So a code alone does not open an account with a
+// role, or with courses of several authors. Such an account also needs a mailed link or a proof by Stepik.
 #pragma once
 
 #include "coursegate/base/keyring.hpp"
@@ -17,25 +17,25 @@ namespace coursegate::web_gateway {
 
 inline constexpr std::chrono::days known_codes_last{180};
 
-// As users.first_code_hmac has it: the same code of two people looks different.
+// The value for users.first_code_hmac. The same code gives different values for two users.
 std::string first_code_hmac(const base::keyring& keys, const base::uuid& user_id, const base::secret& code);
 
-// `kept`: as it stands there; empty: there is none. The work is the same whatever comes of it.
+// `kept`: the stored HMAC; empty if there is none. Takes the same time whatever the result.
 bool fits_first_code(
     const base::keyring& keys, const base::uuid& user_id, const base::secret& typed, const std::string& kept);
 
-// True while `kept` is the user's. Until the end of the transaction nobody changes it: a code that ends at this moment
-// either is gone here already, or its end finds (and ends) the session that begins here.
+// True if `kept` is still the user's code. Locks the row until the transaction ends: a concurrent end of the
+// code either is visible here, or finds and ends the session that this transaction starts.
 bool still_has_first_code(db::transaction& tx, const base::uuid& user_id, const std::string& kept);
 
-// Somebody who knows the code would see more by it than they may: the user has a role, courses of several authors, or others
-// than those of the author who made the account.
+// True if somebody who knows the code would see more than they may: the user has a role, has courses of
+// several authors, or has courses that do not belong to the author who created the account.
 bool needs_more_than_code(db::transaction& tx, const base::uuid& user_id);
 
-// They have another way in, or were never given a code.
+// For a user who has another sign-in method, or was never given a code.
 void end_first_code(db::transaction& tx, const base::uuid& user_id);
 
-// Whether the user has set or proved another way in.
+// Whether the user has set or proved a sign-in method other than the first code.
 bool has_lasting_way(db::transaction& tx, const base::uuid& user_id);
 
 } // namespace coursegate::web_gateway

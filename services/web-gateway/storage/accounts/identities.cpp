@@ -23,8 +23,8 @@ constexpr int identity_locks = 0x63676964; // "cgid"
 
 constexpr db::statement take_turn{"accounts.identity_turn", "select pg_advisory_xact_lock($1::int, $2::int)"};
 
-// The row is held: whoever unlinks the account at this moment either has done so here already, or finds (and
-// ends) the session that begins here.
+// Locks the row: a concurrent unlink either is visible here, or finds and ends the session that this
+// transaction starts.
 constexpr db::statement select_google{
     "accounts.user_by_google", "select id from accounts.users where google_sub = $1 for share"};
 constexpr db::statement select_telegram{"accounts.user_by_telegram",
@@ -67,10 +67,11 @@ struct linked_accounts
     std::map<identity_provider, std::string> subjects;
     std::map<identity_provider, std::string> shown;
     bool has_password = false;
-    std::set<identity_provider> noted{}; // somebody else wrote the number down: nobody has come in by it
+    std::set<identity_provider> noted{}; // ids that staff noted and nobody has proved
 
     bool is_proved(identity_provider w) const { return !noted.contains(w); }
-    // Beside `without`. A first code is none: it ends with the first account that is linked.
+    // Whether a proved account other than `without` signs the user in. A first code does not count: it ends
+    // when the first account is linked.
     bool opens_by(const std::set<identity_provider>& on, std::optional<identity_provider> without = {}) const
     {
         bool out = false;
@@ -133,7 +134,7 @@ void forget_note(
     db::transaction& tx, const actor& by, const identity& who, const std::optional<base::uuid>& keeps)
 {
     if (who.provider == identity_provider::google)
-        return; // nobody writes that down
+        return; // Google accounts are never noted
     const bool is_stepik = who.provider == identity_provider::stepik;
     for (const auto& r : tx.exec(is_stepik ? select_stepik_note : select_telegram_note, who.subject, keeps)) {
         const auto id = db::get<base::uuid>(r, "id");
@@ -149,7 +150,7 @@ void forget_note(
 
 std::optional<base::uuid> owner_of(db::transaction& tx, const identity& who)
 {
-    // Two that share these 32 bits take turns without need: that costs a millisecond.
+    // Two identities that share these 32 bits wait for each other needlessly, which costs a millisecond.
     std::int32_t lock = 0;
     const auto hash = base::sha256(std::string(name_of(who.provider)) + ":" + who.subject);
     std::memcpy(&lock, hash.data(), sizeof lock);

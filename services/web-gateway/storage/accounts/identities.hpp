@@ -1,6 +1,6 @@
-// Who is whose: the accounts at Google, Telegram and Stepik that belong to our users, one of each per user
-// and each to one user. Every change here is one change with its audit row (and `account_linked`, where it is
-// Stepik's or a new one at Telegram), in the caller's transaction.
+// The accounts at Google, Telegram and Stepik that are linked to our users. A user has at most one per
+// provider, and each belongs to one user. Every change writes its audit row in the caller's transaction, and
+// also `account_linked` for a Stepik account or a new Telegram account.
 #pragma once
 
 #include "domain/names.hpp"
@@ -18,8 +18,9 @@
 
 namespace coursegate::web_gateway {
 
-// Nobody else links or signs in as `who` until the end of the transaction. A Telegram number that somebody wrote down is
-// nobody's until its owner has linked it; a Stepik number is, and lets nobody in.
+// The user that `who` is linked to. Takes a lock: no other transaction links or signs in as `who` until this
+// one ends. A Telegram id that staff only noted has no owner until the person links it. A noted Stepik id has
+// an owner, but does not sign anybody in.
 std::optional<base::uuid> owner_of(db::transaction& tx, const identity& who);
 
 enum class linking
@@ -27,19 +28,20 @@ enum class linking
     linked,
     known,          // was this user's already
     somebody_elses, // belongs to another user: nothing changed
-    has_another,    // the user has another account of this way: nothing changed
+    has_another,    // the user has another account at this provider: nothing changed
 };
-// A number that somebody only wrote down, wherever that was, gives way to who has proved it. With
-// `replaces_but_keeps` another account of the way gives way, too, and the sessions that it began, but for this
-// one.
+// If the id was only noted, on any account, the note is removed in favour of the person who proved the id.
+// With `replaces_but_keeps`, the new account also replaces the user's other account at this provider, and the
+// sessions begun with that account end, except the given session.
 linking link_identity(db::transaction& tx, const actor& by, const base::uuid& user_id, const identity& who,
     const std::optional<base::uuid>& replaces_but_keeps = {});
 
-// Takes a number that nobody has proved from the account where it was written down, but from `keeps`.
+// Removes an unproved Stepik id from the account where it was noted, unless that account is `keeps`.
 void forget_stepik_note(db::transaction& tx, const actor& by, std::int64_t stepik_user_id,
     const std::optional<base::uuid>& keeps = {});
 
-// Grants may have waited for it. `joined_to`: the account that has what was this one's.
+// Publishes `account_linked`: grants may be waiting for the link. `joined_to`: the account that this one was
+// merged into.
 void tell_linked(db::transaction& tx, const actor& by, const base::uuid& user_id,
     const std::optional<std::int64_t>& stepik_user_id, const std::optional<base::uuid>& joined_to = {});
 
@@ -49,21 +51,22 @@ enum class unlinking
     not_there,
     last_way_in, // nothing else would let the user in: nothing changed
 };
-// `on` are the ways that are set up here: others let nobody in. Sessions that began by this way end, but for
-// `keeps`.
+// `on`: the providers that are set up here; others don't count as sign-in methods. Sessions begun through
+// this provider end, except `keeps`.
 unlinking unlink_identity(db::transaction& tx, const actor& by, const base::uuid& user_id,
     identity_provider w, const std::set<identity_provider>& on, const base::uuid& keeps);
 
-// Whether the user could sign in without an own password, by one of the ways that are `on`.
+// Whether the user could sign in without a password, through one of the providers in `on`.
 bool has_way_in(db::transaction& tx, const base::uuid& user_id, const std::set<identity_provider>& on);
 
-// What is linked, each with what to show of it. A Stepik number that somebody wrote down is, as results count by it.
+// The linked accounts, each with a text to show. A Stepik id that was only noted is included, because results
+// count by it.
 std::map<identity_provider, std::string> identities_of(db::transaction& tx, const base::uuid& user_id);
 
-// Of these, those that open the account: the person has shown that they are theirs.
+// Only the linked accounts that the person has proved, and so can sign in with.
 std::map<identity_provider, std::string> proved_identities_of(db::transaction& tx, const base::uuid& user_id);
-// For whom it is decided, whatever else lets them in. A Stepik number stays, as one that somebody wrote down: its results
-// go on counting.
+// Unlinks without checking that another sign-in method remains. A Stepik id stays as an unproved note, so its
+// results still count.
 void drop_identity(db::transaction& tx, const actor& by, const base::uuid& user_id, identity_provider w);
 
 std::optional<base::uuid> user_of_telegram(db::transaction& tx, std::int64_t telegram_id);

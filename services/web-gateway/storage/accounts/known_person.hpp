@@ -1,5 +1,5 @@
-// Somebody who has shown who they are, with all that a page or a response wants to know: read in the one
-// statement that every request begins with.
+// An authenticated person, with all that a page or a response needs. The one statement that begins every
+// request reads it.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"
@@ -22,11 +22,12 @@ struct known_person
     std::string time_zone;
     std::set<std::string> roles;       // as given
     std::set<std::int64_t> authors_of; // courses
-    bool has_factor = false;           // a second one beside any way in
+    bool has_factor = false;           // has a second factor
 };
 
-// By the id, where a daemon vouches for it: what that may do in their name. Who must show a second factor for their
-// rights, and has not lately (accounts.v_locked_staff), has none here. One statement. Nothing for who has left.
+// Loads a person that a daemon acts for, with the rights that the daemon may use. Staff who need a second
+// factor and have not given it lately (accounts.v_locked_staff) get no roles. One statement. Returns nothing
+// for a deleted account.
 std::optional<known_person> find_person(db::transaction& tx, const base::uuid& user_id);
 
 } // namespace coursegate::web_gateway

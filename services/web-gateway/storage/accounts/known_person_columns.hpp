@@ -1,4 +1,4 @@
-// How known_person is read: what a SELECT from accounts.users u lists, and its row.
+// How to read a known_person: the columns for a SELECT from accounts.users u, and the parser of the row.
 #pragma once
 
 #include "storage/accounts/known_person.hpp"

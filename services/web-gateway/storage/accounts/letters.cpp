@@ -18,7 +18,7 @@ constexpr db::statement select_email{
 
 constexpr std::chrono::hours links_live{1};
 
-// As the table was called when the first ones were sealed.
+// Keeps the table's old name, under which the first tokens were encrypted.
 base::box_owner owner_of(const std::string& letter_id)
 {
     return {"accounts.letters", "token_box", letter_id};
@@ -30,7 +30,7 @@ void write_letter(db::transaction& tx, const base::keyring& keys, const base::uu
     const std::string& kind, const std::optional<base::secret>& token, const std::optional<std::string>& to,
     const std::optional<std::string>& language)
 {
-    const bool tells_changes = kind == ways_in_changed; // to those who have left, too
+    const bool tells_changes = kind == ways_in_changed; // also sent for a deleted account
     const auto reader = tx.exec(select_reader, user_id, tells_changes, to, language);
     if (reader.empty())
         return;

@@ -1,5 +1,5 @@
-// Letters about accounts, in the queue of libs/mail. What is secret in them is sealed in their row; their words are found
-// when they go out (handlers/sign_in/letters.hpp).
+// Letters about accounts, in the queue of libs/mail. A letter's secret is encrypted in its row. The text is
+// written when the letter is sent (handlers/sign_in/letters.hpp).
 #pragma once
 
 #include "coursegate/base/keyring.hpp"
@@ -14,17 +14,18 @@
 namespace coursegate::web_gateway {
 
 // `kind`: password_link, email_link, sign_in_link (with the token of their link), email_taken, email_changed,
-// let_in_again, telegram_code (which is the token), ways_in_changed (with what has changed; written by
-// storage/accounts/way_in_notices alone). In the person's language, to their e-mail unless `language` and `to` are given. To
-// nobody where there is no such person, or no e-mail of theirs. With a token it is worth nothing after an hour.
+// let_in_again, telegram_code (the code is the token), ways_in_changed (with the changes; only
+// storage/accounts/way_in_notices writes it). The letter goes to the person's e-mail in the person's
+// language, unless `to` and `language` are given. Nothing is queued if the person does not exist or has no
+// e-mail. A letter with a token expires after an hour.
 void write_letter(db::transaction& tx, const base::keyring& keys, const base::uuid& user_id,
     const std::string& kind, const std::optional<base::secret>& token = {},
     const std::optional<std::string>& to = {}, const std::optional<std::string>& language = {});
 
-// Empty: there is none. Throws std::runtime_error where SECRET_KEY does not open it.
+// Empty if the letter has no token. Throws runtime_error if SECRET_KEY does not decrypt it.
 base::secret token_in(const base::keyring& keys, const mail::queued_letter& l);
 
-// Of the person, by now; empty: they are gone.
+// The recipient's current e-mail; empty if the user no longer exists.
 std::string email_of_reader(db::transaction& tx, const mail::queued_letter& l);
 
 } // namespace coursegate::web_gateway

@@ -11,7 +11,7 @@ namespace {
 constexpr db::statement set_buyer_email{
     "accounts.set_buyer_email", "update accounts.users set buyer_email = $2 where id = $1"};
 
-// An e-mail that is nobody's: .invalid (RFC 2606).
+// The first free e-mail of `n`, else a placeholder in .invalid (RFC 2606).
 std::string free_email(db::transaction& tx, const newcomer& n)
 {
     for (const auto& email : n.emails)

@@ -1,4 +1,4 @@
-// Accounts of people whom nobody had written down: they came by themselves, with an account elsewhere.
+// Accounts for people whom staff had not entered: they signed up by themselves, with an external account.
 #pragma once
 
 #include "domain/names.hpp"
@@ -16,9 +16,9 @@ namespace coursegate::web_gateway {
 
 struct newcomer
 {
-    std::vector<std::string> emails; // proved ones; the first that nobody has here becomes the account's
-    std::string known_as;            // "stepik-900": stands for an e-mail where there is none
-    std::string mail_domain;         // for what Boomstream gets in place of an e-mail
+    std::vector<std::string> emails; // verified; the account gets the first that is free here
+    std::string known_as;            // "stepik-900": the local part of a placeholder e-mail
+    std::string mail_domain;         // of the address that Boomstream gets in place of an e-mail
 };
 
 // `wish` without e-mail.

@@ -13,7 +13,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// now() is the transaction's: proved in this one.
+// now() is the transaction's start, so the comparison means "proved in this transaction".
 constexpr db::statement select_owner{"accounts.owner_just_proved", R"(
     select s.created_at as since, case when s.signed_in_by in ('mini_app', 'bot_link') then 'telegram' else s.signed_in_by end
       as came_by from accounts.users u join accounts.sessions s on s.session_id = $2 and s.user_id = u.id

@@ -1,7 +1,8 @@
-// An account that an author made, and whose owner has just been proved by Stepik.
+// Secures an account that an author created, once Stepik has proved its owner.
 //
-// Until then the author's courses are all that it shows, and whoever knew its code may have set a way in. From then on it shows
-// every course of its owner. So what was set before the owner's session began ends, but for the way that the owner came by.
+// Until then the account shows only that author's courses, and anybody who knew its code may have added a
+// sign-in method. From then on it shows every course of its owner. So methods set before the owner's session
+// began are removed, except the method that the owner signed in with.
 #pragma once
 
 #include "domain/names.hpp"
@@ -12,8 +13,8 @@
 
 namespace coursegate::web_gateway {
 
-// In the transaction that proves the number, by the session `session_id`. Changes nothing where nobody but the author who made
-// the account has courses here.
+// Call it in the transaction that proves the Stepik id; `session_id` is the owner's session. Changes nothing
+// if all courses here belong to the author who created the account.
 void end_ways_of_others(
     db::transaction& tx, const actor& by, const base::uuid& user_id, const base::uuid& session_id);
 

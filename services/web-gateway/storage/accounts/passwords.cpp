@@ -113,7 +113,8 @@ void set_password(db::transaction& tx, const actor& by, const base::uuid& user_i
 removing remove_password(
     db::transaction& tx, const actor& by, const base::uuid& user_id, const std::function<bool()>& others)
 {
-    // Of two ways that are taken away at once, the second sees that it is the last.
+    // Lock the user: if two methods are removed at once, the second removal must see that its method is the
+    // last.
     tx.exec(lock_user, user_id);
     if (!password_hash_of(tx, user_id))
         return removing::not_there;

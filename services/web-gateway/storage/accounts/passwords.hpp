@@ -20,22 +20,23 @@ inline constexpr std::chrono::minutes password_link_lasts{60};
 // Nothing: there is no password.
 std::optional<std::string> password_hash_of(db::transaction& tx, const base::uuid& user_id);
 
-// True while this is the user's hash. Until the end of the transaction nobody changes it.
+// True if this is still the user's hash. Locks the row until the transaction ends.
 bool still_has_password(db::transaction& tx, const base::uuid& user_id, const std::string& hash);
 
-// The same password with today's costs.
+// Stores a new hash of the same password, made with the current cost parameters.
 void renew_password_hash(
     db::transaction& tx, const base::uuid& user_id, const std::string& before, const std::string& after);
 
 void remember_password_link(db::transaction& tx, const base::uuid& user_id, const std::string& token_hash);
-// Looks, and takes nothing: mail programs open links by themselves. Whose it is.
+// Returns the link's owner. Does not consume the link, because mail programs open links by themselves.
 std::optional<base::uuid> owner_of_password_link(db::transaction& tx, const std::string& token_hash);
-// Once; the others of the same person go with it.
+// Consumes the link and deletes the person's other links.
 std::optional<base::uuid> take_password_link(db::transaction& tx, const std::string& token_hash);
-// They were mailed to an address that is not theirs any more.
+// For links that were mailed to an address that the user no longer has.
 void forget_password_links(db::transaction& tx, const base::uuid& user_id);
 
-// Every session of the person ends, this one included: whoever knew the old one is out.
+// Ends every session of the person, including the current one, so anybody who knew the old password is signed
+// out.
 void set_password(db::transaction& tx, const actor& by, const base::uuid& user_id, const std::string& hash);
 
 enum class removing
@@ -44,11 +45,11 @@ enum class removing
     not_there,
     last_way_in, // nothing else would let the user in: nothing changed
 };
-// `others` says whether there is another way in; asked with the user's row held.
+// `others` says whether another sign-in method exists; it is called with the user's row locked.
 removing remove_password(
     db::transaction& tx, const actor& by, const base::uuid& user_id, const std::function<bool()>& others);
 
-// For whom nothing is asked: they leave, or get other ways in.
+// Removes the password without any check: for users who leave, or who get other sign-in methods.
 void drop_password(db::transaction& tx, const base::uuid& user_id);
 
 int purge_password_links(db::transaction& tx, int most);

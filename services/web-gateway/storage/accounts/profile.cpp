@@ -45,8 +45,8 @@ constexpr db::statement update_notices{"accounts.change_notices",
     "update accounts.users set notice_telegram = $2, notice_email = $3, quiet_from = $4::time,"
     " quiet_to = $5::time, changed_at = now() where id = $1"};
 
-// $2: what other slices' parts are called, for those that have nothing to say, too.
-// What others did is told without who they are, and without what they wrote for each other. '0' is the character after '/'.
+// $2: the names of the other slices' parts, including the parts that have no data. The actions of other
+// people are listed without their names and without their internal notes. '0' is the character after '/'.
 constexpr db::statement select_all{"accounts.all_about", R"(
     with me as (select * from accounts.users where id = $1)
     select jsonb_pretty((select coalesce(jsonb_object_agg(p.part, (select coalesce(jsonb_agg(d.data), '[]')
@@ -119,24 +119,24 @@ constexpr db::statement empty_user{"accounts.empty_user", R"(
       notice_telegram = false, notice_email = false, quiet_from = null, quiet_to = null,
       changed_at = now(), deleted_at = now() where id = $1)"};
 
-// What is written down for good says nothing of who has left.
+// Text that is stored permanently must not name a person who has left.
 constexpr db::statement select_named_in{"accounts.named_in", R"(
     select from accounts.users, unnest(array[email, first_name, last_name, phone]) as name,
       regexp_split_to_table(lower(name), '\s+') as word
     where id = $1 and length(word) > 2 and word in (select btrim(said, '.-')
       from regexp_split_to_table(lower($2), '[^[:alnum:]@._+-]+') as said) limit 1)"};
 
-// The rows stay: an import tells how many it had.
+// The rows stay, so that an import still reports how many it had.
 constexpr db::statement empty_import_rows{"accounts.empty_import_rows_of", R"(
     update accounts.import_rows r set email = '', first_name = '', last_name = '', phone = null, code_box = null,
       outcome = case when r.outcome in ('new', 'fills') then 'known' else r.outcome end
     from accounts.users u where u.id = $1
       and (lower(r.email) = lower(u.email) or r.phone = u.phone or r.stepik_user_id = u.stepik_user_id))"};
 
-// Reasons stand there, and what students were told.
+// Events hold reasons and messages to the student.
 constexpr db::statement delete_events{"accounts.delete_events_of",
     "delete from accounts.feed where user_id = any"
-    " (array(select id from accounts.users where id = $1 or joined_to = $1))"}; // of two accounts that were joined, both
+    " (array(select id from accounts.users where id = $1 or joined_to = $1))"}; // merged accounts, too
 
 constexpr db::statement note_left_chat{"accounts.note_left_chat", R"(
     insert into accounts.left_chats (telegram_id) select telegram_id from accounts.users
@@ -173,9 +173,9 @@ constexpr db::statement delete_watching{
 constexpr db::statement forget_reasons{"accounts.forget_reasons_of",
     "update accounts.requests set reason = '', for_student = null where user_id = $1"};
 
-// That something was done stays; what stood in it about the person, and from where they did it, goes. An
-// account that somebody else's word created (`sign-in/google`) was created from where the person sat. Nobody's login may
-// change the log; this function does just that, for accounts that are deleted.
+// The audit rows stay, but lose their details about the person and the person's addresses. That includes the
+// address of a row by an identity provider (`sign-in/google`), which is the person's own. No database login
+// may change the log; only this function does, and only for deleted accounts.
 constexpr db::statement empty_audit{"accounts.empty_audit_of", "select accounts.forget_in_audit_log($1)"};
 
 nlohmann::json audit_view(const own_profile& p)
@@ -222,10 +222,10 @@ notice_settings notices_of(db::transaction& tx, const base::uuid& user_id)
 
 void change_profile(db::transaction& tx, const actor& by, const base::uuid& user_id, const own_profile& wish)
 {
-    lock_person(tx, user_id); // of two changes at once, the second sees what the first has left
+    lock_person(tx, user_id); // so that the second of two concurrent changes sees the first
     const auto before = profile_of(tx, user_id);
     if (!before || audit_view(*before) == audit_view(wish))
-        return; // gone at this very moment, and the session with it; or nothing is different
+        return; // the account and its session were just deleted, or nothing differs
     tx.exec(update_profile, user_id, wish.first_name, wish.last_name, wish.language, wish.time_zone);
     write_audit(tx, by, "user.change", name_in_log(user_id), audit_view(*before), audit_view(wish));
 }
@@ -235,7 +235,7 @@ void change_language(
 {
     const auto rows = tx.exec(select_language, user_id);
     if (rows.empty())
-        return; // gone at this very moment, and the session with it
+        return; // the account and its session were just deleted
     const auto before = db::get<std::string>(rows[0], "locale");
     if (before == language)
         return;
@@ -262,8 +262,8 @@ std::string all_about(db::transaction& tx, const base::uuid& user_id)
 void delete_account(db::transaction& tx, actor by, const base::uuid& user_id)
 {
     if (tx.exec(select_for_deletion, user_id).empty())
-        return;         // by another tab a moment ago
-    by.address.clear(); // would be the first thing we learn of somebody who has left
+        return;         // another tab has just deleted it
+    by.address.clear(); // do not store the address of a person who leaves
     const bool is_by_others = by.why.has_value();
     if (!is_by_others)
         by.why = "The account was deleted by its owner.";
@@ -271,12 +271,12 @@ void delete_account(db::transaction& tx, actor by, const base::uuid& user_id)
     tx.exec(empty_import_rows, user_id);
     tx.exec(delete_events, user_id);
     auto closing = by;
-    if (is_by_others) // their own words would stand at each lesson, and may tell of the person
+    if (is_by_others) // their reason would be shown at each lesson, and may describe the person
         closing.why = "The account was deleted.";
     const auto gone = empty_account(tx, closing, user_id);
     write_audit(tx, by, "user.delete", name_in_log(user_id), nullptr,
         {{"lessons_closed", gone.lessons}, {"sessions_ended", gone.sessions}});
-    tell_linked(tx, by, user_id, std::nullopt); // every slice forgets them
+    tell_linked(tx, by, user_id, std::nullopt); // makes every slice forget the person
 }
 
 int purge_left_chats(db::transaction& tx, int most)

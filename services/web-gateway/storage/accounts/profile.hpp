@@ -1,5 +1,5 @@
-// What people decide about themselves: how they are called, how they hear from us, what we know of them, and
-// that they leave. Every write is one change with its audit row, in the caller's transaction.
+// What people decide about themselves: their name, their notices, the export of their data, and the deletion
+// of their account. Every write stores its audit row in the caller's transaction.
 #pragma once
 
 #include "domain/names.hpp"
@@ -31,28 +31,29 @@ struct notice_settings
     bool operator==(const notice_settings&) const = default;
 };
 
-// Until the transaction ends nobody else changes the person.
+// Locks the user's row until the transaction ends.
 void lock_person(db::transaction& tx, const base::uuid& user_id);
 
-// Nothing for somebody who has left.
+// Nothing for a deleted account.
 std::optional<own_profile> profile_of(db::transaction& tx, const base::uuid& user_id);
 notice_settings notices_of(db::transaction& tx, const base::uuid& user_id);
 
-// Nothing different: no audit row.
+// Writes no audit row if nothing changes.
 void change_profile(db::transaction& tx, const actor& by, const base::uuid& user_id, const own_profile& wish);
 void change_language(
     db::transaction& tx, const actor& by, const base::uuid& user_id, const std::string& language);
 void change_notices(
     db::transaction& tx, const actor& by, const base::uuid& user_id, const notice_settings& wish);
 
-// Everything about the person here, as JSON text; no secret of theirs or ours.
+// All data about the person, as JSON text. It holds no secrets, neither the person's nor ours.
 std::string all_about(db::transaction& tx, const base::uuid& user_id);
 
-// Whether the text says an e-mail, a name or a phone number of theirs.
+// Whether the text contains the person's e-mail, name or phone number.
 bool is_named_in(db::transaction& tx, const base::uuid& user_id, const std::string& text);
 
-// Takes out of an account whatever was the person's, and asks to close what was open; returns how much. By `by`
-// and for its reason, which then stands at each lesson: it should tell nothing of the person.
+// Removes all personal data from an account, requests revokes of its open lessons, and returns the counts.
+// The revokes carry `by` and its reason, which is then shown at each lesson, so the reason should reveal
+// nothing about the person.
 struct emptied
 {
     std::size_t lessons = 0;
@@ -60,12 +61,13 @@ struct emptied
 };
 emptied empty_account(db::transaction& tx, const actor& by, const base::uuid& user_id);
 
-// The person leaves: nothing stays in accounts but an empty row under the id, which the audit log and the
-// other slices point to. Sessions and roles end, the code and links to other services go, and closing is
-// requested for what was open (boomstream-grant takes the buyer out of Boomstream). Without a reason in `by` it was the owner.
+// Deletes an account. Only an empty row with the id stays, because the audit log and the other slices refer
+// to it. Sessions and roles end, the code and the linked accounts are removed, and revokes are requested for
+// open lessons (boomstream-grant removes the buyer from Boomstream). If `by` has no reason, the owner is the
+// one who deletes.
 void delete_account(db::transaction& tx, actor by, const base::uuid& user_id);
 
-// The bot has forgotten these by now; returns how many.
+// Deletes the notes of left chats, which the bot has forgotten by now; returns how many.
 int purge_left_chats(db::transaction& tx, int most);
 
 } // namespace coursegate::web_gateway

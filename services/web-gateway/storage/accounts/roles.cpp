@@ -40,7 +40,7 @@ constexpr db::statement select_author_made{
 constexpr db::statement empty_google{
     "accounts.unlink_google", "update accounts.users set google_sub = null, google_email = '' where id = $1"};
 
-// The author was given the code for it, and may have come in by it and linked accounts of their own.
+// The author got the account's code, and may have signed in with it and linked the author's own accounts.
 void close_ways_in(db::transaction& tx, const base::keyring& keys, const actor& by, const base::uuid& user_id)
 {
     user_changes none;
@@ -52,7 +52,7 @@ void close_ways_in(db::transaction& tx, const base::keyring& keys, const actor& 
     drop_password(tx, user_id);
     drop_api_keys(tx, user_id);
     rotate_code(tx, keys, by, user_id);
-    end_first_code(tx, user_id); // nobody was shown the new one
+    end_first_code(tx, user_id); // nobody was shown the new code
     end_all_sessions(tx, by, user_id);
 }
 
@@ -70,7 +70,8 @@ nlohmann::json audit_view(const given_role& r)
     return out;
 }
 
-// They were good for days, and let in whoever has kept them.
+// Deletes the sign-in links and invitations of people for whom this staff member made any. They are valid for
+// days, and sign in anybody who kept them.
 constexpr db::statement end_links_made_by{"accounts.end_links_made_by", R"(
     with whose as (select distinct substr(target, 6)::uuid as user_id from accounts.audit_log
         where who = 'user/' || $1::text and what in ('sign_in_link.create', 'telegram_link.create')

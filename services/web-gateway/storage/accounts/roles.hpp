@@ -1,5 +1,5 @@
 // accounts.user_roles. Every change here leaves its audit row, in the caller's transaction. A role counts
-// from the next request on: nothing keeps it in memory.
+// from the next request on: roles are not cached.
 #pragma once
 
 #include "domain/names.hpp"
@@ -16,10 +16,10 @@
 
 namespace coursegate::web_gateway {
 
-// Both return what the user has afterwards, in order. What was so already leaves no audit row. Both throw
-// `refused`: user_not_found (id). The course of an author need not be connected yet: authors connect it. With
-// the first role of an account that an author made, all ways into it end but its e-mail: the author knows
-// them.
+// Both return the user's roles afterwards, sorted. A call that changes nothing writes no audit row. Both
+// throw `refused`: user_not_found (id). An author's course need not be connected yet: the author connects it.
+// When an account that an author created gets its first role, all its sign-in methods except the e-mail end,
+// because that author knows them.
 std::vector<given_role> give_role(db::transaction& tx, const base::keyring& keys, const actor& by,
     const base::uuid& user_id, const given_role& role);
 std::vector<given_role> take_role(
@@ -30,7 +30,7 @@ nlohmann::json everybody_with_role(db::transaction& tx);
 
 std::vector<given_role> roles_of(db::transaction& tx, const base::uuid& user_id);
 
-// Whether nobody else is an admin. Locks the admins' rows: of two who leave at once, one is the last.
+// Whether the user is the only admin. Locks the admins' rows, so that two admins can't both leave at once.
 bool is_only_admin(db::transaction& tx, const base::uuid& user_id);
 
 } // namespace coursegate::web_gateway

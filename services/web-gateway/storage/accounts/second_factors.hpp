@@ -1,5 +1,6 @@
-// accounts.second_factors and accounts.recovery_codes: a code of the person's own device, beside whatever way in they
-// took. Every write is one change with its audit row, in the caller's transaction.
+// accounts.second_factors and accounts.recovery_codes: the second factor, a code from the person's own device
+// that is required in addition to any sign-in method. Every write stores its audit row in the caller's
+// transaction.
 #pragma once
 
 #include "domain/names.hpp"
@@ -20,37 +21,39 @@ namespace coursegate::web_gateway {
 struct second_factor
 {
     base::secret secret;
-    std::optional<base::time_point> since{}; // nothing: it was offered, and no code has come back yet
+    std::optional<base::time_point> since{}; // nothing: offered, but not yet confirmed with a code
     std::optional<base::time_point> bot_until{};
-    int recovery_codes = 0; // that still work
+    int recovery_codes = 0; // unused ones
 };
-// Until the end of the transaction nobody changes it.
+// Locks the row until the transaction ends.
 std::optional<second_factor> second_factor_of(
     db::transaction& tx, const base::keyring& keys, const base::uuid& user_id);
 
-// The one that is offered now. For an hour it is the same: whoever loads the page again has scanned it already.
+// The secret that is on offer. It stays the same for an hour, because a person who reloads the page may have
+// scanned it already.
 base::secret offered_secret(
     db::transaction& tx, const base::keyring& keys, const base::uuid& user_id, const base::secret& otherwise);
 
 void turn_on_factor(db::transaction& tx, const actor& by, const base::uuid& user_id, std::int64_t step);
-// In the place of the earlier ones.
+// Replaces the earlier codes.
 void set_recovery_codes(
     db::transaction& tx, const actor& by, const base::uuid& user_id, const std::vector<std::string>& hmacs);
 
-// A code's half minute, and a recovery code, count once. False: it was used.
+// A TOTP time step and a recovery code can each be used once. False: it was used before.
 bool take_step(db::transaction& tx, const base::uuid& user_id, std::int64_t step);
 bool take_recovery_code(
     db::transaction& tx, const actor& by, const base::uuid& user_id, const std::string& hmac);
 
-// False where there was none. `what`: "second_factor.off" by the person, "second_factor.reset" by an operator.
+// False if the user had no second factor. `what`: "second_factor.off" by the person, "second_factor.reset" by
+// an operator.
 bool drop_factor(db::transaction& tx, const actor& by, const base::uuid& user_id, std::string_view what);
 
-// In this session from now on.
+// Records that the second factor was given in this session.
 void note_factor_shown(db::transaction& tx, const base::uuid& session_id);
-// Whether that was within the minute: the form was sent twice.
+// Whether the factor was given within the last minute, which means that the form was sent twice.
 bool has_just_shown_factor(db::transaction& tx, const base::uuid& session_id);
 
-// For domain/sign_in/proof's second_factor_lasts.
+// Unlocks the commands for second_factor_lasts (domain/sign_in/proof).
 void open_bots_staff_commands(db::transaction& tx, const actor& by, const base::uuid& user_id);
 
 } // namespace coursegate::web_gateway

@@ -32,7 +32,7 @@ constexpr db::statement delete_by_token{
     " from accounts.sessions s join accounts.users u on u.id = s.user_id"                                    \
     " where s.expires_at > statement_timestamp()"
 
-// With a list that the planner can't see into, it plans once.
+// The subquery hides the list from the planner, so PostgreSQL plans the statement only once.
 constexpr db::statement select_live{
     "accounts.find_sessions", LIVE_SESSION " and s.token_hash = any (array(select unnest($1::bytea[])))"};
 
@@ -48,7 +48,7 @@ constexpr db::statement update_seen{"accounts.note_session_seen", R"(
       created_at + make_interval(hours => $5))
     where session_id = $1 and expires_at > now() and last_seen_at <= now() - make_interval(hours => $3))"};
 
-// Only what nobody has chosen.
+// Sets only values that nobody has chosen.
 constexpr db::statement settle_in{"accounts.take_browsers_settings", R"(
     update accounts.users set locale = case when locale_known or $2 = '' then locale else $2 end,
       locale_known = locale_known or $2 <> '',
@@ -182,8 +182,8 @@ bool end_session(
 
 int end_all_sessions(db::transaction& tx, const actor& by, const base::uuid& user_id)
 {
-    // One of those who are out now may have made the links. They go first: a session that one of them begins
-    // at this moment is ended, too.
+    // Somebody who is being signed out may have made the links. Delete the links first, so that a session
+    // that a link starts at this moment is ended, too.
     tx.exec(delete_sign_in_links, user_id);
     forget_telegram_links(tx, user_id);
     forget_password_links(tx, user_id);

@@ -1,6 +1,6 @@
-// accounts.sessions: who is signed in. The database knows the SHA-256 of a token and never the token, so
-// neither a copy of it nor its log signs anybody in. Every start and end is one change with its audit row, in
-// the caller's transaction.
+// accounts.sessions: who is signed in. The database stores the SHA-256 of a token, never the token, so
+// neither a copy of the database nor its log signs anybody in. Starting and ending a session each write an
+// audit row, in the caller's transaction.
 #pragma once
 
 #include "domain/names.hpp"
@@ -28,39 +28,41 @@ struct new_session
     std::string signed_in_by; // "code"
     std::string user_agent;
     std::string address;
-    // The session this browser had before, whoever's: it ends, so that a token never outlives a sign-in.
+    // The token hash of this browser's previous session, of any user. That session ends, so a token never
+    // outlives a sign-in.
     std::optional<std::string> replaces{};
     std::chrono::hours lasts = session_lasts;
-    // What the browser says: it counts until the person has chosen. Empty: it says nothing.
+    // The browser's settings, used until the person chooses. Empty: the browser reports none.
     std::string language{};
     std::string time_zone{};
-    // The hash of its cookie for what Stepik has said (storage/accounts/stepik_arrivals).
+    // The hash of the browser's cookie for a Stepik proof (storage/accounts/stepik_arrivals).
     std::optional<std::string> stepik_proof{};
-    // In the session that this one goes on from.
+    // When the second factor was given in the session that this one continues.
     std::optional<base::time_point> factor_at{};
 };
 void start_session(db::transaction& tx, const actor& by, const new_session& s);
 
-// Whoever a token belongs to.
+// A session and its user.
 struct live_session : known_person
 {
     base::uuid session_id{};
     std::string signed_in_by;
     base::time_point created_at{};
-    std::optional<base::time_point> factor_at{}; // the second factor was shown in it
+    std::optional<base::time_point> factor_at{}; // when the second factor was given in this session
     base::time_point last_seen_at{};
-    base::time_point now{}; // the database's
+    base::time_point now{}; // the database's clock
 };
 // One statement. Nothing for a token that is unknown, ended or expired.
 std::optional<live_session> find_session(db::transaction& tx, const std::string& token_hash);
 std::map<std::string, live_session> find_sessions(
     db::transaction& tx, const std::vector<std::string>& token_hashes);
-// The Mini App's session that asked for a video (storage/student/play_links), by the hash of what stands in the link.
+// The Mini App session that asked for a video (storage/student/play_links), by the hash of the link's secret
+// id.
 std::optional<live_session> find_app_session_of_link(db::transaction& tx, const std::string& link_hash);
 
-// Puts the expiry off. Of several at the same moment one writes.
+// Extends the session. Of several concurrent calls only one writes.
 void note_seen(db::transaction& tx, const base::uuid& session_id);
-// The browser's; empty: it says none.
+// Stores the browser's time zone unless the user has one. Empty: the browser reports none.
 void take_time_zone(db::transaction& tx, const base::uuid& session_id, const std::string& time_zone);
 
 // One line of the list of one's own sessions.
@@ -74,25 +76,25 @@ struct listed_session
     std::string user_agent;
     std::string address;
 };
-// The last seen first.
+// The most recently used first.
 std::vector<listed_session> sessions_of(db::transaction& tx, const base::uuid& user_id);
-// The last begun first; `before` is the last of the page before.
+// The newest first; `before` is the last session of the previous page.
 std::vector<listed_session> sessions_of(
     db::transaction& tx, const base::uuid& user_id, const std::optional<base::uuid>& before, int limit);
 
 // False when the user has no such session: it is over already, or somebody else's.
 bool end_session(
     db::transaction& tx, const actor& by, const base::uuid& user_id, const base::uuid& session_id);
-// With them go the links that would still sign in or link a Telegram account.
+// Also deletes the links that would still sign in or link a Telegram account.
 int end_all_sessions(db::transaction& tx, const actor& by, const base::uuid& user_id);
 
-// When an account elsewhere is no more the user's: ends what began by it, but for the session `keeps`;
-// returns how many. With Telegram go the Mini App's sessions and those of the bot's links, used or not. No
-// audit row: the caller's tells.
+// For an external account that was unlinked: ends the sessions begun with it, except `keeps`, and returns how
+// many. For Telegram this includes Mini App sessions and the bot's links, both used (their sessions) and
+// unused. Writes no audit row: the caller's row covers it.
 int end_sessions_by_way(db::transaction& tx, const base::uuid& user_id, identity_provider w,
     const std::optional<base::uuid>& keeps = {});
 
-// Forgets up to `most` sessions that have expired; returns how many.
+// Deletes up to `most` sessions that have expired; returns how many.
 int purge_sessions(db::transaction& tx, int most);
 
 } // namespace coursegate::web_gateway

@@ -23,7 +23,7 @@ namespace {
 constexpr db::statement select_proved{"accounts.is_proved_stepik_account",
     "select 1 from accounts.users where stepik_user_id = $1 and stepik_proved_at is not null"};
 
-// The number comes before the e-mails, and these in Stepik's order.
+// A match by id comes first, then matches by e-mail in Stepik's order.
 constexpr db::statement select_account{"accounts.account_of_stepik", R"(
     select u.id, u.email, u.stepik_user_id = $1 and u.stepik_proved_at is not null as is_proved,
       lower(u.email) = any ($2::text[]) as has_its_email, u.stepik_courses is not null as is_authors_note, )" HAS_COME_IN
@@ -83,7 +83,7 @@ struct found_account
     std::string email;
     bool is_proved = false;
     bool has_its_email = false;
-    bool is_authors_note = false; // the number
+    bool is_authors_note = false; // an author noted the Stepik id
     bool may_be_claimed = false;
 };
 BOOST_DESCRIBE_STRUCT(found_account, (), (id, email, has_its_email, is_authors_note))
@@ -110,8 +110,8 @@ stepik_arrival arrival_at(const found_account& a)
     return out;
 }
 
-// Codes, links and invitations that others were given for it open nothing any more, nor does a Telegram account that
-// others wrote down.
+// Invalidates the codes, links and invitations that other people got for the account, and removes a Telegram
+// id that they noted.
 void claim(db::transaction& tx, const actor& by, const base::uuid& id, const stepik_account& who)
 {
     forget_stepik_note(tx, by, who.id, id);
@@ -137,7 +137,7 @@ base::uuid create(db::transaction& tx, const base::keyring& keys, const actor& b
     return id;
 }
 
-// Somebody who has just enrolled is read at once, and not with the next sweep.
+// Requests a sync of new enrolments at once, so they need not wait for the next sweep.
 void read_new_enrolments(
     db::transaction& tx, const actor& by, const stepik_account& who, const base::uuid& user_id)
 {
@@ -194,7 +194,7 @@ stepik_arrival look_at_stepik_arrival(db::transaction& tx, const stepik_account&
 stepik_arrival arrive_by_stepik(db::transaction& tx, const base::keyring& keys, const actor& by,
     const stepik_account& who, const stepik_newcomer& n)
 {
-    owner_of(tx, identity_of(who)); // from here on nobody else comes as this one
+    owner_of(tx, identity_of(who)); // locks this Stepik identity
     auto account = account_of(tx, who);
     const bool is_student = !who.courses.empty() || is_listed(tx, who.id);
     if (account && !account->is_proved && !account->may_be_claimed && n.starts_anew && is_student)

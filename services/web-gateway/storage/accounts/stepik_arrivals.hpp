@@ -1,7 +1,8 @@
-// Which account here is whose, of those who come by Stepik. Stepik's word proves a number and an e-mail. It
-// claims the account that was made for them, as long as nobody ever came in to it and it has no role. Where
-// somebody did, they sign in there once the way they know, in the same browser. Else they get a new account, if
-// a connected course lists them, or if they need none: who comes to buy, or as a guest.
+// Finds the account of a person who signs in through Stepik. Stepik proves an id and an e-mail. That proof
+// claims the account that was created for the person, if nobody has ever signed in to it and it has no role.
+// If somebody has, the person must sign in to it once by a method that they know, in the same browser.
+// Otherwise the person gets a new account, if a connected course lists them or if they need no course (buyers
+// and guests).
 #pragma once
 
 #include "domain/names.hpp"
@@ -24,60 +25,59 @@ inline constexpr std::chrono::minutes stepik_proof_lasts{30};
 enum class stepik_standing
 {
     comes_in,
-    has_account, // that somebody came in to before, by another way
-    not_listed,  // no course here knows them
+    has_account, // somebody has signed in to it before, by another method
+    not_listed,  // no course here lists the person
 };
 
 struct stepik_arrival
 {
     stepik_standing how = stepik_standing::not_listed;
-    base::uuid user_id{};   // where they come in
-    std::string email;      // of the account that they have; empty where Stepik did not say that it is theirs
-    bool is_theirs = false; // by that e-mail, or by a number that no author wrote down
+    base::uuid user_id{};   // the account to sign in to
+    std::string email;      // of the existing account; empty if Stepik did not confirm that address
+    bool is_theirs = false; // matched by that e-mail, or by an id that no author noted
 };
 
 struct stepik_newcomer
 {
     std::string language;
-    std::string mail_domain; // for what Boomstream gets in place of an e-mail
-    bool starts_anew =
-        false; // leaves the account that somebody came in to, and takes only their number from it
+    std::string mail_domain;      // of the address that Boomstream gets in place of an e-mail
+    bool starts_anew = false;     // create a new account; the existing one loses only the Stepik id
     bool needs_no_course = false; // comes to buy, or was invited
 };
 
 identity identity_of(const stepik_account& who);
 
-// Whether Stepik has said before whose this number is: nothing more has to be asked there.
+// Whether this Stepik id is already proved for an account. If so, no further calls to Stepik are needed.
 bool is_proved_stepik_account(db::transaction& tx, std::int64_t stepik_user_id);
 
-// Claims or creates what has to be. Two at the same moment get the same account.
+// Claims or creates the account as needed. Two concurrent calls get the same account.
 stepik_arrival arrive_by_stepik(db::transaction& tx, const base::keyring& keys, const actor& by,
     const stepik_account& who, const stepik_newcomer& n);
 
 // The same without changing anything.
 stepik_arrival look_at_stepik_arrival(db::transaction& tx, const stepik_account& who);
 
-// ---- Who could not come in yet, for half an hour ----
+// ---- Proofs of people who could not sign in yet, stored for half an hour ----
 
 struct stepik_proof
 {
     stepik_account who;
     std::string next; // where they wanted to go
 };
-// `cookie_hash`: 32 raw bytes, of what only that browser has.
+// `cookie_hash`: 32 raw bytes, the hash of a cookie that only that browser has.
 void remember_stepik_proof(db::transaction& tx, const std::string& cookie_hash, const stepik_proof& p);
 std::optional<stepik_proof> find_stepik_proof(db::transaction& tx, const std::string& cookie_hash);
 
-// Whether Stepik has said in that browser that `user_id` is theirs: by the account's own e-mail, or by a number that no author wrote
-// down.
+// Whether Stepik has proved, in that browser, that the person owns `user_id`: by the account's own e-mail, or
+// by an id that no author noted.
 bool is_proved_owner(db::transaction& tx, const base::uuid& user_id, const std::string& cookie_hash);
 
-// Somebody signs in as `user_id` in that browser. Links the Stepik account where this is the account that was
-// asked for; another person at the same computer gets nothing.
+// Called when somebody signs in as `user_id` in that browser. Links the Stepik account only if the proof
+// matches this account, so another person at the same computer gets nothing.
 void link_proved_stepik(
     db::transaction& tx, const actor& by, const base::uuid& user_id, const std::string& cookie_hash);
 
-// Whether a course here lists this number among its students.
+// Whether a course here lists this Stepik id among its students.
 bool is_listed(db::transaction& tx, std::int64_t stepik_user_id);
 
 int purge_stepik_proofs(db::transaction& tx, int most);

@@ -48,7 +48,7 @@ constexpr db::statement delete_code{
 constexpr db::statement delete_codes{
     "accounts.forget_telegram_codes_of", "delete from accounts.telegram_codes where user_id = $1"};
 
-// Somebody else wrote it down, perhaps their own: it lets in whoever has not come yet, and nobody afterwards.
+// Staff entered the number, perhaps their own. So it matches only a user who has never signed in.
 constexpr db::statement select_by_phone{"accounts.user_by_phone",
     "select id from accounts.users u where phone = $1 and deleted_at is null and not " HAS_COME_IN};
 

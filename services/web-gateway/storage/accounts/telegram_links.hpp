@@ -1,5 +1,5 @@
-// How a Telegram account and somebody here find each other by the bot: one side is proved, and remembered
-// until the other is. What links them then is storage/accounts/identities.
+// Linking a Telegram account to a user through the bot: one side is proved first, and stored here until the
+// other side is proved. storage/accounts/identities then links them.
 #pragma once
 
 #include "domain/names.hpp"
@@ -29,18 +29,18 @@ struct telegram_invitation
     base::uuid user_id{};
     std::string token_hash;
     std::chrono::minutes lasts{};
-    bool only_newcomer = false; // it ends when the person comes in without it
+    bool only_newcomer = false; // invalid once the person has signed in otherwise
 };
-// In the place of the person's earlier ones.
+// Replaces the person's earlier invitations.
 void invite_to_telegram(db::transaction& tx, const actor& by, const telegram_invitation& i);
-// Whose it was; once.
+// Consumes the invitation and returns its user.
 std::optional<base::uuid> take_telegram_invitation(db::transaction& tx, const std::string& token_hash);
 
 // ---- A link of the bot, which is opened on the site ----
 
 inline constexpr std::chrono::minutes telegram_page_lasts{30};
 
-// A token that is there already lasts anew.
+// Storing an existing token restarts its lifetime.
 base::time_point remember_telegram_page(
     db::transaction& tx, const telegram_account& who, const std::string& token_hash);
 std::optional<telegram_account> telegram_of_page(db::transaction& tx, const std::string& token_hash);
@@ -50,27 +50,27 @@ std::optional<telegram_account> telegram_of_page(db::transaction& tx, const std:
 inline constexpr std::chrono::minutes telegram_code_lasts{10};
 inline constexpr int telegram_code_tries = 5;
 
-// In the place of the one before. `user_id` is nothing where nobody has the e-mail.
+// Replaces the previous code. `user_id` is empty if no user has the e-mail.
 base::time_point remember_telegram_code(db::transaction& tx, std::int64_t telegram_id,
     const std::optional<base::uuid>& user_id, const std::string& code_hmac);
 
 struct tried_code
 {
-    bool is_open = false;                // there is a code to be typed, and a try was left
-    std::optional<base::uuid> user_id{}; // it is the right one, and gone now
+    bool is_open = false;                // a code is pending, and a try was left
+    std::optional<base::uuid> user_id{}; // set if the code was right; the code is then deleted
 };
-// Each try counts, so the transaction must be committed whatever comes of it.
+// Each try counts, so the caller must commit whatever the result.
 tried_code try_telegram_code(db::transaction& tx, std::int64_t telegram_id, const std::string& code_hmac);
 
 // ---- A phone number, which Telegram vouches for ----
 
 std::optional<base::uuid> user_of_phone(db::transaction& tx, const std::string& phone);
-bool has_phones(db::transaction& tx); // that anybody could be known by
+bool has_phones(db::transaction& tx); // whether any user has a phone number
 
 // ----
 
-void forget_telegram_codes(db::transaction& tx, const base::uuid& user_id); // that were mailed
-void forget_telegram_links(db::transaction& tx, const base::uuid& user_id); // these, and the invitations
+void forget_telegram_codes(db::transaction& tx, const base::uuid& user_id); // the mailed codes
+void forget_telegram_links(db::transaction& tx, const base::uuid& user_id); // the codes and the invitations
 int purge_telegram_links(db::transaction& tx, int most);
 int purge_telegram_codes(db::transaction& tx, int most);
 

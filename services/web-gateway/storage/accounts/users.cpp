@@ -34,7 +34,8 @@ namespace {
     " deleted_at is null as has_code,"                                                                       \
     " code_version, created_at"
 
-// Where a Stepik number counts that `who` writes down: an author's word is good for their own courses.
+// The courses in which a Stepik id noted by `who` counts: an author's note counts only in the author's own
+// courses.
 #define COURSES_OF_NOTE(who)                                                                                 \
     "case when " who " like 'user/%' and not exists (select from accounts.user_roles a"                      \
     "   where 'user/' || a.user_id = " who " and a.role = 'admin')"                                          \
@@ -96,12 +97,12 @@ constexpr db::statement widen_notes{"accounts.widen_stepik_notes",
     " where created_by = 'user/' || $1::uuid and stepik_courses is not null and $2 <> all (stepik_courses)"
     " returning id, stepik_user_id"};
 
-// Whoever signed in with the old code may be the reason why there is a new one.
+// Somebody who signed in with the old code may be the reason for the rotation.
 constexpr db::statement end_sessions_by_code{"accounts.end_sessions_by_code",
     "delete from accounts.sessions where user_id = $1 and signed_in_by = 'code'"};
 
-// An author who wrote a Stepik id of somebody else's student to an account of their own making would see by
-// it what that student has opened elsewhere.
+// If an author entered the Stepik id of another author's student for an account that the first author
+// created, that account would show what the student has opened elsewhere.
 constexpr db::statement select_others_students{"accounts.others_students", R"(
     select distinct e.stepik_user_id from learning.v_enrolments e where e.stepik_user_id = any ($2::bigint[])
       and $1 like 'user/%' and not exists (select from accounts.user_roles r where 'user/' || r.user_id = $1
@@ -110,7 +111,7 @@ constexpr db::statement select_others_students{"accounts.others_students", R"(
 #undef COURSES_OF_NOTE
 #undef USER_COLUMNS
 
-// It survives a spreadsheet, which takes zeros away from the front.
+// The code never begins with 0, because spreadsheets strip leading zeros.
 base::secret new_code()
 {
     for (;;)
@@ -127,7 +128,7 @@ nlohmann::json audit_view(const user& u)
         {"code_version", u.code_version}};
 }
 
-// Nothing for whom nobody is handed a code.
+// Nothing if the person is not handed a code.
 std::optional<base::secret> first_code_of(const new_user& wish)
 {
     if (!wish.is_code_given)
@@ -151,7 +152,7 @@ refused duplicate(const std::string& field)
     return refused(refusal::conflict, slug::duplicate, sentences.at(field), field);
 }
 
-// Why inserting `wish` met a row that is there.
+// Throws the refusal that says which field of `wish` conflicts with an existing row.
 [[noreturn]] void explain_taken(db::transaction& tx, const new_user& wish)
 {
     if (find_user_by_email(tx, wish.email))
@@ -164,7 +165,7 @@ refused duplicate(const std::string& field)
         refusal::conflict, slug::duplicate, "Somebody was changed at this moment: try again.", "email");
 }
 
-// An admin who writes down what an author has written before says that it is right.
+// When an admin enters the id that an author had noted, the admin confirms it.
 void confirm_stepik_note(
     db::transaction& tx, const actor& by, const base::uuid& id, std::int64_t stepik_user_id)
 {
@@ -199,7 +200,8 @@ created_user create_user(
     const auto id = base::new_uuid();
     const auto code = first_code_of(wish);
     const auto days = wish.first_code ? std::optional(known_codes_last.count()) : std::nullopt;
-    // Insert first, explain afterwards: whoever else writes the same at this moment is waited for here.
+    // Insert first and explain a conflict afterwards: the insert waits for a concurrent insert of the same
+    // values.
     const auto inserted = tx.exec(insert_user, id, wish.email, wish.first_name, wish.last_name,
         wish.stepik_user_id, wish.locale, by.name(), wish.phone,
         wish.is_locale_given || wish.locale != new_user().locale, kept_code(keys, id, code), days);
@@ -250,14 +252,13 @@ user change_user(db::transaction& tx, const actor& by, const base::uuid& id, con
             other && other->id != id)
             throw duplicate("phone");
 
-    if (wish.email != before->email &&
-        by.who != name_in_log(id)) // who does it themselves gets a letter of its own
+    if (wish.email != before->email && by.who != name_in_log(id)) // a user who changes it gets another letter
         tell_of_way_in(tx, id, way_in::added, texts::say("Your account was given another e-mail: {email}"),
             {{"email", wish.email}});
     const auto after = db::read<user>(tx.exec(update_user, id, wish.email, wish.first_name, wish.last_name,
         wish.stepik_user_id, wish.locale, wish.telegram_id, wish.phone, by.name())[0]);
     write_audit(tx, by, "user.change", name_in_log(id), audit_view(*before), audit_view(after));
-    // Whoever came in by what is not theirs any more is out.
+    // Revoke the access that the old e-mail or the old external account gave.
     if (after.email != before->email) {
         forget_password_links(tx, id);
         forget_telegram_codes(tx, id);

@@ -19,37 +19,38 @@ namespace coursegate::web_gateway {
 struct created_user
 {
     web_gateway::user user;
-    std::optional<base::secret>
-        generated_code{}; // the first code, where we made it up: shown once, in the answer
+    std::optional<base::secret> generated_code{}; // the first code, if we generated it: shown only once
 };
 
 // Throws `refused`: duplicate naming email, stepik_user_id or phone; others_student naming stepik_user_id.
 created_user create_user(
     db::transaction& tx, const base::keyring& keys, const actor& by, const new_user& wish);
 
-// Those of them whom `actor`, an author, may not write to an account: they learn in courses of others.
+// The ids that `actor`, an author, may not enter for an account, because those students learn in other
+// authors' courses.
 std::set<std::int64_t> others_students(
     db::transaction& tx, const std::string& actor, const std::vector<std::int64_t>& stepik_user_ids);
 
-// What somebody could sign in by until now (links in letters, sessions by an account elsewhere) ends with
-// what it came from. Throws `refused`: user_not_found (id); duplicate naming the field. Nothing different: no
-// audit row, no event.
+// Changing an e-mail or an external account also ends what the old value gave access to: mailed links, and
+// sessions begun with that account. Throws `refused`: user_not_found (id); duplicate naming the field. If
+// nothing differs, it writes no audit row and no event.
 user change_user(db::transaction& tx, const actor& by, const base::uuid& id, const user_changes& changes);
 
-// ---- Stepik numbers that an author wrote down: they count in that author's courses only ----
+// ---- Stepik ids that an author noted: they count only in that author's courses ----
 
-// One that was found by an e-mail: it is worth what that is, and an author may have written it.
+// For an id that was found by the account's e-mail. The id is only as reliable as that e-mail, which an
+// author may have entered.
 void confine_stepik_note(db::transaction& tx, const base::uuid& id);
 bool stepik_counts_in(db::transaction& tx, const base::uuid& id, std::int64_t course_id);
-// The author has one course more.
+// Call when the author gets one more course.
 void widen_stepik_notes(
     db::transaction& tx, const actor& by, const base::uuid& author, std::int64_t course_id);
 
 // ----
 
-// New codes: the one that opens videos at Boomstream, where boomstream-grant moves the student's buyers, and a first code to
-// sign in with, for whom has no other way in. Whoever signed in with the old one is signed out. Throws `refused`:
-// user_not_found (id).
+// Rotates the user's codes: the code that opens videos at Boomstream (boomstream-grant moves the student's
+// buyers to the new one), and the first code, if the user has no other sign-in method. Sessions begun with
+// the old first code end. Throws `refused`: user_not_found (id).
 created_user rotate_code(
     db::transaction& tx, const base::keyring& keys, const actor& by, const base::uuid& id);
 
@@ -60,8 +61,8 @@ std::optional<user> find_user_by_stepik_id(db::transaction& tx, std::int64_t ste
 // `who` is a user's id or e-mail. Throws `refused`: user_not_found or invalid_value naming `field`.
 user user_named(db::transaction& tx, const std::string& who, const std::string& field);
 
-// Where a race was lost between looking and writing: the refusal that looking would have given, or nothing
-// when `constraint` is not one of a person's input.
+// For a race lost between check and write: the field that the check would have refused. Nothing if
+// `constraint` is not about a person's input.
 std::optional<std::string> field_of_constraint(const std::string& constraint);
 
 } // namespace coursegate::web_gateway

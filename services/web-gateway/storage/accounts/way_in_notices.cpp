@@ -9,7 +9,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// $4: it is told whatever was there before.
+// $4: notify even a user who had no sign-in method before.
 constexpr db::statement insert_notice{"accounts.tell_of_way_in", R"(
     insert into accounts.way_in_notices as n (notice_id, user_id, email, telegram_id, language, changes, due_at)
     select $1, u.id, case when u.email not like '%.invalid' then u.email end,

@@ -7,7 +7,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// Telegram's clock may be ahead of ours, and the hour begins at its own.
+// One extra hour: Telegram's clock may be ahead of ours, and the lifetime starts by Telegram's clock.
 constexpr std::chrono::hours remembered = init_data_lasts + std::chrono::hours(1);
 
 constexpr db::statement select_launch{"accounts.find_app_sign_in", R"(

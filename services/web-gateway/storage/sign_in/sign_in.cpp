@@ -11,7 +11,7 @@ constexpr int account_locks = 0x63676163; // "cgac"
 
 constexpr db::statement take_turn{"accounts.sign_in_turn", "select pg_advisory_xact_lock($1::int, $2::int)"};
 
-// Only the youngest that matter are read: the oldest of `limit` is the one whose leaving allows the next try.
+// Reads only the newest failures, up to the limit. The next try is allowed when the oldest of them expires.
 constexpr db::statement select_standing{"accounts.sign_in_standing", R"(
     with of_account as (select at from accounts.sign_in_failures where account_hmac = $1
         and at > statement_timestamp() - make_interval(hours => $3) order by at desc limit $4)
@@ -30,7 +30,7 @@ constexpr db::statement purge_failures{"accounts.purge_sign_in_failures", R"(
     where failure_id in (select failure_id from accounts.sign_in_failures
       where at < now() - make_interval(hours => $2) limit $1))"};
 
-// Two that share their first 32 bits take turns without need: that costs a millisecond.
+// Two accounts that share their first 32 bits wait for each other needlessly, which costs a millisecond.
 int lock_of(const std::string& hmac)
 {
     std::int32_t out = 0;
@@ -42,7 +42,7 @@ int lock_of(const std::string& hmac)
 
 sign_in_standing sign_in_standing_of(db::transaction& tx, const attempt_keys& keys, const std::string& email)
 {
-    // A statement of its own: what is read below must see what those before us have committed.
+    // Take the lock in its own statement, so that the read below sees what earlier lock holders committed.
     tx.exec(take_turn, account_locks, lock_of(keys.account));
     const auto r = tx.exec(
         select_standing, db::bytes(keys.account), email, failures_count_for.count(), failures_per_account)[0];

@@ -16,26 +16,26 @@ namespace coursegate::web_gateway {
 
 struct attempt_keys
 {
-    std::string account;   // HMAC of whom a try is aimed at
-    bool is_known = false; // a browser that has signed in to this account before: it is counted for itself
+    std::string account;   // HMAC of the account that a try is aimed at
+    bool is_known = false; // the browser has signed in to this account before, so it has its own count
 };
 
 struct sign_in_standing
 {
-    base::time_point now{}; // the database's
+    base::time_point now{}; // the database's clock
     web_gateway::failures failures;
     std::optional<base::uuid> user_id{}; // nothing: no such e-mail
     std::string first_code; // as storage/accounts/first_codes keeps it; empty: no such e-mail, or no code
-    std::set<identity_provider> linked{}; // and proved
+    std::set<identity_provider> linked{}; // only proved accounts
 };
 
-// Tries at one account take turns from here to the end of the transaction: a hundred guesses at the same moment
-// count like a hundred in a row. `email` in any case; it may be empty (nobody).
+// Locks the account's tries until the transaction ends, so a hundred concurrent guesses count like a hundred
+// in a row. `email` is case-insensitive and may be empty (no user).
 sign_in_standing sign_in_standing_of(db::transaction& tx, const attempt_keys& keys, const std::string& email);
 
 void note_failure(db::transaction& tx, const attempt_keys& keys);
 
-// Forgets up to `most` failures that no longer count; returns how many.
+// Deletes up to `most` failures that no longer count; returns how many.
 int purge_sign_in_failures(db::transaction& tx, int most);
 
 } // namespace coursegate::web_gateway

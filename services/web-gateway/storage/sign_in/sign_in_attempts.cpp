@@ -15,7 +15,7 @@ BOOST_DESCRIBE_STRUCT(sign_in_attempt, (), (session_id, replaces, next, is_late)
 
 namespace {
 
-// The session is held until the end of the transaction: one that ends at this moment takes the attempt along.
+// Locks the session until the transaction ends, so a concurrent end of the session also deletes the attempt.
 constexpr db::statement insert_attempt{"accounts.remember_attempt", R"(
     insert into accounts.sign_in_attempts (cookie_hash, way, session_id, next, expires_at, replaces)
     select $1, $2, $3::uuid, $4, now() + make_interval(mins => $5), $6
@@ -117,7 +117,7 @@ std::optional<sign_in_link> take_link(db::transaction& tx, const std::string& to
 
 bool take_consent(db::transaction& tx, const std::string& proof_hash)
 {
-    // Telegram's clock may be ahead of ours, and the hour begins at its own.
+    // One extra hour: Telegram's clock may be ahead of ours, and the lifetime starts by Telegram's clock.
     constexpr std::chrono::hours remembered = widget_lasts + std::chrono::hours(1);
     return tx.exec(insert_consent, db::bytes(proof_hash), remembered.count()).affected_rows() == 1;
 }

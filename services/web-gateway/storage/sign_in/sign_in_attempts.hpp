@@ -1,5 +1,5 @@
-// accounts.sign_in_attempts, accounts.sign_in_links and accounts.telegram_consents: what is good for once.
-// The database knows hashes only; whatever is taken is gone, by whomever, in the caller's transaction.
+// accounts.sign_in_attempts, accounts.sign_in_links and accounts.telegram_consents: single-use proofs. The
+// database stores only hashes. Taking a proof uses it up, whoever takes it, in the caller's transaction.
 #pragma once
 
 #include "domain/names.hpp"
@@ -25,15 +25,15 @@ struct sign_in_attempt
 {
     std::string cookie_hash; // 32 raw bytes
     identity_provider provider = identity_provider::google;
-    std::optional<base::uuid> session_id{}; // of somebody who wants to link
-    bool replaces = false;                  // in the place of the account that is linked
+    std::optional<base::uuid> session_id{}; // set if a signed-in person wants to link
+    bool replaces = false;                  // replace the account that is linked now
     std::string next;
-    bool is_late = false; // as it was taken: it counts no more
+    bool is_late = false; // set by take_attempt: the attempt has expired
 };
-// False when the session has ended meanwhile: nothing is remembered.
+// False if the session has ended meanwhile; then nothing is stored.
 bool remember_attempt(db::transaction& tx, const sign_in_attempt& a);
 
-// Once; nothing when it is unknown, taken already or of another way.
+// Consumes the attempt. Nothing if it is unknown, already taken, or for another provider.
 std::optional<sign_in_attempt> take_attempt(
     db::transaction& tx, const std::string& cookie_hash, identity_provider w);
 
@@ -47,21 +47,21 @@ struct sign_in_link
 // With its audit row. Returns when it expires; nothing when the user has left.
 std::optional<base::time_point> remember_link(db::transaction& tx, const actor& by, const sign_in_link& l);
 
-// Says to the other daemons that staff made one: the bot tells the person.
+// Publishes that staff made a link, so that the bot notifies the person.
 void tell_link_given(db::transaction& tx, const actor& by, const base::uuid& user_id);
 
-// The same for an hour, to be mailed; the same statements whether there is such a person or not.
+// Stores a link to be mailed, valid for an hour. Runs the same statements whether or not the person exists.
 void remember_mailed_link(db::transaction& tx, const base::uuid& user_id, const std::string& token_hash);
 
-// Looks, and takes nothing: mail programs and messengers open links by themselves.
+// Does not consume the link, because mail programs and messengers open links by themselves.
 bool is_link_good(db::transaction& tx, const std::string& token_hash);
 std::optional<sign_in_link> take_link(db::transaction& tx, const std::string& token_hash);
 
-// What Telegram has signed for one of its people (domain/sign_in/telegram_widget): false when it was taken before.
+// Consumes a consent that Telegram signed (domain/sign_in/telegram_widget). False if it was used before.
 // `proof_hash`: 32 raw bytes.
 bool take_consent(db::transaction& tx, const std::string& proof_hash);
 
-// Forget up to `most` that no longer count; return how many.
+// Each deletes up to `most` rows that no longer count, and returns how many.
 int purge_sign_in_attempts(db::transaction& tx, int most);
 int purge_sign_in_links(db::transaction& tx, int most);
 int purge_consents(db::transaction& tx, int most);

@@ -12,7 +12,7 @@ namespace {
 
 constexpr auto is_new_for = std::chrono::hours(24);
 
-// Of passwords and accounts elsewhere the audit log knows it.
+// For passwords and external accounts, the times come from the audit log.
 constexpr db::statement select_times{"accounts.times_of_ways", R"(
     select w.way, statement_timestamp() as now,
       (select max(at) from accounts.audit_log a where a.target = $1 and (a.after->>'way' = w.way

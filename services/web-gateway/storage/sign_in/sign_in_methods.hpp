@@ -1,5 +1,6 @@
-// Everything that lets somebody in, or a program of theirs: which, since when, last used. And the end of what they don't
-// keep, when they sign out everywhere or set a new password: whoever had the account for a minute may have left some of it.
+// Lists a person's sign-in methods and API keys, with when each was added and last used. Also removes those
+// that the person does not keep when signing out everywhere or setting a new password: an intruder who had
+// the account for a minute may have added some.
 #pragma once
 
 #include "domain/names.hpp"
@@ -20,17 +21,17 @@ struct sign_in_method
 {
     std::string name;  // "password", "google", "key-<id>"
     std::string title; // "Google", the name of the key; empty: the password
-    std::string shown; // the account there, the beginning of the key
+    std::string shown; // the external account, or the key's hint
     std::optional<base::time_point> since{};
     std::optional<base::time_point> last_used{};
-    bool is_new = false; // of the last day
+    bool is_new = false; // added within the last day
 
     bool is_key() const { return name.starts_with("key-"); }
 };
 std::vector<sign_in_method> sign_in_methods(db::transaction& tx, const base::uuid& user_id);
 
-// Each with its audit row, told like every change. What Stepik said about a number's results still counts: only
-// signing in by it ends.
+// Removes all methods except `kept`, each with its audit row and the usual notice. Results of a Stepik id
+// still count: only signing in with that id ends.
 void end_ways_but(
     db::transaction& tx, const actor& by, const base::uuid& user_id, const std::set<std::string>& kept);
 
