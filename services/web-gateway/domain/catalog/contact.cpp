@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::size_t longest = 300;
 
-// Takes it away, whatever its case.
+// Removes the prefix `beginning`, in any letter case; false if the text does not start with it.
 bool take(std::string_view& text, std::string_view beginning)
 {
     if (base::lowered(text.substr(0, beginning.size())) != beginning)
@@ -75,7 +75,7 @@ std::string checked_contact(std::string_view text, const std::string& field)
     }
     const bool says_so = rest.front() == '@';
     const auto name = rest.substr(says_so ? 1 : 0);
-    if (is_telegram_name(name) && (says_so || name.size() > 4)) // the shortest may be any word
+    if (is_telegram_name(name) && (says_so || name.size() > 4)) // four letters without @ may be any word
         return "@" + std::string(name);
     if (rest.find('@') == rest.npos || rest.front() == '@')
         throw wrong();

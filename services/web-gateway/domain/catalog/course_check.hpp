@@ -1,4 +1,4 @@
-// What can be wrong with the keys of a course when they are tried on the spot.
+// What a live check of a course's keys can find wrong.
 #pragma once
 
 #include <string_view>
@@ -9,13 +9,13 @@ namespace coursegate::web_gateway {
 enum class course_fault
 {
     stepik_away,            // no usable answer
-    stepik_busy,            // asks for patience
-    wrong_secret,           // it does not accept the application
+    stepik_busy,            // Stepik limits our rate
+    wrong_secret,           // Stepik rejects the application
     course_not_found,       // or not shown to the application's owner
     grade_book_not_visible, // the owner may not see who passed what
     learners_not_visible,   // the owner is not shown the list of learners
     boomstream_away,
-    boomstream_unclear, // it answered, and not what we asked
+    boomstream_unclear, // Boomstream answered, but not what we asked
     wrong_api_key,
     subscription_not_found,
 };
@@ -25,12 +25,12 @@ std::string_view to_string(course_fault f); // public: "wrong_secret"
 enum class fault_weight
 {
     wrong, // what was entered can't work
-    away,  // nobody can tell now: whoever is sure may save it all the same
+    away,  // can't be checked now: an author who is sure may still save
     note,  // works, and is worth knowing
 };
 fault_weight weight_of(course_fault f);
 
-// Nothing stands in the way of saving; with `sure` what nobody can tell now does not either.
+// True if no fault prevents saving. With `sure`, faults of weight `away` don't prevent it either.
 bool may_be_saved(const std::vector<course_fault>& faults, bool sure);
 
 } // namespace coursegate::web_gateway

@@ -1,4 +1,4 @@
-// Who would gain by a rule, before anybody writes it down.
+// Who would gain by a rule, before the rule is saved.
 #pragma once
 
 #include "domain/course.hpp"
@@ -17,10 +17,10 @@ namespace coursegate::web_gateway {
 std::vector<std::int64_t> gains_of(const courses::course& c, const std::vector<lesson_terms>& before,
     const std::vector<lesson_terms>& after, const standing& who, base::time_point now);
 
-// Has nothing to do with the course: is not enrolled, and nothing is open.
+// The person has nothing to do with the course: is not enrolled, and has nothing open.
 bool is_outside(const standing& who);
 
-// The rules with one changed: `rule` empty takes the scope's away.
+// The rules with the rule of one scope replaced; an empty `rule` removes it.
 std::vector<access_rule> with_rule(std::vector<access_rule> rules, const std::string& scope,
     std::int64_t scope_id, const std::optional<access_rule>& rule);
 

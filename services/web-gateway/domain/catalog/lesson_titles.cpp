@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::string_view digits = "0123456789";
 
-// What stands before a lesson's number, as input::folded has it.
+// The words that may precede a lesson's number, in the form of input::folded.
 constexpr std::array<std::string_view, 14> words_before{"урок", "лекция", "лекція", "занятие", "заняття",
     "тема", "видео", "відео", "lesson", "lecture", "unit", "video", "№", "#"};
 
@@ -25,12 +25,11 @@ std::string_view without_ending(std::string_view title)
     return title;
 }
 
-// Each of them is all of the title where nothing else would be left.
+// A title without its leading number. Each field is the whole title if nothing else would be left.
 struct shortened
 {
-    std::string_view
-        unnumbered; // "1.2 loops", "3) loops", "lesson 3 loops": a number in front, and nothing else
-    std::string_view wordless; // "3 errors": it may be one
+    std::string_view unnumbered; // drops only a clear ordinal: "1.2 loops", "3) loops", "lesson 3 loops"
+    std::string_view wordless;   // also drops a possible ordinal: "3 errors"
 };
 
 shortened shorten(std::string_view title)

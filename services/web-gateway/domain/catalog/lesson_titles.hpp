@@ -1,4 +1,4 @@
-// The lessons of a course, found by what people call them.
+// Finds the lessons of a course by their titles, as people write them.
 #pragma once
 
 #include "domain/course.hpp"
@@ -18,17 +18,17 @@ public:
     // Lessons that are no longer part of the course have no titles here.
     explicit lesson_titles(const std::vector<lesson>& structure);
 
-    // The lessons that can be meant: none, or several where nobody can tell. Case, blanks, punctuation and ё don't
-    // matter, and numbers in front ("1.2 Loops", "Lesson 3: Loops") and the ending of a video's file only where
-    // no title is the same without that.
+    // The lessons that match `title`: none, one, or several if it is ambiguous. Case, blanks, punctuation and
+    // ё don't matter. A leading number ("1.2 Loops", "Lesson 3: Loops") and a video file's extension are
+    // ignored only if no title matches with them.
     std::set<std::int64_t> called(std::string_view title) const;
 
 private:
     using index = std::map<std::string, std::set<std::int64_t>>;
 
     index whole_;
-    index unnumbered_; // without what can only be a number in front
-    index wordless_;   // without any number in front: of "3 errors", too
+    index unnumbered_; // titles without a leading number that is clearly an ordinal
+    index wordless_;   // titles without any leading number, even that of "3 errors"
 };
 
 } // namespace coursegate::web_gateway

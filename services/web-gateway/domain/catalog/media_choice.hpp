@@ -15,22 +15,23 @@ struct offered_video
 {
     std::string code;
     std::string title;
-    std::string subscription; // by which it is opened
+    std::string subscription; // the subscription that opens the video
 };
 
 using videos_by_subscription = std::map<std::string, std::vector<offered_video>>;
 
-// Each video once: by the default subscription where that has it, else by the one that opens the fewest others.
+// Lists each video once: with the default subscription if that contains the video, else with the subscription
+// that opens the fewest other videos.
 std::vector<offered_video> offered_videos(
     const videos_by_subscription& subscriptions, const std::optional<std::string>& default_subscription);
 
-// By lesson, the code of the one video that is called as it is. For lessons without a video and videos without
-// a lesson; nothing where two may be meant.
+// Maps each lesson to the code of the one video with the same title. Covers only lessons without a video and
+// videos without a lesson, and leaves out ambiguous matches.
 std::map<std::int64_t, std::string> proposed_videos(
     const media_world& world, const std::vector<offered_video>& videos);
 
-// The whole map as it is with these choices; lessons that are not among them stay as they are. Of a lesson with
-// several parts the first one is chosen; nullopt takes it away.
+// The whole map with these choices applied; other lessons stay unchanged. A choice replaces the first part of
+// its lesson; nullopt removes that part.
 std::vector<media_part> chosen_map(
     const media_world& world, const std::map<std::int64_t, std::optional<offered_video>>& choices);
 

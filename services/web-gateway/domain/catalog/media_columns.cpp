@@ -61,7 +61,7 @@ bool is_word(const std::string& cell)
     return std::all_of(cell.begin() + 1, cell.end(), [](char c) { return c >= 'a' && c <= 'z'; });
 }
 
-// Behind the code come its subscription and its title, as far as there are columns.
+// The code is followed by the subscription and the title, as far as the table has columns.
 void add_unnamed(video_columns& video, std::size_t width)
 {
     if (video.code + 1 < width)
@@ -70,7 +70,7 @@ void add_unnamed(video_columns& video, std::size_t width)
         video.title = video.code + 2;
 }
 
-// One that is too large is said of its row.
+// A number that is too large still counts here; its row reports the fault.
 bool is_part(const std::string& cell)
 {
     return cell.empty() || input::number_in(cell).value.has_value();
@@ -92,7 +92,8 @@ std::size_t width_of(const input::table& table)
     return out;
 }
 
-// The row above the first video that names the most columns: there may be a title above it, and modules below.
+// Finds the heading: the row above the first video that names the most columns. There may be a title above
+// the heading, and module names below it.
 std::optional<std::size_t> heading_of(const input::table& table)
 {
     std::optional<std::size_t> out;
@@ -140,7 +141,7 @@ std::optional<media_columns> by_heading(const input::table& table)
     }
     out.lessons = named[column::lesson];
     auto& titles = named[column::title];
-    if (out.lessons.empty() && !titles.empty()) { // "title, code": whose title it is goes without saying
+    if (out.lessons.empty() && !titles.empty()) { // in "title, code" the title is the lesson's
         out.lessons.push_back(titles.front());
         titles.erase(titles.begin());
     }
@@ -161,7 +162,7 @@ std::optional<media_columns> by_heading(const input::table& table)
     for (std::size_t i = 0; i < codes.size(); ++i) {
         auto& video = out.videos.emplace_back();
         video.code = codes[i];
-        if (!subscriptions.empty()) // one for all, or each has its own
+        if (!subscriptions.empty()) // one column for all videos, or one for each
             video.subscription = subscriptions[subscriptions.size() == codes.size() ? i : 0];
         if (i < titles.size())
             video.title = titles[i];
@@ -203,7 +204,8 @@ media_columns columns_of(const input::table& table, const std::function<bool(con
     if (auto turned = with_code_first(table, width, is_lesson))
         return std::move(*turned);
     media_columns out;
-    // The first one that has many: a subscription's code may look like a video's, and so may a word.
+    // Take the first column with many codes: a subscription's code may look like a video's, and so may a
+    // word.
     std::vector<std::size_t> codes;
     for (std::size_t i = 1; i < width; ++i)
         codes.push_back(count(table, i, is_code));

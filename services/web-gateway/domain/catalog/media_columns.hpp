@@ -1,4 +1,4 @@
-// Which column of a table of videos is what: by its heading, or by what stands in it.
+// Detects the meaning of each column in a table of videos, by its heading or by its content.
 #pragma once
 
 #include "coursegate/input/table.hpp"
@@ -15,21 +15,22 @@ struct video_columns
 {
     std::size_t code = 0;
     std::optional<std::size_t> subscription{};
-    std::optional<std::size_t> title{}; // of the video; without a heading it has the rest of its row
+    std::optional<std::size_t> title{}; // of the video; without a heading it takes the rest of the row
 };
 
 struct media_columns
 {
     bool has_heading = false;
-    std::size_t first_row = 0;        // behind the heading, and what stands above that
-    std::vector<std::size_t> lessons; // by number, address or title; the first that says something counts
+    std::size_t first_row = 0;        // the first row below the heading
+    std::vector<std::size_t> lessons; // by number, address or title; the first usable one counts
     std::optional<std::size_t> part{};
     std::vector<video_columns> videos = std::vector<video_columns>(1); // each is the lesson's next part
-    std::vector<std::string> unused{}; // what the columns are called that say nothing here
+    std::vector<std::string> unused{}; // the headings of the columns that are ignored
 };
 
-// Without a heading it is lesson, part, code, subscription, title, or the same without a part; another column in
-// front, such as a number of rows, is passed over where `is_lesson` knows the cells of a later one. The code may come first.
+// Without a heading the order is lesson, part, code, subscription, title, with or without the part. A leading
+// column, such as row numbers, is skipped if `is_lesson` recognises the cells of a later column. The code may
+// also come first.
 media_columns columns_of(const input::table& table, const std::function<bool(const std::string&)>& is_lesson);
 
 } // namespace coursegate::web_gateway

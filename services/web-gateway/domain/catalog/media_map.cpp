@@ -85,8 +85,8 @@ media_plan plan_media(const media_world& world, const std::vector<media_part>& r
     for (const auto& r : rows)
         named.emplace(r.lesson_id, r.part);
 
-    // What stays: the map that the rows are checked against grows by each accepted row, so that two rows of
-    // one request can exchange their videos but never share one.
+    // The rows are checked against the parts that stay, plus each row accepted so far. So two rows of one
+    // request can exchange their videos but never share one.
     std::map<place, media_part> before;
     std::map<place, media_part> after;
     std::map<std::string, place> where;                    // video -> place
@@ -109,7 +109,7 @@ media_plan plan_media(const media_world& world, const std::vector<media_part>& r
         const place p{r.lesson_id, r.part};
         const auto known = lessons.find(r.lesson_id);
         const auto stays = before.find(p);
-        // A whole map names what is there as well: a lesson that is gone keeps what it has.
+        // A whole map also repeats the existing rows, so a lesson that is gone may keep its videos.
         if (whole_course && stays != before.end() && stays->second == r && !after.contains(p) &&
             !where.contains(r.boom_media) && (known == lessons.end() || known->second->vanished))
         {

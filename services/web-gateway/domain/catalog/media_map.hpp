@@ -1,5 +1,5 @@
-// The media map: which Boomstream video belongs to which lesson, as pure decisions. A change is planned
-// against what is there, row by row with a reason for each refusal, and only a plan without refusals is
+// The media map, as pure decisions: which Boomstream video belongs to which lesson. A change is planned
+// against the current map, row by row, with a reason for each refusal. Only a plan without refusals is
 // carried out.
 #pragma once
 
@@ -26,12 +26,12 @@ std::string_view to_string(media_outcome o);
 struct media_row_plan
 {
     media_outcome outcome = media_outcome::unchanged;
-    std::optional<site::refused> reason{}; // its field is the row's: "lesson_id", "part", "boom_media", …
+    std::optional<site::refused> reason{}; // names the row's field: "lesson_id", "part", "boom_media", …
 };
 
 struct media_plan
 {
-    std::vector<media_row_plan> rows; // as the rows came in
+    std::vector<media_row_plan> rows; // in the order of the input
     std::vector<media_part> to_remove;
     std::vector<media_part> to_write;
     std::vector<std::int64_t> changed_lessons; // ascending
@@ -50,10 +50,10 @@ struct media_world
     std::optional<std::string> default_subscription{};
 };
 
-// `rows` are set; what they do not name stays. With `whole_lesson` the rows are all that this lesson is to
-// have, with `whole_course` all that the course is to have. Refused are: a lesson that the structure does not
-// have (or no longer), the same part twice, a video that is already attached elsewhere in the course, a
-// second lesson in a subscription of kind single.
+// Plans to set `rows`; parts that they do not name stay. With `whole_lesson` the rows replace all parts of
+// that lesson, with `whole_course` all parts of the course. It refuses a lesson that is not (or no longer) in
+// the structure, the same part twice, a video that is already attached elsewhere in the course, and a second
+// lesson in a subscription of kind single.
 media_plan plan_media(const media_world& world, const std::vector<media_part>& rows,
     std::optional<std::int64_t> whole_lesson = {}, bool whole_course = false);
 
@@ -74,7 +74,7 @@ struct subscription_use
 // Every subscription that is named anywhere, by code.
 std::vector<subscription_use> subscription_uses(const media_world& world);
 
-// Those that expose more lessons once the plan is carried out than they do now.
+// The subscriptions that would expose more lessons after the plan than they do now.
 std::vector<subscription_use> exposed_by(const media_world& world, const media_plan& plan);
 
 } // namespace coursegate::web_gateway

@@ -36,7 +36,7 @@ input::table_fault without_videos()
                                            "HOP3CJoH, or its address at Boomstream.")));
 }
 
-// What is wrong with a row, on its way out of it.
+// Thrown to abandon a row; says what is wrong with it.
 struct row_fault
 {
     input::sentence said;
@@ -106,7 +106,8 @@ std::int64_t lesson_in(const input::table_row& row, const media_columns& at, con
     throw row_fault{sentence(say("The course has no such lesson on Stepik."))};
 }
 
-// A title with the table's separator in it and no quotes around is several cells: "Loops, again,HOP3CJoH".
+// Rejoins an unquoted title that contains the table's separator and was split into several cells: "Loops,
+// again,HOP3CJoH".
 input::table_row mended(input::table_row row, const media_columns& at, const course_lessons& lessons)
 {
     const auto is_code = [](const std::string& cell) { return input::media_code_in(cell).value.has_value(); };
@@ -135,7 +136,7 @@ input::table_row mended(input::table_row row, const media_columns& at, const cou
     return row;
 }
 
-// "Loops - https://play.boomstream.com/HOP3CJoH" in one cell is two.
+// Splits a cell such as "Loops - https://play.boomstream.com/HOP3CJoH" into two.
 void part_titles_from_addresses(input::table_row& row)
 {
     for (std::size_t i = 0; i < row.cells.size(); ++i) {
@@ -173,7 +174,7 @@ public:
         }
     }
 
-    // Where the columns don't say it: the video's own, or what the one in its place has.
+    // Fills in what the table has no column for: from the same video, else from the video that it replaces.
     void complete(media_part& m, const video_columns& at) const
     {
         const auto video = videos_.find(m.boom_media);
@@ -192,7 +193,7 @@ private:
     std::map<std::pair<std::int64_t, int>, const media_part*> places_;
 };
 
-// The lesson's videos in this row. `parts`: of each lesson the last one so far.
+// The lesson's videos in this row. `parts`: the highest part number so far, per lesson.
 std::vector<media_part> read_row(const input::table_row& row, const media_columns& at,
     const course_lessons& lessons, const existing_videos& existing, char separator,
     std::map<std::int64_t, int>& parts)
@@ -215,7 +216,7 @@ std::vector<media_part> read_row(const input::table_row& row, const media_column
         m.part = part;
         m.boom_media = must(input::media_code_in(row.cell(video.code)));
         if (std::any_of(out.begin(), out.end(), [&](const auto& o) { return o.boom_media == m.boom_media; }))
-            continue; // its address and its code
+            continue; // the row has both the video's address and its code
         std::string_view wrong =
             say("A subscription's code is at most 64 letters, digits, hyphens and underscores.");
         try {

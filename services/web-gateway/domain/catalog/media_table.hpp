@@ -17,25 +17,26 @@ struct media_table
 {
     std::vector<media_part> rows;
     std::vector<int> lines;              // of each row, from 1: to find it again in the text
-    std::vector<input::sentence> faults; // of each row; empty: none
-    std::vector<std::string> unused;     // what the columns are called that say nothing here
+    std::vector<input::sentence> faults; // per row; empty: no fault
+    std::vector<std::string> unused;     // the headings of the columns that are ignored
 };
 
 // A lesson is named by its number, its address or its title (lesson_titles.hpp), a video by its code or its
-// address; which column is what: media_columns.hpp. A part that is left out is the lesson's next one, and a row
-// without a video is a lesson that has none. A column for subscriptions or titles that is not there changes none: they are
-// those of the same video, or of the one in its place. Throws input::table_fault where no row has a video: what is no table
-// of videos must not look like a map without any.
+// address. media_columns.hpp detects the columns. A missing part number means the lesson's next part, and a
+// row without a video means a lesson without one. If the table has no column for subscriptions or titles,
+// they are kept from the same video, or from the video that it replaces. Throws input::table_fault if no row
+// has a video: an unrelated table must not be taken for an empty map.
 media_table read_media_table(std::string_view text, const media_world& world);
 
-// What read_media_table reads back behind a heading that names all columns: tabs, in the order of the map.
+// Writes the rows tab-separated, in the order of the map. read_media_table reads them back below a heading
+// that names all columns.
 std::string write_media_table(const std::vector<media_part>& rows);
 
-// An uploaded file as somebody would have pasted it: each row keeps its line.
+// Turns an uploaded file into the text that pasting it would give. Each row keeps its line number.
 std::string as_pasted(const input::table& table);
 
-// Changes with whatever a plan is made against but the lessons: that nobody changed the map between looking
-// and saving.
+// A hash of everything that a plan is made against, except the lessons. It detects a change of the map
+// between preview and save.
 std::string mark_of(const media_world& world);
 
 } // namespace coursegate::web_gateway

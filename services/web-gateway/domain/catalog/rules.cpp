@@ -57,7 +57,7 @@ void refuse_environment_fields(const course_settings& wish, const course_setting
         refuse("stepik_client_id", "STEPIK_CLIENT_ID");
     if (wish.stepik_client_secret && wish.stepik_client_secret != given.stepik_client_secret)
         refuse("stepik_client_secret", "STEPIK_CLIENT_SECRET");
-    // These two are the author's as long as the environment does not give them.
+    // The author may set these two unless the environment gives them.
     if (wish.boomstream_api_key && given.boomstream_api_key &&
         wish.boomstream_api_key != given.boomstream_api_key)
         refuse("boomstream_api_key", "BOOMSTREAM_API_KEY");

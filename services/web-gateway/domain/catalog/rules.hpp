@@ -16,12 +16,12 @@ access_rule checked_rule(std::int64_t course_id, const std::string& scope,
 std::int64_t checked_scope(
     std::int64_t course_id, const std::string& scope, std::optional<std::int64_t> scope_id);
 
-// An author may not change what the environment gives: it would come back at the next start. Throws `refused`
-// (given_by_environment) naming the field; the same value again is no change.
+// An author may not change a value that the environment gives, because the next start would restore it.
+// Throws `refused` (given_by_environment) naming the field. Sending the same value is not a change.
 void refuse_environment_fields(const course_settings& wish, const course_settings& given);
 
-// Who gives the keys of the course that `wish` is about: "environment" for the one of the environment (after
-// the check above), else "admin".
+// The source of the keys of the course in `wish`: "environment" for the environment's course (after the check
+// above), else "admin".
 std::string source_of(const course_settings& wish, const std::optional<course_settings>& given);
 
 } // namespace coursegate::web_gateway

@@ -1,4 +1,4 @@
-// A place in the event log: the id of a server-sent event and what Last-Event-ID brings back.
+// A place in the event log. It is the id of a server-sent event, and comes back in Last-Event-ID.
 #pragma once
 
 #include "coursegate/base/result.hpp"
@@ -20,17 +20,17 @@ struct feed_position
     auto operator<=>(const feed_position&) const = default;
 };
 
-// How far a stream has come: everything up to `after` was seen. Where transactions were running when it
-// began, a position alone can't tell what was there already (and is not news) from what they were still to
-// append: that is remembered until the log is read beyond that moment.
+// A stream's cursor: everything up to `after` was seen. If transactions were running when the stream began, a
+// position alone can't tell the events that already existed (which are not news) from those that these
+// transactions append later. So the cursor also holds that snapshot, until the log is read beyond it.
 struct feed_place
 {
     feed_position after;
-    std::uint64_t began_at = 0; // the first transaction id not given out then; 0: nothing to remember
-    std::vector<std::uint64_t> running{}; // below it and not ended then; ascending
+    std::uint64_t began_at = 0;           // the first unassigned transaction id at the start; 0: no snapshot
+    std::vector<std::uint64_t> running{}; // ids below it that were still running; ascending
 
     bool was_there(const feed_position& p) const;
-    void move_to(const feed_position& p); // never back
+    void move_to(const feed_position& p); // never moves back
 };
 
 std::string to_string(const feed_place& p);                  // "4711.22"; "4711.0.4720.4711.4715"

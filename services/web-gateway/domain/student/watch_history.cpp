@@ -5,7 +5,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// Who leaves during the closing words has seen the video.
+// A student who leaves during the closing words has watched the video to its end.
 int closing_words(int length)
 {
     return std::clamp(length / 20, 5, 60);

@@ -1,10 +1,10 @@
-// How much somebody has watched, from what players report: a pure function of what is known and of one report.
+// Computes how much a student has watched, as a pure function of the stored state and one report of a player.
 #pragma once
 
 namespace coursegate::web_gateway {
 
-// A player reports every 15 seconds while it plays, and when it stops. Each report says everything since the player began: one
-// that gets lost is made up for by the next, and one that comes twice, or late, changes nothing.
+// A player reports every 15 seconds while it plays, and when it stops. Each report is cumulative since the
+// player started, so the next report makes up for a lost one, and a duplicate or late report changes nothing.
 inline constexpr int seconds_between_beats = 15;
 
 struct heart_beat
@@ -17,19 +17,19 @@ struct heart_beat
 // One player, from its beginning to its end.
 struct viewing
 {
-    int counted = 0; // seconds of it that the total has already
-    int lasts = 0;   // seconds since it began: nobody can have played more
+    int counted = 0; // its seconds that the total already includes
+    int lasts = 0;   // seconds since it started: the upper bound of `played`
 };
 
-// Of one part of a lesson, whatever it was watched on.
+// The total for one part of a lesson, over all devices.
 struct watched_part
 {
-    int played = 0; // seconds, however often
+    int played = 0; // seconds, repeats included
     int position = 0;
     bool to_the_end = false;
 };
 
-// False: it says nothing new.
+// Adds the report to the totals. False: the report holds nothing new.
 bool fold(watched_part& whole, viewing& one, const heart_beat& beat);
 
 } // namespace coursegate::web_gateway

@@ -40,7 +40,8 @@ project_videos offered_by(const project_view& project, const media_world& world)
     return out;
 }
 
-// The course's own subscription is enough where it has such videos; else all that the project has are asked for.
+// Whether the search can stop. The course's default subscription is enough if it has videos that match
+// lessons; otherwise the project's other subscriptions are listed, too.
 bool is_enough(const project_view& project, const media_world& world)
 {
     const auto found = offered_by(project, world);

@@ -13,20 +13,22 @@
 
 namespace coursegate::web_gateway {
 
-// By which a video opens: its own, else the course's; nothing: by none.
+// The subscription that opens a video: its own, else the course's default; nothing if neither is set.
 const std::optional<std::string>& subscription_of(const media_world& world, const media_part& m);
 
-// The subscriptions that were asked about.
+// Boomstream's answers about the subscriptions that were looked up.
 struct looked_into
 {
     std::map<std::string, subscription_view> subscriptions;
 
-    // What is wrong with a code, a text of the catalogue; empty: nothing, or nobody can tell.
+    // What is wrong with a video's code, as a text of the catalogue. Empty if it is fine or could not be
+    // checked.
     std::string_view fault(const media_world& world, const media_part& m) const;
     bool knows(const media_world& world, const media_part& m) const;
 };
 
-// Those that these rows need; those of the whole course with the default one. Empty where Boomstream can't be asked.
+// Look up the subscriptions that these rows use, or all of the course including the default one. The result
+// is empty if Boomstream can't be asked.
 async::task<looked_into> look_into_these(
     gateway& g, const media_view& v, const std::vector<media_part>& rows);
 async::task<looked_into> look_into_all(gateway& g, const media_view& v);
@@ -34,14 +36,15 @@ async::task<looked_into> look_into_all(gateway& g, const media_view& v);
 struct project_videos
 {
     std::vector<offered_video> videos;
-    std::optional<course_fault> fault{}; // why there are none
+    std::optional<course_fault> fault{}; // why there are no videos
 };
 
-// By which subscription each of these videos opens, where it is not the course's own; those that nobody has found are left out.
+// Finds the subscription that opens each of these videos; nullopt stands for the course's default. Videos
+// that were not found are left out.
 async::task<std::map<std::string, std::optional<std::string>>> subscriptions_with(
     gateway& g, const media_view& v, const std::map<int, std::string>& codes);
 
-// What the project offers the lessons of this course.
+// The videos of the Boomstream project that this course's lessons can use.
 async::task<project_videos> videos_of_project(gateway& g, const media_view& v);
 
 } // namespace coursegate::web_gateway

@@ -46,7 +46,7 @@ typed_keys read_keys(const http::request& request)
     return out;
 }
 
-// Empty fields leave what is there. Throws `refused` naming the field.
+// An empty field keeps the stored value. Throws `refused` naming the field.
 course_settings wish_of(const typed_keys& typed)
 {
     course_settings out;
@@ -70,7 +70,8 @@ struct connected
     std::optional<course_health> reading{};
 };
 
-// What is there is given back to Stepik and Boomstream with what was typed. Nothing: too little to try.
+// Combines the stored keys with the typed ones, for the check at Stepik and Boomstream. Nothing: too few keys
+// to check.
 std::optional<course_keys_to_try> keys_to_try(const course_settings& wish, const connected& there)
 {
     const bool is_same_application =
@@ -167,8 +168,8 @@ async::task<http::response> connect_page(gateway& g, http::request& request, con
     co_return show_connect(g, who, typed, there, nothing, false);
 }
 
-// Trying only reads. A crash before COMMIT saves nothing; after it the course is there, its event is in the
-// outbox, and whoever sends the form again changes nothing.
+// The check only reads. A crash before COMMIT saves nothing. After COMMIT the course is stored, its event is
+// in the outbox, and sending the form again changes nothing.
 async::task<http::response> connect_form(gateway& g, http::request& request, const visitor& who)
 {
     const auto typed = read_keys(request);
@@ -210,7 +211,7 @@ async::task<http::response> connect_form(gateway& g, http::request& request, con
     auto save = [&](db::transaction& tx) {
         const auto done = put_course(tx, g.keys, by, wish, source);
         const auto& code = done.course.default_subscription;
-        // What Boomstream says of a subscription that nobody has said anything of here.
+        // Store the kind that Boomstream reports, if no kind is stored for this subscription yet.
         if (code && !tried.subscription_kind.empty() &&
             !read_media_world(tx, done.course).kinds.contains(*code))
             put_subscription(tx, by, done.course, *code, tried.subscription_kind);

@@ -1,4 +1,4 @@
-// An author gives a course's keys, which are tried before they are kept.
+// An author enters a course's keys, which are checked before they are stored.
 #pragma once
 
 #include "handlers/boundary/visitor.hpp"
@@ -6,13 +6,13 @@
 
 namespace coursegate::web_gateway {
 
-// GET /admin/courses/connect?course=: a new course, or other keys for one that is there
+// GET /admin/courses/connect?course=: a new course, or new keys for an existing one
 async::task<http::response> connect_page(gateway& g, http::request& request, const visitor& who);
-// POST /admin/courses/connect: tries the keys on the spot; saves them when nothing is wrong
+// POST /admin/courses/connect: checks the keys at once, and saves them if nothing is wrong
 async::task<http::response> connect_form(gateway& g, http::request& request, const visitor& who);
 
-// Tries the keys that a course would have with this wish, those that are there already included. Throws
-// `refused` (missing_field) where there is too little to try.
+// Checks the keys that the course would have after this wish, including the stored ones. Throws `refused`
+// (missing_field) if there are too few keys to check.
 async::task<tried_keys> try_wish(gateway& g, const course_settings& wish);
 
 } // namespace coursegate::web_gateway

@@ -1,4 +1,4 @@
-// Where students write when they are told to write to the author of their course.
+// The contact that students get when they are told to write to the author of their course.
 #pragma once
 
 #include "handlers/boundary/visitor.hpp"

@@ -49,7 +49,7 @@ async::task<std::map<std::string, subscription_view>> look_into(
         const bool goes_on = !view.fault || *view.fault == course_fault::subscription_not_found ||
                              *view.fault == course_fault::boomstream_unclear;
         out.emplace(code, std::move(view));
-        if (!goes_on) // a wrong key, or nobody there: the next one would hear the same
+        if (!goes_on) // a wrong key, or Boomstream is down: the next call would fail, too
             break;
     }
     co_return out;

@@ -1,4 +1,4 @@
-// The keys of a course, tried where they are meant for, and what is wrong with them in words.
+// Checks a course's keys at Stepik and Boomstream, and words the faults.
 #pragma once
 
 #include "clients/boomstream_project.hpp"
@@ -41,7 +41,8 @@ struct tried_keys
 // Up to four calls that only read; a crash leaves nothing anywhere.
 async::task<tried_keys> try_keys(course_checks& checks, course_keys_to_try keys);
 
-// What Boomstream lists of these subscriptions; those that there was no time for are left out.
+// Lists the videos of these subscriptions at Boomstream. When time runs out, the remaining subscriptions are
+// left out.
 async::task<std::map<std::string, subscription_view>> look_into(
     course_checks& checks, base::secret api_key, std::set<std::string> subscriptions);
 
@@ -51,7 +52,8 @@ struct project_view
     std::map<std::string, subscription_view> subscriptions{};
 };
 
-// The same of the whole project, the course's own subscription first, until it is enough or time is up.
+// The same for the whole project, starting with the course's default subscription `own`, until `is_enough` or
+// the time runs out.
 async::task<project_view> look_into_project(course_checks& checks, base::secret api_key,
     std::optional<std::string> own, std::function<bool(const project_view&)> is_enough);
 

@@ -88,7 +88,7 @@ nlohmann::json freshness(const page_words& words, const pages& site, const cours
             {{"fresh", words.number(v.provider->waiting_fresh)},
                 {"old", words.number(v.provider->waiting_backfill)}});
         if (const auto n = v.provider->ends_to_follow; n > 0) {
-            // Behind everything that waits: that much is promised.
+            // The estimate assumes that all waiting work goes first, so it is an upper bound.
             const auto calls = static_cast<double>(n + v.provider->waiting_backfill);
             const std::chrono::duration<double> left(calls / std::max(1.0, v.provider->rate_per_second));
             out["ends_in"] = how_long(std::chrono::ceil<std::chrono::seconds>(left), site, words.seen_by);
@@ -170,7 +170,7 @@ void add_structure(nlohmann::json& data, const page_words& words, const course_v
     data["no_structure"] = modules.empty();
 }
 
-// As the form shows it, and sends it back.
+// The day in the form that the page shows and sends back.
 std::string last_day_of(const course& c)
 {
     return c.access_until ? base::to_iso8601(*c.access_until).substr(0, 10) : std::string();
@@ -222,7 +222,7 @@ async::task<http::response> admin_courses_page(gateway& g, http::request& reques
     const page_words words(g.pages, who);
     nlohmann::json data;
     data["courses"] = nlohmann::json::array();
-    std::set<std::int64_t> waiting = may.own; // an author's that are not connected yet
+    std::set<std::int64_t> waiting = may.own; // the author's courses that are not connected yet
     for (const auto& c : courses) {
         waiting.erase(c.id);
         if (!may.sees(c.id))
@@ -293,7 +293,7 @@ async::task<http::response> course_settings_form(gateway& g, http::request& requ
     wish.sweep_seconds.emplace();
     if (!seconds.empty())
         *wish.sweep_seconds = static_cast<int>(checked_number(seconds, "sweep_seconds", 10, 86400));
-    const auto until = f.text("access_until"); // a day, as browsers send it: to its end
+    const auto until = f.text("access_until"); // a day, as browsers send it; access lasts to its end
     std::optional<base::time_point> end_of_day;
     if (!until.empty())
         end_of_day = checked_time(until + "T23:59:59Z", "access_until");
@@ -304,10 +304,10 @@ async::task<http::response> course_settings_form(gateway& g, http::request& requ
     const auto source = source_of(wish, g.environment_course);
     const auto by = who.acting(request);
     course there;
-    int concerned = 0; // lose what is open earlier, and the author has not been told of so many
+    int concerned = 0; // people who lose access earlier, if more than the author was told
     auto body = [&](db::transaction& tx) {
         there = course_named(tx, wish.id, "course");
-        // The day that was shown moves nothing: access may have ended at noon.
+        // An unchanged day keeps the stored time: access may have ended at noon.
         wish.access_until = until == last_day_of(there) ? there.access_until : end_of_day;
         concerned = put_course(tx, g.keys, by, wish, source, true).closes_earlier_for;
         if (concerned > wish.closes_earlier_for)

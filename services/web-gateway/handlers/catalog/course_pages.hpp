@@ -1,5 +1,5 @@
-// /admin/courses: the courses somebody may see, and one course with what Stepik and Boomstream say of it. Writes go through
-// storage/catalog/catalog, as those of /v1 do.
+// /admin/courses: the courses that a staff member may see, and one course with its state at Stepik and
+// Boomstream. Writes go through storage/catalog/catalog, as those of /v1 do.
 #pragma once
 
 #include "handlers/boundary/visitor.hpp"
@@ -16,7 +16,8 @@ struct course;
 async::task<http::response> admin_courses_page(gateway& g, http::request& request, const visitor& who);
 // GET /admin/courses/{course_id}
 async::task<http::response> admin_course_page(gateway& g, http::request& request, const visitor& who);
-// POST /admin/courses/{course_id}: title, pace, end, paused or not. Shows first for how many an earlier end closes videos.
+// POST /admin/courses/{course_id}: title, sweep interval, end of access, paused or not. For an earlier end it
+// first shows how many people would lose videos.
 async::task<http::response> course_settings_form(gateway& g, http::request& request, const visitor& who);
 
 std::string path_of_course(std::int64_t course_id);

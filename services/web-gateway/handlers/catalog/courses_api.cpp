@@ -155,7 +155,7 @@ async::task<http::response> list_courses_route(gateway& g, call& c)
         nlohmann::json out;
         auto& courses = out["courses"] = nlohmann::json::array();
         out["next_cursor"] = nullptr;
-        for (const auto& course : list_courses(tx)) { // in the order of their ids; there are not many
+        for (const auto& course : list_courses(tx)) { // sorted by id; there are not many
             if (course.id <= after || !c.staff.rights.sees(course.id))
                 continue;
             if (courses.size() == static_cast<std::size_t>(limit)) {

@@ -1,4 +1,4 @@
-// The course that the environment gives: written at each start, and it wins over what was there.
+// The course that the environment gives. It is written at each start and overrides the stored values.
 #pragma once
 
 #include "domain/course.hpp"
@@ -11,9 +11,9 @@
 
 namespace coursegate::web_gateway {
 
-// Its start() writes the course, with an audit row and course_connected when it is new or anything changed,
-// in one transaction: a crash before COMMIT leaves nothing, after it the next start finds nothing to change.
-// Several gateways that start together write the same.
+// start() writes the course in one transaction, with an audit row and course_connected if the course is new
+// or changed. A crash before COMMIT stores nothing; after COMMIT the next start finds nothing to change.
+// Several gateways that start together write the same values.
 class environment_course final : public async::component
 {
 public:

@@ -17,9 +17,9 @@ struct one_step
 {
     std::string sentence;
     std::string path;
-    std::string_view action; // what the button to it says, while it is to be done
+    std::string_view action; // the label of the step's button, until the step is done
     bool is_done = false;
-    bool is_begun = false; // what is left of it is less urgent than what nobody has begun
+    bool is_begun = false; // a begun step is less urgent than a step not yet begun
 };
 
 one_step keys_step(const page_words& words, const course& c, const std::optional<course_health>& reading)

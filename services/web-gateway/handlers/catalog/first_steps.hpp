@@ -1,5 +1,6 @@
-// What leads the author of a new course from its keys to the first student who watches: a list whose lines lead on and tick
-// themselves. It goes away with the last tick, or when its author puts it away.
+// The checklist that leads the author of a new course from its keys to the first student who watches. Each
+// line links to its page and is ticked automatically. The list disappears when all lines are ticked, or when
+// the author hides it.
 #pragma once
 
 #include "domain/course.hpp"
@@ -19,7 +20,7 @@ namespace coursegate::web_gateway {
 nlohmann::json first_steps_json(const page_words& words, const gateway& g, const course& c,
     const first_steps& steps, const std::optional<course_health>& reading);
 
-// POST /admin/courses/{course_id}/first-steps: puts them away.
+// POST /admin/courses/{course_id}/first-steps: hides the list.
 async::task<http::response> first_steps_form(gateway& g, http::request& request, const visitor& who);
 
 } // namespace coursegate::web_gateway

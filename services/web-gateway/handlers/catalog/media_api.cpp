@@ -20,7 +20,7 @@ namespace {
 
 constexpr std::size_t most_parts = 50;
 
-// `lesson_id` empty: the row names it itself.
+// If `lesson_id` is empty, the row names its lesson.
 media_part read_part(body_reader& row, std::optional<std::int64_t> lesson_id)
 {
     media_part out;
@@ -124,7 +124,7 @@ async::task<http::response> put_rows(gateway& g, call& c, bool whole_course)
         const auto bad = plan.first_refused();
         if (!bad || dry_run)
             return json_response(200, out);
-        // One bad row and nothing is changed; the report says which ones, so that one correction is enough.
+        // One bad row refuses the whole change. The report lists all bad rows, so one correction is enough.
         const auto first = in_row(*plan.rows[*bad].reason, "rows", *bad);
         out["error"] = first.slug();
         out["field"] = first.field();

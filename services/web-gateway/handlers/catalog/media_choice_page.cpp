@@ -39,7 +39,7 @@ nlohmann::json option(const std::string& value, const std::string& name, bool is
     return out;
 }
 
-// The videos that one lesson can have, its own or the proposed one chosen.
+// The videos on offer for one lesson, with its current or proposed video selected.
 class choices
 {
 public:
@@ -115,7 +115,7 @@ std::optional<offered_video> chosen_in(const std::string& value, const std::stri
 async::task<http::response> media_choice_page(gateway& g, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
-    must_change(who, id); // it is asked with the author's key
+    must_change(who, id); // Boomstream is asked with the author's key
     auto body = [&](db::transaction& tx) { return read_media_view(tx, g, id); };
     const auto v = co_await g.db.snapshot(body);
     const auto found = co_await videos_of_project(g, v);

@@ -1,5 +1,5 @@
-// /admin/courses/{course_id}/media/choice: for each lesson one of the videos that Boomstream has, those with the
-// lesson's title chosen already.
+// /admin/courses/{course_id}/media/choice: lets the author choose a Boomstream video for each lesson. A video
+// with the lesson's title is preselected.
 #pragma once
 
 #include "handlers/boundary/boundary.hpp"

@@ -196,7 +196,7 @@ nlohmann::json unattached(const media_view& v, const looked_into& at_boomstream)
     return out;
 }
 
-// What the form says: by part the code that it is to have, empty where it is taken away; 0 is one more.
+// The form's content: the wanted code per part, empty to remove the part. Part 0 adds a new part.
 struct wished_videos
 {
     std::int64_t lesson_id = 0;
@@ -210,7 +210,7 @@ void read_codes(wished_videos& w)
         w.codes[part] = text.empty() ? std::string() : checked_media_code(text, "video");
 }
 
-// All that the lesson is to have. A part that the form did not name stays.
+// All parts that the lesson is to have. A part that the form did not name stays.
 std::vector<media_part> wished_parts(const media_world& world, const wished_videos& w,
     const std::map<std::string, std::optional<std::string>>& subscriptions)
 {
@@ -307,8 +307,8 @@ async::task<http::response> media_page(gateway& g, http::request& request, const
     co_return show_media(g, who, v, what);
 }
 
-// Boomstream is only read, and may be away: then the course's own subscription counts. Saving is one transaction under the
-// course's lock, as of the whole map; sent twice the form changes nothing more.
+// Boomstream is only read. If it is down, the course's default subscription applies. Saving is one
+// transaction under the course's lock, as for the whole map. Sending the form twice changes nothing more.
 async::task<http::response> media_lesson_form(gateway& g, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");

@@ -1,4 +1,5 @@
-// The videos of a course: a row for each lesson with its videos, or without one, and each lesson's videos changed in place.
+// The videos of a course: one row per lesson, with or without videos, and a form that edits one lesson's
+// videos in place.
 #pragma once
 
 #include "handlers/boundary/visitor.hpp"
@@ -18,26 +19,27 @@ namespace coursegate::web_gateway {
 struct edited_lesson
 {
     std::int64_t lesson_id = 0;
-    std::map<int, std::string> typed{}; // by part; 0: one more
+    std::map<int, std::string> typed{}; // by part; 0: a new part
     std::string wrong{};
     project_videos offered{};
 };
 
 struct shown_media
 {
-    std::string table{}; // as it was pasted; empty: the map as it is
-    std::string wrong{}; // with that table
+    std::string table{}; // as it was pasted; empty: the current map
+    std::string wrong{}; // what is wrong with that table
     std::string done{};
-    const looked_into* at_boomstream = nullptr; // where it was asked
+    const looked_into* at_boomstream = nullptr; // set if Boomstream was asked
     std::optional<edited_lesson> edited{};
 };
 
 http::response show_media(gateway& g, const visitor& who, const media_view& v, const shown_media& what);
 
-// The rows as people may change them and send them back: behind a heading, which an empty column needs to be there.
+// The rows as text that people can edit and send back. It has a heading, because an empty column is only
+// recognised by its heading.
 std::string text_of(const page_words& words, const std::vector<media_part>& rows);
 
-// Why a row can't be carried out, though it can be read.
+// Why a row was refused although it could be parsed.
 input::sentence sentence_of_row(const refused& no);
 
 // GET /admin/courses/{course_id}/media; ?lesson=N opens the form of that lesson

@@ -42,7 +42,7 @@ std::string title_of(const std::map<std::int64_t, const lesson*>& lessons, std::
     return found == lessons.end() ? std::string() : found->second->title;
 }
 
-// The rows that can be read, planned; and what is wrong with each row of the table.
+// The plan for the rows that could be parsed, and the fault of each row of the table.
 struct planned
 {
     std::vector<media_part> good;
@@ -50,11 +50,11 @@ struct planned
     std::vector<input::sentence> faults; // of each row of the table
     std::vector<media_outcome> outcomes;
     bool may_save = false;
-    bool may_add = false;        // save it and take nothing away
-    input::sentence not_added{}; // why that is impossible
+    bool may_add = false;        // it can be saved without removing anything
+    input::sentence not_added{}; // why it can't be added
 };
 
-// What stands in the way of adding the rows to the map as it is.
+// Why the rows can't be added to the current map.
 input::sentence hindrance_of(
     const media_world& world, const std::vector<media_part>& rows, const media_plan& added)
 {
@@ -98,7 +98,7 @@ planned plan_of(const media_world& world, const media_table& table)
     return out;
 }
 
-// "2 · AAAAAAAA → BBBBBBBB"
+// "AAAAAAAA · subscription · title"
 std::string in_words(const media_world& world, const media_part& m)
 {
     auto out = m.boom_media + " · " + subscription_of(world, m).value_or("–");
@@ -133,7 +133,7 @@ http::response show_difference(gateway& g, const visitor& who, const media_view&
     data["media_path"] = path_of_media(v.course.id);
     data["table"] = text;
     data["mark"] = mark_of(v.world);
-    data["understood"] = text_of(words, p.good); // by numbers: a title may be another lesson's by then
+    data["understood"] = text_of(words, p.good); // lessons by number: a title may have moved by then
     data["bad"] = nlohmann::json::array();
     data["changes"] = nlohmann::json::array();
     int unchanged = 0;
@@ -168,7 +168,7 @@ http::response show_difference(gateway& g, const visitor& who, const media_view&
         data["changes"].push_back(std::move(one));
     }
     int gone = 0;
-    if (p.may_save) // with a bad row nobody knows yet what is meant to go
+    if (p.may_save) // with a bad row it is not yet clear what should be removed
         for (const auto& m : v.world.existing) {
             if (named.contains({m.lesson_id, m.part}))
                 continue;
@@ -229,7 +229,7 @@ sent_table read_sent(const http::request& request)
 enum class saving
 {
     done,
-    map_moved,   // somebody changed it between looking and saving
+    map_moved,   // somebody changed the map between preview and save
     not_savable, // a row is refused after all
 };
 
@@ -241,7 +241,7 @@ async::task<http::response> show_changes(
     media_view v;
     media_table table;
     input::sentence wrong;
-    // The table is read on a thread of the database's: a long one would hold up everybody else here.
+    // Parse the table on a database thread: a long table would block the event loop.
     auto look = [&](db::transaction& tx) {
         v = read_media_view(tx, g, course_id);
         if (v.world.structure.empty()) {
@@ -270,8 +270,8 @@ async::task<http::response> show_changes(
     co_return co_await g.person_limits.apart(text.size(), show);
 }
 
-// Looking only reads. Saving is one transaction under the course's lock: a crash before COMMIT changes
-// nothing, after it the map is there and lesson_media_changed in the outbox.
+// The preview only reads. Saving is one transaction under the course's lock. A crash before COMMIT changes
+// nothing; after COMMIT the map is stored and lesson_media_changed is in the outbox.
 async::task<http::response> media_form(gateway& g, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
@@ -304,7 +304,7 @@ async::task<http::response> media_form(gateway& g, http::request& request, const
         try {
             outcome = co_await g.db.transact(body);
         }
-        catch (const input::table_fault&) { // is said when it is looked at once more
+        catch (const input::table_fault&) { // the preview below reports the fault
         }
         if (outcome == saving::done)
             co_return http::response::redirect(path_of_media(id) + "?done=saved");
@@ -347,7 +347,7 @@ async::task<http::response> media_csv(gateway& g, http::request& request, const 
             out += csv.row({l.title, std::to_string(l.id), "1", "", "", ""});
         else
             add(l.id, l.title);
-    while (!parts.empty()) // of lessons that nobody knows any more: what the file does not name is taken away
+    while (!parts.empty()) // videos of unknown lessons: an upload removes what the file does not name
         add(parts.begin()->first, "");
     const auto by = who.acting(request);
     auto note = [&](db::transaction& tx) {
@@ -375,7 +375,7 @@ async::task<http::response> videos_route(gateway& g, call& c)
 {
     const auto id = path_id(c.request, "course_id");
     query_reader(c.request).finish();
-    must_change(c.staff.rights, id, "course_id"); // it is asked with the author's key
+    must_change(c.staff.rights, id, "course_id"); // Boomstream is asked with the author's key
     auto body = [&](db::transaction& tx) { return read_media_view(tx, g, id); };
     const auto v = co_await g.db.snapshot(body);
     const auto at_boomstream = co_await look_into_all(g, v);

@@ -1,5 +1,5 @@
-// Changing all videos of a course at once (media_list.hpp has one lesson's): a table pasted, what it would change shown before it is
-// saved, and codes compared with what Boomstream lists.
+// Changes all videos of a course at once (media_list.hpp changes one lesson's): takes a pasted table,
+// previews the changes before saving, and compares the codes with what Boomstream lists.
 #pragma once
 
 #include "handlers/boundary/boundary.hpp"
@@ -7,8 +7,8 @@
 
 namespace coursegate::web_gateway {
 
-// POST /admin/courses/{course_id}/media: a table or a file with one; step=look shows the difference, step=save
-// makes it the whole map, step=add takes nothing away
+// POST /admin/courses/{course_id}/media: takes a table, pasted or as a file. step=look shows the difference,
+// step=save replaces the whole map, step=add removes nothing.
 async::task<http::response> media_form(gateway& g, http::request& request, const visitor& who);
 // What the table would change; the page that media_form shows first.
 async::task<http::response> show_changes(

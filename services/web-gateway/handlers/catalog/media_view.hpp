@@ -1,4 +1,4 @@
-// What the pages about a course's videos read at once.
+// What the pages about a course's videos read in one transaction.
 #pragma once
 
 #include "domain/catalog/media_map.hpp"

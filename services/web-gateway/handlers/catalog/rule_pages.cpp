@@ -31,13 +31,14 @@ std::string address_of(std::int64_t course_id)
     return std::string(section) + "/" + std::to_string(course_id) + "/rules";
 }
 
-// A rule as the form has it: where, and which one; nothing: the one of what stands above it.
+// A rule as typed in the form: its place and its name. Without `rule`, the place inherits the rule of the
+// enclosing scope.
 struct typed_rule
 {
     std::string place; // "course", "module:50", "lesson:501"
     std::string scope;
     std::int64_t scope_id = 0;
-    std::string name; // "default", or of domain/course.hpp
+    std::string name; // "default", or one of rule_names in domain/course.hpp
     std::string days;
     std::string reason;
     std::optional<access_rule> rule{};
@@ -255,8 +256,8 @@ async::task<http::response> rules_page(gateway& g, http::request& request, const
     co_return show_rules(g, who, v, nothing, none, done, 200);
 }
 
-// Looking only reads. Saving is one transaction: a crash before COMMIT changes nothing, after it the rule is
-// there and its event in the outbox.
+// The preview only reads. Saving is one transaction. A crash before COMMIT changes nothing; after COMMIT the
+// rule is stored and its event is in the outbox.
 async::task<http::response> rule_form(gateway& g, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
@@ -328,7 +329,7 @@ async::task<http::response> rule_gains_route(gateway& g, call& c)
     if (const auto text = query.text("days"))
         days = checked_number(*text, "days", 0, 3650);
     query.finish();
-    must_change(c.staff.rights, id, "course_id"); // it names people
+    must_change(c.staff.rights, id, "course_id"); // the response names people
     const auto of = checked_scope(id, scope, scope_id);
     const auto rule = name ? std::optional(checked_rule(id, scope, scope_id, *name, days)) : std::nullopt;
     auto body = [&](db::transaction& tx) {

@@ -30,8 +30,8 @@ async::task<http::response> put_rule_route(gateway& g, call& c)
     co_return co_await write(g, c, work);
 }
 
-// The scope stands in the query (?scope=lesson&scope_id=…): many tools drop the body of a DELETE. A body is
-// read too.
+// The scope is in the query (?scope=lesson&scope_id=…), because many tools drop the body of a DELETE. A body
+// is read, too.
 async::task<http::response> remove_rule_route(gateway& g, call& c)
 {
     const auto course_id = path_id(c.request, "course_id");

@@ -13,11 +13,12 @@ namespace coursegate::web_gateway {
 namespace {
 
 constexpr int page_rows = 500;
-// The truth behind NOTIFY, which may be lost with its connection.
+// Polling backs up NOTIFY, which may be lost with its connection.
 constexpr std::chrono::milliseconds poll{5000};
-// Nobody follows: attach() wakes us.
+// The pause without followers; attach() wakes the loop.
 constexpr std::chrono::milliseconds nobody_follows{60'000};
-// Rows are there but an older transaction still runs: it ends soon, and nothing announces that.
+// The pause while rows wait for an older transaction. That transaction ends soon, and nothing announces its
+// end.
 constexpr std::chrono::milliseconds unsettled_poll{25};
 constexpr std::chrono::seconds patience{30};
 
@@ -78,7 +79,7 @@ feed_reader::~feed_reader() = default;
 feed_position feed_reader::attach(const std::shared_ptr<follower>& f, const feed_position& caught_up_to)
 {
     if (followers_.empty())
-        position_ = caught_up_to; // nobody followed: the reader stood still, and may stand anywhere
+        position_ = caught_up_to; // without followers the reader stood still, so its position is stale
     followers_.insert(f);
     followers_gauge().set(static_cast<double>(followers_.size()));
     wake();

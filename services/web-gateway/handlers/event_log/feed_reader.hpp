@@ -1,5 +1,5 @@
-// Follows the event log for everybody in this process who watches it: one query for all, each row parsed
-// once, then handed to every follower through a bounded buffer of its own.
+// Follows the event log for all readers in this process: one query serves all, each row is parsed once, and
+// each follower gets it through its own bounded buffer.
 #pragma once
 
 #include "domain/event_log/feed_position.hpp"
@@ -40,14 +40,15 @@ feed_item_ptr make_item(const feed_row& row);
 // What one stream wants to see.
 struct feed_filter
 {
-    std::optional<std::vector<std::int64_t>> only{}; // these courses; nothing: all, and what is of no course
+    // these courses; nothing: all, and events without a course
+    std::optional<std::vector<std::int64_t>> only{};
     std::optional<std::int64_t> course_id{};
     std::set<std::string> types{}; // empty: all
 
     bool wants(const feed_item& item) const;
 };
 
-// Lives on the daemon's executor; so do its followers.
+// Runs on the daemon's executor, and so do its followers.
 class feed_reader final : public async::component
 {
 public:
@@ -56,8 +57,8 @@ public:
 
     void wake() { loop_.wake(); } // something may have been appended (NOTIFY)
 
-    // A reader's place in the live log. Keeps at most `most_buffered` items that were not taken yet; when
-    // more come, it is cut: what it missed is in the table, and the client resumes by Last-Event-ID.
+    // One reader of the live log. It buffers at most `most_buffered` items. On overflow it is cut off; the
+    // missed events are in the table, and the client resumes by Last-Event-ID.
     class follower
     {
     public:
@@ -70,8 +71,8 @@ public:
     };
     static constexpr std::size_t most_buffered = 1000;
 
-    // Starts to fill the follower with everything behind the returned position. `caught_up_to` is how far it
-    // has read the table by itself: where nobody else follows, the reader goes on from there.
+    // Starts to fill the follower with everything after the returned position. `caught_up_to` is how far the
+    // follower has read the table by itself; if it is the only follower, the reader continues from there.
     feed_position attach(const std::shared_ptr<follower>& f, const feed_position& caught_up_to);
     void detach(const std::shared_ptr<follower>& f);
     std::size_t followers() const { return followers_.size(); }
@@ -84,7 +85,7 @@ public:
     // Not ok when the log could not be read for 30 s while somebody follows.
     async::health check() const override { return loop_.check(); }
 
-    // Attached as long as it lives.
+    // Keeps a follower attached for its own lifetime.
     class seat
     {
     public:
@@ -94,7 +95,7 @@ public:
         ~seat() { log_.detach(follower_); }
         seat(const seat&) = delete;
 
-        const feed_position reader_at; // everything behind it reaches the follower
+        const feed_position reader_at; // everything after it reaches the follower
 
     private:
         feed_reader& log_;

@@ -25,7 +25,7 @@ struct watch
     std::chrono::milliseconds together;
     std::vector<placed_item> taken{};
 
-    // Moves behind the item, and keeps it when the client is to see it.
+    // Moves the cursor past the item, and keeps the item if the client is to see it.
     void take(const feed_item_ptr& item)
     {
         const bool wanted = filter.wants(*item) && !from.was_there(item->position);
@@ -34,11 +34,12 @@ struct watch
             taken.push_back({item, from});
     }
 
-    // An id and no event: who is cut before its first event, or long after its last, resumes from here.
+    // An id without an event. A client that is cut off before its first event, or long after its last,
+    // resumes from here.
     std::string place() const { return "id: " + to_string(from) + "\n\n"; }
 };
 
-// Tells what was taken. False: the stream is over.
+// Sends the items in `taken`. False: the stream is over.
 async::task<bool> send_taken(watch& w)
 {
     if (w.taken.empty())
@@ -52,7 +53,7 @@ async::task<bool> send_taken(watch& w)
     co_return co_await w.out.write(*bytes);
 }
 
-// One follower after the other, so that the database has connections left for everybody else.
+// Followers read one at a time, so that the database has connections left for other work.
 async::task<feed_page> read_page(watch& w, std::optional<feed_position> up_to)
 {
     const auto turn = co_await w.g.person_limits.looks_back.take("log");
@@ -119,7 +120,7 @@ async::task<void> send_live(watch& w)
         }
         if (me->items.empty())
             co_await me->arrived.wait_for(look_up);
-        else // not woken by what comes meanwhile: it waits, too
+        else // sleep, so that new items do not wake us but join the batch
             co_await async::sleep_for(std::min<std::chrono::milliseconds>(
                 std::chrono::ceil<std::chrono::milliseconds>(last_told + w.together - now), look_up));
     }
@@ -142,7 +143,7 @@ http::response stream_answer()
 {
     http::response out;
     out.headers.set("Content-Type", "text/event-stream");
-    out.headers.set("X-Accel-Buffering", "no"); // a proxy that collects would make it anything but live
+    out.headers.set("X-Accel-Buffering", "no"); // a buffering proxy would delay the events
     return out;
 }
 
@@ -151,7 +152,7 @@ async::task<void> follow_feed(gateway& g, http::stream_writer& out, feed_filter 
 {
     watch w{g, out, std::move(filter), std::move(from), words, together};
     try {
-        // Says that the stream stands, and how soon to come back when it breaks.
+        // Tells the client that the stream is open, and how soon to reconnect if it breaks.
         const auto opening = "retry: 1000\n: following the event log\n" + w.place();
         bool there = co_await out.write(opening);
         if (there)

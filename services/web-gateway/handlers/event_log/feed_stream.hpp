@@ -1,7 +1,7 @@
-// Follows the event log for one client: first what the table has behind the place where it stopped, then what
-// the shared reader hands out. Ids are places in the log, and a stream opens with one, so a client that is
-// cut, or whose gateway is killed at any moment, resumes without a gap; it may see an event again only if the
-// connection broke before it noted the id.
+// Follows the event log for one client: first the table from the client's cursor on, then the events from the
+// shared reader. Event ids are cursors, and a stream opens with one, so a client resumes without a gap if it
+// is cut off or its gateway is killed at any moment. It sees an event twice only if the connection broke
+// before it stored the id.
 #pragma once
 
 #include "handlers/boundary/gateway.hpp"
@@ -20,7 +20,7 @@ namespace coursegate::web_gateway {
 struct placed_item
 {
     feed_item_ptr item;
-    feed_place place; // behind it: the id of whatever shows it
+    feed_place place; // the cursor after the item: the id of the event that shows it
 };
 
 // How one kind of stream shows what happens.
@@ -28,18 +28,19 @@ class feed_words
 {
 public:
     virtual ~feed_words() = default;
-    // The events to send, oldest first as they come in; empty: these show nothing. Nothing at all: the client
-    // has no business here any more, and the stream ends.
+    // Formats the items, which come oldest first, as events to send. An empty string: these items show
+    // nothing. nullopt: the client may no longer read, and the stream ends.
     virtual async::task<std::optional<std::string>> tell(const std::vector<placed_item>& items) = 0;
 };
 
-// The place that the client says it has come to (Last-Event-ID), or nothing. Throws `refused` naming it.
+// The client's cursor from Last-Event-ID, or nothing. Throws `refused` naming that header.
 std::optional<feed_place> last_seen_place(const http::request& request);
 
-// An answer whose stream is written by somebody else: headers only.
+// The headers of a stream's response; the caller sets the stream.
 http::response stream_answer();
 
-// Until the client goes, is too slow, or the server stops. `batcher`: what comes within it is told at once.
+// Runs until the client leaves or is too slow, or the server stops. Events that arrive within `together` are
+// sent in one write.
 async::task<void> follow_feed(gateway& g, http::stream_writer& out, feed_filter filter, feed_place from,
     feed_words& words, std::chrono::milliseconds together, log::logger log);
 

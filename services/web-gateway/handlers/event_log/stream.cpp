@@ -13,8 +13,8 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// An event is told at once; those that follow within this time go together. With a thousand streams a write
-// for each would be most of the work.
+// The first event is sent at once; events that follow within this time are batched. With a thousand streams,
+// one write per event would be most of the work.
 constexpr std::chrono::milliseconds together{250};
 
 struct stream_wish
@@ -52,8 +52,8 @@ stream_wish read_wish(const http::request& request)
     return out;
 }
 
-// Each event as it stands in the log, with an id of its own. Whose key was revoked meanwhile, or who has lost
-// a role, is told no more.
+// Sends each event as it is in the log, with its own id. The stream ends if the caller's key is revoked or
+// the caller loses a role.
 class whole_events final : public feed_words
 {
 public:
@@ -79,7 +79,7 @@ public:
     }
 
 private:
-    // Looked at once a second at most: the log may bring hundreds of events in it.
+    // Checks at most once a second: the log may bring hundreds of events in a second.
     async::task<bool> is_still_good()
     {
         const auto now = std::chrono::steady_clock::now();

@@ -1,4 +1,4 @@
-// Grants as they flow, for tools.
+// A live stream of grants, for tools.
 #pragma once
 
 #include "handlers/boundary/boundary.hpp"

@@ -46,7 +46,7 @@ async::task<inner_answer> ask(
     co_return co_await take_answer(g, std::move(answer), who);
 }
 
-// What a daemon did wrong, as those who asked read it.
+// Builds the response that tells the caller of a daemon's failure.
 using wording = http::response (*)(const gateway& g, int status, const reader& seen_by);
 
 // A stranger has a language and no name.
@@ -86,7 +86,7 @@ async::task<http::response> page(
     if (!answer.part)
         co_return std::move(answer.rest);
     auto around = answer.part->is_wide ? admin_frame(g, who, request.path) : nlohmann::json::object();
-    around["here"] = request.path; // after a change of language
+    around["here"] = request.path; // where to return after a change of language
     around["follows"] =
         answer.part->body.find(" data-from=\"") != std::string::npos; // moves.js keeps it up to date
     auto out = g.pages.frame(*answer.part, around, who_reads(request, who), answer.rest.status);
@@ -110,7 +110,7 @@ async::task<http::response> part_of_app(
     auto answer = co_await ask_or_say(g, request, who, to, say_in_app);
     if (answer.part)
         co_return http::response::html(answer.rest.status, std::move(answer.part->body));
-    // Its script follows no redirect: it shows the page that it is told.
+    // The app's script follows no redirect: it shows the page that Location names.
     if (answer.rest.status == 302 || answer.rest.status == 303)
         answer.rest.status = 204;
     co_return std::move(answer.rest);
@@ -134,7 +134,7 @@ async::task<http::response> to_program(
     co_return std::move(answer.rest);
 }
 
-// Who they are, the daemon finds out, by what they have signed.
+// The daemon itself authenticates a provider, by the request's signature.
 async::task<http::response> to_provider(gateway& g, http::request& request, destination_ptr to)
 {
     const visitor nobody;
@@ -150,7 +150,7 @@ async::task<http::response> to_provider(gateway& g, http::request& request, dest
 
 reach reach_of(const slices::route& r)
 {
-    if (r.scope.empty()) // no key will do
+    if (r.scope.empty()) // no key is accepted
         return reach::daemons;
     for (const auto& s : slices::all())
         for (const auto& scope : s.scopes)

@@ -1,9 +1,10 @@
-// Pages and API of other daemons behind this address. Their slice.json files say which routes they serve and who may call
-// them; each goes through the same boundary as web-gateway's own (session, roles, second factor, csrf field, keys with
-// their limits, turns), and then to its daemon, with a signed word on who asks.
+// Forwards the pages and APIs of other daemons. Their slice.json files say which routes they serve and who
+// may call them. Each request passes the same boundary as web-gateway's own (session, roles, second factor,
+// csrf field, keys with their rate limits, per-person queues), and then goes to its daemon with the signed
+// identity of the caller.
 //
-// A daemon that is away is a 503, so that providers send again; one that answers nonsense is a 502, one that answers
-// nothing a 504. All of them harm nobody who wants something else.
+// A daemon that is down gives 503, so that providers retry. An invalid answer gives 502, and no answer 504.
+// None of these affects requests to other daemons.
 #pragma once
 
 #include "handlers/boundary/gateway.hpp"
@@ -16,8 +17,8 @@ namespace coursegate::web_gateway {
 
 class inner_daemons;
 
-// `own` and the routes of all daemons. `d` outlives the server. Throws std::logic_error naming both where a daemon has
-// a path that could be web-gateway's.
+// Returns `own` plus the routes of all daemons. `d` must outlive the server. Throws logic_error, naming both
+// paths, if a daemon's path could match one of web-gateway's.
 std::vector<http::route> with_inner_routes(gateway& g, inner_daemons& d, std::vector<http::route> own);
 
 } // namespace coursegate::web_gateway

@@ -49,7 +49,7 @@ async::task<bool> read_up_to(http::open_response& from, std::size_t most, std::s
     co_return false;
 }
 
-// A file, of which the beginning has come.
+// Passes on a file whose beginning, `begun`, has already been read.
 async::task<void> pass_on(
     std::shared_ptr<http::open_response> from, std::string begun, http::stream_writer& to)
 {
@@ -57,14 +57,15 @@ async::task<void> pass_on(
     while (is_read) {
         const auto bytes = co_await from->read();
         if (!bytes)
-            throw std::runtime_error(bytes.error().detail); // whoever reads it sees that it is cut
+            throw std::runtime_error(bytes.error().detail); // so the client sees that the file is truncated
         if (bytes->empty())
             co_return;
         is_read = co_await to.write(*bytes);
     }
 }
 
-// Events, to somebody's page or to a stranger. A stream that breaks comes back by itself, so how it ends is nobody's trouble.
+// Passes on an event stream, to a signed-in person's page or to an anonymous visitor. The client reconnects
+// by itself, so a broken stream is not an error.
 async::task<void> tell_on(
     std::shared_ptr<http::open_response> from, std::shared_ptr<live_pages::page> of, http::stream_writer& to)
 {

@@ -1,4 +1,4 @@
-// What a daemon has answered, as far as it goes on to whoever asked.
+// The part of a daemon's answer that is passed on to the caller.
 #pragma once
 
 #include "handlers/boundary/gateway.hpp"
@@ -14,14 +14,14 @@ namespace coursegate::web_gateway {
 
 struct inner_answer
 {
-    http::response rest;                   // without a body where there is a part
+    http::response rest;                   // has no body if `part` is set
     std::optional<site::page_part> part{}; // of a page
 };
 
-// Few headers pass, never a cookie or a policy, and a redirect only to a path of this site. Short answers are taken whole, so that
-// one that is cut is a failure and no half page; long ones and event streams go on as they come, as slowly as they
-// are read. A stream ends with the session of `who`, and after ten minutes: then it is asked for again, with all checks.
-// Throws no_inner_answer.
+// Only a few headers pass, never a cookie or a policy, and a redirect only to a path of this site. Short
+// answers are buffered, so a truncated answer is a failure and not half a page. Long answers and event
+// streams are passed on as they come, at the reader's speed. A stream ends with the session of `who`, and
+// after ten minutes; the client then reconnects and passes all checks again. Throws no_inner_answer.
 async::task<inner_answer> take_answer(gateway& g, http::open_response from, const visitor& who);
 
 } // namespace coursegate::web_gateway

@@ -1,5 +1,5 @@
-// The daemons that have pages and an API of their own behind web-gateway: what each serves, where it is, and how it is
-// asked.
+// The daemons that have their own pages and API behind web-gateway: their routes, their addresses, and the
+// client that calls them.
 #pragma once
 
 #include "domain/boundary/daemon_token.hpp"
@@ -28,17 +28,17 @@ struct inner_daemon
     std::vector<slices::navigation_entry> navigation;
 };
 
-// Those that DAEMON_URLS names. Of two tokens the first one signs.
+// The daemons that DAEMON_URLS names. If a daemon has two tokens, the first one signs.
 std::vector<inner_daemon> reachable(const std::vector<slices::slice>& all,
     const std::map<std::string, std::string>& urls, const std::vector<daemon_token>& tokens);
 
-// Their pages in the navigation: all of them, those that students or strangers see, and those that the Mini App has
-// (patterns with a blank between them).
+// The daemons' pages for the navigation: all of them, those that students or anonymous visitors see, and
+// those that the Mini App has (patterns separated by a blank).
 std::vector<slices::navigation_entry> navigation_of(const std::vector<inner_daemon>& all);
 std::vector<site::place> places_of(const std::vector<inner_daemon>& all);
 std::string pages_in_app(const std::vector<inner_daemon>& all);
 
-// A daemon was asked, and what came of it can't be passed on. 502: it was cut off, or is no answer; 504: none came in time.
+// A daemon was called, and its answer can't be passed on. 502: truncated or invalid; 504: timeout.
 class no_inner_answer : public std::runtime_error
 {
 public:
@@ -47,23 +47,24 @@ public:
     int status;
 };
 
-// Lives on one executor, longer than every request. Each daemon has its own connections, kept open, so that one that
-// hangs holds up nobody who wants another.
+// Runs on one executor and outlives every request. Each daemon has its own keep-alive connections, so a
+// daemon that hangs does not delay requests to other daemons.
 class inner_daemons
 {
 public:
-    // `patience`: for the head of an answer, and between two pieces of its body. Below what the server gives a handler,
-    // and above the pause between two heartbeats of a stream.
+    // `patience`: the timeout for the head of an answer, and between two pieces of its body. It must be
+    // shorter than the server's deadline for a handler, and longer than the pause between two heartbeats of a
+    // stream.
     inner_daemons(async::executor ex, std::vector<inner_daemon> all,
         std::chrono::milliseconds patience = std::chrono::seconds(25));
 
     const std::vector<inner_daemon>& all() const { return all_; }
 
-    // `request` as onward_request() makes it. Returns with the head of the answer. Throws base::dependency_down where
-    // the daemon can't have seen the request, and no_inner_answer.
+    // `request` comes from onward_request(). Returns when the head of the answer has arrived. Throws
+    // base::dependency_down if the daemon can't have seen the request, else no_inner_answer.
     //
-    // A crash after it was sent: the daemon may have done what was asked, and whoever asked can't tell. They repeat it
-    // with the same Idempotency-Key, which it has got, too.
+    // After a crash behind the send, the daemon may have done the work, and the caller can't tell. The caller
+    // retries with the same Idempotency-Key, which the daemon also received.
     async::task<http::open_response> ask(
         const inner_daemon& daemon, http::client_request request, const site::caller& by);
 

@@ -14,11 +14,13 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// Of people and tools. All else was for this gateway: cookies and keys, conditions that it answers itself.
+// The headers forwarded for people and tools. All others were meant for this gateway: cookies, keys, and
+// conditions that it answers itself.
 constexpr std::array<std::string_view, 6> headers_on{
     "accept", "accept-language", "content-type", "idempotency-key", "if-match", "last-event-id"};
 
-// Of providers, whose signatures stand in headers of any name. What frames a message, the client writes anew.
+// The headers dropped for providers; the rest pass, because a signature may be in a header of any name. The
+// HTTP client writes the framing headers anew.
 constexpr std::array<std::string_view, 8> not_passed{
     "cookie", "expect", "keep-alive", "proxy-authorization", "proxy-connection", "te", "trailer", "upgrade"};
 
@@ -34,7 +36,7 @@ bool has(const std::array<std::string_view, N>& names, std::string_view name)
     return std::find(names.begin(), names.end(), name) != names.end();
 }
 
-// "Coursegate_Caller" is another name, but not to everybody.
+// Some software treats "Coursegate_Caller" and "Coursegate-Caller" as the same name.
 bool looks_like_ours(std::string name)
 {
     std::replace(name.begin(), name.end(), '_', '-');
@@ -69,7 +71,8 @@ http::headers onward_headers(const http::request& request, bool is_provider)
     return out;
 }
 
-// What stands in one segment. A second round of unescaping, or a reader who takes '\' for '/', would find another path.
+// Checks one path segment. With these characters, a second round of unescaping, or a reader that takes '\'
+// for '/', would find another path.
 const std::string& checked_segment(const std::string& name, const std::string& value)
 {
     const auto is_odd = [](char c) { return static_cast<unsigned char>(c) < ' ' || c == '\x7f'; };
@@ -112,7 +115,7 @@ http::client_request onward_request(const http::request& request, const slices::
     if (route.method == "GET" && !request.body.empty())
         throw invalid({}, "A request that only looks has no body.");
     http::client_request out;
-    out.method = route.method; // what answers a GET answers a HEAD
+    out.method = route.method; // a HEAD is forwarded as its route's GET
     out.url = onward_target(request, route.path);
     out.headers = onward_headers(request, route.open_to == slices::audience::providers);
     out.body = request.body;

@@ -1,5 +1,5 @@
-// A request as it goes on to the daemon that answers it: written anew from what was understood here, so that no second
-// reading can find anything else in it. What could be read in two ways goes nowhere.
+// Builds the request that is forwarded to a daemon. It is rebuilt from what the gateway parsed, so the daemon
+// can't read it differently. An ambiguous request is refused.
 #pragma once
 
 #include "coursegate/http/client.hpp"
@@ -8,9 +8,10 @@
 
 namespace coursegate::web_gateway {
 
-// Without the daemon's address: `url` is the target alone. People's and tools' requests take few headers along, those of
-// providers all but what speaks of the way here or looks like ours. Throws `refused` (invalid) where a header comes
-// twice, the path has an escaped separator or a dot segment in it, the length is no number, or a GET has a body.
+// `url` is only the target, without the daemon's address. Requests of people and tools keep a few headers.
+// Requests of providers keep all, except hop-by-hop and proxy headers and those that look like ours. Throws
+// `refused` (invalid) if a header comes twice, the path has an escaped separator or a dot segment, the length
+// is not a number, or a GET has a body.
 http::client_request onward_request(const http::request& request, const slices::route& route);
 
 } // namespace coursegate::web_gateway

@@ -39,7 +39,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// Each by its own word for itself.
+// Each language under its native name.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 3> own_languages{
     {{"ru", "Русский"}, {"uk", "Українська"}, {"en", "English"}}};
 
@@ -53,7 +53,7 @@ struct way_on
     std::string address;
 };
 
-// A heading, a sentence and ways on, in place of a view.
+// A heading, a sentence and links onward, in place of a view.
 struct notice
 {
     std::string_view heading;
@@ -61,7 +61,7 @@ struct notice
     std::vector<way_on> ways{};
 };
 
-// The bot gives whoever it knows a link that signs in; on the site are all other ways.
+// The bot gives a sign-in link to any user that it knows; the site has all other sign-in methods.
 std::vector<way_on> ways_in(const gateway& g)
 {
     std::vector<way_on> out;
@@ -103,7 +103,7 @@ struct telegram_user
     std::string language; // one of ours, or empty
 };
 
-// What Telegram has signed is what Telegram wrote: nobody else's words are read here.
+// Telegram signed this JSON, so it holds no input from anybody else.
 telegram_user user_of(const std::string& json)
 {
     const auto j = nlohmann::json::parse(json, nullptr, false);
@@ -122,7 +122,7 @@ telegram_user user_of(const std::string& json)
     return out;
 }
 
-// "lesson_501": into which lesson a link leads.
+// The path of the lesson that a link's parameter, such as "lesson_501", leads to.
 std::string start_of(const std::string& start_param)
 {
     constexpr std::string_view lesson = "lesson_";
@@ -144,7 +144,7 @@ told_launch launch_in(const http::request& request)
 {
     if (!is_form_type(request.headers.get("Content-Type").value_or("")))
         throw invalid({}, "This is not a form.");
-    constexpr form::limits twice{2 * form::of_anybody.bytes, 2}; // each escape in it is escaped once more
+    constexpr form::limits twice{2 * form::of_anybody.bytes, 2}; // initData is escaped twice
     auto f = form::parse(request.body, twice);
     told_launch out;
     out.init_data = f.text("init_data");
@@ -192,8 +192,8 @@ http::response session_answer(
     return out;
 }
 
-// A launch that is too old to begin a session may go on with the one that it began, on the same device: whoever
-// else has got hold of it comes from elsewhere.
+// A launch that is too old to start a session may continue the session that it started, but only on the same
+// device and network: somebody who stole the launch data comes from elsewhere.
 async::task<std::optional<app_device>> device_that_goes_on(
     gateway& g, const http::request& request, const std::string& token_hash)
 {
@@ -213,7 +213,8 @@ http::response nothing_more()
     return out;
 }
 
-// `f` knows which field the app sent; the csrf field is there because the same forms stand on the site.
+// The caller reads its fields from the result. The csrf field is ignored: it is present because the site uses
+// the same forms.
 form form_of(const http::request& request)
 {
     auto f = form::parse(request.body);
@@ -262,9 +263,9 @@ async::task<http::response> app_shell(gateway& g, http::request& request)
     co_return out;
 }
 
-// The token is made from Telegram's signature under our key, so the same launch gets the same one. A crash
-// before COMMIT leaves nothing, and the app asks again; after it, and before the answer has arrived, asking
-// again goes on with the session that was begun.
+// The token is an HMAC of Telegram's signature under our key, so the same launch gets the same token. A crash
+// before COMMIT stores nothing, and the app asks again. After a crash between COMMIT and the response, asking
+// again continues the session that was started.
 async::task<http::response> app_session_route(gateway& g, http::request& request)
 {
     auto seen_by = reader_of(request);
@@ -290,7 +291,7 @@ async::task<http::response> app_session_route(gateway& g, http::request& request
 
     const auto token = base::to_hex(g.keys.hmac("mini_app_session", launch.hash));
     auto session = session_for(request, token, "mini_app");
-    session.replaces.reset(); // the site's, in the same browser, goes on
+    session.replaces.reset(); // keep the site's session in the same browser
     session.stepik_proof.reset();
     session.lasts = app_session_lasts;
     session.language = user.language;
@@ -378,8 +379,8 @@ async::task<http::response> app_watch_form(gateway& g, http::request& request, c
     co_return http::response::json(200, answer);
 }
 
-// Here and below: a crash before COMMIT leaves everything as it was; after it the change is there, and asking
-// again changes nothing more.
+// Here and below: a crash before COMMIT changes nothing. After COMMIT the change is stored, and repeating the
+// request changes nothing more.
 async::task<http::response> app_language_form(gateway& g, http::request& request, const visitor& who)
 {
     auto f = form_of(request);

@@ -1,18 +1,18 @@
-// The Mini App's visitors: who they are, and how what goes wrong reaches them.
+// The boundary of the Mini App: identifies its visitors and reports errors to them.
 #pragma once
 
 #include "handlers/boundary/visitor.hpp"
 
 namespace coursegate::web_gateway {
 
-// As for_visitor, for a page of the Mini App, which brings its session's token in a header (Authorization: Bearer)
-// instead of a cookie: other sites can't send it, so its forms need no csrf field. The site's sessions are
-// none of the Mini App's and the other way round. 404 where there is no Mini App, 401 without a session; what
-// else is wrong is said in a part (app_notice) for the app to show.
+// As for_visitor, for a page of the Mini App. The app sends its session token in a header (Authorization:
+// Bearer), not in a cookie. Other sites can't send that header, so its forms need no csrf field. Sessions of
+// the site and of the Mini App are not interchangeable. Answers 404 if there is no Mini App and 401 without a
+// session. Other errors come as a part (app_notice) for the app to show.
 http::handler for_app(gateway& g, page_use u);
 
-// The Mini App's visitor who asked for a video, by the hash of what stands in its link: a frame sends no
-// header. Throws base::dependency_down.
+// The Mini App's visitor who asked for a video, found by the hash of the link's secret id, because a frame
+// sends no header. Throws base::dependency_down.
 async::task<std::optional<visitor>> find_app_visitor_of_link(gateway& g, std::string link_hash);
 
 } // namespace coursegate::web_gateway

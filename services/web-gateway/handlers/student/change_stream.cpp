@@ -1,6 +1,6 @@
-// Server-sent events without content: the page asks for its part again, with all the checks of a page. So
-// nothing is lost when a stream breaks at any moment, or the gateway is killed: a page says how old it is when its
-// stream opens, and looks by itself now and then.
+// The server-sent events have no content: the page fetches its part again, with all the checks of a page. So
+// nothing is lost if a stream breaks or the gateway is killed at any moment. A page sends its age when it
+// opens its stream, and also polls now and then.
 #include "handlers/student/change_stream.hpp"
 
 #include "handlers/boundary/session_batch.hpp"
@@ -16,11 +16,11 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// Below what proxies wait for. A page takes a stream for dead that has been silent for twice as long.
+// Shorter than the timeouts of proxies. A page treats a stream as dead after twice this time of silence.
 constexpr std::chrono::seconds heartbeat{20};
-// Of a program: then it comes again, and shows its key.
+// The longest stream of a program, which then reconnects and shows its key again.
 constexpr std::chrono::minutes longest{10};
-// In seconds; what a page shows is out of date by then.
+// The cap on a page's age, in seconds. Content of that age is out of date anyway.
 constexpr std::int64_t oldest = 1000;
 
 std::string event(std::string name)
@@ -31,7 +31,7 @@ std::string event(std::string name)
     return http::format_sse(e);
 }
 
-// Several events that came together are one. The server cancels the wait when the reader has gone.
+// Events that arrive together are sent as one. The server cancels the wait when the reader has gone.
 async::task<void> tell(live_pages& all, http::stream_writer& out, std::shared_ptr<live_pages::page> me)
 {
     using ending = live_pages::page::ending;
@@ -39,7 +39,7 @@ async::task<void> tell(live_pages& all, http::stream_writer& out, std::shared_pt
     const auto began = std::chrono::steady_clock::now();
     bool there = true;
     while (there && out.is_open()) {
-        // Also what keeps the connection alive: in what time to come back, should it break.
+        // The reconnect delay, which also serves as the keep-alive.
         auto bytes = "retry: " + std::to_string(all.spread().count()) + "\n\n";
         if (std::exchange(me->has_news, false)) {
             bytes += event("moved");

@@ -1,5 +1,5 @@
-// GET /dashboard/moves, GET /v1/me/stream: says to an open page, or to a program, that something about its
-// reader has changed.
+// GET /dashboard/moves, GET /v1/me/stream: notifies an open page, or a program, that something about its user
+// has changed.
 #pragma once
 
 #include "handlers/boundary/visitor.hpp"

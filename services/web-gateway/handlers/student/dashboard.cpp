@@ -101,7 +101,7 @@ std::string for_programs(const told_courses& all, const std::string& language)
     return out.text();
 }
 
-// Staff learn here with no Stepik account at all: what is theirs is elsewhere.
+// Staff may have no Stepik account and no course to learn in, so point them to the admin area.
 async::task<told_courses> own_courses(gateway& g, const visitor& who, const reader& seen_by)
 {
     auto out = co_await courses_of(g, who.user_id, seen_by);
@@ -157,8 +157,8 @@ async::task<http::response> own_dashboard_route(gateway& g, http::request& reque
     co_return http::response::text(200, std::move(text), "application/json; charset=utf-8");
 }
 
-// A crash before COMMIT leaves nothing and the student asks again; after it the request is there, and the
-// page shows it.
+// A crash before COMMIT stores nothing, and the student asks again. After COMMIT the request is stored, and
+// the page shows it.
 async::task<http::response> check_form(gateway& g, http::request& request, const visitor& who)
 {
     auto f = sent_form(request);

@@ -9,14 +9,14 @@
 
 namespace coursegate::web_gateway {
 
-// GET /: what this is and the way in.
+// GET /: what this site is, and the link to sign in.
 async::task<http::response> home_page(gateway& g, http::request& request);
-// GET /dashboard, and GET /dashboard/courses: the part of it that moves, with an ETag.
+// GET /dashboard, and GET /dashboard/courses: its live part, with an ETag.
 async::task<http::response> dashboard_page(gateway& g, http::request& request, const visitor& who);
 async::task<http::response> courses_part(gateway& g, http::request& request, const visitor& who);
 // GET /v1/me/dashboard: the same in JSON, with an ETag.
 async::task<http::response> own_dashboard_route(gateway& g, http::request& request, const visitor& who);
-// What they show of somebody's courses, for another frame around it, or for a reader who is another.
+// What these routes show of a student's courses, for use in another frame or for a different reader.
 async::task<told_courses> courses_of(gateway& g, const base::uuid& user_id, const reader& seen_by);
 // GET /me
 async::task<http::response> me_page(gateway& g, http::request& request, const visitor& who);

@@ -8,7 +8,7 @@ namespace {
 
 using value = mustache::value;
 
-// `Fields` is made of each `T` as it is its turn.
+// Wraps each `T` in `Fields` only when the template reaches it.
 template <class T, class Fields>
 class list_of final : public mustache::list
 {

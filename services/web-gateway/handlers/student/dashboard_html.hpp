@@ -1,5 +1,5 @@
-// What students are told of their courses, as a page. The templates are filled from told_courses itself: a
-// page has fifty lessons, and this is the one that everybody looks at.
+// Renders a student's courses as a page. The templates read told_courses directly, for speed: a page has
+// fifty lessons, and everybody opens this page.
 #pragma once
 
 #include "domain/course.hpp"
@@ -20,7 +20,7 @@ struct seen_as
     std::string path; // of the student in the admin area
     std::string email;
 };
-// Of a lesson as that student sees it.
+// The path of a lesson as that student sees it.
 std::string lesson_path(const seen_as& student, std::int64_t course_id, std::int64_t lesson_id);
 
 http::response show_courses(

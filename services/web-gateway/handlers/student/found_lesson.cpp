@@ -57,7 +57,7 @@ std::vector<found_lesson> lessons_named(
                 out.push_back(std::move(*found));
     if (out.empty())
         throw no_such_lesson();
-    // One that has left a course may be in another one now.
+    // A lesson that was removed from one course may be in another course now.
     const auto is_gone = [](const found_lesson& l) { return l.at == stage::not_in_course; };
     if (!std::all_of(out.begin(), out.end(), is_gone))
         std::erase_if(out, is_gone);

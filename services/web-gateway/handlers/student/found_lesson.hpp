@@ -34,11 +34,12 @@ struct found_lesson
 std::optional<found_lesson> find_lesson(
     const student_view& v, const student_course& c, std::int64_t lesson_id);
 
-// In every course, or in the one that was named. Throws `refused` (lesson_not_found) when there is none.
+// Finds the lesson in all of the student's courses, or only in `course_id`. Throws `refused`
+// (lesson_not_found) if no course has it.
 std::vector<found_lesson> lessons_named(
     const student_view& v, std::int64_t lesson_id, std::optional<std::int64_t> course_id);
 
-// {id} of the path, and ?course= where it is there. What is no number names no lesson: lesson_not_found.
+// Read {id} of the path, and ?course= if present. A value that is not a number is lesson_not_found.
 std::int64_t lesson_id_of(const http::request& request);
 std::optional<std::int64_t> course_id_of(const http::request& request);
 

@@ -36,7 +36,7 @@ using typed_codes = std::map<std::string, base::secret>;
 class writer
 {
 public:
-    // `student`: whom somebody of the staff looks at; null: the reader sees their own lessons.
+    // `student`: the student that a staff member looks at; null: readers see their own lessons.
     writer(const gateway& g, const reader& r, const seen_as* student = nullptr)
         : g_(g), reader_(r), student_(student)
     {}
@@ -98,7 +98,7 @@ public:
         out["moves"] = p.seen == look::moving ? "true" : "false";
         out["before"] = p.before ? neighbour(*p.before, p.t.course.id) : nlohmann::json();
         out["after"] = p.after ? next_lesson(*p.after, p.seen == look::open) : nlohmann::json();
-        out["sentence"] = told_of(p).sentence; // for who listens
+        out["sentence"] = told_of(p).sentence; // for screen readers
         if (p.seen == look::open) {
             out["parts"] = parts(p, waiting, codes);
             out["about_video"] = about_video(p.t);
@@ -145,12 +145,12 @@ private:
         return out;
     }
 
-    // The button says what it leads to; how far the student is says a ring.
+    // The button names its action, and a ring shows the student's progress.
     void show_steps(const trail& t, nlohmann::json& why) const
     {
         why["action"] = text(say("Solve on Stepik"));
         if (t.lesson.gradable_steps > 0)
-            why["facts"].erase(0); // the sentence has it
+            why["facts"].erase(0); // the sentence already says this
         if (t.progress && t.progress->steps_passed > 0)
             why["ring"] = {{"passed", t.progress->steps_passed}, {"total", t.progress->steps_total}};
     }
@@ -171,7 +171,7 @@ private:
         const found_lesson& p, const std::optional<play_link>& waiting, const typed_codes& codes = {}) const
     {
         auto out = nlohmann::json::array();
-        std::string last; // parts with the same code say it once
+        std::string last; // consecutive parts with the same code show it once
         for (const auto& m : p.t.media) {
             nlohmann::json one;
             one["part"] = m.part;
@@ -213,7 +213,7 @@ private:
         nlohmann::json out;
         out["sentence"] = told.sentence;
         out["action"] = p.follows ? std::string() : told.action;
-        // The page to link Stepik is that of whoever opens it.
+        // Hide the link from staff: that page links the Stepik account of whoever opens it.
         out["link"] = student_ != nullptr && told.link == link_stepik ? "" : told.link.value_or("");
         out["to_author"] = told.to_author;
         auto& facts = out["facts"] = nlohmann::json::array();
@@ -236,7 +236,8 @@ private:
         for (const auto& grant : p.t.grants)
             if (grant.asked_at && (!asked || *grant.asked_at > *asked))
                 asked = grant.asked_at;
-        // What was open once and is closed was asked for, too: that says nothing of today.
+        // A lesson that was once open and is now closed also has a request time, which says nothing about
+        // today.
         if (asked && (p.seen != look::locked || p.at == stage::needs_author))
             fact(say("Asked for at Boomstream"), g_.pages.ago(*asked, p.t.now, reader_));
         return out;
@@ -252,7 +253,7 @@ private:
     const seen_as* student_;
 };
 
-// What was asked for, and the link that waits to be shown with it.
+// The requested lesson, and the unused play link to show with it.
 struct asked_lesson
 {
     std::vector<found_lesson> in_courses;
@@ -287,7 +288,8 @@ async::task<asked_lesson> read_asked(gateway& g, http::request& request, const v
     co_return co_await g.db.snapshot(body);
 }
 
-// What staff read who open the link of a student's lesson, and have no such lesson themselves; else nothing.
+// The page for staff who open the link of a student's lesson and do not have that lesson themselves. Nothing
+// in any other case.
 std::optional<nlohmann::json> told_to_staff(
     db::transaction& tx, const visitor& who, std::int64_t lesson_id, std::optional<std::int64_t> course_id)
 {
@@ -329,15 +331,15 @@ async::task<http::response> lesson_page(gateway& g, http::request& request, cons
     if (seen.in_courses.size() > 1)
         co_return g.pages.show("which_course", words.choice(lesson_id_of(request), seen.in_courses), seen_by);
     auto out = g.pages.show("lesson", words.page(seen.in_courses.front(), seen.waiting, seen.codes), seen_by);
-    out.headers.set("Referrer-Policy", "strict-origin"); // Boomstream may ask from where it is shown
+    out.headers.set("Referrer-Policy", "strict-origin"); // Boomstream may check which site embeds it
     out.headers.set("Content-Security-Policy",
         "default-src 'self'; object-src 'none'; base-uri 'none'; frame-ancestors 'none'; frame-src 'self' " +
             origin_of(g.addresses.player));
     co_return out;
 }
 
-// Looking is written down, as by site_as_student_page. It is a link all the same, like every lesson: nothing
-// but that row comes of it.
+// The view is audited, as in site_as_student_page. It is still a plain link, like every lesson, because the
+// audit row is its only effect.
 async::task<http::response> lesson_as_student_page(gateway& g, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");

@@ -11,10 +11,9 @@ struct seen_as;
 
 // GET /lessons/{id}, ?course= where several of the student's courses have it.
 async::task<http::response> lesson_page(gateway& g, http::request& request, const visitor& who);
-// GET /admin/students/{id}/site/{course_id}/{lesson_id}: the same page for somebody of the staff, to look at
-// only.
+// GET /admin/students/{id}/site/{course_id}/{lesson_id}: the same page for staff, read-only.
 async::task<http::response> lesson_as_student_page(gateway& g, http::request& request, const visitor& who);
-// What the page shows, for another frame around it: of the lesson, or `courses` to choose from.
+// The page's data, for use in another frame: the lesson, or `courses` to choose from.
 async::task<nlohmann::json> lesson_data(
     gateway& g, http::request& request, const visitor& who, const reader& seen_by);
 // GET /v1/me/lessons/{id}, ?course=: the same with the whole trail, for the student's own programs.

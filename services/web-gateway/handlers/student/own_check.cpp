@@ -35,7 +35,7 @@ asked_check check_now(db::transaction& tx, const actor& by, const visitor& who, 
     return out;
 }
 
-// A crash before COMMIT asks for nothing; after it the check is under way, and asking again finds it.
+// A crash before COMMIT requests nothing. After COMMIT the check is under way, and a retry finds it.
 async::task<http::response> own_check_route(gateway& g, http::request& request, const visitor& who)
 {
     body_reader body(request);

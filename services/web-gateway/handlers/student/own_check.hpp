@@ -14,9 +14,9 @@ struct asked_check
     sync_estimate estimate;
 };
 
-// Asking while a check waits makes nothing faster: then it is that one. How often Stepik may be asked is
-// stepik-sync's to say. Throws `refused`: course_not_found for a course that is not theirs,
-// no_stepik_account.
+// If a check is already waiting, returns that check: a second one would make nothing faster. stepik-sync
+// decides how often Stepik may be asked. Throws `refused`: course_not_found for a course that is not the
+// student's, no_stepik_account.
 asked_check check_now(db::transaction& tx, const actor& by, const visitor& who, std::int64_t course_id);
 
 // POST /v1/me/checks

@@ -10,7 +10,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// Nothing announces that the last page has gone, or that a session has expired.
+// Polling intervals: no event announces that the last page has closed, or that a session has expired.
 constexpr std::chrono::milliseconds calm{1000};
 constexpr std::chrono::minutes between_sessions{1};
 constexpr std::chrono::seconds between_lookers{5};
@@ -60,7 +60,7 @@ async::task<void> page_news::tell_while_somebody_looks()
     const auto executor = co_await async::this_executor();
     const auto me = std::make_shared<feed_reader::follower>(executor, feed_filter{});
     const feed_reader::seat seat(feed_, me, from.after);
-    pages_.meet_everybody(); // who may have missed what happened before this place of the log
+    pages_.meet_everybody(); // pages may have missed events before this position
 
     auto next_turn = std::chrono::steady_clock::now();
     while (pages_.count() > 0 && !me->cut) {

@@ -1,7 +1,7 @@
-// Brings what happens to the pages that people look at: one follower of the event log for all of them, as long as there
-// are any. Beside that it ends the streams of sessions that are over, and tells the other daemons who looks.
+// Passes events to the open pages: one follower of the event log serves all pages, as long as any is open. It
+// also closes the streams of ended sessions, and tells the other daemons which students have a page open.
 //
-// Nothing is kept: after a crash pages come back by themselves and say how old they are.
+// It stores nothing: after a crash the pages reconnect by themselves and send their age.
 #pragma once
 
 #include "handlers/boundary/live_pages.hpp"
@@ -15,11 +15,11 @@
 
 namespace coursegate::web_gateway {
 
-// Lives on the daemon's executor.
+// Runs on the daemon's executor.
 class page_news final : public async::component
 {
 public:
-    // `gateway` names this process among others.
+    // `gateway` distinguishes this process from other gateways.
     page_news(async::executor ex, db::pool& db, feed_reader& feed, live_pages& pages, std::string gateway);
 
     // A session ended (NOTIFY). Executor only.
@@ -28,7 +28,7 @@ public:
     std::string_view name() const override { return "page-news"; }
     async::task<void> start() override;
     async::task<void> stop() override;
-    async::health check() const override { return {}; } // what it needs says by itself how it is
+    async::health check() const override { return {}; } // its dependencies report their own health
 
 private:
     using time_point = std::chrono::steady_clock::time_point;

@@ -17,7 +17,7 @@ constexpr std::size_t uuid_size = 36;
 http::response no_picture()
 {
     auto out = http::response::text(404, "");
-    out.headers.set("Cache-Control", "no-store"); // it may be open in a minute
+    out.headers.set("Cache-Control", "no-store"); // the lesson may open in a minute
     return out;
 }
 

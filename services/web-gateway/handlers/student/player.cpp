@@ -20,14 +20,16 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// Around the frame: in the Mini App nothing in it leads anywhere, because its pages have the buttons.
+// What surrounds the frame. In the Mini App the frame holds no links, because the app's pages have the
+// buttons.
 enum class shell
 {
     site,
     app,
 };
 
-// What stands in the frame instead of the video; `again` is the lesson's page, `part` what to watch.
+// The message that the frame shows instead of the video. `again` names the lesson's page and the part to
+// watch.
 http::response in_frame(const gateway& g, shell where, const reader& seen_by, int status,
     std::string_view sentence, const std::optional<play_link>& known = {})
 {
@@ -44,7 +46,8 @@ http::response in_frame(const gateway& g, shell where, const reader& seen_by, in
     return http::response::html(status, g.pages.part("frame", data, seen_by));
 }
 
-// One answer to the frame: never kept, and only pages of this site may hold it (and Telegram around ours).
+// Headers of a response to the frame: never cached, and only pages of this site may frame it (and Telegram
+// around our pages).
 http::response for_frame(const gateway& g, shell where, http::response out)
 {
     out.headers.set("Cache-Control", "no-store");
@@ -57,9 +60,9 @@ http::response for_frame(const gateway& g, shell where, http::response out)
 
 struct played
 {
-    bool was_ready = false;            // the link was good for once
-    bool is_open = false;              // but Boomstream is just getting the student back
-    std::optional<play_link> known{};  // of this session, whatever became of it
+    bool was_ready = false;            // the link was valid and unused
+    bool is_open = false;              // open, even while Boomstream is still restoring the buyer
+    std::optional<play_link> known{};  // this session's link, in any state
     std::optional<base::secret> url{}; // where the video is
 };
 
@@ -94,8 +97,9 @@ played play(db::transaction& tx, const gateway& g, const visitor& who, const std
     return out;
 }
 
-// A crash before COMMIT leaves no link, and the page that is shown again has its button; after it the link
-// waits for its minute: the site's page shows the player with it, in the Mini App the student presses again.
+// A crash before COMMIT leaves no link, and the reloaded page shows its button. After COMMIT the link stays
+// valid for a minute: the site's page shows the player with it, and in the Mini App the student presses
+// again.
 async::task<bool> ask_to_watch(gateway& g, http::request& request, const visitor& who, play_link& link)
 {
     link.lesson_id = lesson_id_of(request);
@@ -119,13 +123,13 @@ async::task<bool> ask_to_watch(gateway& g, http::request& request, const visitor
     co_return co_await g.db.transact(body);
 }
 
-// A crash before COMMIT leaves the link as it was; after it, and before the frame has its answer, the link is
-// used up and the student presses "Watch" once more. The same when nobody knows whether COMMIT happened.
+// A crash before COMMIT leaves the link unused. After a crash between COMMIT and the response, the link is
+// used up and the student presses "Watch" again. The same holds if the outcome of COMMIT is unknown.
 async::task<http::response> frame_answer(
     gateway& g, http::request& request, shell where, const visitor* who, const reader& seen_by)
 {
-    // A link that somebody opens as a page of its own would stand in the browser's history. What does not say
-    // where it will be shown is an older browser.
+    // A link that is opened as its own page would stay in the browser's history. A request without
+    // Sec-Fetch-Dest comes from an older browser.
     const auto shown_in = request.headers.get("Sec-Fetch-Dest").value_or("iframe");
     if (request.method != "GET" || shown_in != "iframe")
         co_return g.pages.problem(403, seen_by);
@@ -158,13 +162,14 @@ async::task<http::response> frame_answer(
 
 struct silence
 {
-    bool is_known = false; // the link, and that its frame was sent on
-    std::string state{};   // of the request to look, as boomstream-grant says
+    bool is_known = false; // the link exists and was used
+    std::string state{};   // of the look-up request, from boomstream-grant
     bool lacks_devices = false;
     std::string lesson{};
 };
 
-// A crash before COMMIT leaves nothing, and the page asks again; after it the request is there and found again.
+// A crash before COMMIT stores nothing, and the page asks again. After COMMIT the request is stored, and a
+// retry finds it.
 silence look_into(
     db::transaction& tx, const visitor& who, const http::request& request, const std::string& id_hash)
 {
@@ -249,7 +254,7 @@ std::string play_secret(const gateway& g, const base::uuid& link_id)
 async::task<http::response> watch_form(gateway& g, http::request& request, const visitor& who)
 {
     play_link link;
-    // Closed meanwhile: the lesson's page says why.
+    // If the lesson was closed meanwhile, its page says why.
     const bool may = co_await ask_to_watch(g, request, who, link);
     co_return http::response::redirect(path_of_lesson(link.lesson_id, link.course_id) +
                                        (may ? "#part-" + std::to_string(link.part) : std::string()));

@@ -47,7 +47,7 @@ async::task<http::response> watched_route(gateway& g, http::request& request)
         one->beat = beat_in(request);
         co_await g.sessions.beats.note(one);
     }
-    catch (const refused&) { // by no page of ours
+    catch (const refused&) { // none of our pages sends such a form
         co_return never_kept(http::response::text(422, ""));
     }
     catch (const base::dependency_down&) {

@@ -1,6 +1,6 @@
-// When lessons open, as authors decide it: each write is one change with its audit row and
-// access_rule_changed, in the caller's transaction; one that changes nothing leaves neither. rules_of() of
-// libs/courses reads them.
+// The rules by which lessons open, as authors decide them. Each write stores its audit row and
+// access_rule_changed in the caller's transaction; a write that changes nothing stores neither. rules_of() of
+// libs/courses reads the rules.
 #pragma once
 
 #include "domain/course.hpp"

@@ -82,7 +82,7 @@ course read_course(const pqxx::row& r)
     return out;
 }
 
-// A course's row with its keys, and the same after a wish.
+// A course's row with its encrypted keys, before or after a wish.
 struct keyed_course
 {
     web_gateway::course course;
@@ -110,7 +110,7 @@ std::string seal(
     return keys.seal({courses_table, column, row}, value);
 }
 
-// The same secret as the one in the box? A box that does not open counts as another.
+// Whether the box holds this secret. A box that can't be decrypted counts as different.
 bool holds(const base::keyring& keys, const char* column, std::int64_t course_id, const std::string& box,
     const base::secret& value)
 {
@@ -134,7 +134,7 @@ nlohmann::json audit_view(const keyed_course& k)
     return out;
 }
 
-// Applies the wish to what is there; keys that are the same keep their boxes.
+// Applies the wish to the stored course. Unchanged keys keep their boxes.
 keyed_course wished(const base::keyring& keys, const keyed_course& before, const course_settings& wish,
     const std::string& source)
 {
@@ -243,7 +243,8 @@ put_course_result put_course(db::transaction& tx, const base::keyring& keys, con
             tell_connected(tx, by, out.course);
             return out;
         }
-        // Somebody else connected it between the two statements: it is a change of theirs.
+        // Another request connected the course between the two statements, so go on as a change of that
+        // course.
         before = read_for_change(tx, wish.id);
         if (!before)
             throw std::runtime_error(

@@ -1,6 +1,5 @@
-// The catalogue: courses with their sealed keys. Their videos are in media.hpp. Every write here
-// is one change with its audit row and its events, in the caller's transaction; a write that changes nothing
-// leaves neither.
+// The catalogue: courses with their encrypted keys. Their videos are in media.hpp. Every write stores its
+// audit row and its events in the caller's transaction; a write that changes nothing stores neither.
 #pragma once
 
 #include "domain/course.hpp"
@@ -24,17 +23,18 @@ struct put_course_result
 };
 
 // Creates or changes a course. `source` is who gives its keys: "admin" or "environment". A changed key,
-// subscription, end, pace or state emits course_connected; a title or a contact alone does not. Throws `refused`:
-// missing_field for a new course without Stepik's keys, or for a new client id without its secret; invalid_value of
-// closes_earlier_for where an earlier end concerns more people than the wish knows. `dry_run`: what would be, and nothing is
-// written.
+// subscription, end, sweep interval or state emits course_connected; a title or a contact alone does not.
+// Throws `refused`: missing_field for a new course without Stepik's keys, or for a new client id without its
+// secret; invalid_value of closes_earlier_for if an earlier end affects more people than the wish confirms.
+// With `dry_run` it returns the result and writes nothing.
 put_course_result put_course(db::transaction& tx, const base::keyring& keys, const actor& by,
     const course_settings& wish, const std::string& source, bool dry_run = false);
 
-// stepik-sync reads structure and students anew, as of a course that was just connected. Throws `refused`: course_not_found.
+// Makes stepik-sync read structure and students again, as for a newly connected course. Throws `refused`:
+// course_not_found.
 void request_sweep(db::transaction& tx, const actor& by, std::int64_t course_id);
 
-// Says of each course whose access has ended that it has: once for each end, whoever looks.
+// Emits access_ended for each course whose access has ended: once per end, however many gateways call this.
 void tell_ended_access(db::transaction& tx);
 
 std::vector<course> list_courses(db::transaction& tx);
@@ -42,7 +42,7 @@ std::optional<course> find_course(db::transaction& tx, std::int64_t course_id);
 // Throws `refused`: course_not_found naming `field`.
 course course_named(db::transaction& tx, std::int64_t course_id, const std::string& field);
 
-// What opens Stepik and Boomstream for a course. Empty: not given, or its box does not open with our keys.
+// A course's secrets for Stepik and Boomstream. Empty: not given, or our keys can't decrypt it.
 struct course_keys
 {
     std::optional<base::secret> stepik_client_secret{};
@@ -50,7 +50,7 @@ struct course_keys
 };
 course_keys keys_of(db::transaction& tx, const base::keyring& keys, std::int64_t course_id);
 
-// Until the transaction ends nobody else changes the course, its media or its rules.
+// Locks the course, and with it its media and rules, until the transaction ends.
 void lock_course(db::transaction& tx, std::int64_t course_id);
 
 } // namespace coursegate::web_gateway

@@ -1,4 +1,4 @@
-// How far the author of a new course is: with its videos, its students and the bot.
+// The progress of a new course's setup: its videos, its students and the bot.
 #pragma once
 
 #include "domain/names.hpp"
@@ -12,23 +12,23 @@
 
 namespace coursegate::web_gateway {
 
-inline constexpr int most_students_counted = 1000; // how many more there are makes no difference here
+inline constexpr int most_students_counted = 1000; // a higher count makes no difference here
 
 struct first_steps
 {
     std::int64_t course_id = 0;
     int lessons = 0;           // 0: Stepik was not read yet
-    int with_video = 0;        // of them
+    int with_video = 0;        // lessons that have a video
     int students = 0;          // on Stepik
-    int with_account = 0;      // of them, here
-    bool has_telegram = false; // who looks has linked the bot
+    int with_account = 0;      // students who have an account here
+    bool has_telegram = false; // the viewer has linked the bot
 };
 
-// Of those of `courses` whose steps were not put away.
+// Covers only those of `courses` whose checklist was not hidden.
 std::vector<first_steps> first_steps_in(
     db::transaction& tx, const std::vector<std::int64_t>& courses, const base::uuid& who_looks);
 
-// For good. A second time it changes nothing.
+// Hides the checklist permanently. Idempotent.
 void put_first_steps_away(db::transaction& tx, const actor& by, std::int64_t course_id);
 
 } // namespace coursegate::web_gateway

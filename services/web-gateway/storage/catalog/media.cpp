@@ -98,7 +98,7 @@ media_plan put_media(db::transaction& tx, const actor& by, const course& c,
 {
     lock_course(tx, c.id);
     const auto world = read_media_world(tx, c);
-    // Taking videos away must work whatever became of the lesson; everything else needs it to be there.
+    // Removing videos must work even if the lesson is gone. Every other change needs the lesson to exist.
     const bool takes_away =
         rows.empty() && std::any_of(world.existing.begin(), world.existing.end(),
                             [&](const media_part& m) { return m.lesson_id == whole_lesson; });

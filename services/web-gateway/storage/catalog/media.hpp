@@ -1,5 +1,5 @@
-// Which video belongs to which lesson, and in which subscription. A write is one change with its audit row and its events, in the
-// caller's transaction.
+// Which video belongs to which lesson, and in which subscription. Every write stores its audit row and its
+// events in the caller's transaction.
 #pragma once
 
 #include "domain/catalog/media_map.hpp"
@@ -16,7 +16,7 @@
 
 namespace coursegate::web_gateway {
 
-// Those that are new are groups: the careful assumption.
+// Stores new subscriptions as groups, which is the careful assumption.
 void note_subscriptions(db::transaction& tx, std::int64_t course_id, const std::set<std::string>& codes);
 
 // The course with its media, its structure and its subscriptions, as plan_media wants them.
@@ -26,8 +26,9 @@ media_world read_media_world(db::transaction& tx, const courses::course& c);
 void require_structure(
     db::transaction& tx, const media_world& world, const courses::course& c, const std::string& field);
 
-// Plans and, unless a row is refused or it is a dry run, carries out a change of the media map: one writer of
-// a course at a time (its row is locked). Emits lesson_media_changed with the lessons that changed.
+// Plans a change of the media map and carries it out, unless a row is refused or it is a dry run. Locks the
+// course's row, so a course has one writer at a time. Emits lesson_media_changed with the lessons that
+// changed.
 media_plan put_media(db::transaction& tx, const actor& by, const course& c,
     const std::vector<media_part>& rows, std::optional<std::int64_t> whole_lesson, bool dry_run,
     bool whole_course = false);

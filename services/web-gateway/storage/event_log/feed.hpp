@@ -1,5 +1,5 @@
-// accounts.feed, the event log: every domain event once, read in the order (xid, seq), and only up to the
-// oldest transaction that is still running, so that one that commits late is never stepped over.
+// accounts.feed, the event log. It holds every domain event once. Readers go in the order (xid, seq), and
+// only up to the oldest running transaction, so they never skip a transaction that commits late.
 #pragma once
 
 #include "domain/course.hpp"
@@ -31,7 +31,7 @@ struct feed_record
     std::optional<base::uuid> user_id{};
 };
 
-// An event that is there already stays as it is: redelivery changes nothing, so no inbox row is needed.
+// Idempotent: an event that is already stored stays unchanged, so a redelivery needs no inbox row.
 void append_to_feed(db::transaction& tx, const std::vector<feed_record>& records);
 
 struct feed_row
@@ -48,8 +48,9 @@ struct feed_row
 struct feed_page
 {
     std::vector<feed_row> rows;
-    bool more_unsettled = false; // rows are there that wait for an older transaction to end
-    // The place lies ahead of the whole log: it is from before the database was restored to an earlier time.
+    bool more_unsettled = false; // more rows wait for an older transaction to end
+    // The cursor is ahead of the whole log: it dates from before the database was restored to an earlier
+    // time.
     bool is_ahead = false;
 };
 
@@ -57,17 +58,17 @@ struct feed_page
 feed_page read_feed(db::transaction& tx, const feed_position& from, int limit,
     const std::optional<feed_position>& up_to = std::nullopt);
 
-// Where to start for what is still to come.
+// The cursor for reading only future events.
 feed_place feed_end(db::transaction& tx);
 
-// Where to start for what was recorded at `since` or later; feed_end when there is nothing yet.
+// The cursor for events recorded at `since` or later; feed_end if there are none yet.
 feed_place feed_since(db::transaction& tx, base::time_point since);
 
 // The last events about a student in a course: of this lesson, or of no lesson in particular. Newest first.
 std::vector<trail_event> events_about(db::transaction& tx, std::int64_t course_id, std::int64_t lesson_id,
     const std::optional<std::int64_t>& stepik_user_id, const std::optional<base::uuid>& user_id, int limit);
 
-// Forgets up to `most` rows older than 30 days; returns how many.
+// Deletes up to `most` rows older than 30 days; returns how many.
 int purge_feed(db::transaction& tx, int most);
 
 } // namespace coursegate::web_gateway

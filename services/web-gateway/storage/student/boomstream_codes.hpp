@@ -1,5 +1,6 @@
-// The codes by which a student watches at Boomstream, as boomstream-grant made them: one for each project there. They open videos and
-// nothing here. They stand in the player's address and, for who types them by hand, on the student's own page of the lesson.
+// The codes by which a student watches at Boomstream, one per Boomstream project, made by boomstream-grant.
+// They open videos and give no access here. They appear in the player's address and, for typing by hand, on
+// the student's own lesson page.
 #pragma once
 
 #include "coursegate/base/keyring.hpp"
@@ -12,7 +13,8 @@
 
 namespace coursegate::web_gateway {
 
-// By subscription. One is left out while Boomstream has no buyer of the student in it, and where our keys don't open it.
+// By subscription. A subscription is left out while Boomstream has no buyer of the student in it, or if our
+// keys can't decrypt its code.
 std::map<std::string, base::secret> codes_at_boomstream(db::transaction& tx, const base::keyring& keys,
     const base::uuid& user_id, const std::vector<std::string>& subscriptions);
 

@@ -13,8 +13,8 @@ namespace {
 const std::vector<std::string> of_no_page{
     "audit_requested", "audit_completed", "boom_code_rotated", "notice_sent", "notice_wanted"};
 
-// A page's age is counted from before its request: a few seconds more bear what the way here may have taken.
-// What is older than ten minutes is out of date without looking.
+// A page's age was measured before its request, so a few extra seconds cover the time in transit. A page
+// older than ten minutes counts as out of date without a check.
 constexpr db::statement select_facts{"accounts.facts_of_readers", R"(
     select u.stepik_user_id, its.courses,
       r.age > 600 or r.age > 0 and exists (select from accounts.feed f

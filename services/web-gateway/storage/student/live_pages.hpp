@@ -1,4 +1,4 @@
-// What the streams of open pages ask of the database, for many pages with one statement.
+// The queries for the streams of open pages; one statement serves many pages.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"
@@ -14,7 +14,7 @@ namespace coursegate::web_gateway {
 // NOTIFY channel: a session ended before its time.
 inline constexpr std::string_view session_channel = "session_ended";
 
-// Who reads a page, and how many seconds ago what it shows was asked for (0: it has not said).
+// The user of a page, and how many seconds ago its content was requested (0: not reported).
 struct page_reader
 {
     base::uuid user_id{};
@@ -24,18 +24,18 @@ struct reader_facts
 {
     std::optional<std::int64_t> stepik_user_id{};
     std::vector<std::int64_t> courses{};
-    bool has_news = false; // since then
+    bool has_news = false; // something changed within `age`
 };
 // In the order of `all`.
 std::vector<reader_facts> facts_of_readers(db::transaction& tx, const std::vector<page_reader>& all);
 
-// What happens without anything changing on a student's pages.
+// False for event types that change nothing on a student's pages.
 bool changes_pages(std::string_view event_type);
 
-// Which of these are over.
+// Those of `sessions` that have ended.
 std::vector<base::uuid> ended_sessions(db::transaction& tx, const std::vector<base::uuid>& sessions);
 
-// Tells other daemons whose pages are looked at, for the next quarter of a minute.
+// Tells other daemons which students have a page open; valid for 15 seconds.
 void note_lookers(
     db::transaction& tx, const std::string& gateway, const std::vector<std::int64_t>& stepik_user_ids);
 

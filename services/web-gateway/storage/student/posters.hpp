@@ -1,4 +1,4 @@
-// Pictures that other daemons have had from Boomstream and Stepik, by the names they have here.
+// Pictures that other daemons fetched from Boomstream and Stepik, by our own ids.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"

@@ -22,7 +22,7 @@ constexpr db::statement update_players{"accounts.note_played", R"(
     update accounts.play_links l set played = t.played from unnest($1::uuid[], $2::bigint[]) as t (link_id, played)
     where l.link_id = t.link_id)"};
 
-// By how much it is more: another device may be playing the same.
+// Adds the increment of `played`, because another device may be playing the same part.
 constexpr db::statement upsert_watching{"accounts.note_watching", R"(
     insert into accounts.watching as w (user_id, course_id, lesson_id, part, position, played, ended_at)
     select user_id, course_id, lesson_id, part, position, played, case when to_the_end then now() end
@@ -31,7 +31,7 @@ constexpr db::statement upsert_watching{"accounts.note_watching", R"(
     on conflict (user_id, course_id, lesson_id, part) do update set position = excluded.position,
       played = w.played + excluded.played, ended_at = coalesce(w.ended_at, excluded.ended_at), last_at = now())"};
 
-using part_key = std::tuple<base::uuid, std::int64_t, std::int64_t, int>; // whose, course, lesson, part
+using part_key = std::tuple<base::uuid, std::int64_t, std::int64_t, int>; // user, course, lesson, part
 
 struct known_part
 {

@@ -12,10 +12,10 @@ namespace coursegate::web_gateway {
 
 struct reported_beat
 {
-    std::string id_hash; // of the play link that the player was opened by
+    std::string id_hash; // of the play link that opened the player
     heart_beat beat{};
-    bool is_known = false; // set: the link is there, and its player was opened
-    int go_on_at = 0;      // set: where the video goes on, in seconds; 0: at its beginning
+    bool is_known = false; // result: the link exists and was used
+    int go_on_at = 0;      // result: where to resume, in seconds; 0: at the beginning
 };
 
 // Many players' reports at once.
