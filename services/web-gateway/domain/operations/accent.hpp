@@ -1,4 +1,5 @@
-// A school's own colour on our pages: as it was chosen where that can be read, else as near to it as can. Pure.
+// A school's own colour on our pages: the chosen colour if it is readable, else the nearest readable one.
+// Pure functions.
 #pragma once
 
 #include <cstdint>
@@ -24,21 +25,22 @@ std::string to_string(const colour& c);
 double contrast(const colour& one, const colour& other);
 inline constexpr double readable = 4.5;
 
-// One theme of site.css: what links stand on, and what stands on buttons.
+// One theme of site.css: the backgrounds of links, and the text colour of buttons.
 struct theme_colours
 {
     colour paper;
     colour raised;
     colour on_accent;
-    colour ink; // towards which a colour moves that can't be read
+    colour ink; // an unreadable colour is moved towards this one
 };
 inline constexpr theme_colours light_theme{{255, 255, 255}, {244, 246, 249}, {255, 255, 255}, {0, 0, 0}};
 inline constexpr theme_colours dark_theme{{18, 22, 29}, {27, 33, 43}, {18, 22, 29}, {255, 255, 255}};
 
-// The ground of a course's card (site.css): paper with a little of the colour itself.
+// The background of a course's card (site.css): paper with a little of the accent.
 colour card_in(const theme_colours& theme, const colour& accent);
 
-// `wish`, or the nearest between it and the theme's ink that is readable on both papers, on a card, and under the text of buttons.
+// `wish`, or the nearest colour between it and the theme's ink that is readable on both backgrounds, on a
+// card, and under the text of buttons.
 colour accent_in(const theme_colours& theme, const colour& wish);
 
 // A stylesheet that comes after site.css.

@@ -29,8 +29,8 @@ std::vector<std::string> split(std::string_view text, std::string_view marks)
     return out;
 }
 
-// What stands between separators, but "Ilina, Anna <anna@example.org>" is one person. Nothing where it ends with no
-// address.
+// Splits a line at separators, but "Ilina, Anna <anna@example.org>" is one person. Empty if the line does not
+// end with an address.
 std::vector<std::string> people_in(const std::string& line)
 {
     std::vector<std::string> out;
@@ -78,7 +78,7 @@ bool begins_behind_address(std::string_view text)
     return text.empty() || static_cast<unsigned char>(text[0]) >= 0x80 || text[0] == '-' || text[0] == '(';
 }
 
-// As it was before it was taken for a table.
+// The row as it was before it was split into cells.
 std::string line_of(const input::table_row& row, char separator)
 {
     std::string out;

@@ -15,10 +15,11 @@ namespace {
 struct known_as
 {
     student_column column;
-    std::string_view names; // between |
+    std::string_view names; // separated by |
 };
 
-// Ours in three languages, Google's forms and sheets, GetCourse, Stepik's grade book, and how people say it.
+// Our own headings in three languages, those of Google's forms and sheets, GetCourse and Stepik's grade book,
+// and common wordings.
 constexpr std::array<known_as, 9> all{{
     {student_column::email,
         "email|e-mail|e-mail 1 - value|mail|email address|e-mail address|почта|эл. почта|эл почта|электронная почта|"
@@ -46,7 +47,7 @@ constexpr std::array<known_as, 9> all{{
         "контактный телефон|номер телефону|мобільний|мобільний телефон|контактний телефон"},
 }};
 
-// "Ваш E-mail: *" and "E-mail ученика" are email.
+// Strips what surrounds the name in a heading: "Ваш E-mail: *" and "E-mail ученика" both mean email.
 std::string bare(std::string_view heading)
 {
     const auto folded = input::folded(heading);

@@ -1,4 +1,4 @@
-// What the columns of a table of students are called, by people and by the programs that they take tables from.
+// The headings that people and exporting programs give to the columns of a table of students.
 #pragma once
 
 #include <string_view>
@@ -21,11 +21,11 @@ enum class student_column
 
 student_column student_column_called(std::string_view heading);
 
-// Of several columns with e-mails in them, the students' is the one with the highest: parents, managers and partners
-// have e-mails, too.
+// A score for the heading of a column of e-mails. The column with the highest score is the students':
+// parents, managers and partners have e-mails, too.
 int likeness_to_email(std::string_view heading);
 
-// As the API has it; of a cell with two names, the first name's.
+// The column's field name in the API; "first_name" for a cell with both names.
 std::string_view field_of(student_column c);
 
 } // namespace coursegate::web_gateway

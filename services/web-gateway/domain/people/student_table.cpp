@@ -24,8 +24,8 @@ constexpr std::size_t longest_email = 254;
 constexpr std::size_t longest_name = 100;
 constexpr std::size_t longest_nothing = 40; // bytes
 constexpr std::size_t first_rows = 20;      // a heading may stand below a title and notes
-constexpr std::size_t most_guessed = 100;   // columns without names: the students' come first
-constexpr std::size_t most_unused = 20;     // that are told
+constexpr std::size_t most_guessed = 100;   // columns without names: the students' data comes first
+constexpr std::size_t most_unused = 20;     // that are reported
 constexpr std::size_t longest_unused = 100; // bytes
 constexpr auto nowhere = static_cast<std::size_t>(-1);
 
@@ -36,7 +36,8 @@ bool has_address(const std::string& cell)
     return at != cell.npos && at > 0 && std::string_view(" (/").find(cell[at - 1]) == std::string_view::npos;
 }
 
-// What people write where they have nothing to write, a spreadsheet's error, or a form's empty "+7 (___) ___-__-__".
+// Whether the cell is a placeholder for no value: a word such as "none", a spreadsheet's error, or a form's
+// empty "+7 (___) ___-__-__".
 bool is_nothing(const std::string& cell, student_column column)
 {
     constexpr auto words = std::to_array<std::string_view>( // without blanks
@@ -66,12 +67,12 @@ struct layout
     std::size_t first_row = 0; // of the students
     std::vector<student_column> columns;
     std::vector<std::string> unused;
-    std::vector<std::pair<std::size_t, student_column>> used; // the same without those that are none of ours
-    bool is_named = false; // there is a heading, and its last column is one of ours
+    std::vector<std::pair<std::size_t, student_column>> used; // the recognised columns, with their indexes
+    bool is_named = false; // there is a heading, and its last column is recognised
 };
 
-// The row that names the columns; nowhere: none does. A title may stand above it, and students without an e-mail below:
-// it has more names of ours than they, or else more cells.
+// The row that names the columns, or `nowhere`. A title may stand above it, and students without an e-mail
+// below it, so the row with the most recognised names wins, then the row with the most cells.
 std::size_t heading_of(const input::table& t)
 {
     std::size_t out = nowhere;
@@ -99,7 +100,7 @@ std::size_t heading_of(const input::table& t)
     return out;
 }
 
-// Whole characters.
+// Truncates at a character boundary.
 std::string beginning_of(const std::string& name)
 {
     auto size = std::min(name.size(), longest_unused);
@@ -120,7 +121,8 @@ input::table_fault several_with_emails(const input::table_row& names, const std:
     return input::table_fault(out);
 }
 
-// The one that is most likely the students'; nowhere: there are no e-mails. Throws where several are as likely.
+// The column that most likely holds the students' e-mails; `nowhere` if there are no e-mails. Throws if
+// several are equally likely.
 std::size_t column_of_emails(const input::table& t, std::size_t heading, std::size_t first_row)
 {
     std::vector<std::size_t> emails;
@@ -136,7 +138,7 @@ std::size_t column_of_emails(const input::table& t, std::size_t heading, std::si
     int likeness = -1;
     std::vector<std::size_t> found;
     for (std::size_t c = 0; c < emails.size(); ++c) {
-        if (2 * emails[c] < most) // a remark has one now and then
+        if (2 * emails[c] < most) // a column of remarks has an e-mail now and then
             continue;
         const int here = heading == nowhere ? 0 : likeness_to_email(t.rows[heading].cell(c));
         if (here > likeness)
@@ -159,7 +161,7 @@ void read_names(layout& l, const input::table_row& heading)
     }
 }
 
-// Without a heading: what consists of letters is a name.
+// Without a heading, a column of letters is taken for a name.
 void guess_names(layout& l, const input::table& t)
 {
     std::size_t columns = 0;
@@ -179,7 +181,7 @@ void guess_names(layout& l, const input::table& t)
     }
 }
 
-// Empty: none of ours.
+// Empty if the cell names none of our languages.
 std::string locale_in(const std::string& cell)
 {
     constexpr auto words = std::to_array<std::pair<std::string_view, std::string_view>>({
@@ -208,7 +210,8 @@ std::string locale_in(const std::string& cell)
     return {};
 }
 
-// "Язык" may be Python, and "Код" a discount's: then no cell of the column is one of ours.
+// "Язык" may mean Python, and "Код" a discount code. Such a column is foreign if none of its cells has a
+// value that we know.
 bool is_strange(const input::table& t, std::size_t first_row, std::size_t c, student_column column)
 {
     if (column != student_column::locale && column != student_column::boom_code)
@@ -331,7 +334,7 @@ void read_cell(
     }
 }
 
-// Everything that can be read is, so that its author knows the row again; the first fault is the row's.
+// Reads every readable cell, so that the author recognises the row. The first fault becomes the row's fault.
 student_row read_row(const input::table_row& row, const layout& l, const std::vector<std::string>& countries)
 {
     student_row out;
@@ -352,11 +355,12 @@ student_row read_row(const input::table_row& row, const layout& l, const std::ve
         if (column == student_column::email)
             beside_email = person_in(cell).name;
     }
-    take(student_column::name_then_surname, beside_email); // where no column has a name
+    take(student_column::name_then_surname, beside_email); // used only if no column gave a name
     return out;
 }
 
-// Of two lines that claim the same, the first has it. A family may share a phone: then only the first has that.
+// Of two lines with the same e-mail or Stepik id, the first wins. A family may share a phone: then only the
+// first line keeps the phone.
 class claims
 {
 public:
@@ -395,13 +399,13 @@ student_table read_student_table(std::string_view bytes, const std::vector<std::
     auto l = layout_of(table);
     out.unused = std::move(l.unused);
     const auto first = table.rows.begin() + static_cast<std::ptrdiff_t>(l.first_row);
-    // A column may have no name. Where only some rows have one more cell than there are names, a separator stands
-    // within a cell, and what is behind it in the wrong column.
+    // A column may have no name. But if only some rows have more cells than there are names, a separator is
+    // inside a cell, and the rest of that row is in the wrong columns.
     const auto is_wide = [&](const input::table_row& row) { return row.cells.size() > l.columns.size(); };
     const auto wide = static_cast<std::size_t>(std::count_if(first, table.rows.end(), is_wide));
     const bool is_torn = l.is_named && 2 * wide < table.rows.size() - l.first_row;
     claims seen;
-    // Numbers and ticks may go on below the last student.
+    // Row numbers and checkboxes may continue below the last student.
     const auto is_empty = [&](const input::table_row& row) {
         return std::all_of(l.used.begin(), l.used.end(),
             [&](const auto& column) { return is_nothing(row.cell(column.first), column.second); });

@@ -107,7 +107,7 @@ std::string target_of(const audit_row& r)
            (after_id == std::string::npos ? std::string() : r.target.substr(after_id));
 }
 
-// The person, or the course: all else is among the details.
+// The person or the course; the exact target is shown in the details.
 std::string target_in_words(const audit_row& r, const std::vector<course>& courses)
 {
     if (!r.target_email.empty())
@@ -227,7 +227,7 @@ async::task<http::response> audit_log_route(gateway& g, call& c)
         filter.from = checked_time(*from, "from");
     if (const auto to = query.text("to"))
         filter.to = checked_time(*to, "to");
-    const auto before = query.id("cursor"); // the last row's
+    const auto before = query.id("cursor"); // the id of the last row
     const auto limit = query.limit(50, 500);
     query.finish();
     filter.only = c.staff.rights.seen_courses();

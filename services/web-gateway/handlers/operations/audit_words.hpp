@@ -1,4 +1,4 @@
-// What people did, here and in the other daemons, in words.
+// The actions in the audit log, of this and the other daemons, in words.
 #pragma once
 
 #include "coursegate/site/page_words.hpp"
@@ -9,9 +9,10 @@ namespace coursegate::web_gateway {
 
 using site::page_words;
 
-// `what` as the audit log names it, "grant.revoke"; a deed that we don't know is shown by its name.
+// `what` is the action's name in the audit log, such as "grant.revoke". An unknown action is shown by its
+// name.
 std::string deed_in_words(const page_words& words, const std::string& what);
-// Reasons are as people wrote them, but for those of an import.
+// A reason is shown as it was written; only the reason of an import is translated.
 std::string reason_in_words(const page_words& words, const std::string& why);
 
 } // namespace coursegate::web_gateway

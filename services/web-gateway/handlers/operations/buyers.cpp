@@ -44,8 +44,9 @@ struct taken_buyer
     base::uuid request_id{};
 };
 
-// Requests, audit rows and events are one transaction: a crash before COMMIT asks for nothing, after it
-// boomstream-grant has them. Twice the same: the second finds the buyer taken over and changes nothing.
+// Requests, audit rows and events are one transaction: a crash before COMMIT requests nothing, and after
+// COMMIT boomstream-grant gets the requests. A repeated request finds the buyer taken over and changes
+// nothing.
 std::vector<taken_buyer> decide_on_buyers(db::transaction& tx, const actor& by, const student_scope& scope,
     std::int64_t course_id, const decision& d)
 {

@@ -1,5 +1,5 @@
-// Students at Boomstream, where a person decides: new devices for who has used theirs up, and what becomes of buyers
-// that were made by hand or by an older system.
+// Decisions of staff about students at Boomstream: new devices for a student who has used them up, and what
+// becomes of buyers that were made by hand or by an older system.
 #pragma once
 
 #include "handlers/boundary/boundary.hpp"
@@ -10,7 +10,7 @@ namespace coursegate::web_gateway {
 // POST /admin/trouble/devices: the button beside a student on the page of trouble
 async::task<http::response> devices_form(gateway& g, http::request& request, const visitor& who);
 
-// GET /admin/trouble/buyers?course=: what taking them over would mean
+// GET /admin/trouble/buyers?course=: the foreign buyers, and what taking them over would mean
 async::task<http::response> foreign_buyers_page(gateway& g, http::request& request, const visitor& who);
 // POST /admin/trouble/buyers
 async::task<http::response> foreign_buyers_form(gateway& g, http::request& request, const visitor& who);

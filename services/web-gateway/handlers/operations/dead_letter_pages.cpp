@@ -21,11 +21,11 @@ namespace {
 constexpr std::string_view letters_section = "/admin/trouble";
 constexpr std::string_view letters_place = "/admin/trouble/parked";
 constexpr std::size_t most_causes = 50;     // on the page …
-constexpr std::size_t most_of_a_cause = 10; // … and of each its first messages
+constexpr std::size_t most_of_a_cause = 10; // … and the first messages of each cause
 constexpr std::size_t most_in_a_result = 100;
-constexpr std::chrono::minutes watched_for{2}; // a result page looks again by itself
+constexpr std::chrono::minutes watched_for{2}; // how long a result page reloads itself
 
-// Which letters somebody asked for, in the words of the search form.
+// The fields of the search form for dead letters.
 using letter_wish = std::map<std::string, std::string>;
 
 template <class Read>
@@ -79,7 +79,7 @@ async::task<letter_filter> filter_of(gateway& g, const visitor& who, letter_wish
         else
             out.to = day->to;
     }
-    if (w.contains("seen")) { // what came since then has not been seen
+    if (w.contains("seen")) { // leave out letters that came after the preview
         const auto seen = checked_time(w["seen"], "seen");
         out.to = std::min(out.to.value_or(seen), seen);
     }
@@ -357,7 +357,7 @@ async::task<http::response> redrive_page(gateway& g, http::request& request, con
     const bool looks_again = over < total && words.now() - asked->at < watched_for;
     auto out = show_admin(g, who, letters_section, "redrive", std::move(data));
     if (looks_again)
-        out.headers.set("Refresh", "1"); // how far it is, without a script
+        out.headers.set("Refresh", "1"); // shows the progress without a script
     co_return out;
 }
 

@@ -1,5 +1,5 @@
-// Dead letters in plain words, by cause, with what a redrive would do, the redrive, and what became of each. Ops and admins see all of
-// them, authors those about their courses.
+// Shows dead letters in plain words, grouped by cause; previews a redrive, runs it, and shows the result for
+// each letter. Ops and admins see all dead letters, authors those about their courses.
 #pragma once
 
 #include "handlers/boundary/boundary.hpp"

@@ -30,7 +30,7 @@ std::string letter_queue_of(const http::request& request)
     return queue;
 }
 
-// GET has them in the query, POST in the body.
+// Reads the filter: from the query of a GET, or from the body of a POST.
 template <class Reader>
 letter_filter read_letter_filter(std::optional<std::string> (Reader::*text)(const char*), Reader& r,
     std::optional<std::int64_t> course_id, std::optional<std::string>& student)
@@ -39,7 +39,7 @@ letter_filter read_letter_filter(std::optional<std::string> (Reader::*text)(cons
     if (const auto id = (r.*text)("message_id"))
         out.ids.insert(checked_line(*id, "message_id", 255, 1));
     if (auto cause = (r.*text)("put_aside_for")) {
-        if (cause->empty() || cause->find('\0') != cause->npos) // the audit log can't hold the latter
+        if (cause->empty() || cause->find('\0') != cause->npos) // the audit log can't hold NUL
             throw invalid("put_aside_for", "No message was put aside for such a reason.");
         out.cause = std::move(*cause);
     }
@@ -52,7 +52,8 @@ letter_filter read_letter_filter(std::optional<std::string> (Reader::*text)(cons
     return out;
 }
 
-// As people_named; throws `refused` where a program asks for nobody, who would just have no messages.
+// As people_named, but throws `refused` if nobody matches: an unknown person would otherwise just seem to
+// have no messages.
 async::task<std::set<std::string>> somebody_named(gateway& g, const call& c, std::string words)
 {
     auto out = co_await people_named(g, scope_of(c.staff), words);
@@ -119,8 +120,8 @@ async::task<http::response> preview_dead_letters_route(gateway& g, call& c)
     co_return http::response::json(200, out);
 }
 
-// Repeated under its Idempotency-Key it is written down once, and what is still there goes back: that is what a crash between the two
-// leaves to be done.
+// A retry with the same Idempotency-Key stores the redrive only once, and sends back the letters that are
+// still there. That completes the work after a crash between the two steps.
 async::task<http::response> redrive_route(gateway& g, call& c)
 {
     must_repair_everything(c);

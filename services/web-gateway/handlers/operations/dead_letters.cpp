@@ -13,10 +13,10 @@ namespace coursegate::web_gateway {
 namespace {
 
 constexpr std::size_t most_looked_at = 20'000;
-constexpr std::size_t most_bodies = 300;    // that are kept: nobody reads more of them
+constexpr std::size_t most_bodies = 300;    // bodies that are kept: nobody reads more
 constexpr std::size_t longest_body = 2'000; // of each
 
-// At the boundary of a character.
+// Truncates at a character boundary.
 std::string shortened(std::string text)
 {
     if (text.size() <= longest_body)
@@ -38,7 +38,8 @@ parked_letter letter_of(const amqp::dead_letter& m)
     out.error = m.header("x-last-error");
     if (const auto at = base::parse_iso8601(m.header("x-first-failed-at")); at.has_value())
         out.failed_at = *at;
-    const auto event = nlohmann::json::parse(m.body, nullptr, false); // once: there may be thousands
+    // parse only once: there may be thousands
+    const auto event = nlohmann::json::parse(m.body, nullptr, false);
     if (!event.is_object() || !event.contains("data"))
         return out;
     feed_record about;
@@ -109,7 +110,7 @@ async::task<void> dead_letters::redrive(std::string queue, std::vector<std::stri
 {
     const auto ask = [broker = broker_, queue, ids = std::set<std::string>(ids.begin(), ids.end())] {
         amqp::dead_letters(broker).ask_to_redrive(queue, ids);
-        return true; // workers want a result
+        return true; // async::workers needs a result
     };
     co_await threads_.run(ask);
 }

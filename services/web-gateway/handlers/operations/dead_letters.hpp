@@ -1,5 +1,6 @@
-// Dead letters of every daemon (amqp/dead_letters.hpp), for pages and the API: searched, forgotten, and sent back by the daemon that
-// reads their queue. A look blocks, so it has threads of its own.
+// The dead letters of every daemon (amqp/dead_letters.hpp), for pages and the API: search them, drop them, or
+// have the daemon that reads their queue send them back. Calls to the broker block, so they run on their own
+// threads.
 #pragma once
 
 #include "storage/operations/dead_letters.hpp"
@@ -17,15 +18,15 @@
 
 namespace coursegate::web_gateway {
 
-// What is empty leaves none out.
+// An empty field matches all letters.
 struct letter_filter
 {
     std::set<std::string> ids{};
-    std::string cause{};                          // a part of it will do
+    std::string cause{};                          // matches a substring
     std::optional<base::time_point> from{}, to{}; // when it failed first; `to` is not included
     std::optional<std::int64_t> course_id{};
     std::optional<std::set<std::string>> people{};   // any of their ids, here or at Stepik
-    std::optional<std::set<std::int64_t>> courses{}; // whose trouble the one who looks may mend
+    std::optional<std::set<std::int64_t>> courses{}; // those that the viewer may repair
 
     bool takes(const parked_letter& m) const;
 };
@@ -33,10 +34,10 @@ struct letter_filter
 struct found_letters
 {
     std::vector<parked_letter> letters; // in the order of the queue
-    bool more = false;                  // the queue has more than were looked at
+    bool more = false;                  // the queue has more than were scanned
 };
 
-// Every call throws base::dependency_down when no broker answers, async::busy when too many look at once.
+// Every call throws base::dependency_down if no broker answers, and busy if too many calls run at once.
 class dead_letters
 {
 public:
@@ -47,13 +48,13 @@ public:
 
     async::task<std::vector<std::pair<std::string, std::size_t>>> list(); // queues with something in them
 
-    // Among the first 20,000 of a queue. They stay where they are.
+    // Searches the first 20,000 letters of a queue, and leaves them in it.
     async::task<found_letters> search(std::string queue, letter_filter which);
 
-    // By the daemon that reads the queue: this one's login may not write there.
+    // Asks the daemon that reads the queue to do it: this daemon's login may not write there.
     async::task<void> redrive(std::string queue, std::vector<std::string> ids);
 
-    // For good.
+    // Deletes the letters permanently.
     async::task<void> drop(std::string queue, std::vector<std::string> ids);
 
 private:

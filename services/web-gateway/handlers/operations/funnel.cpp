@@ -22,14 +22,14 @@ std::vector<lesson> lessons_with_tasks(const std::vector<lesson>& structure)
     return out;
 }
 
-// Those who have passed nothing, one module, or the whole course.
+// One step of the funnel: enrolment, one module, or the whole course.
 struct funnel_step
 {
     std::string title;
     std::int64_t module_id = 0;
-    int people = 0; // who have come here
-    int gone = 0;   // and went no further
-    int here = 0;   // and may yet
+    int people = 0; // reached this step
+    int gone = 0;   // stopped here and stay away
+    int here = 0;   // are here and may still go on
 };
 
 class funnel_drawing
@@ -98,7 +98,7 @@ nlohmann::json funnel_json(const page_words& words, std::int64_t course_id,
         {words.text(say("Enrolled")), 0, enrolled, none.gone, none.people - none.gone}};
     struct loss
     {
-        std::size_t at; // the lesson that was not passed any more
+        std::size_t at; // the lesson that they did not pass
         int gone;
         int reached;
     };

@@ -1,4 +1,4 @@
-// How many come how far in a course, module by module, and where they stop.
+// The funnel of a course: how many students reach each module, and where they stop.
 #pragma once
 
 #include "domain/course.hpp"
@@ -17,8 +17,8 @@ namespace coursegate::web_gateway {
 nlohmann::json funnel_json(const site::page_words& words, std::int64_t course_id,
     const std::vector<lesson>& structure, const std::vector<last_passed>& furthest);
 
-// What the lesson, or the module, that people gave up in means in terms of the last lesson that they passed; neither: they never
-// passed one. Empty where the course has no such thing.
+// Translates "gave up in this lesson, or module" into the lessons that such students passed last. With
+// neither argument it means students who passed no lesson. Empty if the course has no such lesson or module.
 std::vector<std::int64_t> passed_before_giving_up(const std::vector<lesson>& structure,
     const std::optional<std::int64_t>& lesson_id, const std::optional<std::int64_t>& module_id);
 

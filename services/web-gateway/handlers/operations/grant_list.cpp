@@ -21,7 +21,7 @@ constexpr auto states =
 constexpr auto causes = std::to_array<std::string_view>(
     {"on_pass", "always", "on_enrolment", "with_previous", "after_days", "manual", "entitled", "backfill"});
 
-// An empty list would say that nobody has a grant there.
+// Refuses an unknown course or lesson: an empty list would wrongly say that nobody has a grant there.
 void require_known(db::transaction& tx, const staff_rights& may, const grant_filter& f)
 {
     if (f.course_id) {

@@ -146,8 +146,7 @@ async::task<http::response> sync_route(gateway& g, call& c)
         }
         else if (const auto known = find_user_by_stepik_id(tx, *stepik_user_id)) {
             const auto scope = scope_of(c.staff);
-            if (scope.everybody ||
-                student_in(tx, scope, known->id)) // who has an account here is nobody else's business
+            if (scope.everybody || student_in(tx, scope, known->id)) // do not reveal other people's accounts
                 student = known;
         }
         course_named(tx, course_id, "course");
@@ -166,7 +165,7 @@ async::task<http::response> audit_route(gateway& g, call& c)
 {
     const auto course_id = path_id(c.request, "course_id");
     body_reader body(c.request);
-    // Looking first is the default: repairs are made only where somebody said so.
+    // A dry run is the default: repairs need an explicit request.
     const auto dry_run = body.optional_flag("dry_run").value_or(true);
     const auto budget =
         static_cast<int>(checked_range(body.optional_integer("budget").value_or(100), "budget", 0, 100'000));

@@ -1,5 +1,6 @@
-// What people ask other daemons to do: open, close, read one student now, compare with Boomstream. Answered 202
-// with the id to watch: the request, its audit row and its event are written, the rest follows.
+// What people ask other daemons to do: open, close, read one student now, compare with Boomstream. Each route
+// stores the request, its audit row and its event, and answers 202 with the id to watch. The work follows
+// later.
 #pragma once
 
 #include "handlers/boundary/boundary.hpp"

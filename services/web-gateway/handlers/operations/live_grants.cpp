@@ -1,7 +1,7 @@
-// A page holds the place in the event log that it was read at, and its stream goes on from there: nothing
-// falls between the two. Events only say which grants to look at; a row is read from the database and written
-// by the same template as the page, with the rights that the reader has at that moment. So a row that is told
-// twice is the same row, and a stream that breaks anywhere goes on by Last-Event-ID.
+// A page holds the event log's cursor from the moment it was read, and its stream continues from there, so
+// nothing is lost between the two. Events only say which grants to look at. Each row is read from the
+// database and rendered by the page's template, with the reader's current rights. So sending a row twice is
+// harmless, and a broken stream resumes by Last-Event-ID.
 #include "handlers/operations/live_grants.hpp"
 
 #include "domain/refused.hpp"
@@ -31,9 +31,9 @@ namespace {
 
 constexpr std::string_view section = "/admin/grants";
 constexpr int rows_of_page = 50;
-// 200 events a second are seven looks at the database.
+// With this batching, 200 events a second cost seven database reads.
 constexpr std::chrono::milliseconds together{150};
-// How often a stream tells how fast it goes today.
+// How often a stream sends today's access times.
 constexpr std::chrono::seconds times_every{10};
 
 struct word
@@ -78,7 +78,7 @@ struct wish
     std::optional<base::uuid> before{};
     std::optional<std::string> from{}; // a place in the event log
 
-    // As it stands behind the question mark of a link.
+    // The wish as parameters for a link's query string.
     std::string query() const
     {
         std::string out;
@@ -144,7 +144,7 @@ public:
     }
 
 private:
-    // From one clock to the next; nothing where one of them never rang.
+    // The time between two timestamps; empty if either is missing.
     std::string between(
         const std::optional<base::time_point>& a, const std::optional<base::time_point>& b) const
     {
@@ -176,12 +176,12 @@ private:
         out["cause"] = cause != nullptr ? text(cause->text) : g.cause;
         out["caught_up"] =
             g.lane == "backfill" && g.cause != "backfill" ? text(say("caught up")) : std::string();
-        // Stepik gives no time of a pass: only that it was not there at the read before.
+        // Stepik gives no time for a pass. We only know that the previous read did not have it.
         out["to_seen"] = between(g.passed_after, g.seen_at);
         const auto known = g.seen_at ? g.seen_at : g.wanted_at;
         out["to_asked"] = between(known, g.asked_at);
         out["to_confirmed"] = between(g.asked_at ? g.asked_at : known, g.confirmed_at);
-        // Opened again, it is not told again: what was told was the first time.
+        // A reopened lesson gets no new notice, so an earlier told_at belongs to the first opening.
         const bool is_told = g.lane == "fresh" && g.told_at >= g.confirmed_at;
         out["to_told"] = is_told ? between(g.confirmed_at, g.told_at) : std::string();
         out["in_all"] = g.lane == "fresh" ? between(g.passed_after, g.confirmed_at) : std::string();
@@ -208,7 +208,7 @@ struct findings
     std::vector<course> courses; // those that the reader sees
     std::vector<live_grant> grants;
     std::vector<access_times> times;
-    std::string place; // of the event log, at the same moment
+    std::string place; // the event log's cursor at the same moment
 };
 
 findings read_findings(
@@ -222,7 +222,7 @@ findings read_findings(
     return out;
 }
 
-// Which grants the events are about. A pass names none; its grant may be there already.
+// The grants that the events are about. A pass names no grant, but its grant may exist already.
 touched_grants touched_by(const std::vector<placed_item>& items)
 {
     touched_grants out;
@@ -255,7 +255,7 @@ touched_grants touched_by(const std::vector<placed_item>& items)
     return out;
 }
 
-// Rows instead of events. Whoever has signed out meanwhile, or lost the role for it, is told no more.
+// Sends table rows instead of events. The stream ends if the reader signs out or loses the required role.
 class grant_rows final : public feed_words
 {
 public:
@@ -311,7 +311,7 @@ private:
         return http::format_sse(e);
     }
 
-    // The rows as HTML, and the ids of those that the filter does not let through any more.
+    // The rows as HTML, and the ids of the grants that no longer match the filter.
     std::string change(
         const touched_grants& which, const std::vector<live_grant>& grants, base::time_point now) const
     {
@@ -365,10 +365,10 @@ async::task<http::response> live_grants_page(gateway& g, http::request& request,
     if (more)
         data["older"] =
             std::string(section) + "?cursor=" + cursor_after(found.grants.back().grant_id) + query;
-    // What is older does not move.
+    // Only the first page is live.
     if (!asked.before) {
         data["stream"] = std::string(section) + "/stream?from=" + found.place + query;
-        const values open{{"n", "{n}"}}; // the script counts
+        const values open{{"n", "{n}"}}; // the script fills in the count
         data["say_new"] = words.text(say("Show what is new: {n}"), open);
         data["say_heard"] = words.text(say("New in the table: {n}"), open);
         data["say_live"] = words.text(say("Live"));

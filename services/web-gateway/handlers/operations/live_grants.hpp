@@ -1,13 +1,13 @@
-// /admin/grants: grants as they flow.
+// /admin/grants: a live list of grants.
 #pragma once
 
 #include "handlers/boundary/visitor.hpp"
 
 namespace coursegate::web_gateway {
 
-// GET /admin/grants: a list with filters and pages, which works by itself
+// GET /admin/grants: a list with filters and pages, which also works without the stream
 async::task<http::response> live_grants_page(gateway& g, http::request& request, const visitor& who);
-// GET /admin/grants/stream: what comes on top of it
+// GET /admin/grants/stream: live updates for that list
 async::task<http::response> live_grants_stream(gateway& g, http::request& request, const visitor& who);
 
 } // namespace coursegate::web_gateway

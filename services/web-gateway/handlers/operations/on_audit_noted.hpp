@@ -7,7 +7,8 @@
 
 namespace coursegate::web_gateway {
 
-// One transaction. Crash before COMMIT: the message comes again. After it: it comes again, too, and the inbox knows it.
+// One transaction. After a crash before COMMIT the message is redelivered. After a crash behind COMMIT it is
+// redelivered, too, and the inbox recognises it.
 class on_audit_noted
 {
 public:

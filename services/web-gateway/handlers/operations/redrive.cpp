@@ -56,7 +56,7 @@ async::task<std::set<std::string>> people_named(gateway& g, student_scope scope,
     wanted.words = words;
     auto body = [&](db::transaction& tx) { return search_students(tx, scope, wanted); };
     const auto people = co_await g.db.transact(body);
-    std::set<std::string> out{words}; // a Stepik id that has no account here
+    std::set<std::string> out{words}; // may be a Stepik id that has no account here
     for (const auto& p : people) {
         out.insert(base::to_string(p.user.id));
         if (p.user.stepik_user_id)
@@ -114,8 +114,8 @@ async::task<redrive_result> result_of(gateway& g, redrive r)
             rest.ids.insert(id);
     rest.from = r.at;
     redrive_result out;
-    // Whoever looks through the queue keeps its reader waiting: that one begins first. While it goes through them the queue looks empty, and
-    // nothing has failed again yet.
+    // A scan of the queue blocks its reader, so let the reader begin first. While the reader goes through the
+    // letters the queue looks empty, and nothing has failed again yet.
     const bool has_begun = !handled.empty() || base::now() - r.at > time_to_begin;
     const auto queues = co_await g.dead_letters.list();
     const bool any =

@@ -1,4 +1,5 @@
-// Sending dead letters back: what would happen, doing it, and what became of each. Pages and API do the same by it.
+// Redrive of dead letters: the preview, the redrive itself, and the result for each letter. Pages and API
+// share this code.
 #pragma once
 
 #include "handlers/boundary/gateway.hpp"
@@ -13,20 +14,23 @@
 
 namespace coursegate::web_gateway {
 
-// As dead_letters::search(), with those marked whose effect is there already: a redrive leaves them out and takes them away.
+// As dead_letters::search(), and marks the letters whose effect is already there. A redrive drops those and
+// does not send them.
 async::task<found_letters> look_for_letters(gateway& g, std::string queue, letter_filter which);
 
-// For letter_filter::people: whom `words` find among those that staff sees (e-mail, name, Stepik id).
+// For letter_filter::people: the ids of the people in `scope` that match `words` (e-mail, name, Stepik id).
 async::task<std::set<std::string>> people_named(gateway& g, student_scope scope, std::string words);
 
-// The two halves of sending `found` back: in the transaction that writes it down, and after it. A crash between them, or before the
-// queue's reader begins, leaves row and letters as they are: carried out again, what is still there goes back. A crash of the reader
-// in the middle leaves some in both queues: it goes on when it is back, and handles none of them twice.
+// The two steps of sending `found` back: note_redrive stores the redrive in a transaction, and
+// carry_out_redrive runs after the commit. A crash between them, or before the queue's reader begins, leaves
+// row and letters unchanged; carrying it out again sends back the letters that are still there. A crash of
+// the reader in the middle leaves some letters in both queues; the reader continues after its restart and
+// handles no letter twice.
 base::uuid note_redrive(db::transaction& tx, const actor& by, const std::string& queue,
     const letter_filter& which, const found_letters& found);
 async::task<void> carry_out_redrive(gateway& g, base::uuid id);
 
-// Forgets them for good; written down first.
+// Drops the letters permanently, after writing the audit row.
 async::task<void> forget_letters(
     gateway& g, const actor& by, std::string queue, letter_filter which, found_letters found);
 
@@ -36,7 +40,7 @@ struct redrive_result
     std::vector<std::string> done;
     std::vector<parked_letter> failed_again;
     std::vector<std::string>
-        on_the_way; // back in their queue: for the next try, or for a daemon that is down
+        on_the_way; // back in their queue: waiting for a retry, or for a daemon that is down
 };
 async::task<redrive_result> result_of(gateway& g, redrive r);
 

@@ -24,7 +24,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr std::string_view own_accent = "#1a56c4"; // of site.css: choosing it is choosing none
+constexpr std::string_view own_accent = "#1a56c4"; // site.css's default: choosing it stores no colour
 constexpr images::limits mark_limits{256, 256, 100 * 1024};
 
 std::string path_of_mark(const own_school& s)
@@ -41,7 +41,8 @@ void show_everywhere(const own_school& s)
     site::set_school(std::move(out));
 }
 
-// A slice that sells, gives or awards something has pages for students: they are found in the navigation once there is any of it.
+// A slice that sells, gives or awards something has pages for students. The navigation hides them until the
+// slice has anything to show.
 async::task<void> find_empty_places(gateway& g)
 {
     std::vector<std::string> empty;
@@ -73,7 +74,7 @@ std::string checked_accent(const std::string& text)
     return out == own_accent ? std::string() : out;
 }
 
-// PNG, small, and nothing in it but the picture.
+// Re-encodes the picture as a small PNG that holds nothing but the picture.
 std::string checked_mark(std::string_view file)
 {
     const auto picture = images::decode(file, mark_limits);
@@ -120,7 +121,8 @@ http::response page_of_school(
     return show_admin(g, who, "/admin/school", "school", std::move(data), error.empty() ? 200 : 422);
 }
 
-// A crash before COMMIT changes nothing; after it other gateways and the next start of this one show it.
+// A crash before COMMIT changes nothing. After COMMIT the other gateways show the change, and so does this
+// one after its restart.
 async::task<own_school> change(gateway& g, const actor& by, const school_change& wish)
 {
     auto body = [&](db::transaction& tx) {

@@ -1,4 +1,4 @@
-// The school's own name, mark and colour, which pages, letters and the Mini App bear: set by an admin.
+// The school's own name, mark and colour, shown on pages, in letters and in the Mini App. An admin sets them.
 #pragma once
 
 #include "handlers/boundary/boundary.hpp"
@@ -18,7 +18,8 @@ async::task<http::response> put_school_route(gateway& g, call& c);
 // under its name.
 async::task<http::response> school_file_route(gateway& g, http::request& request);
 
-// Shows what is set now on the pages of this process. Called every two seconds: another gateway may have changed it.
+// Applies the current settings to the pages of this process. Called every two seconds, because another
+// gateway may have changed them.
 async::task<void> follow_school(gateway& g);
 
 } // namespace coursegate::web_gateway

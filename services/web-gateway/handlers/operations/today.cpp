@@ -27,7 +27,7 @@ constexpr int days_shown = 30;
 constexpr int passes_shown = 8;
 constexpr int stuck_shown = 3;
 constexpr std::size_t needs_shown = 6;
-// Whoever passed so short a time ago catches the eye.
+// A pass this recent is highlighted.
 constexpr std::chrono::seconds just_now{8};
 
 struct morning
@@ -152,8 +152,8 @@ nlohmann::json chart_json(
     return out;
 }
 
-// Says that something has moved, and nothing of what: the page asks again, with all the checks of a page. Whoever has signed out
-// meanwhile is told no more.
+// Sends only that something has changed: the page then fetches its content again, with all the checks of a
+// page. The stream ends if the reader signs out.
 class moved final : public feed_words
 {
 public:
@@ -189,7 +189,7 @@ async::task<http::response> today_page(gateway& g, http::request& request, const
     nlohmann::json data;
     data["headline"] = headline(words, m);
     const auto may = rights_of(who);
-    auto waiting = may.own; // an author's that are not connected yet
+    auto waiting = may.own; // the author's courses that are not connected yet
     for (const auto& c : m.trouble.courses)
         waiting.erase(c.id);
     data["waiting"] = nlohmann::json::array();
@@ -207,7 +207,7 @@ async::task<http::response> today_page(gateway& g, http::request& request, const
             reading == m.trouble.reading.end() ? std::nullopt : std::optional(reading->second));
         if (!data["first_steps"].is_null()) {
             data["first_steps"]["is_named"] = true;
-            break; // one after the other
+            break; // show one course's checklist at a time
         }
     }
     auto needs = needs_json(words, m);
@@ -226,8 +226,8 @@ async::task<http::response> today_page(gateway& g, http::request& request, const
 
 async::task<http::response> staff_moves(gateway& g, http::request& request, const visitor& who)
 {
-    constexpr std::int64_t oldest = 1000;               // seconds; a page looks by itself more often
-    constexpr std::chrono::milliseconds together{3000}; // the first of them is told at once
+    constexpr std::int64_t oldest = 1000;               // seconds; a page polls more often anyway
+    constexpr std::chrono::milliseconds together{3000}; // the first event is sent at once
     query_reader query(request);
     const std::chrono::seconds age{std::min(query.id("age").value_or(1), oldest)};
     query.finish();

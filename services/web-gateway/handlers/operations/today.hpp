@@ -1,4 +1,4 @@
-// /admin, the first page of authors and staff: how today goes, who needs somebody, who has just passed what.
+// /admin, the first page of authors and staff: how today goes, who needs help, who has just passed what.
 #pragma once
 
 #include "handlers/boundary/visitor.hpp"
@@ -7,8 +7,8 @@ namespace coursegate::web_gateway {
 
 // GET /admin
 async::task<http::response> today_page(gateway& g, http::request& request, const visitor& who);
-// GET /admin/moves?age=<seconds since the page was read>: says that a page of the admin area may look different now
-// (pages/assets/moves.js).
+// GET /admin/moves?age=<seconds since the page was read>: notifies a page of the admin area that its content
+// may have changed (pages/assets/moves.js).
 async::task<http::response> staff_moves(gateway& g, http::request& request, const visitor& who);
 
 } // namespace coursegate::web_gateway

@@ -93,8 +93,8 @@ struct requested_again
     base::uuid request_id{};
 };
 
-// Those that have waited longest, most_retried of them. A request is about a lesson; it may have failed in
-// several subscriptions.
+// Requests again the most_retried grants that have waited longest. There is one request per lesson, although
+// the lesson may have failed in several subscriptions.
 std::vector<requested_again> request_again(db::transaction& tx, const actor& by, const failure_cause& cause)
 {
     std::set<std::pair<base::uuid, std::int64_t>> lessons;
@@ -215,7 +215,7 @@ async::task<http::response> trouble_page(gateway& g, http::request& request, con
         data["parked"] = nlohmann::json::array();
         data["some_parked"] = !queues.empty();
         if (!may.repairs)
-            queues.clear(); // what is in them belongs to all courses
+            queues.clear(); // the queues hold messages of all courses
         for (const auto& [queue, count] : queues) {
             nlohmann::json one;
             one["queue"] = queue;
@@ -261,9 +261,9 @@ async::task<http::response> failures_page(gateway& g, http::request& request, co
     co_return show_admin(g, who, section, "failures", std::move(data));
 }
 
-// All requests, their audit rows and events are one transaction: a crash before COMMIT asks for nothing,
-// after it boomstream-grant has them. Pressed twice, the second request of a grant that is open changes
-// nothing there.
+// All requests, their audit rows and events are one transaction: a crash before COMMIT requests nothing, and
+// after COMMIT boomstream-grant gets the requests. If the button is pressed twice, the second request for an
+// open grant changes nothing.
 async::task<http::response> retry_form(gateway& g, http::request& request, const visitor& who)
 {
     auto f = sent_form(request);
@@ -288,8 +288,7 @@ async::task<http::response> audit_form(gateway& g, http::request& request, const
     const auto by = explained_actor(who, request, f);
     f.finish();
     must_repair(who, course_id);
-    constexpr int budget =
-        1000; // repairs; a larger difference is worth a second look before a second request
+    constexpr int budget = 1000; // repairs; a larger difference should be reviewed before a second request
     auto body = [&](db::transaction& tx) {
         course_named(tx, course_id, "course");
         request_audit(tx, by, course_id, !repairs, budget);

@@ -1,4 +1,5 @@
-// /admin/trouble: what needs a person, what is tried again by itself, whom it keeps waiting, and the ways back.
+// /admin/trouble: what needs a person, what is retried automatically, which students wait for it, and the
+// ways to repair it.
 #pragma once
 
 #include "handlers/boundary/boundary.hpp"

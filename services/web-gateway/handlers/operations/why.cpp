@@ -54,7 +54,7 @@ course course_of(
     return course_named(tx, candidates.front(), "course");
 }
 
-// The lesson and the one before it in the course, vanished ones passed over.
+// Finds the lesson and its predecessor in the course, skipping vanished lessons.
 void find_lesson(const std::vector<lesson>& structure, std::int64_t lesson_id, trail& t)
 {
     const auto found =
@@ -96,7 +96,7 @@ void read_facts(db::transaction& tx, trail& t)
     std::copy_if(world.existing.begin(), world.existing.end(), std::back_inserter(t.media),
         [&](const media_part& m) { return m.lesson_id == t.lesson.id; });
     if (t.student.user_id && !stepik_counts_in(tx, *t.student.user_id, t.course.id))
-        t.student.stepik_user_id.reset(); // somebody else only wrote it down
+        t.student.stepik_user_id.reset(); // an unproved note that does not count in this course
     if (t.student.stepik_user_id) {
         t.enrolment = enrolment_of(tx, t.course.id, *t.student.stepik_user_id);
         t.progress = progress_of(tx, t.course.id, *t.student.stepik_user_id, t.lesson.id);

@@ -68,7 +68,7 @@ nlohmann::json write_pause_json(db::transaction& tx, const page_words& words, co
     return out;
 }
 
-// A crash before COMMIT changes nothing; after it the switch holds, whoever asks.
+// A crash before COMMIT changes nothing; after COMMIT the switch holds for all daemons.
 async::task<http::response> write_pause_form(gateway& g, http::request& request, const visitor& who)
 {
     auto f = sent_form(request);

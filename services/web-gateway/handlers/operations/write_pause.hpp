@@ -1,5 +1,5 @@
-// The operators' switch: nothing is changed at Boomstream while it is paused, for any course, by any daemon. Reading
-// goes on, and what waits goes on in its order afterwards.
+// The operators' switch that pauses all writes to Boomstream, for every course and daemon. Reads go on, and
+// waiting work resumes in its order afterwards.
 #pragma once
 
 #include "handlers/boundary/boundary.hpp"

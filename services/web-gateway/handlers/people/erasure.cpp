@@ -15,7 +15,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// Of what people download as their own data; what other daemons keep is theirs to forget.
+// What erasure does to each part of a person's data export. Other daemons erase their own data.
 std::string_view fate_of(const std::string& part)
 {
     static const std::map<std::string, std::string_view> known{
@@ -44,7 +44,8 @@ nlohmann::json held(const nlohmann::json& all)
 
 } // namespace
 
-// One transaction; the other daemons hear of it by account_linked and forget what they have. Sent again, the person is not found.
+// One transaction. The other daemons get account_linked and delete their data. A repeated request does not
+// find the person.
 async::task<http::response> erase_user_route(gateway& g, call& c)
 {
     const auto id = path_uuid(c.request, "id");

@@ -1,4 +1,4 @@
-// An operator takes a person out, who asked for it by another way than the site's own "delete me".
+// An operator erases a person who asked for it in some other way than the site's own "delete me".
 #pragma once
 
 #include "handlers/boundary/boundary.hpp"

@@ -30,9 +30,9 @@ constexpr int rows_of_slice = 100;
 constexpr int rows_shown = 200; // of each kind; all are in the file
 constexpr int rows_of_piece = 1000;
 constexpr int imports_listed = 10;             // on the page
-constexpr std::chrono::seconds tick_lasts{10}; // the next one goes on: a long tick looks like one that hangs
+constexpr std::chrono::seconds tick_lasts{10}; // the next tick continues: a long tick looks like a hang
 
-// Of a row, as the API has them.
+// The outcomes of a row, as the API names them.
 constexpr std::array<std::string_view, 6> outcomes{"new", "created", "known", "fills", "filled", "refused"};
 
 void must_be_allowed(const staff_member& who)
@@ -55,7 +55,7 @@ async::task<http::response> show_upload(gateway& g, const visitor& who, std::str
     co_return show_admin(g, who, section, "import", std::move(data), error.empty() ? 200 : 422);
 }
 
-// What came: a file, or what was pasted.
+// The uploaded file, or the pasted text.
 struct upload
 {
     std::string file_name;
@@ -86,16 +86,16 @@ import_view own_import(db::transaction& tx, const base::uuid& user_id, const bas
     return std::move(*found);
 }
 
-// The codes that were made go with it: who took them is written down.
+// The download includes the generated codes, so the audit log records who took it.
 void note_download(db::transaction& tx, const actor& by, const base::uuid& user_id, const import_view& i)
 {
     write_audit(tx, by, "import.download", name_in_log(user_id) + "/import/" + base::to_string(i.import_id),
         nullptr, {{"created", i.created}});
 }
 
-// ---- The same by a key ----
+// ---- The same for the API ----
 
-// An import is one person's.
+// The person that the import belongs to.
 base::uuid owner_of(const call& c)
 {
     must_be_allowed(c.staff);
@@ -142,8 +142,8 @@ async::task<http::response> import_page(gateway& g, http::request&, const visito
     co_return co_await show_upload(g, who, "");
 }
 
-// A crash before COMMIT keeps nothing; after it the import is in the list of the page. Sent twice, the same
-// table is looked at twice, which creates nobody.
+// A crash before COMMIT stores nothing; after COMMIT the import is in the page's list. Sending the form twice
+// makes two previews of the table, and creates no accounts.
 async::task<http::response> upload_form(gateway& g, http::request& request, const visitor& who)
 {
     must_be_allowed(member_of(who));
@@ -247,12 +247,12 @@ async::task<http::response> one_import_page(gateway& g, http::request& request, 
                       unlinked_rows.size()}) == static_cast<std::size_t>(rows_shown);
     auto out = show_admin(g, who, section, "one_import", std::move(data));
     if (i.state == "running")
-        out.headers.set("Refresh", "1"); // how far it is, without a script
+        out.headers.set("Refresh", "1"); // shows the progress without a script
     co_return out;
 }
 
-// A crash before COMMIT starts nothing; after it the next tick of any gateway begins. Sent twice it is
-// started once.
+// A crash before COMMIT starts nothing; after COMMIT the next tick of any gateway begins the import. Sending
+// the form twice starts it once.
 async::task<http::response> start_import_form(gateway& g, http::request& request, const visitor& who)
 {
     must_be_allowed(member_of(who));
@@ -341,7 +341,7 @@ async::task<http::response> list_imports_route(gateway& g, call& c)
     const auto cursor = [](const import_view& i) { return cursor_after(i.import_id); };
     const auto shape = [](const import_view& i) {
         auto out = import_json(i);
-        out.erase("unused_columns"); // of one import, not of all
+        out.erase("unused_columns"); // shown for one import, not in the list
         return out;
     };
     co_return http::response::json(200, list_answer("imports", found, limit, shape, cursor));
@@ -414,7 +414,7 @@ async::task<http::response> import_codes_route(gateway& g, call& c)
     body_reader(c.request).finish();
     auto work = [&](db::transaction& tx) {
         note_download(tx, c.by, owner, own_import(tx, owner, id));
-        // As must_give_code has it: a key learns no code of somebody with a role.
+        // As in must_give_code: an API key does not get the code of a person with a role.
         const auto hidden = c.staff.is_key ? lines_of_staff(tx, id) : std::set<int>();
         nlohmann::json out;
         out["codes"] = nlohmann::json::array();

@@ -1,4 +1,5 @@
-// Students as a table: uploaded, looked at row by row, then carried out while the page shows how far it is.
+// Imports a table of students: upload, preview of each row, then the import itself while the page shows its
+// progress.
 #pragma once
 
 #include "handlers/boundary/boundary.hpp"
@@ -9,10 +10,10 @@ namespace coursegate::web_gateway {
 // GET /admin/students/import
 async::task<http::response> import_page(gateway& g, http::request& request, const visitor& who);
 
-// POST /admin/students/import (multipart/form-data): keeps the table, creates nobody.
+// POST /admin/students/import (multipart/form-data): stores the table and creates no accounts.
 async::task<http::response> upload_form(gateway& g, http::request& request, const visitor& who);
 
-// GET /admin/students/imports/{id}: what would become of each row, how far it is, or what became of it.
+// GET /admin/students/imports/{id}: the preview of each row, the progress, or the result.
 async::task<http::response> one_import_page(gateway& g, http::request& request, const visitor& who);
 
 // POST /admin/students/imports/{id}
@@ -21,8 +22,8 @@ async::task<http::response> start_import_form(gateway& g, http::request& request
 // GET /admin/students/imports/{id}/csv: every row with what became of it, and the codes that were made.
 async::task<http::response> import_csv(gateway& g, http::request& request, const visitor& who);
 
-// The tick that carries imports out, slice by slice (storage/people/imports.hpp says what a crash
-// does). Any number of gateways may do it at once.
+// The timer job that carries out imports, slice by slice (storage/people/imports.hpp says what a crash does).
+// Any number of gateways may run it at once.
 async::task<void> carry_out_imports(gateway& g);
 
 // ---- For tools ----

@@ -18,7 +18,8 @@ constexpr std::chrono::minutes invitation_lasts{7 * 24 * 60};
 
 } // namespace
 
-// The link, its audit row and the sealed answer are one transaction: sent twice, the form shows the same one.
+// One transaction stores the link, its audit row and the encrypted response, so sending the form twice shows
+// the same link.
 async::task<http::response> invite_to_bot_form(gateway& g, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");

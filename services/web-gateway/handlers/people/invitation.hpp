@@ -5,7 +5,7 @@
 
 namespace coursegate::web_gateway {
 
-// POST /admin/students/{id}/invitation: a link to the bot, shown once to who may let the student in
+// POST /admin/students/{id}/invitation: a link to the bot, shown once to staff who may let the student in
 async::task<http::response> invite_to_bot_form(gateway& g, http::request& request, const visitor& who);
 
 } // namespace coursegate::web_gateway

@@ -21,7 +21,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// Everything that is open to them in the course; without `ids` to everybody who has left.
+// The lessons that are open to the leavers in `ids`; without `ids`, to all leavers.
 std::vector<persons_lesson> open_to(
     const std::vector<leaver>& all, const std::optional<std::set<base::uuid>>& ids = {})
 {
@@ -33,7 +33,7 @@ std::vector<persons_lesson> open_to(
     return out;
 }
 
-// "id,id": whom the page has shown.
+// Parses "id,id": the people that the page showed.
 std::set<base::uuid> people_in(const std::string& list)
 {
     std::set<base::uuid> out;
@@ -90,7 +90,8 @@ async::task<http::response> leavers_page(gateway& g, http::request& request, con
     co_return show_admin(g, who, "/admin/courses", "course_left", std::move(data));
 }
 
-// All requests are one transaction: a crash before COMMIT closes nothing; sent twice under one key it is done once.
+// All requests are one transaction: a crash before COMMIT closes nothing. The form's idempotency key makes a
+// repeat harmless.
 async::task<http::response> close_leavers_form(gateway& g, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");

@@ -1,4 +1,5 @@
-// /admin/courses/{course_id}/left: who left the course on Stepik with videos open, and one button that closes them.
+// /admin/courses/{course_id}/left: the students who left the course on Stepik and still have open videos, and
+// one button that closes those videos.
 #pragma once
 
 #include "handlers/boundary/boundary.hpp"

@@ -32,7 +32,7 @@ constexpr square_kind shut_square{"shut", say("closed by hand")};
 constexpr square_kind begun_square{"begun", say("begun, not passed")};
 constexpr square_kind locked_square{"locked", say("closed")};
 constexpr std::array kinds{watched_square, open_square, moving_square, begun_square, shut_square,
-    locked_square}; // as the legend has them
+    locked_square}; // in the order of the legend
 
 const square_kind& kind_of(const seen_lesson& l)
 {
@@ -105,7 +105,8 @@ private:
     nlohmann::json out_ = nlohmann::json::array();
 };
 
-// Where on Stepik they are; a step whose place is not known has no address.
+// The missing steps with their addresses on Stepik. A step with an unknown position has no address and is
+// left out.
 nlohmann::json missing_steps(std::int64_t lesson_id, const std::optional<trail_progress>& progress)
 {
     auto out = nlohmann::json::array();

@@ -1,5 +1,5 @@
-// A student's lessons in a course: a small square for each, module by module, and one of them explained, with what staff can do
-// about it.
+// A student's lessons in a course: a small square for each, module by module. One lesson is explained in
+// detail, with what staff can do about it.
 #pragma once
 
 #include "storage/access.hpp"
@@ -23,10 +23,10 @@ struct explained_lesson
 {
     std::int64_t course_id = 0;
     std::int64_t lesson_id = 0;
-    std::optional<trail_progress> progress{}; // with all its clocks; nothing: not begun
+    std::optional<trail_progress> progress{}; // with all its timestamps; nothing: not begun
 };
 
-// Who asks for no lesson is told of the first one that is not open. Nothing where there is no such lesson.
+// Without `lesson_id` it picks the first lesson that is not open. Nothing if there is no such lesson.
 std::optional<explained_lesson> lesson_to_explain(const student_view& v,
     const std::optional<std::int64_t>& course_id, const std::optional<std::int64_t>& lesson_id);
 

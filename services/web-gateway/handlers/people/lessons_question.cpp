@@ -25,7 +25,7 @@ struct seen_state
     look seen = look::locked;
 };
 
-// The lessons that are meant, as they stand for the student.
+// The lessons of the wish, with their current state for the student.
 std::vector<seen_state> read_meant(
     db::transaction& tx, const visitor& who, const base::uuid& id, const lessons_wish& wish)
 {
@@ -60,7 +60,7 @@ async::task<http::response> ask_about_lessons(
     auto meant = co_await g.db.snapshot(body);
     const auto is_open = [](const seen_state& l) { return l.seen != look::locked; };
     const auto open = static_cast<int>(std::count_if(meant.begin(), meant.end(), is_open));
-    // What changes comes first.
+    // Lessons that change come first.
     std::stable_partition(
         meant.begin(), meant.end(), [&](const seen_state& l) { return is_open(l) != wish.opens; });
     const int locked = static_cast<int>(meant.size()) - open;

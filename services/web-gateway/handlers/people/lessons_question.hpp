@@ -1,4 +1,5 @@
-// Before many lessons are opened or closed for a student: which, and what that does.
+// The confirmation before many lessons are opened or closed for a student: which lessons, and what will
+// happen.
 #pragma once
 
 #include "handlers/boundary/visitor.hpp"
@@ -8,8 +9,8 @@
 
 namespace coursegate::web_gateway {
 
-// The page that asks; its form sends the same wish, and that somebody is sure. Throws `refused`: user_not_found,
-// course_not_found, lesson_not_found.
+// Shows the confirmation page; its form sends the same wish, marked as confirmed. Throws `refused`:
+// user_not_found, course_not_found, lesson_not_found.
 async::task<http::response> ask_about_lessons(
     gateway& g, const visitor& who, const base::uuid& id, const lessons_wish& wish, const actor& by);
 

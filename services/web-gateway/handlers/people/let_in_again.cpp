@@ -14,8 +14,8 @@
 
 namespace coursegate::web_gateway {
 
-// The link, its audit row, what the student is told and the sealed answer are one transaction: sent twice, the
-// form shows the same one.
+// One transaction stores the link, its audit row, the student's notice and the encrypted response, so sending
+// the form twice shows the same link.
 async::task<http::response> let_in_again_form(gateway& g, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");
@@ -35,7 +35,7 @@ async::task<http::response> let_in_again_form(gateway& g, http::request& request
     co_return show_admin(g, who, "/admin/students", "made_sign_in_link", std::move(data));
 }
 
-// A crash before COMMIT leaves everybody in who was; sent again, the form finds nothing more to end.
+// A crash before COMMIT ends no session. After COMMIT, sending the form again finds nothing more to end.
 async::task<http::response> sign_person_out_form(gateway& g, http::request& request, const visitor& who)
 {
     if (!rights_of(who).changes_all)

@@ -1,5 +1,5 @@
-// Staff let a person in, or out. Who has lost every way in gets a link from their author or support that signs them in once,
-// within a day. An admin signs somebody out.
+// Staff let a person in, or sign them out. A person who has lost every sign-in method gets a link from their
+// author or from support, which signs them in once, within a day. Only an admin signs a person out.
 #pragma once
 
 #include "handlers/boundary/visitor.hpp"

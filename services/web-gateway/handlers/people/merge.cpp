@@ -20,7 +20,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// By id, e-mail, or number on Stepik; whom `who` does not see is not there.
+// Finds the other account by id, e-mail or Stepik id. An account that `who` may not see counts as not found.
 base::uuid other_account(db::transaction& tx, const staff_member& who, const std::string& named)
 {
     const auto digits = [](char c) { return c >= '0' && c <= '9'; };
@@ -66,7 +66,8 @@ std::string listed(const page_words& words, const std::vector<std::string>& belo
     return out;
 }
 
-// What a page says where the other account is none, or none to be joined: with the field's own words.
+// The page's error if the other account does not exist or can't be merged. Uses the refusal's own sentence if
+// it has one.
 std::string fault_of(const gateway& g, const visitor& who, const refused& no)
 {
     if (!no.said().text.empty())
@@ -80,7 +81,7 @@ std::string fault_of(const gateway& g, const visitor& who, const refused& no)
     return g.pages.text(who.language, say("This is the same account, or none."));
 }
 
-// What does not happen is no line.
+// Empty for 0, so that the page shows no line for it.
 std::string count_or_nothing(std::size_t n)
 {
     return n == 0 ? std::string() : std::to_string(n);
@@ -105,7 +106,7 @@ async::task<http::response> merge_page(gateway& g, http::request& request, const
         co_await g.db.transact(body);
     }
     catch (const refused& no) {
-        if (no.field() == "id") // the student whose page it is
+        if (no.field() == "id") // about the student whose page this is
             throw;
         data["error"] = fault_of(g, who, no);
     }
@@ -127,8 +128,8 @@ async::task<http::response> merge_page(gateway& g, http::request& request, const
     co_return show_admin(g, who, "/admin/students", "merge", std::move(data), is_wrong ? 422 : 200);
 }
 
-// All of it is one transaction, with its requests to the other daemons. A crash after it: the form sent again
-// finds it done.
+// One transaction, including the requests to other daemons. After a crash behind COMMIT, sending the form
+// again finds the merge done.
 async::task<http::response> merge_form(gateway& g, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");

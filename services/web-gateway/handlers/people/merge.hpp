@@ -1,4 +1,4 @@
-// Two accounts of one person are joined, after a look at what that would do.
+// Merges two accounts of one person, after a preview.
 #pragma once
 
 #include "handlers/boundary/boundary.hpp"

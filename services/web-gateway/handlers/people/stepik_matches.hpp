@@ -1,4 +1,4 @@
-// stepik_account_found: somebody of a roster is known to Stepik by their e-mail.
+// Handles stepik_account_found: Stepik knows a student of a roster by their e-mail.
 #pragma once
 
 #include "coursegate/db/pool.hpp"
@@ -7,9 +7,9 @@
 
 namespace coursegate::web_gateway {
 
-// One transaction. Crash before COMMIT: the message comes again. After it: it comes again, too, and finds the account
-// linked. Two accounts that want the same Stepik id at the same moment: the later one fails on the index, is tried
-// again, and then sees that the id is taken.
+// One transaction. After a crash before COMMIT the message is redelivered. After a crash behind COMMIT it is
+// redelivered, too, and finds the account linked. If two accounts want the same Stepik id at the same moment,
+// the later one fails on the unique index, is retried, and then sees that the id is taken.
 class on_stepik_account_found
 {
 public:

@@ -35,7 +35,7 @@ void must_change_account(
             "You may look at this person, not change the account: you have not made it.", "id");
     if (wish.changes_ways_in(found.user))
         must_not_be_a_key(who, found);
-    // Nobody's word but the owner's counts: authors have invitations for that.
+    // Only its owner can prove a Telegram account; authors send an invitation for that.
     if (wish.telegram_id && *wish.telegram_id && *wish.telegram_id != found.user.telegram_id &&
         !who.rights.changes_all)
         throw refused(refusal::forbidden, slug::forbidden,

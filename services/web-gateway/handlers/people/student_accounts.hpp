@@ -1,10 +1,10 @@
 // What staff may do with students' accounts and lessons, by the pages and by the API.
 //
-// Authors may look at the students of their courses and at those they have created, and open and close
-// lessons of their courses for them. Name and code are changed by an admin, or by the author who created the
-// account as long as its owner holds no role: an account shared with another author's course is not one
-// author's to take over. So are e-mail, Stepik and Telegram ids, but for an author only until the person has
-// signed in.
+// Authors may see the students of their courses and those they created, and may open and close lessons of
+// their courses for them. An admin may change name and code. So may the author who created the account, as
+// long as its owner has no role: one author must not take over an account that is shared with another
+// author's course. The same holds for e-mail, Stepik id and Telegram id, but an author may change them only
+// until the person has signed in.
 #pragma once
 
 #include "domain/staff.hpp"
@@ -18,20 +18,20 @@
 
 namespace coursegate::web_gateway {
 
-// Throws `refused` naming "id": user_not_found for somebody whom `who` doesn't see, forbidden, also where
-// `wish` changes the ways in of a person who has used them.
+// Throws `refused` naming "id": user_not_found for a person that `who` may not see, or forbidden. It is also
+// forbidden if `wish` changes the sign-in methods of a person who has signed in.
 void must_change_account(
     db::transaction& tx, const staff_member& who, const base::uuid& id, const user_changes& wish = {});
 
-// The same for making a new code, which comes back in the answer.
+// The same check for making a new code, which the response reveals.
 void must_give_code(db::transaction& tx, const staff_member& who, const base::uuid& id);
 
-// The same for giving somebody a way in: e-mail, accounts elsewhere.
+// The same check for giving a person a sign-in method: an e-mail or an external account.
 void must_let_in(db::transaction& tx, const staff_member& who, const base::uuid& id);
 
-// The same for a link into the account, and for joining it with another: for students of one's own, whoever made
-// the account and whether they have been here or not; of several authors' students and people with a role only an
-// admin.
+// The same check for a sign-in link, and for a merge. Staff may do this for their own students, whoever
+// created the account and whether or not it was used. For students of several authors, and for people with a
+// role, only an admin may.
 bool may_let_in_again(db::transaction& tx, const staff_member& who, const base::uuid& id);
 void must_let_in_again(db::transaction& tx, const staff_member& who, const base::uuid& id);
 
@@ -40,12 +40,12 @@ struct lessons_wish
 {
     std::int64_t course_id = 0;
     bool opens = true;
-    bool all = false; // that the course has
+    bool all = false; // all lessons of the course
     std::set<std::int64_t> lessons{};
 };
 struct requested_lessons
 {
-    base::uuid batch_id{};                       // by which they are taken back
+    base::uuid batch_id{};                       // identifies them for undo
     std::map<std::int64_t, base::uuid> requests; // by lesson
 };
 // Throws `refused`: course_not_found, lesson_not_found.

@@ -63,11 +63,12 @@ std::optional<std::int64_t> id_in(const std::string& text, const char* field)
     return text.empty() ? std::nullopt : std::optional(checked_stepik_id(text, field));
 }
 
-// What was not sent stays. An empty id unlinks. A phone without its country's code is at home where `who` is.
+// A field that was not sent stays unchanged. An empty id unlinks. A phone without a country code is read in
+// the country of `who`.
 user_changes changes_in(form& f, const visitor& who)
 {
     user_changes out;
-    const bool may_lack_email = f.text_or("no_email", "") == "on"; // as before
+    const bool may_lack_email = f.text_or("no_email", "") == "on"; // the account had none before
     if (const auto email = f.text_if_sent("email"); email && !(may_lack_email && email->empty()))
         out.email = checked_email(*email, "email");
     if (const auto name = f.text_if_sent("first_name"))
@@ -85,7 +86,7 @@ user_changes changes_in(form& f, const visitor& who)
     return out;
 }
 
-// Of which the page tells more; nothing: of the first one that is not open.
+// The lesson that the page explains; nothing: the first lesson that is not open.
 struct looked_at_lesson
 {
     std::optional<std::int64_t> course_id{};
@@ -102,7 +103,7 @@ struct everything_about
     std::optional<explained_lesson> explained{};
     std::vector<undoable_batch> undoable;
     bool may_let_in_again = false;
-    std::vector<course> searched; // courses by whose keys Stepik may be asked for this student
+    std::vector<course> searched; // courses whose keys may be used to search Stepik for this student
 };
 
 everything_about read_about(
@@ -132,7 +133,7 @@ everything_about read_about(
     return out;
 }
 
-// Ways to write to the student. A bare number at Telegram is none.
+// Ways to write to the student. A Telegram id without a user name is of no use for that.
 nlohmann::json contacts_of(const page_words& words, const found_student& s)
 {
     auto out = nlohmann::json::array();
@@ -151,7 +152,8 @@ nlohmann::json contacts_of(const page_words& words, const found_student& s)
     return out;
 }
 
-// Where the page asks for itself as long as somebody looks at it: about the same lesson, whatever opens meanwhile.
+// The address from which the open page refreshes itself. It names the explained lesson, so that this stays
+// the same whatever opens meanwhile.
 std::string followed_page(const base::uuid& id, const std::optional<explained_lesson>& explained)
 {
     return path_of_student(id) + (explained ? "?course=" + std::to_string(explained->course_id) +
@@ -236,7 +238,7 @@ async::task<http::response> show_student(
     co_return show_admin(g, who, section, "student", std::move(data), above.error.empty() ? 200 : 422);
 }
 
-// Where a form of the page leads to: back to it, with what was wrong or that it is done.
+// The response to a form of this page: the page again, with the error or a success message.
 async::task<http::response> after_form(
     gateway& g, const visitor& who, const base::uuid& id, const std::string& fault)
 {
@@ -287,13 +289,13 @@ async::task<http::response> student_page(gateway& g, http::request& request, con
     co_return co_await show_student(g, who, id, above);
 }
 
-// All requests of one press are one transaction; sent twice under one key they are made once. Of several lessons the
-// page says first what would become of them.
+// All requests of one press are one transaction, and the form's idempotency key makes a repeat harmless. For
+// several lessons the page first asks for confirmation.
 async::task<http::response> student_lessons_form(gateway& g, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");
     std::optional<http::response> question;
-    std::string back_to; // the lesson, where it is one
+    std::string back_to; // the lesson, if there is only one
     auto work = [&]() -> async::task<void> {
         auto f = sent_form(request, form::of_known);
         const auto call = once_per_form(who, request, f);
@@ -334,8 +336,8 @@ async::task<http::response> student_lessons_form(gateway& g, http::request& requ
     co_return co_await after_form(g, who, id, fault);
 }
 
-// The code, its audit row and its event are one transaction. A crash after it: the form sent again finds the
-// same code.
+// The code, its audit row and its event are one transaction. After a crash behind COMMIT, sending the form
+// again shows the same code.
 async::task<http::response> student_code_form(gateway& g, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");
@@ -357,7 +359,7 @@ async::task<http::response> student_code_form(gateway& g, http::request& request
     co_return show_code(g, who, made);
 }
 
-// Here and below: sent twice it changes nothing the second time.
+// Here and below: sending the form a second time changes nothing.
 async::task<http::response> student_account_form(gateway& g, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");
@@ -407,8 +409,8 @@ async::task<http::response> student_roles_form(gateway& g, http::request& reques
     co_return co_await after_form(g, who, id, fault);
 }
 
-// Only reads, here and at Stepik: whom it finds is linked by student_account_form, once somebody has said
-// that this is the student.
+// Only reads, here and at Stepik. student_account_form links a match, once staff has confirmed that it is the
+// student.
 async::task<http::response> find_on_stepik_form(gateway& g, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");
@@ -440,8 +442,8 @@ async::task<http::response> find_on_stepik_form(gateway& g, http::request& reque
     co_return co_await show_student(g, who, id, above);
 }
 
-// A form's answer, because looking is written down. The page's own forms are left out, and would not work:
-// they carry no session of the student's.
+// A POST, because the view is audited. The page's own forms are left out; they would not work, because they
+// carry no session of the student.
 async::task<http::response> site_as_student_page(gateway& g, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");
@@ -458,7 +460,7 @@ async::task<http::response> site_as_student_page(gateway& g, http::request& requ
     seen_by.language = found.user.locale;
     auto told = co_await courses_of(g, id, seen_by);
     const seen_as student{path_of_student(id), name_or_email("", found.user.email)};
-    const auto own_page = g.addresses.page_to_link_stepik(); // that of whoever opens it
+    const auto own_page = g.addresses.page_to_link_stepik(); // would link the viewer's own account
     told.link.clear();
     std::erase_if(told.courses, [&](const told_course& c) { return !rights_of(who).sees(c.course_id); });
     const auto show_to_staff = [&](told_lesson& l) {

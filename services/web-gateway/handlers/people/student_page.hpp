@@ -1,5 +1,5 @@
-// /admin/students/{id}: one student whole, and what staff does for them: lessons, code, account, roles. Who
-// may do what is in student_accounts.hpp.
+// /admin/students/{id}: everything about one student, and what staff can change: lessons, code, account,
+// roles. The permissions are in student_accounts.hpp.
 #pragma once
 
 #include "handlers/boundary/visitor.hpp"
@@ -13,10 +13,10 @@ namespace coursegate::web_gateway {
 struct created_user;
 struct user;
 
-std::string full_name(const user& u); // the e-mail where there is no name
+std::string full_name(const user& u); // the e-mail if there is no name
 
-// What is kept, sealed, of a form that made a code: whose, and the code where we made it up. Then its page,
-// which shows it once; without a code the student's.
+// keep_code builds the stored (encrypted) response of a form that made a code: the user's id, and the code if
+// we generated it. show_code shows that code once; without a code it redirects to the student's page.
 kept_response keep_code(const created_user& made);
 http::response show_code(gateway& g, const visitor& who, const kept_response& kept);
 
@@ -24,15 +24,15 @@ http::response show_code(gateway& g, const visitor& who, const kept_response& ke
 async::task<http::response> student_page(gateway& g, http::request& request, const visitor& who);
 // POST /admin/students/{id}/lessons: opens or closes the ticked ones
 async::task<http::response> student_lessons_form(gateway& g, http::request& request, const visitor& who);
-// POST /admin/students/{id}/code: a new one, shown once
+// POST /admin/students/{id}/code: a new code, shown once
 async::task<http::response> student_code_form(gateway& g, http::request& request, const visitor& who);
 // POST /admin/students/{id}/account
 async::task<http::response> student_account_form(gateway& g, http::request& request, const visitor& who);
-// POST /admin/students/{id}/roles: gives one or takes one away, for admins
+// POST /admin/students/{id}/roles: gives or takes away a role; for admins
 async::task<http::response> student_roles_form(gateway& g, http::request& request, const visitor& who);
-// POST /admin/students/{id}/stepik: who has the student's e-mail there, by the keys of a course
+// POST /admin/students/{id}/stepik: searches Stepik for the student's e-mail, with the keys of a course
 async::task<http::response> find_on_stepik_form(gateway& g, http::request& request, const visitor& who);
-// POST /admin/students/{id}/site: the student's dashboard, to look at only
+// POST /admin/students/{id}/site: the student's dashboard, read-only
 async::task<http::response> site_as_student_page(gateway& g, http::request& request, const visitor& who);
 
 } // namespace coursegate::web_gateway

@@ -144,11 +144,11 @@ new_user new_student_in(form& f)
 struct asked_list
 {
     people_filter filter{};
-    std::string newcomer{}; // the number at Stepik of whoever is to get an account
+    std::string newcomer{}; // the Stepik id of the person who is to get an account
     std::string error{};    // what was wrong with a form; empty: nothing
 };
 
-// What students of theirs may be told by an author: where the videos are, and how one gets in.
+// A text that an author can send to students: where the videos are, and how to sign in.
 std::string invitation(const gateway& g, const page_words& words)
 {
     return words.text(
@@ -237,8 +237,8 @@ async::task<http::response> students_page(gateway& g, http::request& request, co
     co_return co_await show_list(g, who, asked);
 }
 
-// The account, its audit row and its event are one transaction. A crash after it: the form sent again finds
-// what was made.
+// The account, its audit row and its event are one transaction. After a crash behind COMMIT, sending the form
+// again finds the account that was created.
 async::task<http::response> create_student_form(gateway& g, http::request& request, const visitor& who)
 {
     if (!member_of(who).may_create_people())

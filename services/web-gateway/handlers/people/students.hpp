@@ -9,7 +9,7 @@ namespace coursegate::web_gateway {
 async::task<http::response> students_page(gateway& g, http::request& request, const visitor& who);
 async::task<http::response> create_student_form(gateway& g, http::request& request, const visitor& who);
 
-// Every minute. A crash in the middle leaves what was noted before.
+// Runs every minute. After a crash in the middle, the earlier results stay.
 async::task<void> look_for_people_in_need(gateway& g);
 
 } // namespace coursegate::web_gateway

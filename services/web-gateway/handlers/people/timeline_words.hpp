@@ -9,7 +9,8 @@
 
 namespace coursegate::web_gateway {
 
-// {"what", "when", "lesson", "who", "why"}, in the words of the reader. What is neither an event nor a deed that we know is shown by its name.
+// {"what", "when", "lesson", "who", "why"}, in the reader's language. An unknown event or action is shown by
+// its name.
 nlohmann::json happened(const page_words& words, const timeline_item& i);
 
 } // namespace coursegate::web_gateway

@@ -38,8 +38,8 @@ nlohmann::json undoable_json(const page_words& words, const std::vector<undoable
     return out;
 }
 
-// A crash before COMMIT takes nothing back; after it boomstream-grant hears of it. Pressed twice, or too late, there is
-// nothing to take back, and the page shows how it stands.
+// A crash before COMMIT undoes nothing; after COMMIT boomstream-grant gets the request. Pressed twice or too
+// late, there is nothing to undo, and the page shows the current state.
 async::task<http::response> undo_form(gateway& g, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");

@@ -1,4 +1,4 @@
-// "Take it back": a button wherever it shows what was opened or closed by hand within the last hour.
+// The undo button ("Take it back") for lessons that were opened or closed by hand within the last hour.
 #pragma once
 
 #include "handlers/boundary/visitor.hpp"

@@ -21,7 +21,7 @@ namespace {
 
 constexpr std::size_t most_lessons = 1000;
 
-// A code that was made up here is in this one answer and nowhere else.
+// A generated code appears only in this response.
 nlohmann::json with_code(const created_user& made)
 {
     auto out = json_of(made.user);

@@ -119,13 +119,13 @@ feed_place feed_end(db::transaction& tx)
     out.began_at = numbers.at(1);
     out.running.assign(numbers.begin() + 2, numbers.end());
     std::sort(out.running.begin(), out.running.end());
-    out.move_to(out.after); // nothing is remembered where no transaction runs
+    out.move_to(out.after); // drops the snapshot if no transaction is running
     return out;
 }
 
 feed_place feed_since(db::transaction& tx, base::time_point since)
 {
-    auto end = feed_end(tx); // before looking: who commits in between has its place behind it
+    auto end = feed_end(tx); // read first: a commit in between then lies after this cursor
     const auto rows = tx.exec(select_since, since);
     if (rows.empty())
         return end;

@@ -29,7 +29,7 @@ constexpr db::statement select_rows{"accounts.find_audit_rows", R"(
       and ($7::timestamptz is null or at >= $7) and ($8::timestamptz is null or at < $8)
       and ($9::bigint is null or id < $9)
     order by id desc limit $10)",
-    false}; // planned for what is asked
+    false}; // planned per call
 
 constexpr db::statement select_id{"accounts.id_of_email",
     "select 'user/' || id as target from accounts.users where lower(email) = lower($1)"};
@@ -37,7 +37,7 @@ constexpr db::statement select_id{"accounts.id_of_email",
 constexpr db::statement select_emails{
     "accounts.emails_of", "select id::text as id, email from accounts.users where id = any ($1::uuid[])"};
 
-// The id in "user/<id>" and "user/<id>/…"; nothing in what does not speak of a user.
+// The id in "user/<id>" and "user/<id>/…"; nothing if the text names no user.
 std::optional<base::uuid> user_in(const std::string& text)
 {
     constexpr std::string_view before = "user/";

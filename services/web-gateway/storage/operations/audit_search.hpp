@@ -28,26 +28,26 @@ struct audit_row
     std::optional<std::string> why{};
     std::string request_id;
     std::optional<std::string> address{};
-    std::optional<base::uuid> api_key_id{}; // the program of who
-    std::optional<std::string> through{};   // the daemon that spoke for who
+    std::optional<base::uuid> api_key_id{}; // the API key that `who` used
+    std::optional<std::string> through{};   // the daemon that acted for `who`
 };
 
 struct audit_filter
 {
-    // Authors see what was done in their courses, and what they did themselves; from where others acted is
-    // not theirs to know.
+    // Authors see what was done in their courses, and what they did themselves. They do not see the addresses
+    // of other people.
     std::optional<std::vector<std::int64_t>> only{}; // nothing: everything
     std::string own;                                 // "user/<id>", with `only`
 
-    std::optional<std::string> person{}; // part of e-mail or name, or as the log has it
+    std::optional<std::string> person{}; // part of an e-mail or name, or the name in the log
     std::optional<std::string> what{};   // "grant" or "grant.revoke"
-    std::optional<std::string> target{}; // it and what is below it; an e-mail is that user
+    std::optional<std::string> target{}; // this target and all below it; an e-mail means that user
     std::optional<std::int64_t> course_id{};
     std::optional<base::time_point> from{};
     std::optional<base::time_point> to{}; // not included
 };
 
-// Newest first; `before` is the last id of the page before.
+// Newest first; `before` is the last id of the previous page.
 std::vector<audit_row> find_audit_rows(
     db::transaction& tx, const audit_filter& f, const std::optional<std::int64_t>& before, int limit);
 

@@ -11,10 +11,10 @@ namespace coursegate::web_gateway {
 struct backup_state
 {
     std::string what;       // "backup", "proof"
-    double age_seconds = 0; // of the last that succeeded; 1e9: none ever did
+    double age_seconds = 0; // of the last success; 1e9: there was none
     bool has_failed = false;
 };
-// Nothing where no backups were set up.
+// Empty if no backups were set up.
 std::vector<backup_state> read_backups(db::transaction& tx);
 
 } // namespace coursegate::web_gateway

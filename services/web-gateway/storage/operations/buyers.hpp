@@ -1,5 +1,5 @@
-// Students at Boomstream, where somebody has to look: whose devices are used up, and buyers that nobody made here;
-// and what else boomstream-grant found and can't put right by itself.
+// Cases at Boomstream that need a person: students whose devices are used up, foreign buyers, and other
+// findings that boomstream-grant can't repair by itself.
 #pragma once
 
 #include "storage/student_scope.hpp"
@@ -23,9 +23,9 @@ struct used_up_devices
     std::string name;
     std::int64_t course_id = 0;
     base::time_point since{};
-    bool is_renewed = false; // new ones are on their way
+    bool is_renewed = false; // new devices were requested
 };
-// Of the courses named (nothing: all), those that have waited longest first.
+// For the given courses (nothing: all), the longest waiting first.
 std::vector<used_up_devices> students_without_devices(
     db::transaction& tx, const std::optional<std::vector<std::int64_t>>& courses, int most);
 bool lacks_devices(
@@ -35,8 +35,8 @@ struct finding
 {
     std::string kind; // subscription_gone, buyers_missing, foreign_buyers, codes_shared
     std::int64_t course_id = 0;
-    std::string subscription_code; // of the first
-    int buyers = 0;                // of the others
+    std::string subscription_code; // for subscription_gone
+    int buyers = 0;                // for the other kinds
     std::string detail;
     base::time_point since{};
 };
@@ -49,14 +49,15 @@ struct foreign_buyer
     base::uuid id{};
     std::string email;
     std::string subscription_code;
-    std::string lesson_titles; // of the course, that the subscription opens; at most three
+    std::string lesson_titles; // the course's lessons that the subscription opens; at most three
     int lessons = 0;
     std::optional<base::time_point> ends_at{};
     bool is_left_alone = false;
-    std::optional<base::uuid> user_id{}; // whose e-mail it is, of those that the reader sees
+    std::optional<base::uuid> user_id{}; // the student with this e-mail, if the reader may see them
     std::string name;
 };
-// Those of students first, then by e-mail; `limit` of them behind the first `skip`. `id`: only this one.
+// Buyers that match a student come first, then by e-mail. Skips `skip` and returns up to `limit`. `id`: only
+// this buyer.
 std::vector<foreign_buyer> foreign_buyers_of(db::transaction& tx, const student_scope& scope,
     std::int64_t course_id, int skip, int limit, const std::optional<base::uuid>& id = {});
 

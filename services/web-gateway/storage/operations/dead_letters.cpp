@@ -18,7 +18,7 @@ constexpr db::statement select_handled{"accounts.handled_messages", R"(
     select distinct message_id from accounts.v_handled_messages
     where slice = $1 and (handler, message_id) in (select * from unnest($2::text[], $3::text[])))"};
 
-// All its grants: one lesson may have several.
+// All grants of the lesson must be confirmed: one lesson may have several.
 constexpr db::statement select_opened{"access.opened_all_the_same", R"(
     select m.nth from unnest($1::bigint[], $2::bigint[], $3::bigint[]) with ordinality
       m(stepik_user_id, course_id, lesson_id, nth) join accounts.users u using (stepik_user_id)
@@ -61,7 +61,8 @@ std::set<std::string> handled_by(db::transaction& tx, const std::string& queue,
     return out;
 }
 
-// A pass is to open a video, and that may have happened by another way: the next look at the student's lessons.
+// A pass should open a video. That may have happened in another way, by the next check of the student's
+// lessons.
 void mark_opened(db::transaction& tx, std::vector<parked_letter>& letters)
 {
     std::vector<std::size_t> passes;

@@ -1,4 +1,5 @@
-// What the database knows of dead letters: which of them were handled all the same, whom they are about, and what was sent back.
+// What the database knows of dead letters: which of them were handled anyway, whom they are about, and which
+// were sent back.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -17,13 +18,13 @@ struct parked_letter
 {
     std::string message_id, type;
     std::string reason;  // why it was put aside
-    std::string handler; // that failed; empty: none was found
-    std::string error;   // what it said last
-    std::string body;    // its beginning, of the first ones only
+    std::string handler; // the handler that failed; empty: none was found
+    std::string error;   // the handler's last error
+    std::string body;    // truncated, and only for the first letters
     std::optional<base::time_point> failed_at{};
     std::optional<std::int64_t> course_id{}, lesson_id{}, stepik_user_id{};
     std::optional<base::uuid> user_id{};
-    bool is_done = false; // what it was to do is there: see mark_done()
+    bool is_done = false; // its effect is already there: see mark_done()
 };
 
 // Marks those whose effect is there already: the reader of the queue has handled the same message, or the lesson's video is open.
@@ -33,7 +34,7 @@ void mark_done(db::transaction& tx, const std::string& queue, std::vector<parked
 std::set<std::string> handled_after_redrive(
     db::transaction& tx, const std::string& queue, const std::vector<std::string>& ids);
 
-// What people call those that a letter is about; empty: nothing is known.
+// The names of the student, lesson and course that a letter is about; empty: unknown.
 struct letter_names
 {
     std::string student, lesson, course;
@@ -41,7 +42,8 @@ struct letter_names
 // One for each letter.
 std::vector<letter_names> names_in(db::transaction& tx, const std::vector<parked_letter>& letters);
 
-// By the event log: of those that are no dead letters any more. What it does not know has an id and nothing else.
+// Rebuilds letters from the event log, for messages that are no longer dead letters. A message that the log
+// does not have gets only its id.
 std::vector<parked_letter> letters_of(db::transaction& tx, const std::vector<std::string>& ids);
 
 struct redrive
@@ -51,7 +53,7 @@ struct redrive
     std::string who; // as the audit log has it
     base::time_point at{};
     std::vector<std::string> sent;        // ids of messages
-    std::vector<std::string> done_before; // were not sent, and are no dead letters any more
+    std::vector<std::string> done_before; // not sent, and no longer dead letters
 };
 // Kept for 30 days; `at` is the database's now.
 void keep_redrive(db::transaction& tx, const redrive& r);

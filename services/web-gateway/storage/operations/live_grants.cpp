@@ -35,7 +35,7 @@ namespace {
 
 constexpr db::statement select_grants{"access.watch_grants",
     GRANT_ROWS " and ($9::uuid is null or g.grant_id < $9) order by g.grant_id desc limit $10",
-    false}; // planned for what is asked
+    false}; // planned per call
 
 constexpr db::statement select_touched{"access.touched_grants", GRANT_ROWS
     " and g.grant_id in (select unnest($9::uuid[]) union all"
@@ -50,7 +50,7 @@ constexpr db::statement select_touched{"access.touched_grants", GRANT_ROWS
 
 #undef GRANT_ROWS
 
-// Of the event log: it is indexed by time, so a day costs what happened in it.
+// Reads the event log, which is indexed by time, so the cost depends only on that day's events.
 constexpr db::statement select_times{"accounts.access_times", R"(
     with today as (select (event->'data'->>'confirmed_at')::timestamptz as confirmed_at,
         (event->'data'->>'passed_after')::timestamptz as passed_after

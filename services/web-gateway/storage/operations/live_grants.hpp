@@ -1,5 +1,5 @@
-// Grants as authors and staff watch them flow: with the student, the lesson and the clocks; and how long it
-// took today from a pass to an open video.
+// Grants for the live list of authors and staff, with student, lesson and timestamps; and how long it took
+// today from a pass to an open video.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -28,12 +28,12 @@ struct live_grant
     std::string lane;
     std::optional<std::string> provider_reason{};
     std::optional<std::string> revoke_reason{};
-    std::optional<base::time_point> passed_after{}; // the pass happened after it
+    std::optional<base::time_point> passed_after{}; // the pass happened after this time
     std::optional<base::time_point> seen_at{};
     std::optional<base::time_point> wanted_at{};
     std::optional<base::time_point> asked_at{};
     std::optional<base::time_point> confirmed_at{};
-    std::optional<base::time_point> told_at{}; // the student, that the lesson's video is open
+    std::optional<base::time_point> told_at{}; // when the student was told that the video is open
     std::optional<base::time_point> changed_at{};
 };
 
@@ -45,16 +45,15 @@ struct live_filter
     std::optional<std::string> student{}; // part of e-mail or name, or the Stepik id
     std::optional<std::string> state{};
     std::optional<std::string> cause{};
-    std::optional<base::time_point> from{}; // confirmed from here
-    std::optional<base::time_point> to{};   // to here, not included
+    std::optional<base::time_point> from{}; // confirmed at or after this
+    std::optional<base::time_point> to{};   // confirmed before this
 };
 
-// Newest first; `before` is the last id of the page before.
+// Newest first; `before` is the last id of the previous page.
 std::vector<live_grant> find_grants(
     db::transaction& tx, const live_filter& f, const std::optional<base::uuid>& before, int limit);
 
-// What events of the log name: a grant by its id, by the pass that it follows, or by the notice that tells of
-// it.
+// How events of the log name a grant: by its id, by the pass that caused it, or by the notice about it.
 struct touched_grants
 {
     std::vector<base::uuid> ids;
@@ -73,11 +72,11 @@ struct touched_grants
     };
     std::vector<notice> notices;
 };
-// Those that the filter lets through, the last changed first.
+// The grants that match the filter, the last changed first.
 std::vector<live_grant> find_touched(db::transaction& tx, const live_filter& f, const touched_grants& which);
 
-// From a pass, at the earliest it may have been, to the open video; in seconds. Only what was passed today:
-// what is caught up says nothing about pace.
+// Seconds from the earliest possible time of a pass to the open video. Counts only today's passes: a backfill
+// says nothing about speed.
 struct access_times
 {
     int hour = 0; // the index in `hours`; -1: the whole day
@@ -86,8 +85,8 @@ struct access_times
     double p95 = 0;
     double p99 = 0;
 };
-// `hours` as of hours_of_today(). Of course and courses of the filter. The whole day first, then the hours
-// that had any; empty: none today.
+// `hours` comes from hours_of_today(). Only the filter's `course_id` and `only` apply. Returns the whole day
+// first, then the hours that had grants; empty if there were none today.
 std::vector<access_times> access_times_of(
     db::transaction& tx, const live_filter& f, const std::vector<base::time_point>& hours);
 

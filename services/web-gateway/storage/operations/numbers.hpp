@@ -1,4 +1,5 @@
-// How a course goes: who takes it, how far people come, what they watch. Who has left it counts in none of that.
+// Statistics of a course: who takes it, how far students come, what they watch. Students who have left are
+// not counted.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -24,7 +25,7 @@ struct lesson_numbers
     int watched = 0;  // people who have begun to play it here
     int finished = 0; // people who have watched one of its videos to the end
 
-    // The video is there for people, and nobody has looked at it.
+    // The video is open for some people, and nobody has watched it.
     bool is_stuck() const { return opened > 0 && watched == 0; }
 };
 
@@ -32,17 +33,17 @@ struct course_numbers
 {
     int enrolled = 0;
     int active = 0;                      // seen on Stepik within seven days
-    std::vector<lesson_numbers> lessons; // in course order, those that left the course are left out
-    std::vector<int> days;               // grants confirmed, as many as there are days
+    std::vector<lesson_numbers> lessons; // in course order, without vanished lessons
+    std::vector<int> days;               // grants confirmed, one entry per day
 
     int opened() const; // videos, over all lessons
 };
 
-// `days`: where each begins, and where the last ends.
+// `days`: the start of each day, and the end of the last.
 course_numbers numbers_of(
     db::transaction& tx, std::int64_t course_id, const std::vector<base::time_point>& days);
 
-// How far people have come: how many passed this lesson, and none behind it.
+// How far students have come: how many passed this lesson and no later one.
 struct last_passed
 {
     std::int64_t lesson_id = 0; // 0: they have passed none
@@ -71,8 +72,8 @@ struct counted_student
     std::optional<base::time_point> passed_before{}; // of the lesson
 };
 
-// Ascending by Stepik id; `after` is the last of the page before. `lessons` go with `passed`, which has one, and with `gone`: the last
-// ones that they have passed.
+// Ascending by Stepik id; `after` is the last id of the previous page. For `passed`, `lessons` holds that one
+// lesson. For `gone`, it holds the lessons that the students passed last.
 std::vector<counted_student> people_of(db::transaction& tx, std::int64_t course_id, counted which,
     const std::vector<std::int64_t>& lessons, const std::optional<std::int64_t>& after, int limit);
 

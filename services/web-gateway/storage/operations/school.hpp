@@ -1,4 +1,4 @@
-// catalog.school: what the school that runs this site has set of its own.
+// catalog.school: the own settings of the school that runs this site.
 #pragma once
 
 #include "domain/names.hpp"
@@ -20,17 +20,17 @@ struct own_school
 };
 own_school school_of(db::transaction& tx);
 
-// Whether this slice has sold, given or awarded anything, or a course opens only to its people; or there is something of it to sell.
+// Whether this slice has sold, given or awarded anything, reserves a course, or has goods to sell.
 bool opens_anything(db::transaction& tx, const std::string& service);
 
-// PNG; nothing: there is none by this name any more.
+// The PNG; nothing if no mark has this id any more.
 std::optional<std::string> mark_of_school(db::transaction& tx, const base::uuid& mark_id);
 
 struct school_change
 {
     std::string name;
     std::string accent;
-    std::optional<std::string> mark{}; // PNG; empty: none from now on; nothing: as it was
+    std::optional<std::string> mark{}; // PNG; empty: remove the mark; nothing: keep it
 };
 // With its audit row.
 void change_school(db::transaction& tx, const actor& by, const school_change& wish);

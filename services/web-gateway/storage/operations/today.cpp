@@ -13,7 +13,7 @@ constexpr db::statement count_studied{"learning.studied_since", R"(
     select count(distinct stepik_user_id)::int as people from learning.v_enrolments
     where course_id = any ($1::bigint[]) and last_viewed >= $2 and left_at is null and not is_teacher)"};
 
-// As the index feed_passes has it.
+// Matches the condition of the index feed_passes.
 #define PASSES " from accounts.feed where type = 'lesson_passed' and event->'data'->>'backfill' = 'false' "
 
 constexpr db::statement count_passed{"accounts.passed_since",

@@ -1,5 +1,5 @@
-// How today goes: who studies, who has passed what, and how many lessons were passed on each of the last days. Passes that were
-// caught up when a course was connected count in none of that.
+// How today goes: who studies, who has passed what, and how many lessons were passed on each of the last
+// days. Passes that were backfilled when a course was connected are not counted.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -17,10 +17,10 @@ struct day_so_far
 {
     int studied = 0;         // people seen on Stepik today
     int passed = 0;          // people who have passed a lesson today
-    std::vector<int> passes; // lessons passed, as many as there are days; today's the last
+    std::vector<int> passes; // lessons passed, one entry per day; today is the last
 };
 
-// `days`: where each begins, and where the last ends.
+// `days`: the start of each day, and the end of the last.
 day_so_far read_today(
     db::transaction& tx, const std::vector<std::int64_t>& courses, const std::vector<base::time_point>& days);
 

@@ -1,4 +1,4 @@
-// What failed and whom it keeps waiting, as boomstream-grant publishes it, grouped by cause.
+// Failed grants and the students who wait for them, as boomstream-grant publishes them, grouped by cause.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -17,7 +17,7 @@ struct failure_cause
 {
     std::int64_t course_id = 0;
     std::string reason;      // the provider's word, or ours for it
-    bool for_person = false; // it is not tried again by itself
+    bool for_person = false; // not retried automatically
 };
 
 struct failure_group
@@ -30,7 +30,7 @@ struct failure_group
     std::optional<base::time_point> next_try_at{};
 };
 
-// The largest first, `limit` of them behind the first `skip`. No `courses`: all.
+// The largest groups first; skips `skip` and returns up to `limit`. No `courses`: all courses.
 std::vector<failure_group> failures_by_cause(
     db::transaction& tx, const std::optional<std::vector<std::int64_t>>& courses, int skip, int limit);
 
@@ -46,7 +46,7 @@ struct failed_grant
     std::optional<base::time_point> next_try_at{};
 };
 
-// Those that have waited longest first, `most` of them.
+// Up to `most` grants, the longest waiting first.
 std::vector<failed_grant> failures_of(db::transaction& tx, const failure_cause& cause, int most);
 
 } // namespace coursegate::web_gateway

@@ -1,6 +1,6 @@
-// accounts.boomstream_pause: the operators' switch that stops whatever changes something at Boomstream, for all
-// courses. boomstream-grant looks at it in each transaction that would claim such a call, so it holds from the
-// commit on; a call that was claimed before still ends. What waits stays due and goes on in its order.
+// accounts.boomstream_pause: the operators' switch that stops all writes to Boomstream, for all courses.
+// boomstream-grant checks it in each transaction that would claim such a call, so it holds from the commit
+// on; a call that was claimed earlier still completes. Waiting work stays due and resumes in its order.
 #pragma once
 
 #include "domain/names.hpp"
@@ -19,13 +19,13 @@ namespace coursegate::web_gateway {
 struct write_pause
 {
     base::time_point since{};
-    std::string by; // e-mail, or how the audit log names them
+    std::string by; // an e-mail, or the name in the audit log
     std::string reason;
 };
-// Nothing: writes go on.
+// Nothing if writes are not paused.
 std::optional<write_pause> find_write_pause(db::transaction& tx);
 
-// Each with its audit row; doing it twice changes nothing. `by.why` is the reason.
+// Each writes its audit row and is idempotent. `by.why` is the reason.
 void pause_writes(db::transaction& tx, const actor& by);
 void resume_writes(db::transaction& tx, const actor& by);
 
@@ -36,7 +36,7 @@ struct waiting_writes
     std::int64_t to_close = 0;
     std::int64_t to_change = 0;
 };
-// No `courses`: of all.
+// No `courses`: all courses.
 waiting_writes count_waiting_writes(
     db::transaction& tx, const std::optional<std::vector<std::int64_t>>& courses);
 

@@ -33,7 +33,7 @@ constexpr db::statement insert_import{"accounts.keep_import",
     "insert into accounts.imports (import_id, user_id, file_name, unused, encoding, separator)"
     " values ($1, $2, $3, $4, $5, $6)"};
 
-// Lists of equal length, a row for each place; 0 and empty stand for NULL.
+// Arrays of equal length, one row per index; 0 and empty stand for NULL.
 constexpr db::statement insert_rows{"accounts.keep_import_rows", R"(
     insert into accounts.import_rows (import_id, line, email, first_name, last_name, stepik_user_id,
         code_box, locale, outcome, fault_column, fault_reason, phone, fault_said, fills)
@@ -51,7 +51,7 @@ constexpr db::statement select_stepik_ids{"accounts.stepik_ids_that_are_taken",
 constexpr db::statement select_phones{
     "accounts.phones_that_are_taken", "select phone from accounts.users where phone = any ($1::text[])"};
 
-// Whoever mends a table uploads it a few times; nobody needs all of these.
+// A person who corrects a table uploads it several times, so the older previews are deleted.
 constexpr db::statement delete_left{"accounts.drop_left_imports", R"(
     delete from accounts.imports where import_id in (select import_id from accounts.imports
       where user_id = $1 and state = 'looked_at' order by import_id desc offset $2))"};
@@ -61,7 +61,7 @@ constexpr db::statement delete_left{"accounts.drop_left_imports", R"(
     " left join accounts.users u on lower(u.email) = lower(r.email) and u.created_by = 'user/' || i.user_id" \
     "   and r.outcome in ('created', 'filled', 'known') and i.state <> 'looked_at'"
 
-// How each stands with Stepik. What was found out before the account changed last says nothing about it.
+// The state of each account's Stepik link. A look-up from before the account's last change does not count.
 #define AT_STEPIK                                                                                             \
     " cross join lateral (select case when u.id is null then ''"                                              \
     "   when u.stepik_user_id is not null then 'linked' else coalesce("                                       \
@@ -152,7 +152,8 @@ base::secret opened_code(
     return std::move(*code);
 }
 
-// What is wrong with a row is said when somebody looks, in their language: ["text", [["letter", "а"]]].
+// Stores a row's fault untranslated, so that each reader gets it in their language: ["text", [["letter",
+// "а"]]].
 std::string kept(const input::sentence& s)
 {
     return s.empty() ? std::string() : nlohmann::json{s.text, nlohmann::json(s.with)}.dump();
@@ -169,10 +170,10 @@ input::sentence told_again(const std::optional<std::string>& text)
     return out;
 }
 
-// What other accounts have already of a table.
+// The values of a table that existing accounts already have.
 struct taken
 {
-    std::map<std::string, lacking_account> accounts; // by their e-mails in small letters
+    std::map<std::string, lacking_account> accounts; // by lower-case e-mail
     std::set<std::int64_t> stepik_ids;
     std::set<std::int64_t> others_students;
     std::set<std::string> phones;
@@ -209,7 +210,7 @@ struct verdict
     std::string fills{}; // "phone,last_name"
 };
 
-// What of a wish somebody else has, or the importer may not link.
+// The fault if another user has this Stepik id, or the importer may not link it.
 std::optional<row_fault> clash_of(const taken& others, const std::optional<std::int64_t>& stepik_user_id)
 {
     if (stepik_user_id && others.stepik_ids.contains(*stepik_user_id))
@@ -219,7 +220,7 @@ std::optional<row_fault> clash_of(const taken& others, const std::optional<std::
     return std::nullopt;
 }
 
-// A family may share a phone, and an account is found by it: whoever comes later does without.
+// A family may share a phone, but a phone identifies one account, so the later account gets none.
 row_fault without_phone()
 {
     return {"phone", std::string(slug::duplicate),
@@ -264,7 +265,7 @@ new_user wish_of(const base::keyring& keys, const base::uuid& import_id, const p
     return out;
 }
 
-// What an account lacks by now; nothing where somebody else was faster, or the account is gone.
+// Fills in what the account still lacks. Changes nothing if somebody else was faster, or the account is gone.
 std::string fill(db::transaction& tx, const actor& by, const staff_member& importer, const new_user& wish)
 {
     const auto found = accounts_with(tx, importer, {wish.email});
@@ -277,7 +278,7 @@ std::string fill(db::transaction& tx, const actor& by, const staff_member& impor
     return "filled";
 }
 
-// Creates the account or fills it, or says why not: whatever others did since it was looked at counts.
+// Creates or fills the account, or stores why not. Changes that others made since the preview count.
 void settle(db::transaction& tx, const base::keyring& keys, const actor& by, const staff_member& importer,
     const base::uuid& import_id, const pqxx::row& r)
 {
@@ -294,7 +295,7 @@ void settle(db::transaction& tx, const base::keyring& keys, const actor& by, con
             v.fault = {db::get<std::string>(r, "fault_column"), db::get<std::string>(r, "fault_reason")};
         }
     }
-    catch (const refused& no) { // before it wrote anything
+    catch (const refused& no) { // thrown before anything was written
         if (no.field() == "email")
             v = {"known"};
         else
@@ -360,7 +361,8 @@ std::vector<import_row> rows_of_import(db::transaction& tx, const base::keyring&
     std::vector<import_row> out;
     for (const auto& r : tx.exec(select_rows, import_id, outcome, after, limit)) {
         auto one = db::read<import_row>(r);
-        // What an account gets, and how it stands with Stepik, says more than what was left out.
+        // The fields that an account gets, and the state of its Stepik link, matter more than a note on what
+        // was left out.
         if (auto column = db::get<std::string>(r, "fault_column");
             !column.empty() && one.outcome != "fills" && outcome != "not_linked")
             one.fault = row_fault{std::move(column), db::get<std::string>(r, "fault_reason"),

@@ -1,5 +1,5 @@
-// Accounts that a table of students names again, and what it has for them that they lack. What is there is never
-// changed.
+// Existing accounts that a table of students names, and the empty fields that the table can fill in. A stored
+// value is never changed.
 #pragma once
 
 #include "domain/staff.hpp"
@@ -16,19 +16,20 @@ namespace coursegate::web_gateway {
 struct lacking_account
 {
     user who;
-    // Whoever brings the table may change them (staff_member).
+    // Whether the importer may change these fields (staff_member).
     bool takes_names = false;
     bool takes_ways_in = false; // phone and Stepik id
 };
 
-// By their e-mails in small letters.
+// By lower-case e-mail.
 std::map<std::string, lacking_account> accounts_with(
     db::transaction& tx, const staff_member& by, const std::vector<std::string>& emails);
 
 user_changes gaps_filled(const lacking_account& a, const new_user& wish);
 std::vector<std::string> fields_of(const user_changes& changes);
 
-// Who brought a table, with the rights of this moment. Counts as a key: ways into accounts of staff stay as they are.
+// The importer, with current rights. Counts as an API key, so the sign-in methods of staff accounts stay
+// unchanged.
 staff_member importer_of(db::transaction& tx, const base::uuid& user_id);
 
 } // namespace coursegate::web_gateway

@@ -8,7 +8,8 @@ BOOST_DESCRIBE_STRUCT(leaver, (), (email, name, left_at, lessons))
 
 namespace {
 
-// What was closed just now counts no more, whether or not boomstream-grant has heard of it. What somebody bought stays theirs.
+// A lesson that was just closed no longer counts, even if boomstream-grant has not handled the request yet. A
+// bought lesson stays open and does not count.
 #define OPEN_TO_LEAVERS                                                                                              \
     " from learning.v_enrolments e"                                                                                  \
     " join accounts.users u on u.stepik_user_id = e.stepik_user_id and u.deleted_at is null"                         \

@@ -25,10 +25,10 @@ struct leaver
 
 inline constexpr int most_leavers = 200; // of one page, and of one press of its button
 
-// Who left last comes first.
+// The most recent leaver first.
 std::vector<leaver> leavers_of(db::transaction& tx, std::int64_t course_id);
 
-// How many there are, by course; `courses` nothing: of all.
+// The number of leavers by course. Without `courses`: of all courses.
 std::map<std::int64_t, int> count_leavers(
     db::transaction& tx, const std::optional<std::vector<std::int64_t>>& courses);
 

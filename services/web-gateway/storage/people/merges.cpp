@@ -36,7 +36,7 @@ constexpr db::statement select_belongings{"accounts.belongings_of",
       (select count(*) from accounts.sessions s where s.user_id = u.id and s.expires_at > now())::int as sessions
     from accounts.users u where id = $1)"};
 
-// What was bought, given or won is moved by the slice that says so.
+// Lessons that were bought, given or won are moved by the slice that owns the entitlement.
 constexpr db::statement select_open{"accounts.open_in_other", R"(
     select distinct course_id, lesson_id from access.v_grants g where user_id = $2 and state <> 'revoked' and revoked_by is null
       and entitled_by is null
@@ -50,7 +50,7 @@ constexpr db::statement select_closed{"accounts.closed_in_other", R"(
         and o.lesson_id = d.lesson_id)
     order by 1, 2)"};
 
-// NULL: it does not move.
+// A NULL parameter means that the value does not move.
 constexpr db::statement move_in{"accounts.move_belongings", R"(
     update accounts.users set email = coalesce($2, email),
       stepik_user_id = coalesce($3::bigint, stepik_user_id),
@@ -66,7 +66,7 @@ constexpr db::statement move_in{"accounts.move_belongings", R"(
       last_name = case when first_name || last_name = '' then $11 else last_name end, changed_at = now()
     where id = $1)"};
 
-// Also of those that had been joined to it before.
+// Also updates the accounts that were merged into the leaving account before.
 constexpr db::statement note_joined{
     "accounts.note_joined", "update accounts.users set joined_to = $2 where id = $1 or joined_to = $1"};
 
@@ -93,7 +93,7 @@ struct belongings
     std::optional<std::string> email{};
     std::optional<std::int64_t> stepik{};
     bool is_stepik_proved = false;
-    std::optional<std::vector<std::int64_t>> stepik_courses{}; // where a note of it counts
+    std::optional<std::vector<std::int64_t>> stepik_courses{}; // where an unproved id counts
     std::optional<std::int64_t> telegram{};
     bool is_telegram_proved = false;
     std::string telegram_username;
@@ -103,7 +103,7 @@ struct belongings
     std::optional<std::string> password{};
     int sessions = 0;
     bool has_come_in = false;
-    bool is_authors = false; // an author has made it
+    bool is_authors = false; // an author created the account
     std::vector<std::int64_t> makers_courses{};
     bool has_factor = false;
 };
@@ -124,7 +124,8 @@ belongings belongings_of(db::transaction& tx, const base::uuid& id)
     return out;
 }
 
-// Leaves in `theirs` what moves, and notes both.
+// Decides for each value whether it moves or ends, notes that in the plan, and leaves only moving values in
+// `theirs`.
 class sorter
 {
 public:
@@ -146,8 +147,9 @@ private:
     merge_plan& plan_;
 };
 
-// Into an account that they have made an author may have set a way, or written an address of their own. Joined to one that its student
-// uses, that would lead into everything there. So the student's own one stays, with its own ways.
+// An author may have added a sign-in method, or the author's own address, to an account that the author
+// created. After a merge with an account that the student uses, that would open everything there. So the
+// student's own account stays, with only its own sign-in methods.
 void keep_authors_out(merge_plan& p, const belongings& here, belongings& theirs)
 {
     if (here.is_authors && theirs.has_come_in) {
@@ -173,7 +175,7 @@ void keep_authors_out(merge_plan& p, const belongings& here, belongings& theirs)
     end("google", theirs.google);
     if (theirs.is_telegram_proved)
         end("telegram", theirs.telegram);
-    // It moves as if the author had written it down: results count, and it lets nobody in.
+    // The Stepik id moves as the author's unproved note: its results count, and it signs nobody in.
     if (std::exchange(theirs.is_stepik_proved, false))
         theirs.stepik_courses = theirs.makers_courses;
 }
@@ -187,7 +189,8 @@ void sort_out(merge_plan& p, const belongings& here, belongings& theirs)
     s.sort("telegram", here.telegram, theirs.telegram, !here.is_telegram_proved && theirs.is_telegram_proved);
     s.sort("google", here.google, theirs.google);
     s.sort("phone", here.phone, theirs.phone);
-    // It goes with the e-mail that it is typed with, and never without its second factor, which stays behind.
+    // A password moves only with its e-mail, and never if it had a second factor, because the factor does not
+    // move.
     if (theirs.email && !theirs.has_factor)
         s.sort("password", here.password, theirs.password);
     else if (std::exchange(theirs.password, std::nullopt))
@@ -240,7 +243,7 @@ merge_plan merge_accounts(
 {
     belongings theirs;
     auto out = planned(tx, stays, leaves, by_admin, theirs);
-    for (const auto& whose : {stays, leaves}) // where they were reached before, in either
+    for (const auto& whose : {stays, leaves}) // notify the previous addresses of both accounts
         tell_of_way_in(tx, whose, way_in::changed, texts::say("Two of your accounts were joined into one"));
     for (const auto& [course_id, lesson_id] : out.opens)
         request_grant(tx, by, stays, course_id, lesson_id);
@@ -250,7 +253,7 @@ merge_plan merge_accounts(
     tx.exec(move_watching, stays, leaves);
     auto emptying = by;
     emptying.why = "The account was joined to another.";
-    empty_account(tx, emptying, leaves); // before its numbers can be this one's
+    empty_account(tx, emptying, leaves); // first, to free its ids for the staying account
     tx.exec(note_joined, leaves, stays);
     tx.exec(move_in, stays, theirs.email, theirs.stepik, theirs.is_stepik_proved, theirs.telegram,
         theirs.telegram_username, theirs.google, theirs.google_email, theirs.phone, out.leaves.first_name,
@@ -263,7 +266,7 @@ merge_plan merge_accounts(
     const auto other = name_in_log(leaves);
     write_audit(tx, by, "user.merge", target, nullptr, {{"from", other}, {"moves", out.moves}});
     write_audit(tx, by, "user.merge", other, nullptr, {{"into", target}});
-    // Nobody else may open this account any more as if it was never used.
+    // Mark the staying account as used, so that nobody can claim it as if it were new.
     if (theirs.has_come_in)
         write_audit(tx, by, "identity.link", target, nullptr, {{"way", "merge"}, {"subject", other}});
     tell_linked(tx, by, leaves, std::nullopt, stays);

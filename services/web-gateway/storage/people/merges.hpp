@@ -1,9 +1,9 @@
-// Two accounts of one person become one. What belongs to the person moves to the one that stays; where both have
-// it, that one's stays. The other is left as empty as that of somebody who has left.
+// Merges two accounts of one person. The person's data moves to the account that stays; if both have a value,
+// the staying account keeps its own. The other account is emptied like a deleted one.
 //
-// This slice changes what is its own in one transaction, and asks boomstream-grant to open and close lessons, so
-// that the person keeps what was open in either. Whatever else is kept about the person goes by the Stepik and
-// Telegram numbers, and follows these.
+// This slice changes its own data in one transaction, and asks boomstream-grant to open and close lessons, so
+// that the person keeps what was open in either account. All other data about the person is keyed by the
+// Stepik and Telegram ids, and follows them.
 #pragma once
 
 #include "domain/user.hpp"
@@ -26,15 +26,15 @@ struct merge_plan
     user stays;
     user leaves;
     std::vector<std::string> moves;   // "email", "stepik", "telegram", "google", "phone", "password"
-    std::vector<std::string> ends;    // the same words: both have one, or it opens nothing any more
-    std::vector<lesson_place> opens;  // open in the other one only
-    std::vector<lesson_place> closes; // that staff has closed there
-    int sessions = 0;                 // of the other one, which end
+    std::vector<std::string> ends;    // the same words: both have one, or it stops being valid
+    std::vector<lesson_place> opens;  // open only in the leaving account
+    std::vector<lesson_place> closes; // closed by staff in the leaving account
+    int sessions = 0;                 // of the leaving account; they end
 };
 
-// Throws `refused`: user_not_found, invalid_value (the same account), forbidden (the one that leaves has a role),
-// all naming "from". Unless `by_admin` also forbidden: an account that an author has made takes in one that
-// its student uses.
+// Throws `refused`, always naming "from": user_not_found, invalid_value (the same account), forbidden (the
+// leaving account has a role). Unless `by_admin`, it is also forbidden to merge an account that its student
+// uses into an account that an author created.
 merge_plan plan_merge(db::transaction& tx, const base::uuid& stays, const base::uuid& leaves, bool by_admin);
 
 // Returns what was done. `by.why` says why.

@@ -33,7 +33,7 @@ namespace {
     " and not exists (select from" LESSONS_OF_E                                                              \
     "and l.passed and l.passed_before > now() - interval '7 days')) "
 
-// Of accounts.people_in_need p: as it was noted last, a minute ago at most.
+// A condition on accounts.people_in_need p, whose rows are at most a minute old.
 #define NEEDY(what, courses) " p.need = '" what "' and p.course_id = any (" courses "::bigint[]) "
 
 #define SEEN_LATELY " e.last_viewed >= now() - interval '14 days' "
@@ -42,7 +42,7 @@ namespace {
     " exists (select from accounts.users u where u.stepik_user_id = e.stepik_user_id"                        \
     "   and u.deleted_at is null and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))) "
 
-// How far they are in the course of c.
+// The progress of the student c in the course of c.
 #define LESSONS_PASSED                                                                                       \
     " left join lateral (select count(*)::int as lessons, (count(*) filter (where l.passed))::int as passed" \
     "   from learning.v_structure s left join learning.v_lesson_state l on l.course_id = s.course_id"        \
@@ -70,7 +70,7 @@ constexpr db::statement select_people{"accounts.list_people", R"(
       where l.course_id = c.course_id and l.stepik_user_id = c.stepik_user_id and not l.passed and l.steps_passed > 0
       order by s.module_position, s.lesson_position limit 1) s on c.is_stuck
     order by u.id desc)",
-    false}; // planned for what is asked: most of these conditions say nothing
+    false}; // planned per call: most conditions are unused
 
 constexpr db::statement select_strangers{"learning.people_without_account",
     R"(

@@ -1,4 +1,4 @@
-// The list of students as staff looks through it: how far each one is, when they were last seen, and who needs somebody.
+// The list of students for staff: each student's progress, when they were last seen, and who needs help.
 #pragma once
 
 #include "storage/student_scope.hpp"
@@ -18,11 +18,12 @@ enum class people_shown
 {
     all,
     stuck,           // comes to Stepik, has begun a lesson, and has passed none for a week
-    away,            // not seen on Stepik for two weeks, in no course, and one is unfinished
-    without_account, // on Stepik's list of a course, and nobody here
+    away,            // not seen in any course on Stepik for two weeks, with a course unfinished
+    without_account, // on Stepik's list of a course, with no account here
 };
 
-// Where a student stands in the course that counts most: where they are stuck, else where they were seen last.
+// A student's progress in the most relevant course: the course where they are stuck, else the course where
+// they were last seen.
 struct listed_pace
 {
     std::int64_t course_id = 0;
@@ -46,22 +47,23 @@ struct listed_person
 struct people_filter
 {
     people_shown shown = people_shown::all;
-    std::string words;                   // as student_filter has them; nothing to those without an account
+    std::string words;                   // as in student_filter; ignored for without_account
     std::optional<base::uuid> before{};  // newest accounts first
-    std::optional<std::int64_t> after{}; // those without an account by their number at Stepik
+    std::optional<std::int64_t> after{}; // the cursor for without_account: a Stepik id
     int limit = 50;
 };
 
-// `courses`: those that the reader sees, also where `scope` is everybody.
+// `courses`: the courses that the reader sees; needed even if `scope` is everybody.
 std::vector<listed_person> list_people(db::transaction& tx, const student_scope& scope,
     const std::vector<std::int64_t>& courses, const people_filter& wish);
 
-// Looks at all students of a course and notes who is stuck, stays away or has no account: lists, counts and the first page go by
-// that, so that no page has to look at everybody. One instance at a time; the others leave it to that one.
+// Scans all students of a course and stores who is stuck, is away or has no account. Lists, counts and the
+// first page read that result, so no page has to scan everybody. An advisory lock lets one instance do it;
+// the others skip it.
 void note_people_in_need(db::transaction& tx, std::int64_t course_id);
 std::vector<std::int64_t> all_courses(db::transaction& tx);
 
-// How many there are of each kind, up to `most_counted`: more are not worth a look at every one of them.
+// The number of each kind, capped at `most_counted`: an exact higher count is not worth the scan.
 inline constexpr int most_counted = 100;
 struct people_counts
 {
@@ -71,7 +73,7 @@ struct people_counts
 };
 people_counts count_people(db::transaction& tx, const std::vector<std::int64_t>& courses);
 
-// Those who are stuck, each at the first lesson that keeps them.
+// The students who are stuck, each with the first lesson that holds them up.
 struct stuck_student
 {
     base::uuid user_id{};

@@ -47,7 +47,7 @@ constexpr db::statement undo_requests{"accounts.undo_batch", R"(
     where batch_id = $1 and undone_at is null and requested_at > now() - interval '1 hour'
     returning request_id, kind, course_id, user_id, lesson_id)"};
 
-// One line for each student: it stands in their timeline.
+// One audit row per student, which appears in that student's timeline.
 void write_lines(db::transaction& tx, const actor& by, const std::string& what, const base::uuid& batch_id,
     std::int64_t course_id, const std::vector<persons_lesson>& lessons)
 {

@@ -1,5 +1,6 @@
-// Lessons that somebody opens or closes by hand at one press, for one student or many. Each is a request of its own, but
-// in a student's timeline and in the audit log they are one line, and for a while they are taken back together.
+// Lessons that staff opens or closes by hand with one press, for one student or many. Each lesson is its own
+// request, but they make one line in a student's timeline and in the audit log, and for a while they can be
+// undone together.
 #pragma once
 
 #include "domain/names.hpp"
@@ -25,14 +26,14 @@ struct persons_lesson
 struct made_batch
 {
     base::uuid batch_id{};
-    std::vector<base::uuid> requests; // in the order of what was asked for
+    std::vector<base::uuid> requests; // in the order of the input
 };
 
 // Asks boomstream-grant to open or close all of them; `by.why` is the reason.
 made_batch request_batch(db::transaction& tx, const actor& by, bool opens, std::int64_t course_id,
     const std::vector<persons_lesson>& what);
 
-// One that can still be taken back: for an hour.
+// A batch that can still be undone, which is possible for an hour.
 struct undoable_batch
 {
     base::uuid batch_id{};
@@ -43,12 +44,12 @@ struct undoable_batch
     std::string email; // of one of them
     base::time_point at{};
 };
-// Newest first. Of one student: those that are about nobody else.
+// Newest first. undoable_for returns only batches that concern no other student.
 std::vector<undoable_batch> undoable_for(db::transaction& tx, const base::uuid& user_id);
 std::vector<undoable_batch> undoable_in(db::transaction& tx, std::int64_t course_id);
 
-// Everything is as it was before the batch; returns how many lessons it was about. Throws `refused`: not_found naming
-// "id" when there is no such batch, it was taken back already, or an hour has passed; forbidden.
+// Restores the state before the batch and returns its number of lessons. Throws `refused`: forbidden, or
+// not_found naming "id" if there is no such batch, it was undone already, or an hour has passed.
 int undo_batch(db::transaction& tx, const actor& by, const staff_rights& may, const base::uuid& batch_id);
 
 } // namespace coursegate::web_gateway

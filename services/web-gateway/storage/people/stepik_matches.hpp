@@ -1,8 +1,8 @@
-// Accounts whose people stepik-sync has found on Stepik by their e-mail.
+// Links accounts to the learners that stepik-sync found on Stepik by e-mail.
 //
-// Where an account stands: users.stepik_user_id is set, then it is linked. Else stepik_finds says why somebody who was
-// found was not linked; else learning.v_email_lookups says when the e-mail was looked up last, and that nobody has it
-// or several do. An account in neither has not been looked up yet.
+// The state of an account: if users.stepik_user_id is set, it is linked. Otherwise stepik_finds says why a
+// match was not linked. Otherwise learning.v_email_lookups says when the e-mail was last looked up, and that
+// it matched nobody or several people. An account in neither has not been looked up yet.
 #pragma once
 
 #include "coursegate/db/pool.hpp"
@@ -12,10 +12,11 @@
 
 namespace coursegate::web_gateway {
 
-// Links the account to the learner who was found, as one change with its audit row and event, or notes why not.
-// What is linked already is never changed, on either side. Returns stepik_finds.outcome; empty where the account has
-// changed or gone since its e-mail was read, or is linked: then nothing is noted. Again the same: no change.
-// "unwritten", and nothing else, where learning.v_email_lookups knows of no such find: an event alone links nobody.
+// Links the account to the learner who was found, with an audit row and an event, or stores why not. An
+// existing link is never changed, on either side. Idempotent. Returns stepik_finds.outcome. Returns empty and
+// stores nothing if the account is already linked, or was changed or deleted since its e-mail was read.
+// Returns "unwritten" and does nothing if learning.v_email_lookups has no such match: an event alone links
+// nobody.
 std::string take_find(db::transaction& tx, const events::stepik_account_found& found);
 
 } // namespace coursegate::web_gateway

@@ -31,7 +31,7 @@ constexpr db::statement select_matching{"accounts.search_students", R"(
       and ($6::text is null or lower(u.email) = lower($6))
       and ($7::bigint is null or u.stepik_user_id = $7)
       and ($8::uuid is null or u.id < $8) order by u.id desc limit $9)",
-    false}; // planned for what is asked: most of these conditions say nothing
+    false}; // planned per call: most conditions are unused
 
 constexpr db::statement select_one{"accounts.student_in_scope",
     "select " STUDENT_COLUMNS " from accounts.users u where u.deleted_at is null and" STUDENT_IN_SCOPE(
@@ -45,8 +45,9 @@ constexpr db::statement select_shared{"accounts.is_shared_student", R"(
           where r.role = 'author' and r.course_id = t.course_id order by 1)) > 1 from theirs t)
       else exists (select from theirs where course_id <> all ($3::bigint[])) end as is_shared)"};
 
-// '0' is the character after '/'. A session's rows are the person's own.
-// Of many lessons that were opened or closed at one press the audit log has one row: what came of it for each is left out.
+// '0' is the character after '/'. The audit rows of sessions count as the person's own. For many lessons that
+// were opened or closed with one press the audit log has one row, and the events of the single lessons are
+// left out.
 constexpr db::statement select_timeline{"accounts.timeline_of", R"(
     (select recorded_at as at, false as by_somebody, f.seq as id, type as what, '' as who,
         coalesce(event->'data'->>'reason', '') as why, f.course_id, f.lesson_id,

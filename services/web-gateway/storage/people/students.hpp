@@ -1,4 +1,4 @@
-// Finding people for staff, and everything that happened around one of them.
+// Finds people for staff, and reads the timeline of one person.
 #pragma once
 
 #include "domain/user.hpp"
@@ -17,20 +17,20 @@ namespace coursegate::web_gateway {
 
 struct found_student
 {
-    web_gateway::user user; // of those who are not `is_own` without phone and accounts elsewhere
-    bool is_own = false;    // a student of who looks, who may have given a stranger something
+    web_gateway::user user; // without phone and external accounts unless `is_own`
+    bool is_own = false;    // the viewer's student, not just the recipient of a gift
     std::string telegram_username;
-    bool has_linked_telegram = false;  // else its number, where there is one, is a note of staff's
+    bool has_linked_telegram = false;  // if false, a Telegram id is only a note by staff
     bool is_staff = false;             // has a role besides student
-    bool has_signed_in = false;        // at least once, by whatever way
+    bool has_signed_in = false;        // at least once, by any method
     std::string created_by;            // as the audit log has it; empty: not known
-    std::vector<std::int64_t> courses; // where Stepik lists them, of those the one who looks sees
+    std::vector<std::int64_t> courses; // where Stepik lists the person, of those the viewer sees
 };
 
 struct student_filter
 {
     std::string words; // part of the e-mail, the name or the Telegram name, or a whole Stepik id; empty: all
-    std::optional<std::string> email{}; // exact, whatever its case
+    std::optional<std::string> email{}; // exact, case-insensitive
     std::optional<std::int64_t> stepik_user_id{};
     std::optional<base::uuid> before{}; // newest first: ids are ordered by time of creation
     int limit = 50;
@@ -38,13 +38,14 @@ struct student_filter
 std::vector<found_student> search_students(
     db::transaction& tx, const student_scope& scope, const student_filter& filter);
 
-// Nothing for somebody out of scope, as for nobody.
+// Nothing for a person out of scope, as for an unknown id.
 std::optional<found_student> student_in(
     db::transaction& tx, const student_scope& scope, const base::uuid& id);
 // The same; throws `refused` (user_not_found, naming "id").
 found_student student_named(db::transaction& tx, const student_scope& scope, const base::uuid& id);
 
-// Whether the student has to do with courses of several authors: for an author, with one that is not theirs.
+// Whether the student has courses of several authors. For an author's scope: whether the student has a course
+// of another author.
 bool is_shared(db::transaction& tx, const student_scope& scope, const base::uuid& id);
 
 // `who` is a user's id or e-mail. Throws `refused`: invalid_value, user_not_found (also for somebody out of
@@ -52,7 +53,7 @@ bool is_shared(db::transaction& tx, const student_scope& scope, const base::uuid
 user student_named(
     db::transaction& tx, const student_scope& scope, const std::string& who, const std::string& field);
 
-// Where something stands in a timeline: many things happen at the same moment.
+// A position in a timeline. The time alone is not enough, because many things happen at the same moment.
 struct timeline_place
 {
     base::time_point at{};
@@ -68,11 +69,11 @@ struct timeline_item : timeline_place
     std::optional<std::int64_t> course_id{};
     std::optional<std::int64_t> lesson_id{};
     std::string lesson_title;
-    int lessons = 0; // that it is about; one is named
+    int lessons = 0; // how many it concerns; a single lesson is named
 };
 
-// Newest first: events of the courses in scope, and what people did with or about this student. `limit` of
-// them, behind `before`.
+// Newest first: events of the courses in scope, and what people did to or about this student. Returns up to
+// `limit` items after the cursor `before`.
 std::vector<timeline_item> timeline_of(db::transaction& tx, const student_scope& scope,
     const found_student& who, const std::optional<timeline_place>& before, int limit);
 
