@@ -67,6 +67,6 @@ try {
     return 2;
 }
 catch (const std::exception& e) {
-    std::fflush(stdout); // what was done before stands before the error, in a pipe, too
+    std::fflush(stdout); // so earlier output precedes the error, also in a pipe
     return coursegate::runtime::report_fatal(e);
 }

@@ -25,7 +25,7 @@ void run_to_end(boost::asio::io_context& loop, async::task<void> work)
         std::rethrow_exception(fault);
 }
 
-// Whoever waits for a server that starts sees its first answer: no circuit opens.
+// The circuit breaker never opens, so a caller that waits for a starting server sees its first answer.
 http::client_settings for_one_caller()
 {
     http::client_settings out;
@@ -140,7 +140,7 @@ void json_api::follow(const std::string& path, std::chrono::milliseconds longest
 {
     const auto ends_at = std::chrono::steady_clock::now() + longest;
     http::sse_parser parser;
-    std::string unfinished; // of a block that has not ended: when the connection breaks, it comes again whole
+    std::string unfinished; // an incomplete block; after a reconnect it comes again whole
     bool goes_on = true;
     int failures = 0;
     while (goes_on && std::chrono::steady_clock::now() < ends_at) {
@@ -169,7 +169,7 @@ void json_api::follow(const std::string& path, std::chrono::milliseconds longest
         run_to_end(impl_->loop, work());
         if (status->has_value() && **status >= 400 && **status < 500)
             throw call_failed(fmt::format("GET {}{}: {}", impl_->base_url, path, **status), **status);
-        // not reached, or 503: the gateway or its database is on its way back
+        // not reached, or 503: the gateway or its database may be restarting
         if ((!status->has_value() || **status >= 500) && ++failures >= 10)
             throw call_failed(fmt::format("GET {}{}: {}", impl_->base_url, path,
                                   status->has_value() ? std::to_string(**status) : status->error().detail),

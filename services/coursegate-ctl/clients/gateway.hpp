@@ -24,7 +24,7 @@ public:
 class json_api
 {
 public:
-    // `actor`: for whom, by user id, where it has to be somebody.
+    // `actor`: the user id to act for, for calls that need a person.
     json_api(std::string base_url, base::secret token, std::string actor = {},
         std::chrono::seconds patience = std::chrono::seconds(30));
     ~json_api();
@@ -33,7 +33,7 @@ public:
     nlohmann::json call(
         const std::string& method, const std::string& path, const nlohmann::json* body = nullptr);
     nlohmann::json get(const std::string& path);
-    std::string text(const std::string& path); // as it came
+    std::string text(const std::string& path); // the body, unparsed
     nlohmann::json post(const std::string& path, const nlohmann::json& body);
     nlohmann::json put(const std::string& path, const nlohmann::json& body);
 

@@ -18,7 +18,7 @@ namespace {
 
 using old_rows = std::vector<nlohmann::json>;
 
-// Of each table.
+// The fields that are imported, by table.
 const std::map<std::string, std::set<std::string>> taken_fields{
     {"users",
         {"id", "email", "first_name", "last_name", "stepik_user_id", "boom_password", "telegram_id", "role"}},
@@ -48,11 +48,11 @@ std::string code_in(std::string text)
     return has_digits(text, 9) ? text : std::string();
 }
 
-// By user: the code that is good for longest.
+// By user: the code that stays valid longest.
 std::map<std::string, std::string> codes_of(
     const old_rows& passwords, const std::string& today, old_system& out)
 {
-    std::map<std::string, std::pair<std::string, std::string>> latest; // until when, and which
+    std::map<std::string, std::pair<std::string, std::string>> latest; // end date and code
     for (const auto& row : passwords) {
         const auto user = old_field(row, "user_id");
         const auto ends = old_field(row, "end_date").substr(0, 10);
@@ -73,8 +73,8 @@ std::map<std::string, std::string> codes_of(
     return codes;
 }
 
-// Telegram writes them without a +, with the country's code; people wrote them as they liked. One that can't be is no reason to leave out
-// its owner.
+// Telegram writes phone numbers with the country code and without a +; people wrote them in any form. An
+// invalid number is left out, but its owner is still imported.
 std::string phone_of(const std::string& written, const std::string& row, old_system& out)
 {
     if (written.empty())
@@ -135,7 +135,7 @@ void add_video(old_system& out, const std::string& lesson, const std::string& co
         return out.left_out.push_back(where + ": names no lesson");
     for (const auto& other : out.videos) {
         if (other.lesson_id == v.lesson_id && other.code == code)
-            return; // the table has it, and the menu, too
+            return; // both the table and the menu have it
         if (other.lesson_id == v.lesson_id)
             ++v.part;
     }
@@ -143,7 +143,8 @@ void add_video(old_system& out, const std::string& lesson, const std::string& co
     out.videos.push_back(std::move(v));
 }
 
-// Behind the last quote of a text in Python or JSON that begins at `at`; its content goes to `out`.
+// Skips the Python or JSON string literal that begins at `at`, and returns the position after its closing
+// quote. Its content goes to `out`.
 std::size_t skip_text(std::string_view from, std::size_t at, std::string& out)
 {
     const auto one = from.substr(at, 1);
@@ -163,12 +164,12 @@ struct menu_piece
     std::map<std::string, std::string> members;
 };
 
-// Every {…} that names a lesson is one, however deep it stands.
+// Every {…} with a lesson_id is a lesson, however deeply it is nested.
 void read_menu(std::string_view menu, old_system& out)
 {
     constexpr std::string_view ends_word = " \t\r\n,:#'\"{}[]()";
     std::vector<menu_piece> open(1);
-    std::string word; // the last one
+    std::string word; // the last word read
     for (std::size_t at = 0; at < menu.size();) {
         const char c = menu[at];
         if (c == '"' || c == '\'' || ends_word.find(c) == ends_word.npos) {

@@ -1,8 +1,10 @@
-// What the older system of a school, written in Python, hands over: the file of its `dump_load.py dump`, and its menu_tree.py.
+// Reads the export of a school's older system, written in Python: the file from its `dump_load.py dump`, and
+// its menu_tree.py.
 //
-// Known of the first: a list of rows for each of the tables users, passwords, stepik_modules, stepik_lessons and telegram_users, in which a
-// field without a value may be missing and dates are text. Of the second: a lesson is {"title": …, "lesson_id": …, "boom_media": …,
-// "parent": …}, and one with several videos stands there several times. What else there may be is named and left out.
+// The dump has a list of rows for each of the tables users, passwords, stepik_modules, stepik_lessons and
+// telegram_users. A field without a value may be missing, and dates are text. In the menu a lesson is
+// {"title": …, "lesson_id": …, "boom_media": …, "parent": …}, and a lesson with several videos appears
+// several times. Anything else is reported and left out.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +17,7 @@ struct old_person
 {
     std::string row; // "users 17"
     std::string email, first_name, last_name, stepik_user_id, phone;
-    std::string code; // 9 digits, which open the videos at Boomstream and signed in on the older site
+    std::string code; // 9 digits: opens videos at Boomstream, and was the older site's password
 };
 
 struct old_video

@@ -1,4 +1,4 @@
-// Other programs: the daemons, which are installed beside this one, and those of the machine.
+// Runs other programs: the daemons, which are installed beside this program, and the machine's own.
 #pragma once
 
 #include "domain/settings_file.hpp"
@@ -17,25 +17,25 @@ struct asked_setting
     std::string name;    // "STEPIK_URL"
     std::string meaning; // as --help has it, with the default
 };
-// What a daemon reads, in its own words (--help). Throws std::runtime_error when it can't be started.
+// The settings that a daemon reads, from its --help. Throws runtime_error if the daemon can't be started.
 std::vector<asked_setting> settings_of(const std::string& daemon);
 std::vector<std::string> names_of(const std::vector<asked_setting>& asked);
 
-// What the daemon has against these settings, a line each; empty: it would start with them.
+// The daemon's objections to these settings, one per line; empty: it would start with them.
 std::string faults_of(const std::string& daemon, const setting_values& settings);
 
 struct ended
 {
     int code = 0;
-    std::string output; // and errors, in the order in which they came
+    std::string output; // stdout and stderr, interleaved
 };
-// Runs a program of the machine (found by PATH) to its end. `input` is what it reads, at most some ten thousand bytes.
-// Throws std::runtime_error when there is no such program.
+// Runs a program of the machine (found by PATH) to its end. `input` is its standard input, at most some ten
+// thousand bytes. Throws runtime_error if there is no such program.
 ended run_program(const std::vector<std::string>& words, const std::string& input = {});
 bool has_program(const std::string& name);
 
-// A daemon that runs beside us for a moment, with these settings and, where we are root, as user `coursegate`. It is
-// told to stop when this object goes, and waited for.
+// Runs a daemon temporarily with these settings, as user `coursegate` if we are root. The destructor tells
+// the daemon to stop and waits for it.
 class short_daemon
 {
 public:

@@ -1,4 +1,4 @@
-// How far long work is: one line that changes, where somebody looks at a terminal. A script sees none of it.
+// A progress line for long work, shown only on a terminal. A script sees none of it.
 #pragma once
 
 #include <cstdint>
@@ -10,10 +10,10 @@ class progress
 {
 public:
     progress();
-    ~progress(); // takes the line away
+    ~progress(); // erases the line
     progress(const progress&) = delete;
 
-    // Of `all`; 0: nobody knows how much there is.
+    // `all` is the total; 0 if it is unknown.
     void show(const std::string& what, std::int64_t done, std::int64_t all);
 
 private:

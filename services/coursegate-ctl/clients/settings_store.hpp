@@ -9,22 +9,22 @@ namespace coursegate::ctl {
 
 std::string settings_path();
 
-// Nothing where there is no such file, or where it is not ours to read: it is root's.
+// Empty if the file does not exist, or if we may not read it: it belongs to root.
 setting_values read_settings_file();
 
-// What this process was started with.
+// The environment that this process was started with.
 setting_values environment_settings();
 
-// The file's settings become this process's, but for those that it was started with.
+// Adds the file's settings to this process's environment. Variables that are already set win.
 void take_settings_file();
 
-// Other values in the file, as save_settings_file().
+// Changes values in the file, and saves it as save_settings_file() does.
 void change_settings_file(const setting_values& changes);
 
-// Writes the file anew, for root alone. A crash leaves the old one or the new one, never a part.
+// Rewrites the file, readable only by root. A crash leaves the old file or the new one, never a part.
 void save_settings_file(const std::string& text);
 
-// The same with targets.json beside it, which everybody may read: where Prometheus finds what there is to watch.
+// The same for targets.json beside it, which everybody may read. It lists the targets for Prometheus.
 void save_targets(const std::string& text);
 
 } // namespace coursegate::ctl

@@ -19,7 +19,7 @@ base::result<login> parse_login(const base::secret& url)
     const auto colon = credentials.find(':');
     if (colon == std::string_view::npos || colon == 0 || colon + 1 == credentials.size())
         return base::fail(base::errc::malformed, "needs a user and a password");
-    // What is not encoded is taken as it is written.
+    // A part that is not valid percent-encoding is taken literally.
     const auto decoded = [](std::string_view part) {
         return base::percent_decode(part).value_or(std::string(part));
     };

@@ -1,4 +1,4 @@
-// admin: makes somebody an administrator of the site; on a fresh system the first one.
+// admin: makes somebody an administrator of the site; on a fresh system, the first administrator.
 #include "commands/command.hpp"
 
 #include "clients/gateway.hpp"
@@ -13,7 +13,7 @@
 namespace coursegate::ctl {
 namespace {
 
-// A code alone opens no account with a role.
+// Makes a sign-in link, because a code alone does not open an account with a role.
 std::string way_in(json_api& gateway, const std::string& url, const std::string& id)
 {
     const auto made = gateway.post("/v1/sign-in-links", {{"user", id}, {"reason", "coursegate-ctl admin"}});
@@ -22,8 +22,8 @@ std::string way_in(json_api& gateway, const std::string& url, const std::string&
 
 } // namespace
 
-// Three calls, each safe to repeat. When the second one fails, the person is a user without the role; the
-// command said again finds the user and gives it.
+// Three calls, each safe to repeat. If the second call fails, the person is a user without the role; running
+// the command again finds the user and gives the role.
 int run_admin(runtime::environment& env, const std::vector<std::string>& words)
 {
     const arguments args{words, {"--email"}, {"--dry-run", "--json"}};

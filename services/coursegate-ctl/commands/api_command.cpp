@@ -104,7 +104,7 @@ said read_words(const usage& u, const arguments& args)
     return out;
 }
 
-// Numbers and words like true are themselves, but for what is text to the API.
+// Integers and booleans become JSON values, except in fields that the API takes as text.
 nlohmann::json value_of(const std::string& field, const std::string& text)
 {
     const bool is_text = field == "phone" || field == "reason" || field == "for_student" || field == "from" ||
@@ -113,7 +113,7 @@ nlohmann::json value_of(const std::string& field, const std::string& text)
     return value.is_number_integer() || value.is_boolean() ? value : nlohmann::json(text);
 }
 
-// Puts what was said where {its name} stands; takes it out of `left`.
+// Replaces each {name} in `text` with its value from `all`, and removes that name from `left`.
 std::string filled(std::string text, const said& all, said& left)
 {
     for (auto at = text.find('{'); at != text.npos; at = text.find('{', at)) {
@@ -219,7 +219,7 @@ void print_rows(const nlohmann::json& answer, const std::string& rows)
 
 void print_all(const nlohmann::json& answer)
 {
-    const auto flat = answer.flatten(); // a temporary would be gone before the first round
+    const auto flat = answer.flatten(); // named: a temporary would die before the first iteration
     for (const auto& [name, value] : flat.items())
         if (const auto text = cell(value); text != "–") {
             auto shown = name.substr(std::min<std::size_t>(1, name.size()));
@@ -236,7 +236,8 @@ bool is_under_way(const nlohmann::json& answer)
     return state == "pending" || state == "running";
 }
 
-// What another daemon is to do: until it has, or has said that it will later, or for so long. Ctrl-C ends the looking, not the work.
+// Polls another daemon's work until it is done or postponed, or `patience` runs out. Ctrl-C ends the polling,
+// not the work.
 nlohmann::json watched(json_api& api, const std::string& path)
 {
     const auto ends_at = std::chrono::steady_clock::now() + patience;
@@ -246,7 +247,7 @@ nlohmann::json watched(json_api& api, const std::string& path)
         const auto state = now.value("state", "");
         const auto detail = now.value("detail", nlohmann::json());
         const bool is_put_off =
-            detail.is_string() && detail != ""; // it has been looked at, and waits for something
+            detail.is_string() && detail != ""; // the daemon has seen the request, and it waits for something
         if (!is_under_way(now) || is_put_off || std::chrono::steady_clock::now() > ends_at)
             return now;
         line.show(now.contains("pages_done") ? "pages" : state, now.value("pages_done", std::int64_t{0}),

@@ -1,4 +1,4 @@
-// Commands that are one call of the gateway's API: a line of a table each, and one way to carry them out.
+// Commands that are one call of the gateway's API: one table row each, and one function that runs them all.
 #pragma once
 
 #include "clients/gateway.hpp"
@@ -13,25 +13,29 @@ namespace coursegate::ctl {
 
 struct api_command
 {
-    // As domain/usage.hpp reads it. With [--yes] it can't be taken back, and is only tried without.
+    // In the form that domain/usage.hpp parses. A command with [--yes] is irreversible, and is a dry run
+    // without that flag.
     std::string usage;
     std::string meaning;
-    // "DELETE /v1/users/{user}/roles?role={role} paused=true": words of the usage go where they are named, and the others
-    // under their own names into the query of a GET, or the body. Behind a blank: members of the body.
+    // "DELETE /v1/users/{user}/roles?role={role} paused=true": a word of the usage replaces the placeholder
+    // with its name. The other words go, under their own names, into the query of a GET or else into the
+    // body. Items after a blank are members of the body.
     std::string request;
-    // "courses.lessons: lesson_id title": what is printed of the answer, a line each; empty: all of it.
+    // "courses.lessons: lesson_id title": the list and the fields of the answer to print, one line per entry;
+    // empty: print the whole answer.
     std::string rows{};
 };
 
-// Every one of them, ready for the table of commands. Each takes --json; those that change something, --dry-run.
+// All API commands, ready for the table of commands. Each takes --json; those that change something also take
+// --dry-run.
 std::vector<command> api_commands();
 
 enum class naming
 {
-    whole,     // by an id, an e-mail or a Stepik id: whatever changes something must not meet somebody else
-    by_a_part, // or by a part of a name, where one person has it
+    whole,     // by an id, an e-mail or a Stepik id: a change must not hit the wrong person
+    by_a_part, // also by a part of a name, if only one person matches
 };
-// The id of who is meant. Throws call_failed naming those that fit.
+// The user id of the person that `who` names. Throws call_failed, listing the candidates.
 std::string person_named(json_api& api, const std::string& who, naming how);
 
 // What a dry run would have changed, a line each.

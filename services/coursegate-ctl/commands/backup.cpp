@@ -1,4 +1,4 @@
-// backup, restore: the script beside this program does it, with the settings that we have read.
+// backup, restore: runs the script beside this program, with the settings that we have read.
 #include "commands/command.hpp"
 
 #include "clients/programs.hpp"

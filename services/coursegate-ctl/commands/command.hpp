@@ -32,7 +32,7 @@ public:
     // usage_error when not a whole number, or below `least`.
     std::int64_t number(const std::string& flag, std::int64_t otherwise,
         std::int64_t least = std::numeric_limits<std::int64_t>::min()) const;
-    // Of a flag that may be said several times.
+    // All values of a flag that may be given several times.
     std::vector<std::string> values(const std::string& flag) const;
     bool has(const std::string& flag) const;
 
@@ -53,7 +53,8 @@ struct command
 // Every command, in the order --help shows them.
 const std::vector<command>& all_commands();
 
-// The one that `words` begin with, the longest name first; takes its name off them. nullptr: there is none.
+// The command that `words` begin with, preferring the longest name. Removes its name from `words`. nullptr:
+// there is none.
 const command* take_command(std::vector<std::string>& words);
 
 int run_setup(runtime::environment& env, const std::vector<std::string>& words);

@@ -1,5 +1,5 @@
-// dead: dead letters, why they are there, and the way back or out. A redrive or a drop says what it would do, and does it only with
-// --yes. The gateway does all of it, so that it stands in the audit log.
+// dead: lists dead letters with their reasons, and redrives or drops them. A redrive or a drop says what it
+// would do, and does it only with --yes. The gateway does the work, so that the audit log records it.
 #include "commands/dead.hpp"
 
 #include "clients/gateway.hpp"
@@ -44,7 +44,8 @@ std::size_t number(const nlohmann::json& answer, const char* name)
     return answer.at(name).get<std::size_t>();
 }
 
-// As people say a time: 14:05 (today), 2026-01-02, 2026-01-02 14:05, in this machine's zone; or ISO 8601 with a zone.
+// Parses a time as people write it: 14:05 (today), 2026-01-02 or 2026-01-02 14:05, in this machine's zone; or
+// ISO 8601 with a zone.
 std::string moment_of(const std::string& flag, const std::string& text)
 {
     if (base::parse_iso8601(text).has_value())
@@ -63,7 +64,7 @@ std::string moment_of(const std::string& flag, const std::string& text)
     throw usage_error(fmt::format("{} is a time, 14:05 or 2026-01-02 14:05, not '{}'", flag, text));
 }
 
-// Which of them, as the API calls it.
+// The filter flags, under the API's field names.
 nlohmann::json choice_of(const arguments& args)
 {
     nlohmann::json out = nlohmann::json::object();
@@ -99,7 +100,7 @@ void print_causes(const nlohmann::json& found)
         fmt::print("    {:>5} × {}\n", number(cause, "messages"), cause.at("reason").get<std::string>());
 }
 
-// A look goes no further into a very long queue than the gateway has memory for.
+// The gateway scans only as much of a very long queue as it has memory for.
 void tell_of_more(const std::string& queue, const nlohmann::json& found)
 {
     if (found.at("more").get<bool>())
@@ -153,7 +154,8 @@ int show(const nlohmann::json& found)
     return 0;
 }
 
-// Until each is done or has failed again; those that wait longer than a minute for their next try are left to it.
+// Polls until each message is done or has failed again, for at most a minute. Messages that still wait for a
+// retry then stay in their queue.
 nlohmann::json watch(json_api& api, const std::string& path)
 {
     progress line;

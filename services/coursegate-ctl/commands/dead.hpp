@@ -1,12 +1,12 @@
-// The names a queue goes by.
+// Resolves the name of a queue.
 #pragma once
 
 #include <string>
 
 namespace coursegate::ctl {
 
-// "stepik-sync.requests" for any of: that, "stepik-sync.requests.dead", and either with a prefix in front.
-// Throws usage_error naming the queues there are.
+// Returns "stepik-sync.requests" for that name, for "stepik-sync.requests.dead", and for either with a prefix
+// in front. Throws usage_error listing the queues.
 std::string queue_of(const std::string& word);
 
 } // namespace coursegate::ctl

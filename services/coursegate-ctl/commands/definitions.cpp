@@ -1,7 +1,7 @@
 // definitions: the broker's definitions file (users, permissions, topic permissions), loaded by the broker at
-// boot. One user per daemon: it may read its own queues, publish to the events exchange under the routing keys its
-// slice declares, and copy (retry, park) by an exchange that leads into its own queues only. It declares, binds and
-// deletes nothing: migrate and keep-queues do.
+// boot. Each daemon has one user. That user may read its own queues, publish to the events exchange under the
+// routing keys that its slice declares, and copy messages (retry, park) through an exchange that leads only
+// into its own queues. It may not declare, bind or delete anything: migrate and keep-queues do that.
 #include "commands/definitions.hpp"
 
 #include "commands/command.hpp"
@@ -27,8 +27,8 @@ std::string quote(const std::string& text)
     return out;
 }
 
-// What `s` may publish under: its events, a look at its own queues (libs/amqp's probe), and the wish that others
-// take back dead letters.
+// The routing keys that `s` may publish under: its events, probes of its own queues (libs/amqp), and requests
+// that other daemons redrive their dead letters.
 std::string keys_of(const slices::slice& s)
 {
     auto out = fmt::format("probe\\.{}\\..*", quote(s.service));

@@ -77,7 +77,8 @@ std::vector<std::int64_t> wait_for_structure(json_api& gateway, names& known)
     return gradable;
 }
 
-// A video for every lesson, each in a subscription of its own, so that the lock is the provider's.
+// Attaches a video to every lesson, each in its own subscription, so that Boomstream itself enforces the
+// lock.
 void attach_videos(json_api& sandbox, json_api& gateway)
 {
     const auto listed = sandbox.get("/control/subscriptions");
@@ -88,8 +89,8 @@ void attach_videos(json_api& sandbox, json_api& gateway)
     gateway.post(fmt::format("/v1/courses/{}/media", sample_course), {{"rows", rows}});
 }
 
-// The account here of somebody at the sandbox's Stepik, linked to Telegram as by the bot: the student shows a phone number, lent
-// for that moment.
+// Finds or creates the account of a user of the sandbox's Stepik, and links it to Telegram as the bot does:
+// by a phone number, which is set only for that moment.
 std::string account_of(json_api& gateway, const nlohmann::json& person, const char* language = "ru")
 {
     const auto email = person["email"].get<std::string>();
@@ -123,8 +124,9 @@ std::vector<student> enrol(json_api& sandbox, json_api& gateway, std::int64_t co
     return out;
 }
 
-// For whoever looks around: the author of the course; Ann, who has passed some lessons; and a second course with its own
-// students, which nobody has connected yet. All of them have the same ids and e-mails in each run. These two read English, as README does.
+// Creates people for visitors of the demo: the author of the course; Ann, who has passed some lessons; and a
+// second, unconnected course with its own students. All have the same ids and e-mails in each run. The author
+// and Ann use English, like the README.
 void invite_people(json_api& sandbox, json_api& gateway)
 {
     const auto author =
@@ -135,7 +137,8 @@ void invite_people(json_api& sandbox, json_api& gateway)
     nlohmann::json ann{{"user", first_guest}, {"first_name", "Ann"}, {"last_name", "Example"}};
     ann["email"] = "ann@example.org";
     ann["passed_lessons"] = 3;
-    // The way of this one is tried again and again (services/monitor). Who teaches is in no number.
+    // The canary student, whose path services/monitor tests again and again. As a teacher, the canary is not
+    // counted in any statistics.
     const nlohmann::json canary{{"user", first_guest + 99}, {"first_name", "Canary"},
         {"last_name", "Student"}, {"email", "canary@example.org"}, {"is_teacher", true}};
     const auto enrolled = sandbox.post(
@@ -211,7 +214,7 @@ int run_demo(runtime::environment& env, const std::vector<std::string>& words)
                 const std::lock_guard lock(mutex);
                 const auto found = passed_at.find(key);
                 if (found == passed_at.end())
-                    return true; // a lesson that opened with another one
+                    return true; // a lesson that opened together with another
                 if (type == "grant_failed") {
                     fmt::print("{}: Boomstream said no to lesson {}: {}\n", known.students[key.first],
                         key.second, data.value("reason", std::string{}));

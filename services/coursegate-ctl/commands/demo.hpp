@@ -1,4 +1,4 @@
-// What of `demo` can be tried without a running system.
+// The part of `demo` that can be tested without a running system.
 #pragma once
 
 #include "coursegate/base/clock.hpp"

@@ -48,7 +48,8 @@ int run_dump(runtime::environment& env, const std::vector<std::string>& words)
     return 0;
 }
 
-// Cut off in the first part, nothing has changed. Cut off in `migrate`, all is there, and the daemons can't get at it before it is said again.
+// If it is interrupted while loading, nothing has changed. If it is interrupted in `migrate`, all data is
+// there, but the daemons can't access it until the command is run again.
 int run_load(runtime::environment& env, const std::vector<std::string>& words)
 {
     const arguments args{words, {}, {"--replace", "--dry-run"}};
@@ -58,7 +59,7 @@ int run_load(runtime::environment& env, const std::vector<std::string>& words)
     const auto owner = read_owner(env);
     const auto key = env.secret("SECRET_KEY", "what opens the dump's secrets");
     runtime::read_broker(
-        env, "coursegate-ctl"); // for `migrate`: what is missing is said before anything happens
+        env, "coursegate-ctl"); // for `migrate`: report missing settings before anything happens
     env.finish();
     load_order order;
     order.replaces = args.has("--replace");

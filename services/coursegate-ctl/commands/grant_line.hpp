@@ -18,8 +18,9 @@ struct names
     std::map<std::int64_t, std::string> lessons; // lesson id -> title
 };
 
-// `passed_at` is when the student passed on Stepik where that is known to the millisecond (the sandbox
-// tells); without it the line says "at most" from the interval that Stepik lets us see. What opened without a pass has its cause instead.
+// `passed_at` is when the student passed on Stepik, if that is known to the millisecond (the sandbox reports
+// it). Without it the line says "at most", from the interval that Stepik lets us see. A grant without a pass
+// shows its cause instead.
 std::string grant_line(
     const nlohmann::json& issued, const names& known, const std::optional<base::time_point>& passed_at);
 

@@ -47,7 +47,7 @@ login login_in(const setting_values& all, const std::string& name)
     return *found;
 }
 
-// Runs a program that changes a server of this machine. Throws with what it said.
+// Runs a program that changes a server of this machine. Throws with the program's output if it fails.
 void change(const std::vector<std::string>& words, const std::string& input)
 {
     if (const auto done = run_program(words, input); done.code != 0)
@@ -102,7 +102,7 @@ void make_broker_users(const setting_values& all)
     }
     const auto prefix = all.contains("AMQP_PREFIX") ? all.at("AMQP_PREFIX") : "coursegate";
     const auto definitions = broker_definitions(prefix, login_in(all, "AMQP_URL"), daemons).dump();
-    if (fault.empty()) { // they are there; a new version may send events that they have had no right to
+    if (fault.empty()) { // the users exist, but a new version may need rights for new events
         if (const auto done = run_program({"rabbitmqctl", "-q", "import_definitions"}, definitions);
             done.code != 0)
             fmt::print("broker: its users keep the rights that they had: {}\n", done.output);
@@ -179,7 +179,8 @@ std::vector<std::string> faults_of_settings(const setting_values& all)
 
 std::string explained_settings(const setting_values& all, std::vector<described_setting> first)
 {
-    // as in docs/settings.md: one entry for all who say the same of a setting, first what most of them read
+    // As in docs/settings.md: one entry for all daemons that describe a setting alike, the most widely read
+    // settings first.
     std::vector<std::pair<asked_setting, std::vector<std::string>>> found;
     const auto daemons = daemon_names();
     for (const auto& daemon : daemons)
@@ -221,7 +222,7 @@ void save_installation(const setting_values& all)
             targets.push_back({{"targets", nlohmann::json::array({"127.0.0.1:" + port->second})},
                 {"labels", {{"daemon", daemon}}}});
     if (const auto site = all.find("APP_URL"); site != all.end())
-    { // asked for as people do, by the blackbox exporter
+    { // the blackbox exporter requests it as a browser does
         const auto page = site->second + "/login";
         targets.push_back({{"targets", nlohmann::json::array({"127.0.0.1:9115"})},
             {"labels", {{"job", "site"}, {"instance", page}, {"__metrics_path__", "/probe"},
@@ -272,7 +273,7 @@ bool restart_daemons()
     }
     run_program({"systemctl", "try-restart", "coursegate@*.service"});
     if (are_daemons_started())
-        run_program({"systemctl", "start", "coursegate.target"}); // those that it has not wanted before
+        run_program({"systemctl", "start", "coursegate.target"}); // starts daemons that are new in the target
     return true;
 }
 
@@ -280,7 +281,7 @@ std::string admin_url(const setting_values& all, const std::string& daemon)
 {
     for (const auto& [name, host] :
         {std::pair<std::string, std::string>{"ADMIN_PORT_" + suffix_of(daemon), "127.0.0.1"},
-            {"ADMIN_PORT", daemon}}) // the second in containers, where each has an address of its own
+            {"ADMIN_PORT", daemon}}) // the second is for containers, which each have their own address
         if (const auto port = all.find(name); port != all.end() && !port->second.empty())
             return "http://" + host + ":" + port->second;
     return {};

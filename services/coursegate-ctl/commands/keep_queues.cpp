@@ -1,5 +1,5 @@
-// keep-queues: puts back exchanges, queues and bindings that get lost, for as long as it runs. The daemons' logins may
-// not: whoever stole one could take the queues of all.
+// keep-queues: restores exchanges, queues and bindings that get lost, for as long as it runs. The daemons'
+// logins may not do this: a thief of one login could then take over all queues.
 #include "commands/command.hpp"
 
 #include "coursegate/amqp/caretaker.hpp"
@@ -21,10 +21,12 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// A whole look asks for retry and dead queues, too. And it makes again the bindings for copies, which no probe shows.
+// A full check also covers the retry and dead queues, and renews the bindings for copies, which no probe
+// tests.
 constexpr int looks_between_whole_ones = 4;
 
-// Waits for the next look. A queue whose daemon is away gets no probes, so it is bound again every three seconds.
+// Waits for the next check. A queue whose daemon is down gets no probes, so it is bound again every three
+// seconds.
 void rest(amqp::caretaker& care)
 {
     for (auto rested = 0s; rested < amqp::caretaker::look_interval; rested += 3s) {
@@ -36,7 +38,7 @@ void rest(amqp::caretaker& care)
 // Leaves by an exception only.
 [[noreturn]] void look_after(amqp::caretaker& care, base::backoff& pause)
 {
-    care.restore(); // nobody has looked since who knows when
+    care.restore(); // the last check may be long ago
     for (int look = 1;; ++look) {
         if (const auto sent = care.bring_back_unheard(); sent > 0)
             log::warning("events that found no queue are published again", {{"events", sent}});
@@ -69,7 +71,8 @@ int run_keep_queues(runtime::environment& env, const std::vector<std::string>& w
         throw usage_error("takes no arguments");
     const auto broker = runtime::read_broker(env, "coursegate-ctl keep-queues");
     env.finish();
-    // There is nothing to finish. A handler, because as process 1 of a container the default action is to ignore.
+    // There is nothing to finish. A handler is needed because process 1 of a container ignores these signals
+    // by default.
     for (const int number : {SIGTERM, SIGINT})
         std::signal(number, [](int) { ::_exit(0); });
 

@@ -1,4 +1,4 @@
-// link: signs somebody in without a code: for a first visit, and for who has lost every other way in.
+// link: signs a person in without a code: for a first visit, or after the loss of every other sign-in method.
 #include "commands/api_command.hpp"
 
 #include <fmt/format.h>

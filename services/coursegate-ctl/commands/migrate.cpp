@@ -105,7 +105,7 @@ int run_migrate(runtime::environment& env, const std::vector<std::string>& words
                                .dump(2));
         return 0;
     }
-    if (fresh.size() < all.size()) // a new database has them all: nobody reads that
+    if (fresh.size() < all.size()) // a new database gets all of them, and nobody reads that list
         for (const auto& one : fresh)
             fmt::print("applied {}\n", one);
     fmt::print("database: {} migration{} applied\n", fresh.size(), fresh.size() == 1 ? "" : "s");

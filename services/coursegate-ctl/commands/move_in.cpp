@@ -1,7 +1,7 @@
-// move-in: people and videos of the older system, through the same doors by which authors bring them.
+// move-in: imports people and videos of the older system, through the same API that authors use.
 //
-// Nobody and nothing is there twice: who is known by the e-mail stays, and only gets what was missing; a lesson that has a video keeps it.
-// So, cut off anywhere, it is just said again.
+// It creates no duplicates: a person known by e-mail only gets what was missing, and a lesson that has a
+// video keeps it. So after an interruption it is safe to run again.
 #include "commands/command.hpp"
 
 #include "clients/gateway.hpp"
@@ -22,7 +22,7 @@
 namespace coursegate::ctl {
 namespace {
 
-constexpr std::size_t people_at_once = 5000; // an import takes 10,000, and 1 MB
+constexpr std::size_t people_at_once = 5000; // an import takes up to 10,000 rows and 1 MB
 
 std::string content_of(const std::string& path)
 {
@@ -39,7 +39,7 @@ std::string table_cell(const std::string& text)
         if (c == '"')
             out += "\"\"";
         else
-            out += c == '\n' || c == '\r' ? ' ' : c; // a line is a person
+            out += c == '\n' || c == '\r' ? ' ' : c; // one line per person
     return out + '"';
 }
 
@@ -92,7 +92,8 @@ void bring_videos(
     const auto path = "/v1/courses/" + base::percent_encode(course) + "/media";
     const auto plan = gateway.post(path, {{"rows", rows}, {"dry_run", true}});
     auto added = nlohmann::json::array();
-    std::set<nlohmann::json> filmed_anew; // lessons: an old second part does not belong to a new first one
+    // lessons with a new video: an old second part does not belong to it
+    std::set<nlohmann::json> filmed_anew;
     for (const auto& r : plan["rows"])
         if (r["outcome"] == "changed")
             filmed_anew.insert(rows[r["row"].get<std::size_t>()]["lesson_id"]);

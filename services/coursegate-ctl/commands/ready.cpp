@@ -1,8 +1,9 @@
 // ready: asks the daemon on this host whether it is ready (a container's health check).
 //
-// Starting a health check costs a Docker engine 150 ms of processor time, and a question on an open connection costs
-// nearly none. So with --watch one check stays and asks again and again: the engine keeps the last verdict meanwhile.
-// The check ends at once when the verdict changes. The file of --mark exists while the last verdict was "ready".
+// Starting a health check costs a Docker engine 150 ms of processor time, and a request on an open connection
+// costs nearly none. So with --watch one check keeps running and polls, while the engine keeps the last
+// verdict. The check ends at once when the verdict changes. The file of --mark exists while the last verdict
+// was "ready".
 #include "commands/command.hpp"
 
 #include "clients/gateway.hpp"
@@ -22,7 +23,7 @@ constexpr std::chrono::seconds answer_deadline{5};
 
 } // namespace
 
-// Killed while it watches: the mark is gone, and the next check gives its verdict at once.
+// If this is killed while it watches, the mark is gone, and the next check gives its verdict at once.
 int run_ready(runtime::environment& env, const std::vector<std::string>& words)
 {
     const arguments args{words, {"--watch", "--mark"}, {}};

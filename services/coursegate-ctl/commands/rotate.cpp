@@ -1,8 +1,9 @@
 // rotate-keys and rotate-logins: new secrets take the place of old ones while people go on working.
 //
-// A daemon that seals with a key which others don't know yet would lock them out. So each of them learns a new key first, and seals with it
-// only when all know it; then the daemons seal anew what the old key has sealed, and it goes. Cut off anywhere, the command is just said again:
-// the settings file tells how far it was.
+// A daemon that encrypts with a key that other daemons don't know yet would lock them out. So every daemon
+// first learns the new key, and encrypts with it only when all know it. Then the daemons re-encrypt what the
+// old key encrypted, and the old key is removed. After an interruption it is safe to run the command again:
+// the settings file records the progress.
 #include "commands/command.hpp"
 #include "commands/installation.hpp"
 
@@ -29,7 +30,7 @@
 namespace coursegate::ctl {
 namespace {
 
-constexpr auto coming_key = "NEW_SECRET_KEY"; // while it is coming
+constexpr auto coming_key = "NEW_SECRET_KEY"; // set while the rotation runs
 constexpr std::chrono::minutes longest_silence{2};
 
 setting_values written_settings(const char* secret)
@@ -60,7 +61,8 @@ void wait_for_boxes(db::session& owner, const std::string& list)
     }
 }
 
-// Where the daemons are no units, somebody else restarts them and has to know: then it is false.
+// Restarts the daemons if they are systemd units. Otherwise it tells the operator to restart them, and
+// returns false.
 bool restarts_here(const arguments& args, bool is_done)
 {
     const bool restarted = has_units() && restart_daemons();
@@ -73,7 +75,7 @@ bool restarts_here(const arguments& args, bool is_done)
     return restarted;
 }
 
-// What others print goes to standard error, so that the answer stands alone.
+// Redirects standard output to standard error while it lives, so that the JSON answer stands alone.
 class aside
 {
 public:
@@ -131,11 +133,11 @@ int run_rotate_keys(runtime::environment& env, const std::vector<std::string>& w
         if (!restarts_here(args, false))
             return 0;
     }
-    else if (has_units()) { // it may have been cut off right before
+    else if (has_units()) { // the last run may have stopped just before the restart
         restart_daemons();
     }
     if (!list.starts_with(fresh)) {
-        auto others = "," + list + ","; // a restore may have put another one behind it meanwhile
+        auto others = "," + list + ","; // a restore may have added another key meanwhile
         others.erase(others.find("," + fresh + ","), fresh.size() + 1);
         list = fresh + others.substr(0, others.size() - 1);
         change_settings_file({{"SECRET_KEY", list}});
@@ -150,7 +152,8 @@ int run_rotate_keys(runtime::environment& env, const std::vector<std::string>& w
     return 0;
 }
 
-// First the servers know the new logins, then the file. Cut off in between, a daemon that restarts does not get in until this is said again.
+// The servers get the new logins first, then the file. After an interruption in between, a daemon that
+// restarts can't log in until this command is run again.
 int run_rotate_logins(runtime::environment& env, const std::vector<std::string>& words)
 {
     const arguments args{words, {}, {"--dry-run", "--json"}};

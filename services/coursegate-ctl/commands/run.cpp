@@ -1,5 +1,5 @@
-// run: starts a daemon with its part of the one settings file. The logins and keys of all others stay with us, and we
-// are gone when the daemon begins.
+// run: starts a daemon with its part of the one settings file. The daemon does not get the logins and keys of
+// the others, and it replaces this process (execve).
 #include "commands/command.hpp"
 #include "commands/installation.hpp"
 
@@ -29,7 +29,8 @@ int run_run(runtime::environment&, const std::vector<std::string>& words)
     auto all = environment_settings();
     join_daemons(all, daemons);
     auto asked = names_of(settings_of(daemon));
-    for (const auto* const name : {"PATH", "TZ", "ASAN_OPTIONS", "UBSAN_OPTIONS"}) // any program's
+    // every program reads these
+    for (const auto* const name : {"PATH", "TZ", "ASAN_OPTIONS", "UBSAN_OPTIONS"})
         asked.emplace_back(name);
     std::vector<std::string> lines;
     for (const auto& [name, value] : part_of(daemon, asked, all))

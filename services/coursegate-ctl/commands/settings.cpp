@@ -11,16 +11,17 @@
 namespace coursegate::ctl {
 namespace {
 
-// The .env for deploy/production/compose.yaml, whose containers have these names. What the file has already stays.
+// The .env for deploy/production/compose.yaml, whose containers have these names. Values that the settings
+// file already has are kept.
 std::string settings_of_compose()
 {
     auto all = read_settings_file();
     all.try_emplace("APP_URL", "https://example.org");
-    // nobody else reaches web-gateway than the proxy in the containers' network, whatever address it has there
+    // Only the proxy in the containers' network can reach web-gateway, whatever address it has there.
     all.try_emplace("TRUSTED_PROXIES", "10.0.0.0/8,172.16.0.0/12,192.168.0.0/16");
     add_missing(all, asked_settings(), {"postgres", "rabbitmq"});
     all["POSTGRES_PASSWORD"] = parse_login(base::secret{all["MIGRATE_DATABASE_URL"]})->password.expose();
-    std::erase_if(all, [](const auto& one) { // compose.yaml says these itself
+    std::erase_if(all, [](const auto& one) { // compose.yaml sets these itself
         return one.first.starts_with("ADMIN_PORT_") || one.first.starts_with("INNER_PORT_") ||
                one.first == "GATEWAY_URL" || one.first == "GATEWAY_TOKEN";
     });

@@ -1,7 +1,8 @@
-// setup: from installed programs to a site with an administrator. Asks at a terminal, else goes by its flags.
+// setup: from installed programs to a site with an administrator. Asks questions at a terminal, and otherwise
+// uses its flags.
 //
-// First the settings are complete and written down, then servers, then people. Cut off anywhere, it is just said again: what
-// is there stays, secrets above all.
+// It first completes and saves the settings, then prepares the servers, then creates people. After an
+// interruption it is safe to run again: existing values stay, above all the secrets.
 #include "commands/command.hpp"
 #include "commands/installation.hpp"
 
@@ -44,7 +45,7 @@ std::string ask(const std::string& question, const std::string& otherwise)
     return line.empty() ? otherwise : line;
 }
 
-// Telegram also tells the bot's name, which links to it need.
+// Checks the bot's token. Telegram also returns the bot's name, which links to the bot need.
 std::string fault_of_bot(setting_values& all)
 {
     const auto token = all["TELEGRAM_BOT_TOKEN"];
@@ -52,7 +53,7 @@ std::string fault_of_bot(setting_values& all)
         return {};
     const auto url = all["TELEGRAM_API_URL"];
     json_api telegram{url.empty() ? "https://api.telegram.org" : url, {}};
-    try { // what the exception says has the token in it
+    try { // do not print the exception: its message contains the token
         const auto bot = telegram.get("/bot" + token + "/getMe");
         all["TELEGRAM_BOT_USERNAME"] = bot["result"]["username"].get<std::string>();
         fmt::print("Telegram knows the bot: @{}\n", all["TELEGRAM_BOT_USERNAME"]);
@@ -64,7 +65,7 @@ std::string fault_of_bot(setting_values& all)
     }
 }
 
-// Nothing but a letter shows that letters go out.
+// Sends a test letter: nothing else proves that mail works.
 std::string fault_of_mail(const setting_values& all, const std::string& to)
 {
     auto env = environment_of(all);
@@ -85,7 +86,8 @@ std::string fault_of_mail(const setting_values& all, const std::string& to)
     return {};
 }
 
-// Asks until nothing stands against the answer. What was there goes on to be offered, also where it can't be tried right now.
+// Asks until the answer has no fault. The previous value stays the default, even if it can't be checked right
+// now.
 void ask_for(const std::string& question, std::string& value, const std::function<std::string()>& fault_of_it)
 {
     const auto before = value;
@@ -121,7 +123,7 @@ void ask_for_site(setting_values& all, std::string& admin)
     });
 }
 
-// Without one of its keys nobody opens what it has sealed.
+// Whether `list` still has every key of `before`. What a lost key encrypted can't be decrypted any more.
 bool has_all_keys(const std::string& list, const std::string& before)
 {
     std::istringstream keys(before);
@@ -177,7 +179,8 @@ bool answers(json_api& gateway)
     }
 }
 
-// People and courses are web-gateway's, with its rules: the one that runs here, or one that runs for this moment.
+// People and courses go through web-gateway and its rules. Uses the gateway that runs here, or starts a
+// temporary one.
 std::unique_ptr<short_daemon> wake_gateway(json_api& gateway, const setting_values& all, bool runs)
 {
     const auto its_start = std::chrono::steady_clock::now() + patience;
@@ -188,7 +191,7 @@ std::unique_ptr<short_daemon> wake_gateway(json_api& gateway, const setting_valu
     auto joined = all;
     join_daemons(joined, daemon_names());
     auto own = part_of("web-gateway", asked_settings().at("web-gateway"), joined);
-    own["LOG_LEVEL"] = "error"; // its log would stand between our questions
+    own["LOG_LEVEL"] = "error"; // its log would interrupt our questions
     auto ours = std::make_unique<short_daemon>("web-gateway", own);
     const auto ends_at = std::chrono::steady_clock::now() + patience;
     while (!answers(gateway)) {
@@ -199,7 +202,7 @@ std::unique_ptr<short_daemon> wake_gateway(json_api& gateway, const setting_valu
     return ours;
 }
 
-// Throws std::runtime_error with what Stepik and Boomstream say against the keys.
+// Throws runtime_error with the faults that Stepik and Boomstream find in the keys.
 void connect_course(json_api& gateway, const std::string& course, setting_values keys)
 {
     nlohmann::json body = nlohmann::json::object();
@@ -256,7 +259,7 @@ int run_setup(runtime::environment&, const std::vector<std::string>& words)
         if (args.has(flag))
             move_server(all, name, args.value(flag));
     const auto given = named_settings(args.values("--set"));
-    for (const auto& [name, value] : given) // what a daemon reads may depend on it: TELEGRAM_BOTS
+    for (const auto& [name, value] : given) // a daemon's list of settings may depend on it: TELEGRAM_BOTS
         ::setenv(name.c_str(), value.c_str(), 1);
     const auto asked = asked_settings();
     take(all, given, asked);
@@ -273,7 +276,8 @@ int run_setup(runtime::environment&, const std::vector<std::string>& words)
                 throw std::runtime_error(fault);
     while (all["APP_URL"].ends_with('/'))
         all["APP_URL"].pop_back();
-    // A site with https has a proxy in front, which is on this machine where we listen to nobody else.
+    // A site with https has a proxy in front. That proxy is on this machine, because we listen to no other
+    // host.
     if (all["APP_URL"].starts_with("https://") && all["TRUSTED_PROXIES"].empty())
         all["TRUSTED_PROXIES"] = "127.0.0.1";
 
@@ -284,7 +288,7 @@ int run_setup(runtime::environment&, const std::vector<std::string>& words)
     fmt::print("settings: {}\n", settings_path());
     prepare_servers(all);
     const bool runs =
-        are_daemons_started() && restart_daemons(); // with these settings, before anybody is made there
+        are_daemons_started() && restart_daemons(); // apply these settings before any account is created
 
     json_api gateway{all.at("GATEWAY_URL"), base::secret{all.at("GATEWAY_TOKEN")}};
     const auto ours = wake_gateway(gateway, all, runs);

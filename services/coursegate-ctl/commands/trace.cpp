@@ -37,7 +37,7 @@ std::string clock_text(base::time_point t)
     return fmt::format("{:%H:%M:%S}.{:03}", fmt::gmtime(std::chrono::system_clock::to_time_t(t)), ms);
 }
 
-// Whether it is about that course and lesson, as far as they are named.
+// Whether the entry matches --course and --lesson, as far as they are given.
 bool is_wanted(const arguments& args, const nlohmann::json& one)
 {
     return (!args.has("--course") || one["course_id"] == args.number("--course", 0, 1)) &&

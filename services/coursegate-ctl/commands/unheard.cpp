@@ -8,7 +8,7 @@ namespace coursegate::ctl {
 namespace {
 
 // "lesson_passed.v1" from the body's dataschema (urn:coursegate:event:lesson_passed:v1): the broker does not
-// tell the routing key of a message that is looked at. Empty for what is no event of ours.
+// report the routing key of an inspected message. Empty if the message is not one of our events.
 std::string routing_key_of(const amqp::dead_letter& m)
 {
     constexpr std::string_view schema = "urn:coursegate:event:";

@@ -1,5 +1,5 @@
-// Events that no queue wanted. Most are of types that nobody listens to yet; one that a queue is declared for
-// means that its binding was not there, and that a daemon never heard of it.
+// Events that reached no queue. Most are of types that nobody listens to yet. If a queue is declared for the
+// type, its binding was missing, and a daemon never got the event.
 #pragma once
 
 #include "coursegate/amqp/inspect.hpp"
@@ -11,7 +11,7 @@
 
 namespace coursegate::ctl {
 
-// Routing keys of those messages that a queue of `t` binds to, with how often each is there.
+// The routing keys of those messages that a queue of `t` binds to, with the number of messages for each.
 std::map<std::string, int> missed_by_listeners(
     const std::vector<amqp::dead_letter>& unheard, const amqp::topology& t);
 

@@ -1,7 +1,8 @@
-// upgrade: takes an installation to the version of these programs, or back by one. The daemons of before go on meanwhile: a
-// migration works with the code before it, so that they may be restarted in any order.
+// upgrade: takes an installation to the version of these programs, or back by one version. The old daemons
+// keep running meanwhile. Every migration works with the previous code, so the daemons may be restarted in
+// any order.
 //
-// Cut off anywhere, it is just said again.
+// After an interruption it is safe to run again.
 #include "commands/command.hpp"
 #include "commands/installation.hpp"
 
@@ -27,7 +28,7 @@ void say(const std::string& what, const std::vector<std::string>& list)
         fmt::print("{}:\n  {}\n", what, fmt::join(list, "\n  "));
 }
 
-// Empty: it does not run.
+// Empty if the daemon does not run.
 std::string running_version(const std::string& daemon)
 {
     const auto url = admin_url(environment_settings(), daemon);
@@ -71,7 +72,7 @@ int run_upgrade(runtime::environment& env, const std::vector<std::string>& words
     const auto migrations = compare_migrations(session);
     const auto missing = amqp::caretaker(broker, slices::whole_topology()).missing();
     auto all = read_settings_file();
-    const bool has_file = !all.empty(); // in containers the settings are the environment's
+    const bool has_file = !all.empty(); // in containers the settings come from the environment
     const auto made = has_file ? add_missing(all, asked_settings()) : std::vector<std::string>{};
 
     fmt::print("to version {}\n", COURSEGATE_VERSION);

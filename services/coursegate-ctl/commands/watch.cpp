@@ -1,4 +1,4 @@
-// watch: grants as they flow.
+// watch: prints grants live.
 #include "commands/command.hpp"
 
 #include "clients/gateway.hpp"
@@ -31,7 +31,7 @@ int run_watch(runtime::environment& env, const std::vector<std::string>& words)
                 known.students[user] = api.get("/v1/users/" + user).value("email", user);
             }
             catch (const call_failed&) {
-                known.students[user] = user; // shown by id; the name is not worth losing the line
+                known.students[user] = user; // show the id rather than lose the line
             }
         }
         if (type == "grant_issued")

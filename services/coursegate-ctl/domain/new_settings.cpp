@@ -12,13 +12,13 @@ namespace {
 constexpr int first_admin_port = 9201;
 constexpr int first_inner_port = 9301;
 
-// Letters and digits: nobody has to quote it.
+// Only letters and digits, so it never needs quoting.
 std::string new_password()
 {
     return base::to_hex(base::random_bytes(24));
 }
 
-// One that no daemon has yet. A port once given stays with its daemon.
+// A port that no daemon has yet. A port once given stays with its daemon.
 std::string next_port(const setting_values& all, const std::string& name, int first)
 {
     int port = first;

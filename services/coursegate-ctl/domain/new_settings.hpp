@@ -1,4 +1,5 @@
-// What an installation needs and nobody wants to think up: secrets, a login for each daemon at database and broker, ports.
+// Generates the settings that an installation needs and nobody wants to make up: secrets, a login for each
+// daemon at database and broker, ports.
 #pragma once
 
 #include "domain/settings_file.hpp"
@@ -13,11 +14,11 @@ namespace coursegate::ctl {
 // `url` (or each of several, comma separated) with another user and password.
 std::string with_login(std::string_view url, std::string_view user, std::string_view password);
 
-// Another address for MIGRATE_DATABASE_URL or AMQP_URL (`name`). The daemons' logins at the server of before go there, too, each
-// with its user and password; those by another address, such as a proxy's, stay.
+// Sets a new address for MIGRATE_DATABASE_URL or AMQP_URL (`name`). The daemons' URLs for the previous server
+// move there, too, each with its user and password. URLs with another address, such as a proxy's, stay.
 void move_server(setting_values& all, const std::string& name, const std::string& url);
 
-// A site on this machine itself, to try things out.
+// Whether the site is on this machine itself, for trying things out.
 bool is_loopback(std::string_view site);
 // Why nobody could sign in at this address; empty: they can.
 std::string fault_of_site(std::string_view site);

@@ -118,7 +118,7 @@ std::string settings_text(const std::vector<described_setting>& known, const set
         out += "\n# " + (setting.readers.empty() ? std::string() : setting.readers + ": ") + setting.meaning +
                "\n";
         for (const auto& name : setting.names) {
-            if (!told.insert(name).second) // two daemons read it, each with words of its own
+            if (!told.insert(name).second) // two daemons read it and describe it differently
                 continue;
             const bool has_file = add(name + "_FILE");
             told.insert(name + "_FILE");

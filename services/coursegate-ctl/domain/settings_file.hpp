@@ -1,5 +1,5 @@
-// The one settings file of an installation: lines NAME=value, which systemd (EnvironmentFile=) and shells read, too.
-// All daemons and coursegate-ctl have it; each daemon is started with its own part.
+// The one settings file of an installation: lines NAME=value, which systemd (EnvironmentFile=) and shells
+// read, too. All daemons and coursegate-ctl share it; each daemon is started with its own part.
 #pragma once
 
 #include <map>
@@ -11,7 +11,7 @@ namespace coursegate::ctl {
 
 using setting_values = std::map<std::string, std::string>;
 
-// A setting in the words of those who read it. Several names: each daemon has one of its own.
+// A setting as its readers describe it. It has several names if each daemon has its own value.
 struct described_setting
 {
     std::vector<std::string> names;
@@ -19,27 +19,29 @@ struct described_setting
     std::string meaning;
 };
 
-// "STEPIK_SYNC": what NAME_STEPIK_SYNC ends with, which is for that daemon alone.
+// "STEPIK_SYNC": the suffix of settings, such as NAME_STEPIK_SYNC, that are for that daemon alone.
 std::string suffix_of(std::string_view daemon);
 
-// Whether a daemon needs a value of its own: a login, a token, a port. The plain name is coursegate-ctl's then.
+// Whether each daemon needs its own value of this setting: a login, a token, a port. The name without a
+// suffix then belongs to coursegate-ctl.
 bool is_own(std::string_view name);
 
 setting_values parse_settings(std::string_view text);
 
-// Each of `known` below its meaning, commented out where it has no value; then whatever else there is in `values`.
-// Throws std::invalid_argument for a value of several lines.
+// Writes each of `known` below its meaning, commented out if it has no value, and then the rest of `values`.
+// Throws invalid_argument for a value of several lines.
 std::string settings_text(const std::vector<described_setting>& known, const setting_values& values);
 
-// The same file with other values, where they stood or at its end; an empty one goes.
+// The file with changed values, each in its old place or else at the end. An empty value removes its line.
 std::string with_settings(std::string_view text, setting_values changes);
 
-// What `daemon` is started with: of the settings that it asks for its own before the common ones, and nothing else.
+// The settings that `daemon` is started with: only those that it asks for, and its own value in preference to
+// the common one.
 setting_values part_of(
     std::string_view daemon, const std::vector<std::string>& asked, const setting_values& all);
 
-// DAEMON_TOKENS and DAEMON_URLS, which web-gateway reads, out of the daemons' own tokens and ports; what is set
-// stays.
+// Builds DAEMON_TOKENS and DAEMON_URLS, which web-gateway reads, from the daemons' own tokens and ports. A
+// value that is already set stays.
 void join_daemons(setting_values& all, const std::vector<std::string>& daemons);
 
 } // namespace coursegate::ctl

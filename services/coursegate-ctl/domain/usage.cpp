@@ -36,7 +36,7 @@ usage read_usage(std::string_view line)
             w.flag = word;
             w.is_switch = is_alone;
             if (!is_alone)
-                all >> word; // what its value is called
+                all >> word; // skip the name of its value
         }
         else if (word.front() >= 'a' && word.front() <= 'z') {
             out.name += (out.name.empty() ? "" : " ") + word;

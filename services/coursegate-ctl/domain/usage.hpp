@@ -1,8 +1,8 @@
-// A command's usage line, read by the program as people read it:
+// Parses a command's usage line, the same text that people read:
 //
 //   grants open USER COURSE LESSON --reason TEXT [--for-student TEXT]
 //
-// What is written small is the name, what is written large the user's to say, what stands in brackets may be left out.
+// Lower-case words are the name, upper-case words are arguments, and words in brackets are optional.
 #pragma once
 
 #include <string>
@@ -14,7 +14,7 @@ namespace coursegate::ctl {
 struct usage_word
 {
     std::string field; // "for_student", "user"
-    std::string flag;  // "--for-student"; empty: known by its place
+    std::string flag;  // "--for-student"; empty: a positional argument
     bool is_needed = false;
     bool is_switch = false; // a flag without a value
 };

@@ -1,11 +1,13 @@
-// Everything that all slices keep, as lines of JSON, and back. It goes by PostgreSQL's own lists, so that a new table is in it by itself.
+// Dumps all data of all slices as lines of JSON, and loads it back. It reads PostgreSQL's catalogue, so a new
+// table is included automatically.
 //
 //   {"coursegate_dump":1,"keys":["XwyaEQ=="],"migrations":{"access":["0000_create_outbox.sql", …], …}}
 //   ["accounts.users",{"id":"018f…","email":"anna@example.org", …}]
 //   ["accounts.feed_seq_seq",{"last_value":17,"is_called":true}]
 //
-// The same data gives the same bytes: tables go by name, rows by primary key. What is sealed stays sealed; `keys` names the
-// keys of SECRET_KEY that open it. Left out are unlogged tables, which a crash empties, too.
+// The same data gives the same bytes: tables are sorted by name, rows by primary key. Encrypted values stay
+// encrypted; `keys` names the keys of SECRET_KEY that decrypt them. Unlogged tables, which a crash also
+// empties, are left out.
 #pragma once
 
 #include "coursegate/base/keyring.hpp"
@@ -19,26 +21,27 @@
 
 namespace coursegate::ctl {
 
-using rows_so_far = std::function<void(std::int64_t)>; // is called again and again while it works
+using rows_so_far = std::function<void(std::int64_t)>; // the progress callback
 
-// One moment of the database, whatever the daemons write meanwhile. Needs little memory. Returns the number of rows.
-// Throws db::unavailable, and std::runtime_error when `out` takes no more: then the last line is missing, by which load_dump knows it.
+// Writes a consistent snapshot of the database, whatever the daemons write meanwhile. Needs little memory.
+// Returns the number of rows. Throws db::unavailable, and runtime_error if writing to `out` fails; the last
+// line is then missing, so load_dump detects it.
 std::int64_t write_dump(db::session& owner, std::ostream& out, const rows_so_far& tell = {});
 
 struct load_order
 {
-    std::function<std::unique_ptr<std::istream>()> open; // the dump from its beginning, each time
-    bool replaces = false;                               // whoever and whatever is there already
-    bool is_dry = false;                                 // all of it, and then back
+    std::function<std::unique_ptr<std::istream>()> open; // opens the dump from its beginning, each time
+    bool replaces = false;                               // overwrite existing people and courses
+    bool is_dry = false;                                 // load everything, then roll back
     rows_so_far tell{};
 };
 
-// Puts a dump in the place of everything that the slices keep: with the tables as they were when it was written, so that
-// `migrate` afterwards takes it to this version like any database of that age. One transaction: whatever goes wrong, and
-// wherever it is cut off, all is as before. Returns the number of rows.
+// Replaces all data of the slices with a dump. It creates the tables as they were when the dump was written,
+// so that `migrate` afterwards upgrades them like any database of that age. One transaction: any error or
+// interruption leaves everything as before. Returns the number of rows.
 //
-// Throws std::runtime_error with what stands against it: a damaged file, a dump of a later version, a key that is missing here,
-// daemons that are connected, people who are there already.
+// Throws runtime_error with the reason: a damaged file, a dump of a later version, a key that is missing
+// here, daemons that are connected, or a database that already has people.
 std::int64_t load_dump(db::session& owner, const base::keyring& keys, const load_order& order);
 
 } // namespace coursegate::ctl

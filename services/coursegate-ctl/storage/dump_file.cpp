@@ -71,7 +71,8 @@ std::optional<std::string> dump_reader::line()
 {
     std::string out;
     const bool has_more = static_cast<bool>(std::getline(in_, out));
-    if (!has_more || (in_.eof() && !out.starts_with(last_line_begins))) // each line has an end, or was cut
+    // a line without a newline was truncated
+    if (!has_more || (in_.eof() && !out.starts_with(last_line_begins)))
         throw std::runtime_error(fmt::format("the dump is cut off after {} lines", lines_));
     if (out.starts_with(last_line_begins)) {
         if (out != last_line(lines_, digest_.end()))

@@ -1,4 +1,5 @@
-// A dump as a file: lines of JSON, and a last one with their number and the SHA-256 of all bytes before it, by which a cut or changed file is known.
+// The file format of a dump: lines of JSON, and a last line with their number and the SHA-256 of all bytes
+// before it, which reveals a truncated or changed file.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +17,7 @@ public:
     running_digest();
     ~running_digest();
     void take(std::string_view bytes);
-    std::string end(); // in hexadecimal; nothing more is taken
+    std::string end(); // in hexadecimal; do not call take() afterwards
 
 private:
     struct impl;
@@ -42,7 +43,8 @@ class dump_reader
 public:
     explicit dump_reader(std::istream& in) : in_(in) {}
 
-    // The next line, and nothing after the last. Throws std::runtime_error where the file was cut or changed: known at its end.
+    // The next line; nothing after the last. Throws runtime_error at the end of a file that was truncated or
+    // changed.
     std::optional<std::string> line();
 
 private:

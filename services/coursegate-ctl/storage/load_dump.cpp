@@ -40,7 +40,7 @@ constexpr db::statement select_places{"ctl.transaction_ids", R"(
     select attrelid::regclass::text as name, quote_ident(attname) as field from pg_attribute join pg_class c on c.oid = attrelid
     where relnamespace::regnamespace::text = any ($1) and relkind = 'r' and atttypid = 'xid8'::regtype and not attisdropped)"};
 
-// Those of this version that the dump had.
+// The migrations of this version that the dump had applied.
 std::vector<db::migration> migrations_of(const nlohmann::json& head)
 {
     std::set<std::pair<std::string, std::string>> had;
@@ -56,7 +56,8 @@ std::vector<db::migration> migrations_of(const nlohmann::json& head)
     return out;
 }
 
-// The id of a key is known by what a box that names it is refused for.
+// Checks that we have each key of the dump: opening a dummy box with the key's id fails with unknown_key only
+// if we lack that key.
 void must_open(const base::keyring& keys, const nlohmann::json& head)
 {
     for (const auto& key : head.at("keys")) {
@@ -84,7 +85,7 @@ void must_be_free(db::transaction& tx, const std::vector<std::string>& schemas, 
             courses));
 }
 
-// Rows on their way into one table.
+// Collects rows and inserts them in batches, one table at a time.
 class filling
 {
 public:
@@ -131,8 +132,9 @@ private:
     std::string rows_;
 };
 
-// Who reads the event log sees rows only of transactions that this server has counted already. Where it is younger than the one that
-// wrote the dump, it counts up to there, or else the rows move back, in their order.
+// Readers of the event log see only rows whose transaction id this server has already passed. If this
+// server's counter is behind that of the dump's server, we spend ids until it catches up. If the gap is too
+// large, we lower the rows' ids instead, keeping their order.
 void catch_up_with_ids(db::transaction& tx, const std::vector<std::string>& schemas)
 {
     const auto places = tx.exec(select_places, schemas);
@@ -144,7 +146,8 @@ void catch_up_with_ids(db::transaction& tx, const std::vector<std::string>& sche
     const auto ahead = db::get<std::int64_t>(tx.exec(db::statement{"ctl.ids_ahead", sql, false})[0], "ahead");
     if (ahead <= 0)
         return;
-    if (ahead <= most_ids_spent) // each block that can fail is a transaction of its own once it writes
+    // a block with an exception handler takes its own transaction id once it writes
+    if (ahead <= most_ids_spent)
         return tx.exec_script(fmt::format(R"(
             create temporary table spent_ids (id int) on commit drop;
             do $$ begin for i in 1..{} loop
@@ -160,7 +163,8 @@ std::int64_t fill_tables(db::transaction& tx, dump_reader& file, const rows_so_f
 {
     const auto schemas = migrated_schemas(tx);
     const auto tables = stored_tables(tx, schemas);
-    // Rows come by table, not by what refers to what; and what triggers do was done when the rows were written.
+    // Drop foreign keys, because rows come table by table and not in the order of their references. Disable
+    // triggers, because they already ran when the rows were first written.
     const auto references = tx.exec(select_references, schemas)[0];
     std::string before = db::get<std::string>(references, "gone"), after, all;
     for (const auto& t : tables)
@@ -169,7 +173,7 @@ std::int64_t fill_tables(db::transaction& tx, dump_reader& file, const rows_so_f
             after += fmt::format("alter table {} enable trigger user;", t.name);
             all += (all.empty() ? "" : ", ") + t.name;
         }
-    tx.exec_script(before + "truncate " + all); // what migrations have put there
+    tx.exec_script(before + "truncate " + all); // removes the rows that migrations inserted
     filling rows(tx, tables);
     std::int64_t count = 0;
     for (auto line = file.line(); line; line = file.line()) {
@@ -183,7 +187,7 @@ std::int64_t fill_tables(db::transaction& tx, dump_reader& file, const rows_so_f
     return count;
 }
 
-// Ends a transaction that was only to show whether it can be done.
+// Thrown to roll back the transaction of a dry run.
 struct rehearsed
 {
     std::int64_t rows;

@@ -1,4 +1,4 @@
-// What `upgrade --check` compares: migrations of this version with those that the database has seen.
+// What `upgrade --check` compares: the migrations of this version with those that the database has applied.
 #pragma once
 
 #include "coursegate/db/pool.hpp"

@@ -8,19 +8,19 @@
 
 namespace coursegate::ctl {
 
-struct stored_table // names as SQL has them
+struct stored_table // names are quoted for SQL
 {
     std::string name;    // "accounts.users"
     std::string columns; // "id, email, …", without those that PostgreSQL computes
-    std::string sorting; // by the primary key, of a table `t` without one by all there is
+    std::string sorting; // the primary key; without one, the whole row `t`
     bool is_sequence = false;
     bool has_bytes = false; // its rows may be large
 };
 
-// With a search_path that names no schema, by name.
+// Sorted by name. Sets an empty search_path for the transaction.
 std::vector<stored_table> stored_tables(db::transaction& tx, const std::vector<std::string>& schemas);
 
-// Schemas with migrations of ours, those of later versions, too.
+// The schemas that have our migrations, including those of later versions.
 std::vector<std::string> migrated_schemas(db::transaction& tx);
 
 } // namespace coursegate::ctl

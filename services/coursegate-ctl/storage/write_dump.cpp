@@ -16,7 +16,7 @@ namespace {
 
 constexpr db::statement read_rows{"ctl.read_rows", "fetch 500 from stored", false};
 constexpr db::statement read_large_rows{
-    "ctl.read_large_rows", "fetch 10 from stored", false}; // 10 MB each, with a file of 5
+    "ctl.read_large_rows", "fetch 10 from stored", false}; // a row with a 5 MB file takes 10 MB
 
 std::string head_of(db::transaction& tx, const std::vector<std::string>& schemas)
 {
@@ -39,7 +39,7 @@ std::int64_t write_dump(db::session& owner, std::ostream& out, const rows_so_far
 {
     bool has_begun = false;
     return owner.transact([&](db::transaction& tx) {
-        if (has_begun) // a transaction that is tried again would write everything twice
+        if (has_begun) // a retried transaction would write everything twice
             throw std::runtime_error("the connection to PostgreSQL broke");
         tx.exec_script("set transaction isolation level repeatable read, read only");
         const auto schemas = migrated_schemas(tx);
