@@ -27,7 +27,7 @@ const std::map<std::string, std::set<std::string>> taken_fields{
     {"telegram_users", {"id", "phone"}},
 };
 
-// A field that is missing, null, a number or a text.
+// The field as text; it may be missing, null, a number or a string.
 std::string old_field(const nlohmann::json& row, const char* name)
 {
     const auto found = row.find(name);

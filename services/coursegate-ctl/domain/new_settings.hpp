@@ -20,7 +20,7 @@ void move_server(setting_values& all, const std::string& name, const std::string
 
 // Whether the site is on this machine itself, for trying things out.
 bool is_loopback(std::string_view site);
-// Why nobody could sign in at this address; empty: they can.
+// Why people could not sign in at this address; empty if they can.
 std::string fault_of_site(std::string_view site);
 
 // Where database and broker are, when the settings don't say so.

@@ -12,8 +12,8 @@
 
 namespace coursegate::web_gateway {
 
-// The lessons that would open to a student at once if `after` held instead of `before`: the terms of the
-// same lessons under two sets of rules.
+// The lessons that would open to a student at once if `after` replaced `before`. Both are the terms of the
+// same lessons, under two sets of rules.
 std::vector<std::int64_t> gains_of(const courses::course& c, const std::vector<lesson_terms>& before,
     const std::vector<lesson_terms>& after, const standing& who, base::time_point now);
 

@@ -55,7 +55,7 @@ bool is_code(const std::string& cell)
     return input::media_code_in(cell).value.has_value();
 }
 
-// "Duration" looks like a video's code, and is none.
+// "Duration" looks like a video's code, but is a word.
 bool is_word(const std::string& cell)
 {
     return std::all_of(cell.begin() + 1, cell.end(), [](char c) { return c >= 'a' && c <= 'z'; });

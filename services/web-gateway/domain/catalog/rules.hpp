@@ -8,7 +8,7 @@
 namespace coursegate::web_gateway {
 
 // Checks names, scope and days and fills in scope_id for the scope `course`. Throws `refused` naming scope,
-// scope_id, rule or days. Whether the module or lesson exists is the caller's to look up.
+// scope_id, rule or days. The caller must check that the module or lesson exists.
 access_rule checked_rule(std::int64_t course_id, const std::string& scope,
     std::optional<std::int64_t> scope_id, const std::string& rule, std::optional<std::int64_t> days);
 

@@ -1,4 +1,4 @@
-// How long a session lasts, what stands in the cookies, and where a sign-in may lead to.
+// How long a session lasts, what the cookies hold, and where a sign-in may redirect to.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -34,9 +34,8 @@ std::string name_of_browser(std::string_view user_agent);
 
 inline constexpr std::string_view home = "/dashboard";
 
-// `next` when it is a path on this site that a browser can't read in another way, else `home`: it begins with
-// one '/', and has no backslash, no further "//" before the query, nothing but printable ASCII, and at most
-// 1000 characters.
+// Returns `next` if it is an unambiguous path on this site, else `home`. Such a path begins with one '/', and
+// has no backslash, no further "//" before the query, only printable ASCII, and at most 1000 characters.
 std::string safe_next(std::string_view next);
 
 // ---- Cookies ----

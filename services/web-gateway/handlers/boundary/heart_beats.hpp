@@ -18,7 +18,7 @@ public:
     heart_beats(async::executor ex, db::pool& db);
 
     // Stores the report and fills in the results of note_beats. After a crash before COMMIT, the next report
-    // repeats the progress. After a crash behind COMMIT, that repetition adds nothing.
+    // repeats the progress. If a crash follows COMMIT, that repetition adds nothing.
     async::task<void> note(std::shared_ptr<reported_beat> one);
 
 private:

@@ -14,7 +14,7 @@
 
 namespace coursegate::web_gateway {
 
-// One transaction: a crash before COMMIT changes nothing; sent twice, the second changes nothing.
+// One transaction: a crash before COMMIT changes nothing. Sending the form a second time changes nothing.
 async::task<http::response> contact_form(gateway& g, http::request& request, const visitor& who)
 {
     course_settings wish;

@@ -10,7 +10,7 @@ namespace {
 using namespace std::chrono_literals;
 using texts::say;
 
-// Within the 30 s of a request, with the last call's own deadline on top.
+// This plus the last call's own deadline fits into the 30 s of a request.
 constexpr auto patience = 15s;
 constexpr auto one_call = std::chrono::milliseconds(6000);
 

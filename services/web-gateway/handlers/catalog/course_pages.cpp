@@ -88,7 +88,7 @@ nlohmann::json freshness(const page_words& words, const pages& site, const cours
             {{"fresh", words.number(v.provider->waiting_fresh)},
                 {"old", words.number(v.provider->waiting_backfill)}});
         if (const auto n = v.provider->ends_to_follow; n > 0) {
-            // The estimate assumes that all waiting work goes first, so it is an upper bound.
+            // The estimate puts this work behind the waiting backfill, so the promised time holds.
             const auto calls = static_cast<double>(n + v.provider->waiting_backfill);
             const std::chrono::duration<double> left(calls / std::max(1.0, v.provider->rate_per_second));
             out["ends_in"] = how_long(std::chrono::ceil<std::chrono::seconds>(left), site, words.seen_by);
@@ -281,7 +281,7 @@ async::task<http::response> admin_course_page(gateway& g, http::request& request
     co_return show_admin(g, who, section, "admin_course", std::move(data));
 }
 
-// One transaction: a crash before COMMIT changes nothing; sent twice, the second changes nothing.
+// One transaction: a crash before COMMIT changes nothing. Sending the form a second time changes nothing.
 async::task<http::response> course_settings_form(gateway& g, http::request& request, const visitor& who)
 {
     course_settings wish;

@@ -114,7 +114,7 @@ nlohmann::json first_steps_json(const page_words& words, const gateway& g, const
     return out;
 }
 
-// One transaction: a crash before COMMIT changes nothing; sent twice, the second changes nothing.
+// One transaction: a crash before COMMIT changes nothing. Sending the form a second time changes nothing.
 async::task<http::response> first_steps_form(gateway& g, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");

@@ -115,7 +115,7 @@ async::task<std::chrono::microseconds> feed_reader::read_on()
         const auto from = position_;
         auto body = [&](db::transaction& tx) { return read_feed(tx, from, page_rows); };
         const auto page = co_await db_.transact(body);
-        // While the query ran the last follower may have gone and another come, from another place.
+        // While the query ran, the last follower may have left and a new one may have moved the position.
         if (position_ != from)
             continue;
         for (const auto& row : page.rows) {

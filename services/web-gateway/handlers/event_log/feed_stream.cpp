@@ -11,7 +11,7 @@ namespace {
 
 constexpr int page_rows = 500;
 constexpr std::chrono::seconds heartbeat{15};
-// A stream has to notice within a second that its reader or the server is going.
+// A stream must notice within a second that its reader has left or the server is stopping.
 constexpr std::chrono::milliseconds look_up{500};
 
 // What one client wants and how far it has come.
@@ -85,7 +85,7 @@ async::task<void> send_live(watch& w)
     const auto me = std::make_shared<feed_reader::follower>(executor, w.filter);
     const feed_reader::seat seat(w.g.feed, me, w.from.after);
 
-    // What the shared reader had already handed to others while we caught up.
+    // Read from the table what the shared reader handed to other followers while this client caught up.
     if (w.from.after < seat.reader_at) {
         const bool there = co_await send_from_table(w, seat.reader_at);
         if (!there)

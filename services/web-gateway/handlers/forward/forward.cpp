@@ -195,7 +195,7 @@ std::size_t body_limit_of(const slices::route& r)
     return r.open_to == slices::audience::anybody ? from_strangers : from_people;
 }
 
-// The shell at the page's address, and the part that it shows there.
+// Adds two routes: the app's shell at the page's address, and the part that the shell shows there.
 void add_to_app(gateway& g, const destination_ptr& to, std::vector<http::route>& out)
 {
     const page_use show([to](gateway& gate, http::request& request,

@@ -63,7 +63,7 @@ public:
     // `request` comes from onward_request(). Returns when the head of the answer has arrived. Throws
     // base::dependency_down if the daemon can't have seen the request, else no_inner_answer.
     //
-    // After a crash behind the send, the daemon may have done the work, and the caller can't tell. The caller
+    // If a crash follows the send, the daemon may have done the work, and the caller can't tell. The caller
     // retries with the same Idempotency-Key, which the daemon also received.
     async::task<http::open_response> ask(
         const inner_daemon& daemon, http::client_request request, const site::caller& by);

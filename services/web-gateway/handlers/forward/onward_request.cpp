@@ -24,7 +24,7 @@ constexpr std::array<std::string_view, 6> headers_on{
 constexpr std::array<std::string_view, 8> not_passed{
     "cookie", "expect", "keep-alive", "proxy-authorization", "proxy-connection", "te", "trailer", "upgrade"};
 
-// Proxies add to these, each on a line of its own, and nobody behind this gateway reads them.
+// Each proxy adds its own line of these headers, and no daemon behind this gateway reads them.
 bool is_of_proxies(std::string_view name)
 {
     return name == "via" || name == "forwarded" || name.starts_with("x-forwarded-");

@@ -1,4 +1,4 @@
-// audit_noted: what a person has changed in another daemon, into the audit log.
+// Handles audit_noted: writes a change that a person made in another daemon into the audit log.
 #pragma once
 
 #include "coursegate/db/pool.hpp"
@@ -7,7 +7,7 @@
 
 namespace coursegate::web_gateway {
 
-// One transaction. After a crash before COMMIT the message is redelivered. After a crash behind COMMIT it is
+// One transaction. After a crash before COMMIT the message is redelivered. If the crash follows COMMIT, it is
 // redelivered, too, and the inbox recognises it.
 class on_audit_noted
 {

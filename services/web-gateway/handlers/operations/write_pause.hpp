@@ -10,7 +10,8 @@
 
 namespace coursegate::web_gateway {
 
-// For the page of trouble: since when, by whom and why, how much waits; and the switch, for those who may.
+// For the trouble page: since when writes are paused, by whom and why, how much waits, and the switch for
+// those who may use it.
 nlohmann::json write_pause_json(db::transaction& tx, const page_words& words, const staff_rights& may);
 
 // POST /admin/trouble/writes

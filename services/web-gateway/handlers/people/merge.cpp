@@ -128,8 +128,8 @@ async::task<http::response> merge_page(gateway& g, http::request& request, const
     co_return show_admin(g, who, "/admin/students", "merge", std::move(data), is_wrong ? 422 : 200);
 }
 
-// One transaction, including the requests to other daemons. After a crash behind COMMIT, sending the form
-// again finds the merge done.
+// One transaction, including the requests to other daemons. If a crash follows COMMIT, sending the form again
+// finds the merge done.
 async::task<http::response> merge_form(gateway& g, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");

@@ -7,7 +7,7 @@
 
 namespace coursegate::web_gateway {
 
-// One transaction. After a crash before COMMIT the message is redelivered. After a crash behind COMMIT it is
+// One transaction. After a crash before COMMIT the message is redelivered. If the crash follows COMMIT, it is
 // redelivered, too, and finds the account linked. If two accounts want the same Stepik id at the same moment,
 // the later one fails on the unique index, is retried, and then sees that the id is taken.
 class on_stepik_account_found

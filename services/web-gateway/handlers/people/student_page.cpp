@@ -336,7 +336,7 @@ async::task<http::response> student_lessons_form(gateway& g, http::request& requ
     co_return co_await after_form(g, who, id, fault);
 }
 
-// The code, its audit row and its event are one transaction. After a crash behind COMMIT, sending the form
+// The code, its audit row and its event are one transaction. If a crash follows COMMIT, sending the form
 // again shows the same code.
 async::task<http::response> student_code_form(gateway& g, http::request& request, const visitor& who)
 {

@@ -237,7 +237,7 @@ async::task<http::response> students_page(gateway& g, http::request& request, co
     co_return co_await show_list(g, who, asked);
 }
 
-// The account, its audit row and its event are one transaction. After a crash behind COMMIT, sending the form
+// The account, its audit row and its event are one transaction. If a crash follows COMMIT, sending the form
 // again finds the account that was created.
 async::task<http::response> create_student_form(gateway& g, http::request& request, const visitor& who)
 {

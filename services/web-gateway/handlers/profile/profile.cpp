@@ -158,7 +158,7 @@ notice_settings read_notices(const http::request& request)
     return out;
 }
 
-// Without an e-mail there is nothing to type.
+// An account without an e-mail needs no typed confirmation.
 bool same_email(const std::string& typed, const std::string& own)
 {
     return is_nobodys(own) ||

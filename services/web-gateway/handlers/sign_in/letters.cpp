@@ -11,7 +11,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// Two sentences with an address between or behind them.
+// A letter is two sentences, with an address between or after them.
 struct letter_words
 {
     std::string_view subject;

@@ -45,7 +45,7 @@ std::string number_at(const gateway& g, const http::request& request, const std:
 
 std::string account_named(const std::string& email)
 {
-    // One account, however its e-mail was pasted.
+    // Normalise the e-mail, so that every spelling of it counts as one account.
     const auto known = known_form_of(email);
     return base::lowered(known.empty() ? input::plain(email) : known);
 }

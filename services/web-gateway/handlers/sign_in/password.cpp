@@ -207,7 +207,7 @@ async::task<http::response> try_password(gateway& g, http::request& request, con
 
 // ---- Letters ----
 
-// The link, its letter and the note that one was asked for are one transaction.
+// One transaction stores the link, its letter, and the count for the limit.
 void send_link(db::transaction& tx, const gateway& g, const base::uuid& user_id, const std::string& token)
 {
     remember_password_link(tx, user_id, base::sha256(token));

@@ -25,7 +25,7 @@ struct provider_settings
     std::optional<oidc_settings> telegram{};
     std::optional<stepik_login_settings> stepik{};
     base::secret telegram_bot_token; // of the bot whose legacy widget and login_url buttons we trust
-    // Where the widget's script is, and where the frame with its button.
+    // The addresses of the widget's script, and of the frame with its button.
     std::string telegram_widget_url = "https://telegram.org";
     std::string telegram_frame_url = "https://oauth.telegram.org";
     // The Mini App admits the users of the bot above and of these bots. Without any token there is no Mini

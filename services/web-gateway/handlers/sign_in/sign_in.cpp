@@ -159,8 +159,8 @@ bool is_over(const gateway& g, const sign_in_standing& s)
     });
 }
 
-// The same statements and the same comparison whether the e-mail is known or not. While a limit holds, the
-// right code is refused like a wrong one: otherwise the limit would tell when a guess was right.
+// Runs the same statements and the same comparison whether or not the e-mail is known. While the limit is
+// reached, the right code is refused like a wrong one; otherwise the response would reveal a right guess.
 tried try_once(db::transaction& tx, const gateway& g, const http::request& request, attempt a)
 {
     tried out;

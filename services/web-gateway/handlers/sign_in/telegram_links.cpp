@@ -189,7 +189,7 @@ letter_limits limits_of(const gateway& g, const std::string& typed, std::int64_t
     return out;
 }
 
-// The same statements whether somebody has the e-mail or not.
+// Runs the same statements whether or not a user has the e-mail.
 kept_response mail_code(db::transaction& tx, const gateway& g, std::int64_t telegram_id,
     const std::string& email, const std::string& language, std::optional<std::chrono::seconds>& wait)
 {

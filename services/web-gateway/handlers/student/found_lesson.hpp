@@ -1,4 +1,4 @@
-// A lesson as a request names it, in each of the student's courses that have it.
+// Finds the lesson that a request names, in each of the student's courses that have it.
 #pragma once
 
 #include "domain/course.hpp"
@@ -13,7 +13,7 @@
 
 namespace coursegate::web_gateway {
 
-// The lesson after it, and how far the student is there.
+// The next lesson, and the student's progress there.
 struct following_lesson
 {
     trail t;

@@ -1,4 +1,4 @@
-// A lesson's own page: its video where it is open, else why not.
+// A lesson's own page: its video if the lesson is open, else the reason why it is not.
 #pragma once
 
 #include "handlers/boundary/visitor.hpp"

@@ -1,5 +1,5 @@
-// accounts.password_hashes and accounts.password_links: own passwords and the links that set them. Every
-// write is one change with its audit row, in the caller's transaction.
+// accounts.password_hashes and accounts.password_links: passwords, and the links that set them. Every write
+// stores its audit row in the caller's transaction.
 #pragma once
 
 #include "domain/names.hpp"

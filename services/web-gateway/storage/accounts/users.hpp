@@ -1,5 +1,4 @@
-// accounts.users. Every write here is one change with its audit row and its event, in the caller's
-// transaction.
+// accounts.users. Every write here stores its audit row and its event in the caller's transaction.
 #pragma once
 
 #include "domain/user.hpp"

@@ -27,7 +27,8 @@ struct parked_letter
     bool is_done = false; // its effect is already there: see mark_done()
 };
 
-// Marks those whose effect is there already: the reader of the queue has handled the same message, or the lesson's video is open.
+// Marks the letters whose effect is already there: the queue's reader has handled the same message, or the
+// lesson's video is open.
 void mark_done(db::transaction& tx, const std::string& queue, std::vector<parked_letter>& letters);
 
 // Those of `ids` that were redriven into this queue and handled since.

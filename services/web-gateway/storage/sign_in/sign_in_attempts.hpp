@@ -44,7 +44,7 @@ struct sign_in_link
     std::string signed_in_by; // "bot_link", "telegram", "staff_link", "mail_link"
     std::chrono::minutes lasts = link_lasts;
 };
-// With its audit row. Returns when it expires; nothing when the user has left.
+// Also writes the audit row. Returns the link's expiry; nothing if the user was deleted.
 std::optional<base::time_point> remember_link(db::transaction& tx, const actor& by, const sign_in_link& l);
 
 // Publishes that staff made a link, so that the bot notifies the person.
