@@ -34,7 +34,7 @@ namespace {
 
 using nlohmann::json;
 
-constexpr std::size_t longest_message = 300; // bytes, and so no more characters
+constexpr std::size_t longest_message = 300; // bytes, so at most as many characters
 
 bool same_word(std::string_view a, std::string_view b)
 {
@@ -49,8 +49,8 @@ void cut_out(std::string& text, const std::string& word)
         text.replace(at, word.size(), "***");
 }
 
-// The provider's words, fit for a table row, a page and a link to it, which has to name them exactly: our
-// secrets cut out, one line without blanks around it, not too long, never empty.
+// Cleans the provider's message for a table row, a page, and a link that must quote the message exactly. The
+// result has our secrets redacted, is one trimmed line of limited length, and is never empty.
 std::string speakable(std::string text, const unspeakable& secrets)
 {
     cut_out(text, secrets.api_key.expose());
@@ -89,7 +89,7 @@ refusal refuse(outcome code, std::string message, std::optional<std::chrono::mil
     return out;
 }
 
-// Member `name` in any spelling; nullptr without.
+// The member `name`, ignoring case; nullptr if absent.
 const json* member(const json& object, std::string_view name)
 {
     if (!object.is_object())
@@ -145,7 +145,7 @@ std::optional<int> integer_of(const json* value)
     return out;
 }
 
-// Nothing and a row of zeros mean never; what can't be read must not mean it too.
+// An absent or all-zero date means "never". An unreadable date is an error, not "never".
 answer<std::optional<base::time_point>> end_of(const json* value)
 {
     const bool says_nothing = !value || value->is_null();
@@ -159,7 +159,7 @@ answer<std::optional<base::time_point>> end_of(const json* value)
 struct document
 {
     json content;
-    bool success = false; // `Status` says so; false: it says nothing
+    bool success = false; // `Status` is Success; false: `Status` is absent
 };
 
 answer<document> parse(std::string_view body)
@@ -178,7 +178,7 @@ answer<document> parse(std::string_view body)
     return out;
 }
 
-// True: `Status` says Success. False: it says nothing.
+// True: `Status` is Success. False: `Status` is absent.
 answer<bool> status_of(const json& doc, const unspeakable& secrets)
 {
     const auto* status = member(doc, "Status");
@@ -197,7 +197,7 @@ answer<bool> status_of(const json& doc, const unspeakable& secrets)
     return out;
 }
 
-// HTTP first, then the document's own Status.
+// Checks the HTTP status first, then the document's Status.
 answer<document> accepted(const raw& r, const unspeakable& secrets)
 {
     const auto http = "HTTP " + std::to_string(r.status);
@@ -208,7 +208,7 @@ answer<document> accepted(const raw& r, const unspeakable& secrets)
 
     auto doc = parse(r.body);
     if (r.status >= 300) {
-        // Refused before anything was done; the words, where there are any, are the provider's.
+        // Boomstream refused before doing anything. Append its message, if there is one.
         std::string message = http;
         if (doc.has_value())
             if (auto words = text_of(member(doc->content, "Message")); !words.empty())
@@ -226,8 +226,8 @@ answer<document> accepted(const raw& r, const unspeakable& secrets)
     return doc;
 }
 
-// The entries of a list, which comes as [...], {"Item": [...]}, {"Item": {...}}, or as one entry, known by its member
-// `mark`; an empty one has its name all the same.
+// The entries of a list, which comes as [...], {"Item": [...]}, {"Item": {...}}, or as a single entry that
+// has the member `mark`. The member `name` must be present even if the list is empty.
 answer<std::vector<const json*>> items_of(const json& doc, std::string_view name, std::string_view mark)
 {
     const auto* items = member(doc, name);

@@ -11,7 +11,7 @@
 
 namespace coursegate::boomstream_grant::answers {
 
-// What the HTTP layer brought.
+// The HTTP response.
 struct raw
 {
     int status = 0;
@@ -19,20 +19,21 @@ struct raw
     std::optional<std::chrono::milliseconds> retry_after;
 };
 
-// Words that must not survive into a message.
+// Secrets that must be redacted from messages.
 struct unspeakable
 {
     const base::secret& api_key;
     const base::secret& hash; // may be empty
 };
 
-// addbuyer and updatebuyer: Success, or no Status but our hash. An answer with another hash is `other_code`.
+// addbuyer and updatebuyer: succeeds if Status is Success, or if Status is absent and the hash is ours. An
+// answer with another hash is `other_code`.
 answer<granted> read_grant(const raw& r, const unspeakable& secrets);
 
 // info: the subscription's Activation; 0 where there is none.
 answer<int> read_activations(const raw& r, const unspeakable& secrets);
 
-// deletebuyer: "not found" is a success, the aim is that it is not there.
+// deletebuyer: "not found" is a success, because the buyer is gone either way.
 answer<void> read_revoke(const raw& r, const unspeakable& secrets);
 
 // listbuyers: Items as [...], {"Item": [...]} or {"Item": {...}}; entries without Hash are left out.
@@ -41,7 +42,8 @@ answer<std::vector<listed_buyer>> read_list(const raw& r, const unspeakable& sec
 // media/bulkinfo: Medias in the same shapes.
 answer<std::vector<video_about>> read_about(const raw& r, const unspeakable& secrets);
 
-// 9 digits, whether written as "123456789", "123-456-789" or the number 123456789; anything else as it is.
+// Returns the 9 digits of "123456789", "123-456-789" or the number 123456789. Returns any other text
+// unchanged.
 std::string plain_hash(std::string_view text);
 
 } // namespace coursegate::boomstream_grant::answers

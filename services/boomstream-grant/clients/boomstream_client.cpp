@@ -20,7 +20,7 @@ nlohmann::json common()
     return {{"ver", "1.2"}, {"format", "json"}};
 }
 
-// A broken character in somebody's e-mail address is replaced, not thrown at the worker.
+// Replaces invalid UTF-8 (in an e-mail address, say), so that the worker gets no exception.
 std::string text_of(const nlohmann::json& body)
 {
     return body.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
@@ -110,7 +110,7 @@ async::task<answer<granted>> boomstream_client::extend(access a)
 {
     std::string method = "updatebuyer";
     auto out = co_await put_buyer(std::move(method), std::move(a));
-    // It was there a moment ago: its list tells what became of it.
+    // The buyer existed a moment ago, so treat the outcome as unknown and read it from Boomstream's list.
     if (!out.has_value() && out.error().code == outcome::other_code) {
         auto unclear = out.error();
         unclear.code = outcome::unknown;
@@ -179,7 +179,8 @@ async::task<answer<std::vector<video_about>>> boomstream_client::about(
     co_return counted(method, answers::read_about(raw_of(*sent), secrets));
 }
 
-// Pictures stand on other servers than the API: one that is down says nothing about the other.
+// Posters are on other servers than the API and use their own upstream: an outage of one says nothing about
+// the other.
 async::task<answer<std::string>> boomstream_client::poster(std::string url)
 {
     refusal no;

@@ -19,7 +19,7 @@ struct boomstream_settings
     std::chrono::milliseconds deadline{10'000}; // of one call
 };
 
-// Calls may run at the same time; `web` must outlive it. Rate and concurrency are the caller's business.
+// Calls may run concurrently; `web` must outlive the client. The caller limits rate and concurrency.
 class boomstream_client final : public video_provider
 {
 public:

@@ -54,8 +54,8 @@ std::vector<finding> compare(const std::vector<our_buyer>& ours, const std::vect
             out.push_back(std::move(f));
             continue;
         }
-        // A code that was rotated back and forth, or a buyer deleted and made again, has several rows here:
-        // any of them that is not gone speaks for it.
+        // A code that was rotated back and forth, or a buyer deleted and made again, has several rows here.
+        // Prefer a row that is not gone.
         const our_buyer* match = nullptr;
         const auto [first, last] = by_hash.equal_range(t.hash.expose());
         for (auto it = first; it != last; ++it)
@@ -83,7 +83,7 @@ std::vector<finding> compare(const std::vector<our_buyer>& ours, const std::vect
                 "Ends at " + to_moscow(*t.ends_at) + " (Moscow) instead of " + to_moscow(match->ends_at) +
                     ".",
                 true));
-        // A new buyer may begin with 0 as well: that one gets the subscription's number.
+        // A new buyer may also begin with 0; it then gets the subscription's number of activations.
         if (t.activations_left && *t.activations_left == 0 && match->activations_most.value_or(0) > 0)
             out.push_back(about(finding_kind::used_up, *match,
                 "No activations are left: the video does not open on another device.", false));

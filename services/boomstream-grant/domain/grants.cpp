@@ -61,8 +61,8 @@ std::chrono::milliseconds wait_after_not_sent(int misses, double spread)
 
 bool is_about_the_key(std::string_view provider_message)
 {
-    // Words seen in Boomstream's answers to a wrong key; "Application not found" is one of them, so this is
-    // asked first.
+    // Phrases seen in Boomstream's answers to a wrong key. They include "Application not found", so check for
+    // a wrong key before checking for "not found".
     static constexpr std::array<std::string_view, 5> phrases{
         "api key", "apikey", "unauthorized", "application not found", "access denied"};
     return mentions(provider_message, phrases);
@@ -72,7 +72,7 @@ bool needs_a_person(std::string_view provider_message)
 {
     static constexpr std::array<std::string_view, 1> phrases{"not found"};
     static constexpr std::array<std::string_view, 1> not_theirs{
-        "method not found"}; // the API itself, not what we named
+        "method not found"}; // about the API, not our subscription or media
     return !is_about_the_key(provider_message) && !mentions(provider_message, not_theirs) &&
            mentions(provider_message, phrases);
 }

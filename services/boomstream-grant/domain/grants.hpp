@@ -7,7 +7,7 @@
 
 namespace coursegate::boomstream_grant {
 
-// Every way between two states. The SQL that moves grants names the same states in its WHERE.
+// All state transitions. The SQL that updates grants names the same states in its WHERE.
 //
 //   wanted    → asked      the call is about to go out
 //             → confirmed  the student is a buyer of the subscription already, no call needed
@@ -34,7 +34,7 @@ std::chrono::milliseconds wait_after_refusal(int failures, double spread);
 std::chrono::milliseconds wait_after_not_sent(int misses, double spread);
 
 // True when repeating the same call can't help before a person has changed something: Boomstream does not
-// know the subscription or the media we named. Such a grant waits without a next try.
+// know the subscription or the media we named. Such a grant has no next try.
 bool needs_a_person(std::string_view provider_message);
 
 // True when the refusal is about our key and not about the student: the whole course waits then.

@@ -18,7 +18,7 @@ std::string to_moscow(base::time_point t);
 // "0000-00-00 00:00:00" mean that there is no end: nullopt. base::errc::malformed otherwise.
 base::result<std::optional<base::time_point>> parse_moscow(std::string_view text);
 
-// What "never ends" is sent as: 2100-12-12 23:59:59 in Moscow.
+// The date that we send for "never ends": 2100-12-12 23:59:59 in Moscow.
 base::time_point never_ends();
 
 } // namespace coursegate::boomstream_grant

@@ -9,7 +9,7 @@ void planner::buyers_of(const std::string& code)
 {
     const buyer* live = nullptr;
     const buyer* pending = nullptr; // wanted or asked
-    const buyer* closing = nullptr; // one that could still be kept
+    const buyer* closing = nullptr; // a closing buyer that can still be reopened
     bool in_flight = false;
     bool any = false;
     for (const auto& b : student_.buyers) {
@@ -40,7 +40,7 @@ void planner::buyers_of(const std::string& code)
     const bool outdated = live && has_code && live->code_version != student_.who.code_version;
     const bool not_asked = pending && pending->state == buyer_state::wanted && !pending->in_flight;
     if (not_asked && has_code && pending->code_version != student_.who.code_version) {
-        plan_.buyers_to_drop.push_back(pending->id); // with a code that is not wanted any more
+        plan_.buyers_to_drop.push_back(pending->id); // its code is outdated
         pending = nullptr;
     }
     if (!live && (!pending || not_asked) && closing && has_code) {
@@ -72,7 +72,7 @@ void planner::buyers_of(const std::string& code)
     move_end(live, mine);
     move_end(pending, mine);
 
-    // Another lesson keeps the buyer, so closing this one is nothing Boomstream has to be told.
+    // Another lesson still needs the buyer, so closing this lesson needs no call to Boomstream.
     if (live || pending || !any)
         for (auto* g : mine)
             if (g->to_close || (g->closing && !g->wants_reopen && live))
@@ -97,7 +97,7 @@ void planner::close_door(
     }
     if (pending && pending->state == buyer_state::wanted && !pending->in_flight) {
         plan_.buyers_to_drop.push_back(pending->id);
-        // Dropped and nothing else there: Boomstream has no buyer of this student.
+        // If the dropped buyer was the only one, Boomstream has no buyer of this student.
         still_there = std::any_of(student_.buyers.begin(), student_.buyers.end(),
             [&](const buyer& b) { return b.subscription == pending->subscription && b.id != pending->id; });
     }
@@ -135,7 +135,7 @@ void planner::add_buyer(const std::string& code, const std::vector<work*>& mine,
     for (const auto* g : mine) {
         if (g->needs_buyer())
             out.way = urgent(out.way, g->way);
-        // With the key of a course that has ended nothing is asked for.
+        // Never call Boomstream with the key of a course that has ended.
         const auto course = courses_.find(g->course_id);
         const bool has_ended = course != courses_.end() && course->second->has_ended(now_);
         if (g->active() && !has_ended && (!first || (!first->needs_buyer() && g->needs_buyer())))
@@ -147,7 +147,7 @@ void planner::add_buyer(const std::string& code, const std::vector<work*>& mine,
     out.boom_media = first->boom_media;
     const auto course = courses_.find(out.course_id);
     if (course == courses_.end())
-        return; // its course is not known to the catalog any more: there is no key to ask with
+        return; // the catalog no longer has the course, so there is no API key
     out.ends_at = end_of(mine).value_or(course->second->ends_at);
     plan_.buyers.push_back(std::move(out));
 }

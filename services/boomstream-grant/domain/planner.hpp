@@ -19,13 +19,13 @@ struct work
     lane way = lane::fresh;
     bool gone = false;    // withdrawn
     bool is_new = false;  // inserted by this plan
-    bool retried = false; // a person's change makes it worth asking again
+    bool retried = false; // a person changed something, so a retry may succeed
     bool wants_reopen = false;
     bool to_close = false;  // confirmed, and a person closed it just now
-    std::string actor, why; // of to_close and closing
+    std::string actor, why; // who closed the grant, and why
     std::string provider_reason;
     bool waits = false;                      // failed without a next try
-    std::optional<plan::adoption> adopted{}; // once it is not closing any more
+    std::optional<plan::adoption> adopted{}; // applied once the grant is not closing
 
     bool active() const { return !gone && !closing && !to_close && state != grant_state::revoked; }
     bool needs_buyer() const
@@ -47,11 +47,12 @@ private:
     // --- Grants, lesson by lesson ---
 
     void lessons_of(const course_settings& course);
-    // The last request for a lesson where all were taken back; else null.
+    // The lesson's last request if all of its requests were taken back; otherwise null.
     const grant_request* taken_back(const lesson_key& key) const;
     void restore(work& g);
     void withdraw(work& g);
-    // What only a request had opened that was taken back goes; what a rule opens by now is that rule's.
+    // Closes the grants that only an undone request had opened. If a rule opens the lesson by now, the rule
+    // becomes the grant's cause.
     void unopen_lesson(std::int64_t course_id, const grant_request& r, const lesson_decision& d);
     void say(std::int64_t course_id, const lesson_decision& d);
     std::vector<std::size_t> grants_of(std::int64_t course_id, std::int64_t lesson_id) const;
@@ -59,16 +60,18 @@ private:
     void let_lapse(std::int64_t course_id, const lesson_decision& d);
     void open_lesson(std::int64_t course_id, const manual_decision* h, const lesson_decision& d);
 
-    // A lesson whose videos are in another subscription by now leaves the former one as soon as it is open in the new one:
-    // the old code may open lessons that are locked.
+    // If a lesson's videos have moved to another subscription, withdraws the old grant as soon as the new
+    // grant is confirmed: the old subscription may open lessons that are locked.
     void leave_former_subscriptions();
 
-    // A pass of today and a day that has come are urgent, whoever named the student. The other rules open to
-    // many at once when the author changes something; such students are named in the backfill lane.
+    // A new pass, an after_days date and an entitlement keep their own lane, whichever lane the student was
+    // marked in. The other rules open a lesson to many students at once when the author changes something;
+    // such students are marked in the backfill lane.
     lane lane_of(const wish& w) const;
     void add_grant(std::int64_t course_id, const lesson_decision& d, const wish& w);
     void keep_grant(work& g, const wish& w, const manual_decision* h, const grant& before);
-    // What a slice had opened stays as soon as anything else opens it. What is not asked for yet is whoever's opens it now.
+    // Updates the grant's cause. A grant that a slice opened becomes permanent as soon as anything else opens
+    // the lesson. A grant that Boomstream was not asked for yet takes the current cause.
     static void adopt(work& g, cause because, const std::string& entitled_by, const grant& before);
     void try_again(work& g);
 
@@ -84,7 +87,7 @@ private:
     std::optional<base::time_point> end_of(const std::vector<work*>& mine) const;
     void move_end(const buyer* b, const std::vector<work*>& mine);
 
-    // A buyer that waits for its call, or for a person.
+    // Updates lane, media and next try of a buyer that waits for its call or for a person.
     void hurry(const buyer& b, const std::vector<work*>& mine, bool outdated);
 
     // --- Responses to requests ---
@@ -103,7 +106,7 @@ private:
     const std::function<base::uuid()>& new_id_;
     std::map<lesson_key, const grant_request*> last_;
     std::map<lesson_key, const grant_request*> undone_;
-    std::vector<work> grants_; // the student's own first, in their order, then new ones
+    std::vector<work> grants_; // existing grants in their order, then new grants
     std::vector<new_grant> new_;
     std::map<lesson_key, lesson_decision> decided_;
     plan plan_;

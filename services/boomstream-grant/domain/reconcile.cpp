@@ -26,7 +26,8 @@ work from(const grant& g)
     return w;
 }
 
-// The last request for each lesson, by the time the person made it: of those that count, or that were undone.
+// The last request for each lesson, by the time the person made it. `undone` selects the undone requests or
+// the valid ones.
 std::map<lesson_key, const grant_request*> last_requests(const std::vector<grant_request>& all, bool undone)
 {
     std::map<lesson_key, const grant_request*> out;
@@ -62,7 +63,7 @@ plan planner::run()
             used.insert(w.subscription);
     for (const auto& code : used)
         buyers_of(code);
-    leave_former_subscriptions(); // now it is known which lessons are open without them
+    leave_former_subscriptions(); // needs the grants confirmed above
     std::set<std::string> others;
     for (const auto& g : grants_)
         others.insert(g.subscription);
@@ -100,12 +101,12 @@ void planner::lessons_of(const course_settings& course)
         if (undone && g.by_hand) {
             if (g.state == grant_state::revoked)
                 withdraw(grants_[i]);
-            continue; // nobody has opened it
+            continue; // the request that opened it was undone
         }
         if (is_closed && undone)
             restore(grants_[i]);
         else if (is_closed) {
-            // Sticky: without a word of a person after it, it stays as the person left it.
+            // A revoke is sticky: the lesson stays closed until a person makes a later request.
             auto& h = manual[g.lesson_id];
             h.open = false;
             h.actor = g.revoked_by;
@@ -114,7 +115,7 @@ void planner::lessons_of(const course_settings& course)
         }
         auto [it, first] = held.try_emplace(g.lesson_id, held_lesson{false, g.wanted_at, false});
         it->second.confirmed = it->second.confirmed || g.state == grant_state::confirmed;
-        // What a revoke that was taken back had closed is open, or on its way back.
+        // A grant whose revoke was undone counts as open: it is open, or is being reopened.
         if ((undone && !undone->grant) || g.state == grant_state::confirmed || g.state == grant_state::asked)
             (g.entitled_by.empty() ? it->second.is_asked : it->second.is_lent) = true;
         it->second.since = std::min(it->second.since, g.wanted_at);
@@ -185,7 +186,7 @@ void planner::unopen_lesson(std::int64_t course_id, const grant_request& r, cons
         if (w != d.wishes.end())
             plan_.adopted.push_back({g.id, w->because, w->entitled_by});
         else if (d.lacks || g.state == grant_state::asked || g.closing)
-            continue; // a rule opens it once the piece is there; or the call on its way must be known first
+            continue; // a rule will open it once nothing is missing, or a call must end first
         else if (g.state == grant_state::confirmed) {
             g.to_close = true;
             g.actor = r.actor;
@@ -221,7 +222,7 @@ void planner::close_lesson(std::int64_t course_id, const manual_decision& h, con
         if (g.state == grant_state::revoked || g.closing)
             continue;
         if (g.state == grant_state::asked)
-            continue; // the call before it must be known first; its outcome names the student again
+            continue; // wait for the call in flight; its outcome marks the student dirty again
         g.actor = h.actor;
         g.why = h.reason;
         if (g.state == grant_state::confirmed)
@@ -239,7 +240,7 @@ void planner::let_lapse(std::int64_t course_id, const lesson_decision& d)
         auto& g = grants_[i];
         if (!g.gone && (g.state == grant_state::wanted || g.state == grant_state::failed))
             withdraw(g);
-        else if (g.state == grant_state::confirmed && !g.closing) { // else its call must be known first
+        else if (g.state == grant_state::confirmed && !g.closing) { // an asked grant waits for its call
             g.to_close = true;
             g.actor = student_.grants[i].entitled_by;
             g.why = "What had opened it has ended.";
@@ -255,7 +256,7 @@ void planner::open_lesson(std::int64_t course_id, const manual_decision* h, cons
             [&](std::size_t i) { return !grants_[i].gone && grants_[i].subscription == w.subscription; });
         if (it != mine.end() && grants_[*it].state == grant_state::revoked &&
             student_.grants[*it].has_lapsed()) {
-            withdraw(grants_[*it]); // it is over, and this is another one
+            withdraw(grants_[*it]); // a new grant replaces the lapsed grant
             it = mine.end();
         }
         if (it == mine.end())
@@ -268,7 +269,7 @@ void planner::open_lesson(std::int64_t course_id, const manual_decision* h, cons
         for (const auto i : mine)
             adopt(grants_[i], d.because, d.entitled_by, student_.grants[i]);
 
-    // What else is missing may come, and then it goes on.
+    // Any other missing piece may still arrive, so keep the waiting grants.
     if (d.lacks && d.lacks != reason::no_video && d.lacks != reason::no_subscription)
         return;
     for (const auto i : mine) {
@@ -351,7 +352,7 @@ void planner::keep_grant(work& g, const wish& w, const manual_decision* h, const
     case grant_state::asked:
         return;
     case grant_state::revoked:
-        // Only reached when a person's last word is to open it: everything else is closed_by_hand.
+        // Reached only if a person's last request opens the lesson; otherwise the verdict is closed_by_hand.
         g.state = grant_state::wanted;
         g.way = lane::fresh;
         g.boom_media = w.boom_media;
@@ -415,7 +416,7 @@ void planner::respond_to_grant(const grant_request& r, const lesson_key& key)
         const auto& g = grants_[i];
         const bool is_wished = std::any_of(d->second.wishes.begin(), d->second.wishes.end(),
             [&](const wish& w) { return w.subscription == g.subscription; });
-        // What was revoked in a subscription that the lesson has left stays revoked.
+        // A grant revoked in a subscription that the lesson has left stays revoked.
         if (g.gone || (!is_wished && g.state == grant_state::revoked))
             continue;
         if (g.state == grant_state::failed && g.waits)

@@ -1,5 +1,5 @@
-// What to do for one student: one pure function from everything known about them to the changes that close the
-// difference between what should be open and what is.
+// Plans the work for one student. A pure function takes everything known about the student and returns the
+// changes that turn what is open into what should be open.
 //
 // Boomstream knows buyers: (subscription, code). Many grants of a student may share one buyer, so the plan
 // has two halves: what becomes of the grants (lesson by lesson), and what becomes of the buyer each
@@ -28,18 +28,18 @@ struct grant
     grant_state state = grant_state::wanted;
     bool closing = false;     // confirmed, closed by a person, Boomstream still has to delete the buyer
     bool by_hand = false;     // opened by a person, not by a rule
-    bool is_entitled = false; // opened by the word of a slice
-    std::string entitled_by;  // that slice; empty: it stays, whatever anybody says later
+    bool is_entitled = false; // opened by a slice's entitlement
+    std::string entitled_by;  // the entitling slice; empty: no slice can end the grant
     lane way = lane::fresh;
     std::optional<base::time_point> next_try_at;
     std::optional<base::time_point> failed_at;
     base::time_point wanted_at{};
     std::string provider_reason;
-    std::string revoked_by; // revoked or closing
+    std::string revoked_by; // set if revoked or closing
     std::string revoke_reason;
     std::optional<base::time_point> revoked_at;
 
-    // Nobody has closed it: the word that had opened it has ended.
+    // True if the grant closed because its entitlement ended, and not because a person closed it.
     bool has_lapsed() const { return !entitled_by.empty() && revoked_by == entitled_by; }
 };
 
@@ -51,12 +51,12 @@ struct buyer
     std::string boom_media;
     buyer_state state = buyer_state::wanted;
     lane way = lane::fresh;
-    int code_version = 0;       // of the student's codes when this one was made; 0: made elsewhere
-    bool is_shared = false;     // other projects know its code, too: it goes as soon as another one works
+    int code_version = 0;       // the student's code version at creation; 0: a foreign buyer
+    bool is_shared = false;     // other projects know its code: deleted once a replacement works
     bool in_flight = false;     // a call is on its way, or its outcome is unknown
     bool waits = false;         // wanted, and waits for a person (no next try)
-    bool is_spare = false;      // closing, but not before the student has watched by the new code
-    base::time_point ends_at{}; // of access, as Boomstream was asked for it or will be
+    bool is_spare = false;      // closing, but only after the student has watched with the new code
+    base::time_point ends_at{}; // end of access, as sent or to be sent to Boomstream
 };
 
 // A person asked to open or to close a lesson.
@@ -66,14 +66,14 @@ struct grant_request
     std::int64_t course_id = 0;
     std::int64_t lesson_id = 0;
     bool grant = true;   // false: revoke
-    bool undone = false; // taken back: it counts as if nobody had made it
+    bool undone = false; // taken back: treated as never made
     std::string actor;
     std::string reason;
-    base::time_point at{}; // when the person asked: requests that arrive shuffled end the same
+    base::time_point at{}; // when the person asked, so that the order of arrival does not matter
     bool pending = true;
 };
 
-// As it stands in access.v_lesson_decision.
+// A row of access.v_lesson_decision.
 struct published_verdict
 {
     bool open = false;
@@ -85,13 +85,13 @@ struct published_verdict
 struct student
 {
     account who;
-    lane way = lane::fresh;                // how urgently the student was named
+    lane way = lane::fresh;                // the lane in which the student was marked dirty
     std::map<std::int64_t, progress> done; // by course
     std::vector<grant> grants;
-    std::vector<buyer> buyers; // those that are not gone
+    std::vector<buyer> buyers; // without gone buyers
     std::vector<grant_request> requests;
     std::map<std::pair<std::int64_t, std::int64_t>, published_verdict> decisions; // by (course, lesson)
-    std::optional<base::time_point> look_again_at;                                // as noted last time
+    std::optional<base::time_point> look_again_at;                                // as stored by the last run
 };
 
 // --- What to change ----------------------------------------------------------------------------------------
@@ -117,7 +117,7 @@ struct new_buyer
     std::string boom_media;
     lane way = lane::fresh;
     base::time_point ends_at{};
-    bool free = true; // false: another call for this (student, subscription) is on its way; ask later
+    bool free = true; // false: another call for this (student, subscription) is in flight; ask later
 };
 
 struct plan
@@ -144,18 +144,18 @@ struct plan
         std::string actor;
         std::string reason;
     };
-    struct adoption // something else opens by now what a person or a slice had opened
+    struct adoption // a new cause for a grant that a person or a slice had opened
     {
         base::uuid grant_id{};
         cause because = cause::on_pass;
         std::string entitled_by;
     };
-    struct urgency // a buyer that waits, and is wanted sooner or with another media now
+    struct urgency // a waiting buyer that is now needed sooner or with other media
     {
         base::uuid buyer_id{};
         lane way = lane::fresh;
         std::string boom_media;
-        bool now = false; // forget the next try: a person changed something, or a new lesson needs it
+        bool now = false; // call at once: a person changed something, or a new lesson needs the buyer
     };
     struct moved_end
     {
@@ -168,16 +168,16 @@ struct plan
         std::string state; // "done", "refused", "pending"
         std::string detail;
     };
-    std::vector<decision> decisions; // only those that say something else than last time
+    std::vector<decision> decisions; // only those that changed since the last run
     std::vector<new_grant> grants;
-    std::vector<base::uuid> tried_again; // failed → wanted: a person changed what was wrong
-    std::vector<base::uuid> raised; // wanted or failed, backfill → fresh: wanted by a pass of today now
+    std::vector<base::uuid> tried_again;   // failed → wanted: a person changed what was wrong
+    std::vector<base::uuid> raised;        // wanted or failed, backfill → fresh: a new pass needs the grant
     std::vector<base::uuid> granted_again; // revoked → wanted, cause manual
-    std::vector<base::uuid> restored;      // the same where the revoke was taken back: with the cause it had
+    std::vector<base::uuid> restored;      // revoked → wanted with the old cause: the revoke was undone
     std::vector<adoption> adopted;
     std::vector<remedy> remedies; // wanted or failed grants whose video changed
-    // Not asked for yet, and nothing needs it any more; or closed again because the request that had
-    // opened it was taken back; or in a subscription that the lesson has left.
+    // Grants to delete: Boomstream was not asked yet and nothing needs the grant any more; or the grant is
+    // closed and the request that opened it was taken back; or the lesson has left the subscription.
     std::vector<base::uuid> withdrawn;
     std::vector<confirmation> confirmed; // existing and new grants alike, after the changes above
     std::vector<closing> revoked;        // at once: Boomstream need not be told
@@ -185,16 +185,17 @@ struct plan
     std::vector<base::uuid> reopened; // closing → plain confirmed: granted again before Boomstream was told
 
     std::vector<new_buyer> buyers;
-    std::vector<base::uuid> buyers_to_close; // live → closing; spare: at once
-    // The same, of subscriptions that lessons have left: an author moves many at once, and passes of today come first.
+    std::vector<base::uuid> buyers_to_close; // live → closing; a spare buyer is due at once
+    // Like buyers_to_close, for subscriptions that lessons have left. These use the backfill lane: an author
+    // moves many students at once, and new passes come first.
     std::vector<base::uuid> buyers_to_leave;
     std::vector<base::uuid> buyers_to_reopen; // closing → live
     std::vector<base::uuid> buyers_to_drop;   // wanted → gone, Boomstream never heard of them
     std::vector<urgency> hurried;
-    std::vector<moved_end> moved_ends; // the course's end is another one: Boomstream has to follow
+    std::vector<moved_end> moved_ends; // the course's end changed: Boomstream must be updated
 
     std::vector<response> responses;
-    std::optional<base::time_point> look_again_at; // a day comes, or an entitlement begins or ends
+    std::optional<base::time_point> look_again_at; // next after_days date, or start or end of an entitlement
 };
 
 // `courses` has every course that concerns the student. `new_id` makes ids for rows.

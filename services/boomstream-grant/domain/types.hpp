@@ -12,25 +12,25 @@
 
 namespace coursegate::boomstream_grant {
 
-// wanted → asked → confirmed → revoked; asked → failed → wanted. See grants.hpp for every way between them.
+// wanted → asked → confirmed → revoked; asked → failed → wanted. See grants.hpp for all transitions.
 enum class grant_state
 {
-    wanted, // decided on, Boomstream not asked yet
-    asked,  // committed before the call goes out; until the answer was read nobody knows what Boomstream did
+    wanted,    // decided on, Boomstream not asked yet
+    asked,     // committed before the call; the outcome is unknown until the answer is read
     confirmed, // Boomstream's answer was read and checked
     failed,    // Boomstream refused; tried again at next_try_at, or waits for a person without one
-    revoked,   // closed by a person; only a new manual grant leaves it
+    revoked,   // closed by a person; only a new manual grant reopens it
 };
 
-// Who goes first: a pass of today before the old passes of a course that was just connected.
+// Priority: a new pass goes before the old passes of a course that was just connected.
 enum class lane
 {
     fresh,
     backfill,
 };
 
-// What opened the lesson: one of the rules, a person, another slice's word, or `backfill` (the pass is older than the
-// account, than the video, or than our first look at the course).
+// What opened the lesson: one of the rules, a person, another slice's entitlement, or `backfill` (the pass is
+// older than the account, than the video, or than our first look at the course).
 enum class cause
 {
     on_pass,
@@ -47,10 +47,10 @@ enum class cause
 enum class buyer_state
 {
     wanted,  // to be added
-    asked,   // addbuyer is on its way, or went out and nobody knows what became of it
-    live,    // is there
+    asked,   // addbuyer is in flight, or its outcome is unknown
+    live,    // exists at Boomstream
     closing, // to be deleted, or deletebuyer is on its way
-    gone,    // is not there any more
+    gone,    // no longer exists at Boomstream
 };
 
 std::string_view to_string(grant_state v);
@@ -58,12 +58,12 @@ std::string_view to_string(lane v);
 std::string_view to_string(cause v);
 std::string_view to_string(buyer_state v);
 
-// Throw std::invalid_argument on a word that is none of them: our own tables and views hold nothing else.
+// These throw std::invalid_argument on an unknown word: our own tables and views hold only known words.
 grant_state parse_grant_state(std::string_view word);
 lane parse_lane(std::string_view word);
 buyer_state parse_buyer_state(std::string_view word);
 
-// The more urgent of two.
+// The more urgent of two lanes.
 inline lane urgent(lane a, lane b)
 {
     return a == lane::fresh ? a : b;

@@ -11,12 +11,12 @@ namespace {
 using courses::lesson_terms;
 using courses::verdict;
 
-// How a student came to deserve a lesson.
+// Why and since when a student is allowed a lesson.
 struct origin
 {
     cause because = cause::on_pass;
     base::time_point since{};
-    bool backfill = false; // it was so before we first looked
+    bool backfill = false; // already true at the course's first sweep
     std::optional<pass> clocks;
     std::string entitled_by{};
 };
@@ -64,7 +64,8 @@ public:
     }
 
 private:
-    // Lessons that only media, grants or people know: not part of the course, as far as Stepik was read.
+    // Adds lessons that appear only in media, grants or manual decisions, and not in the structure read from
+    // Stepik.
     void add_strangers()
     {
         std::set<std::int64_t> strangers;
@@ -142,10 +143,10 @@ private:
         if (!v.entitlement)
             return way_in(v, l, previous);
         if (const auto m = manual_.find(l.lesson_id); m != manual_.end() && m->second.open)
-            return {cause::manual, m->second.at, false, {}}; // which lasts longer
+            return {cause::manual, m->second.at, false, {}}; // outlasts the entitlement
         const auto& e = done_.entitlements[*v.entitlement];
         auto out = way_in(v, l, previous);
-        if (e.since > out.since) // all else was there before
+        if (e.since > out.since) // the entitlement was the last condition met
             out = {out.because, e.since, false, {}};
         out.entitled_by = e.slice;
         return out;
@@ -163,13 +164,13 @@ private:
         case reason::enrolled:
             return {cause::on_enrolment, done_.enrolled->seen_at, done_.enrolled->first_sweep, {}};
         case reason::with_previous: {
-            auto out = *previous; // its clocks and age too: one pass opened both
+            auto out = *previous; // with its clocks and age: one pass opened both lessons
             out.because = cause::with_previous;
             out.entitled_by.clear();
             return out;
         }
         case reason::days_passed: {
-            // Deserved at that moment, or when we first saw the student if that was later.
+            // Allowed from that day, or from when we first saw the student if that was later.
             const auto& e = *done_.enrolled;
             const auto day = courses::day_after(e.joined_at, l.days);
             return {cause::after_days, std::max(day, e.seen_at), e.first_sweep && day <= e.seen_at, {}};
@@ -220,7 +221,7 @@ private:
     const std::map<std::int64_t, held_lesson>& held_;
     const std::map<std::int64_t, manual_decision>& manual_;
     base::time_point now_;
-    std::vector<lesson_terms> terms_; // of the course, then of strangers
+    std::vector<lesson_terms> terms_; // the course's lessons, then those of add_strangers()
 };
 
 } // namespace

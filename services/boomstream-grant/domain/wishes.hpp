@@ -1,8 +1,8 @@
 // From verdicts to grants: what should be open at Boomstream for one student in one course.
 //
 // Whether a lesson may be open is decided in libs/courses (verdict.hpp). Here a verdict becomes wishes, one
-// per subscription, each with its cause, its clocks and its lane. Pure: events only say that it is worth
-// calling again, so a lost, doubled or late event costs time and never correctness.
+// per subscription, each with its cause, its clocks and its lane. The function is pure, and events only
+// trigger another call, so a lost, doubled or late event costs time and never correctness.
 #pragma once
 
 #include "coursegate/courses/verdict.hpp"
@@ -24,10 +24,10 @@ using courses::reason;
 // What authors and Stepik say of a course. The same for all its students.
 struct course_settings : courses::course
 {
-    base::time_point ends_at{}; // access_until, or what "never" is sent as
+    base::time_point ends_at{}; // access_until, or never_ends()
     std::vector<courses::lesson_terms> terms;
     std::map<std::int64_t, std::vector<courses::media_part>> media; // by lesson, in order of parts
-    // When we first saw a video of this subscription attached to this lesson. Missing: it is new.
+    // When we first saw a video of this subscription attached to this lesson. No entry: the video is new.
     std::map<std::pair<std::int64_t, std::string>, base::time_point> media_since;
 };
 
@@ -36,14 +36,14 @@ struct account
     base::uuid user_id{};
     std::optional<std::int64_t> stepik_user_id;
     bool has_code = false;    // may have codes at Boomstream; false: the account was deleted
-    int code_version = 0;     // raised when all of them are to be replaced
+    int code_version = 0;     // raised to replace all of the student's codes
     base::time_point since{}; // created, or linked to Stepik where that came later
 };
 
 struct pass
 {
-    std::optional<base::time_point> after;  // last reading without it
-    std::optional<base::time_point> before; // first reading with it
+    std::optional<base::time_point> after;  // last reading without the pass
+    std::optional<base::time_point> before; // first reading with the pass
     base::time_point seen_at{};             // when the reading was made
     bool backfill = false;                  // found by the course's first sweep
 };
@@ -53,11 +53,11 @@ struct enrolment
     base::time_point joined_at{}; // as Stepik says, or when we first saw the student
     base::time_point seen_at{};
     bool first_sweep = false;
-    bool has_left = false; // the course, since
+    bool has_left = false; // has left the course since
     bool teaches = false;  // staff of the course on Stepik
 };
 
-// What speaks for a student in one course.
+// A student's enrolment, passes and entitlements in one course.
 struct progress
 {
     std::optional<enrolment> enrolled;
@@ -65,17 +65,18 @@ struct progress
     std::vector<courses::entitlement> entitlements;
 };
 
-// What is open, or on the way, for a lesson: "what is open stays open". What was not asked for yet does not.
+// A lesson's existing grants, for the rule "what is open stays open". The rule does not cover a grant that
+// Boomstream was not asked for yet.
 struct held_lesson
 {
     bool confirmed = false;
     base::time_point since{};
     bool is_asked = true;    // confirmed, or Boomstream is being asked
-    bool is_lent = false;    // the same by an entitlement alone
-    bool has_lapsed = false; // closed, because that had ended
+    bool is_lent = false;    // like is_asked, but only through an entitlement
+    bool has_lapsed = false; // closed because the entitlement ended
 };
 
-// The last word of a person about a lesson. Also made from a revoked grant: revoked is sticky.
+// A person's last request for a lesson. A revoked grant also yields one, because a revoke is sticky.
 struct manual_decision
 {
     bool open = false;
@@ -92,7 +93,7 @@ struct wish
     std::string subscription;
     std::string boom_media; // the lesson's first part in this subscription
     cause because = cause::on_pass;
-    std::string entitled_by; // the slice whose word opens it; empty: it stays, whatever anybody says later
+    std::string entitled_by; // the entitling slice; empty: no slice can end the grant
     lane way = lane::fresh;
 };
 
@@ -102,17 +103,18 @@ struct lesson_decision
     bool open = false; // should be open, and nothing is missing for it
     reason why = reason::not_passed;
     std::string detail;                       // a sentence
-    std::optional<reason> lacks;              // the piece that is missing to something that should be open
+    std::optional<reason> lacks;              // what is missing for a lesson that should be open
     std::vector<wish> wishes;                 // none while a piece is missing
-    cause because = cause::on_pass;           // of what opens it, missing pieces or not
-    std::string entitled_by;                  // the same as that of its wishes
+    cause because = cause::on_pass;           // set even while a piece is missing
+    std::string entitled_by;                  // as in `wishes`
     std::optional<pass> clocks;               // of the pass that opened it
     std::optional<base::time_point> opens_at; // too_early: when to look again
     bool has_lapsed = false;                  // an entitlement had opened it, and has ended
 };
 
 // `who` is nullptr for a student without an account. `held` has the lessons with a grant that is not revoked.
-// Decisions come in course order; lessons that only media, grants or people know follow, by id.
+// Decisions come in course order; lessons that appear only in media, grants or manual decisions follow, by
+// id.
 std::vector<lesson_decision> decide(const course_settings& course, const account* who, const progress& done,
     const std::map<std::int64_t, held_lesson>& held, const std::map<std::int64_t, manual_decision>& manual,
     base::time_point now);

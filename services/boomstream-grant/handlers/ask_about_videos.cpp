@@ -1,5 +1,5 @@
-// How long the attached videos are, and their posters, for pages: one call for up to twenty videos, and one for each new poster,
-// all in the backfill lane, behind whatever opens a video.
+// Fetches the lengths and posters of attached videos, for pages: one call for up to twenty videos, and one
+// call for each new poster. All calls use the backfill lane, so calls that open a video go first.
 #include "handlers/workers.hpp"
 
 #include "coursegate/images/images.hpp"
@@ -21,7 +21,8 @@ async::task<void> workers::ask_about_videos()
     calls_.spawn("videos", [this, due = std::move(*due)] { return ask_about(due); });
 }
 
-// A crash at any point: what is not written is asked about again when the ten minutes are over.
+// After a crash at any point, the videos not yet stored are fetched again when their ten-minute claim
+// expires.
 async::task<void> workers::ask_about(videos_due due)
 {
     struct at_the_end
@@ -68,7 +69,7 @@ async::task<void> workers::ask_about(videos_due due)
     co_await db_.transact(keep);
 }
 
-// Neither the log nor anybody else hears the address: the video's code may stand in it.
+// Never log or expose the URL: it may contain the video's code.
 async::task<std::optional<std::string>> workers::load_poster(const std::string& media, std::string url)
 {
     auto permit = co_await permit_for(lane::backfill);

@@ -1,6 +1,5 @@
-// Reading what Boomstream knows of buyers while somebody waits for it: a student's player did not start, or a new
-// buyer has no activations. Nothing here changes anything at Boomstream; what follows from it are due calls like all
-// others.
+// Reads buyers from Boomstream while a student waits: the player did not start, or a new buyer has no
+// activations. Nothing here writes to Boomstream; any change that follows becomes an ordinary due call.
 #include "handlers/workers.hpp"
 
 #include "coursegate/log/log.hpp"
@@ -33,7 +32,8 @@ async::task<void> workers::look_at_buyers()
         calls_.spawn("number", [this, n = std::move(n)] { return ask_number(n.subscription, n.api_key); });
 }
 
-// A crash at any point: the request is still pending, and the list is read again when its 5 s are over.
+// After a crash at any point the request is still pending, and the list is read again after its 5 s rate
+// limit.
 async::task<void> workers::look_at_list(std::int64_t course_id, std::string subscription)
 {
     struct known
@@ -74,7 +74,7 @@ async::task<void> workers::look_at_list(std::int64_t course_id, std::string subs
     co_await db_.transact(work);
 }
 
-// A crash before the answer is written: it is asked for again after ten minutes.
+// After a crash before the answer is stored, the number is requested again in ten minutes.
 async::task<void> workers::ask_number(std::string subscription, base::secret api_key)
 {
     auto permit = co_await permit_for(lane::fresh);

@@ -1,4 +1,4 @@
-// Calls to Boomstream, and writing down what it answered.
+// Makes calls to Boomstream and stores their outcomes.
 #include "handlers/workers.hpp"
 
 #include "coursegate/log/log.hpp"
@@ -9,21 +9,22 @@ namespace coursegate::boomstream_grant {
 
 namespace {
 
-constexpr std::chrono::seconds health_is_noted{2}; // then a success is worth writing down again
-constexpr std::chrono::seconds default_pause{1};   // "too many requests" without saying for how long
+constexpr std::chrono::seconds health_is_noted{2}; // a course's success is stored at most this often
+constexpr std::chrono::seconds default_pause{1};   // after "too many requests" without Retry-After
 
 } // namespace
 
 void workers::start_calls(lane way, std::vector<call> calls)
 {
     for (auto& c : calls) {
-        c.way = way; // whose permit it holds
+        c.way = way; // the lane whose permit the call holds
         calls_.spawn("call", [this, c = std::move(c)] { return make(c); });
     }
 }
 
-// Crash before the request is sent, while it is under way, or before its answer is written down:
-// buyers.asked_until passes and unclear_loop of some instance finds out. Never a blind second call.
+// After a crash before the request is sent, while it is in flight, or before its answer is stored,
+// buyers.asked_until passes and some instance reads the outcome back (read_back.cpp). A call is never retried
+// blindly.
 async::task<void> workers::make(call c)
 {
     const auto awaited = awaited_.insert(c.buyer_id);
@@ -47,7 +48,7 @@ async::task<void> workers::make(call c)
             else
                 r.refused = got.error();
             if (r.refused && r.refused->code == outcome::other_code && had_alias) {
-                // Not even a new address gets the code that we send: never asked for again blindly.
+                // Boomstream ignores our code even for a made-up address, so don't retry automatically.
                 r.refused->code = outcome::rejected;
                 r.refused->needs_person = true;
             }
@@ -71,7 +72,7 @@ async::task<void> workers::make(call c)
         }
     }
     catch (const std::exception& e) {
-        // A bug in a client must not leave us guessing less than we know: it may have been sent.
+        // The client has a bug. The request may have been sent, so the outcome is unknown.
         log::error(
             "a call to Boomstream failed unexpectedly", {{"buyer_id", r.made.buyer_id}, {"error", e.what()}});
         refusal unexpected;
@@ -111,8 +112,8 @@ async::task<void> workers::settle(std::vector<call_result> results)
             co_return;
         }
         catch (const base::dependency_down& e) {
-            // In doubt or not written at all: writing it again changes nothing that is written. When the
-            // daemon stops first, asked_until passes and the list tells.
+            // The commit is in doubt or failed; the write is idempotent, so retry it. If the daemon stops
+            // first, asked_until passes and the outcome is read from Boomstream's list.
             if (tries == 1)
                 log::warning(
                     "answers wait for the database", {{"answers", results.size()}, {"error", e.what()}});

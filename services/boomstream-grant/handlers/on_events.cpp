@@ -27,12 +27,13 @@ namespace {
 constexpr auto passes = "boomstream-grant.passes";
 constexpr auto changes = "boomstream-grant.changes";
 
-// Longer than the lane needs to open a lesson. Its own commit waits for the disk, and with it goes everything before it.
+// Longer than the lane needs to open a lesson. The lane's own commit waits for the disk, and so flushes all
+// earlier commits too.
 constexpr std::chrono::milliseconds lane_goes_first{20};
 
 using dirty_passes = async::batcher<dirty_pass>;
 
-// Passes come in crowds: those that arrive while a commit runs share the next one.
+// Passes come in bursts: those that arrive during one commit are batched into the next.
 struct on_lesson_passed
 {
     std::shared_ptr<dirty_passes> passes;
@@ -47,10 +48,10 @@ struct on_lesson_passed
     }
 };
 
-// Accounts and enrolments come in crowds too: an import links thousands.
+// Accounts and enrolments come in bursts too: an import links thousands.
 using dirty_students = async::batcher<dirty_student>;
 
-// Somebody came into a course, came back, or left it.
+// A student joined, rejoined or left a course.
 template <class E>
 struct on_enrolment
 {
@@ -81,7 +82,7 @@ struct on_account_linked
     }
 };
 
-// Something about one account that the student waits for.
+// A change to one account. The student waits for it, so it uses the fresh lane.
 template <class E>
 struct on_account_changed
 {
@@ -114,7 +115,7 @@ struct on_course_changed
     }
 };
 
-// A key may be new, so what waited for a person because of the connection is tried again.
+// The key may have changed, so retry the calls that waited for a person to fix the connection.
 struct on_course_connected
 {
     db::pool& db;
@@ -123,7 +124,7 @@ struct on_course_connected
         const events::course_connected& e, events::message_context& context) const
     {
         auto body = [&e](db::transaction& tx) {
-            // Students before buyers, as the workers do: nobody waits in a circle.
+            // Lock students before buyers, as the workers do, to avoid deadlocks.
             const int named = mark_course(tx, e.course_id);
             forget_unused_subscriptions(tx, e.course_id);
             probe_at_once(tx, e.course_id);
@@ -141,14 +142,14 @@ struct on_course_connected
 
 void subscribe(events::subscriptions& subs, async::executor ex, db::pool& db, const base::keyring& keys)
 {
-    // The lane is at work while the marks go to the disk; the messages are acknowledged when they are there.
-    // Crash before that, of this process or of the database: the messages come again, and naming somebody
-    // twice is naming them once.
+    // The lane starts work while the marks are flushed to disk; the messages are acknowledged after the
+    // flush. If this process or the database crashes earlier, the messages are redelivered, and marking is
+    // idempotent.
     auto write_passes = [&db](std::vector<dirty_pass> all) -> async::task<void> {
         auto body = [&all](db::transaction& tx) { return mark_passes(tx, all); };
         const auto written_by = co_await db.autocommit(body);
         if (written_by.empty())
-            co_return; // everybody was named already, by messages that wait for the disk themselves
+            co_return; // earlier messages marked all these students, and wait for the flush themselves
         const bool somebody_waits =
             std::any_of(all.begin(), all.end(), [](const dirty_pass& p) { return p.way == lane::fresh; });
         if (somebody_waits)

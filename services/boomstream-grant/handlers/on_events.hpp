@@ -1,9 +1,8 @@
-// What each event means here: somebody has to be looked at again. Handlers carry no truth from the message;
-// they name students in access.dirty and ack. The workers read what is so from the views.
+// Every event here means that some students must be reconciled again. Handlers take no state from the
+// message: they mark students in access.dirty and ack. The workers read the current state from the views.
 //
-// Crash before the commit: the message comes again. After it: the students are named, and the message may
-// come again, which names them again. Naming twice is naming once, so there is no inbox row: it would only
-// record that.
+// Crash before the commit: the message is redelivered. Crash after the commit: the students are marked, and a
+// redelivery marks them again. Marking is idempotent, so no inbox row is needed.
 #pragma once
 
 #include "coursegate/base/keyring.hpp"
@@ -15,7 +14,8 @@
 
 namespace coursegate::boomstream_grant {
 
-// Registers every handler of this daemon, those of people's requests included. `subs` must not outlive the rest.
+// Registers every handler of this daemon, those of people's requests included. `subs` must not outlive the
+// other arguments.
 void subscribe(events::subscriptions& subs, async::executor ex, db::pool& db, const base::keyring& keys);
 
 } // namespace coursegate::boomstream_grant

@@ -45,7 +45,7 @@ struct on_manual
         r.grant = is_grant;
         r.actor = e.actor;
         r.reason = e.reason;
-        // When the person asked: of two requests the later one counts, however they arrive.
+        // When the person asked: the later of two requests wins, in whatever order they arrive.
         r.at = context.envelope.time;
         const auto message = context.message_id();
         const written_request written{

@@ -1,5 +1,5 @@
-// Calls of unknown outcome: Boomstream's list tells what became of them. And courses whose key did not work, or was not used for a
-// while: one call that changes nothing tells whether it works.
+// Resolves calls of unknown outcome from Boomstream's list. Also probes courses whose key failed or was not
+// used for a while: one read-only call shows whether the key works.
 #include "handlers/workers.hpp"
 
 #include "clients/boomstream_answers.hpp"
@@ -35,7 +35,8 @@ async::task<void> workers::read_back_all()
             calls_.spawn("read back", [this, u = std::move(u)] { return read_back_one(u); });
 }
 
-// A list counts as a fresh call where somebody's video hangs on it. Nothing: none to be had in time, or stopping.
+// Waits for a permit. A list uses the fresh lane if a student's video depends on it. Returns nullopt on
+// timeout or shutdown.
 async::task<std::optional<budget::permit>> workers::permit_for(lane way)
 {
     std::optional<budget::permit> out;
@@ -51,8 +52,8 @@ async::task<std::optional<budget::permit>> workers::permit_for(lane way)
     co_return out;
 }
 
-// The permit first: the subscription's 5 s begin when its list is asked for, not when it may wait for a
-// permit.
+// Get the permit first: the subscription's 5 s rate limit must start with the list request, not with the wait
+// for a permit.
 async::task<void> workers::read_back_one(unclear_list u)
 {
     struct done_reading
@@ -75,8 +76,8 @@ async::task<void> workers::read_back_one(unclear_list u)
     auto listed = co_await provider_.list(std::move(key), u.subscription);
     permit.reset();
     if (!listed.has_value() && listed.error().code == outcome::rejected && listed.error().needs_person)
-        // Boomstream does not know the subscription: nobody is in it. What is asked for again is refused with
-        // the reason.
+        // Boomstream does not know the subscription, so its list is empty. The retried calls will be refused
+        // with that reason.
         listed = std::vector<listed_buyer>();
     if (!listed.has_value()) {
         const auto why = listed.error();
@@ -131,7 +132,7 @@ async::task<void> workers::probe_one(probe p)
             co_return;
         const auto told = co_await provider_.activations(std::move(p.api_key), std::move(p.subscription));
         permit.reset();
-        // Anything Boomstream says about the subscription proves that it knows the key.
+        // Any answer about the subscription, even a rejection, proves that Boomstream accepts the key.
         if (!told.has_value() && told.error().code != outcome::rejected) {
             if (told.error().code == outcome::misconfigured) {
                 const std::map<std::int64_t, std::string> bad{{p.course_id, told.error().message}};

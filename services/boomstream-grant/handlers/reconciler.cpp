@@ -10,7 +10,7 @@ namespace coursegate::boomstream_grant {
 
 namespace {
 
-// The first call of a buyer that the plan invents.
+// The first call for a buyer that the plan creates.
 call first_call_of(const batch& b, const student& s, const new_buyer& n, const course_row& course,
     const base::secret& api_key, base::secret code)
 {
@@ -21,7 +21,7 @@ call first_call_of(const batch& b, const student& s, const new_buyer& n, const c
     c.user_id = s.who.user_id;
     c.course_id = course.course_id;
     c.way = n.way;
-    // A buyer that was taken over is there before the plan that confirms its grant.
+    // A buyer that was taken over exists before a plan confirms its grant, so check buyers as well as grants.
     const auto is_here = [&](const auto& one) { return one.subscription == n.subscription; };
     c.replaces = std::any_of(s.buyers.begin(), s.buyers.end(), is_here) ||
                  std::any_of(s.grants.begin(), s.grants.end(),

@@ -1,8 +1,8 @@
-// One transaction of a worker: take named students, compute, write what follows, and claim calls that may go
-// out at once.
+// One transaction of a worker: take dirty students, compute and write their plans, and claim calls that may
+// go out at once.
 //
-// Crash before the commit: the students are still named, nothing was claimed. After it: the claimed calls are
-// rows with an asked_until, see storage/calls.hpp.
+// Crash before the commit: the students are still dirty, and nothing is claimed. Crash after the commit: the
+// claimed calls are rows with an asked_until, see storage/calls.hpp.
 #pragma once
 
 #include "coursegate/base/keyring.hpp"
@@ -18,14 +18,14 @@ namespace coursegate::boomstream_grant {
 struct round
 {
     std::vector<call> calls;             // claimed: to be made now
-    int students = 0;                    // looked at
+    int students = 0;                    // reconciled
     std::vector<confirmation> confirmed; // without a call
-    std::vector<kept_settings> settings; // read for it: to be kept after the commit
+    std::vector<kept_settings> settings; // read in this round; cache them after the commit
     bool more_students = false;
     bool some_busy = false;        // try again in a moment
     bool more_calls = false;       // due, and no permit was left for them
-    bool fresh_calls_wait = false; // due in the fresh lane, whichever lane this one is
-    bool is_paused = false;        // an operator has paused what changes something at Boomstream
+    bool fresh_calls_wait = false; // due in the fresh lane, whichever lane ran this round
+    bool is_paused = false;        // an operator has paused writes to Boomstream
 };
 
 // Whether calls that were due before are claimed, too.
@@ -33,7 +33,7 @@ enum class due_calls
 {
     no,
     yes,
-    first, // before those of the students looked at now
+    first, // before the calls of this round's students
 };
 
 // `permits`: calls that may be claimed.

@@ -1,4 +1,4 @@
-// Audits: what Boomstream lists is compared with what we have, and some of the difference is repaired.
+// Audits compare Boomstream's lists with our rows and repair some of the differences.
 #include "handlers/workers.hpp"
 
 #include "coursegate/log/log.hpp"
@@ -15,10 +15,10 @@ namespace coursegate::boomstream_grant {
 namespace {
 
 constexpr std::size_t findings_kept = 1000;
-constexpr std::chrono::minutes longest_wait{10}; // for a call to be had
+constexpr std::chrono::minutes longest_wait{10}; // for a permit and a list slot
 constexpr std::chrono::seconds look_for_audits{10};
 
-// Another instance has taken the audit up.
+// Another instance has claimed the audit.
 struct claim_is_lost : std::runtime_error
 {
     claim_is_lost() : std::runtime_error("the audit's claim ran out, another instance has it") {}
@@ -46,7 +46,7 @@ void repair_within(db::transaction& tx, const audit_start& a, int budget, compar
         c.repairs = repair(tx, chosen, a.course);
         const bool mine = count_repairs(tx, a.request, c.repairs);
         if (!mine)
-            throw claim_is_lost(); // and the repairs with it
+            throw claim_is_lost(); // rolls the repairs back
     }
 }
 
@@ -71,7 +71,7 @@ async::task<std::chrono::microseconds> workers::next_audit()
     auto next = co_await db_.transact(body);
     if (!next)
         co_return look_for_audits;
-    try { // what fails is started again, by whichever instance, when its claim runs out
+    try { // any instance restarts a failed audit when its claim expires
         co_await audit(std::move(*next));
     }
     catch (const claim_is_lost& e) {
@@ -80,7 +80,7 @@ async::task<std::chrono::microseconds> workers::next_audit()
     co_return std::chrono::microseconds(0);
 }
 
-// Longer than anything between two renewals.
+// Longer than any step between two renewals of the claim.
 std::chrono::seconds workers::audit_claim() const
 {
     return std::chrono::seconds(120) + std::chrono::ceil<std::chrono::seconds>(settings_.call_deadline);
@@ -122,9 +122,9 @@ async::task<answer<std::vector<listed_buyer>>> workers::list_for_audit(
     co_return last;
 }
 
-// Subscription by subscription: their list, then our rows, then the difference. What changed on our side
-// after the list was asked for is left out of it. A crash in the middle: the claim runs out and the audit
-// starts again, with what is left of its budget.
+// For each subscription: reads Boomstream's list, then our rows, then compares them. Rows that changed after
+// the list was requested are ignored. After a crash the claim expires, and the audit starts again with the
+// rest of its budget.
 async::task<void> workers::audit(audit_start a)
 {
     audit_end end;
@@ -141,11 +141,10 @@ async::task<void> workers::audit(audit_start a)
         auto code = subscription;
         const auto listed = co_await list_for_audit(std::move(request), std::move(again), std::move(code));
         if (stopping_)
-            co_return; // taken up again when the claim has run out
+            co_return; // restarted when the claim expires
         if (!listed.has_value()) {
             const auto& why = listed.error();
-            if (why.code ==
-                outcome::rejected) // a subscription Boomstream does not know: a finding, not an end
+            if (why.code == outcome::rejected) // unknown subscription: record a finding and go on
             {
                 kept.push_back(
                     {{"kind", "unreadable"}, {"subscription", subscription}, {"detail", why.message}});

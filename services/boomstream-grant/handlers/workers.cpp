@@ -20,7 +20,8 @@ constexpr std::chrono::milliseconds in_a_moment{3};
 constexpr std::chrono::hours searches_apart{1};
 constexpr std::chrono::hours however_long{24}; // a round may read many long lists
 
-// A quarter of the calls in flight, at least one where there are two, is kept for fresh passes.
+// Reserves a quarter of the concurrency for fresh passes: at least one call if the concurrency is two or
+// more.
 budget::settings limits_of(const budget_settings& s, const video_provider& provider)
 {
     budget::settings out;
@@ -95,12 +96,13 @@ async::task<std::chrono::microseconds> workers::look_at(side& s)
 {
     const std::chrono::microseconds poll = settings_.poll;
     const bool booked = s.retry_in.count() > 0;
-    // A call that becomes due wakes nobody, and a lane that is kept awake never waits for long enough.
+    // A call that becomes due sends no wake-up, and a busy lane never sleeps until its timeout, so poll by
+    // the clock.
     const bool poll_now = steady::now() >= s.next_poll;
     if (poll_now)
         s.next_poll = steady::now() + poll;
     bool more = true;
-    if (!s.loop.was_woken() && !booked) { // one cheap look tells whether there is anything to do
+    if (!s.loop.was_woken() && !booked) { // one cheap query shows whether there is work
         more = co_await anything_waits(s.way);
         s.calls_may_wait = s.calls_may_wait || more;
     }
@@ -119,14 +121,14 @@ async::task<bool> workers::anything_waits(lane way)
     co_return co_await db_.read_once(body);
 }
 
-// True: come again at once.
+// Returns true if the lane should run again at once.
 async::task<bool> workers::turn(side& s)
 {
     const int students =
         s.way == lane::fresh ? settings_.students_at_once : std::max(1, settings_.students_at_once / 4);
     const auto permit = co_await budget_.take(s.way, students);
     const bool look = s.calls_may_wait;
-    s.calls_may_wait = false; // whoever finds new ones while the transaction runs says so again
+    s.calls_may_wait = false; // set again if new calls become due during the transaction
     round r;
     try {
         const auto claim = asked_for();
@@ -137,7 +139,8 @@ async::task<bool> workers::turn(side& s)
         r = co_await db_.transact(body);
     }
     catch (...) {
-        // In doubt: should the claim have been committed, its asked_until passes and the list is read back.
+        // The commit is in doubt. If the claim was committed, its asked_until passes and the list is read
+        // back.
         budget_.unused(s.way, permit.calls);
         s.calls_may_wait = true;
         throw;
@@ -224,7 +227,7 @@ async::task<void> workers::report()
     auto body = [this, &circuit, rate](db::transaction& tx) {
         numbers n;
         n.is_paused = are_writes_paused(tx);
-        end_renewals(tx); // whose buyers were lost and made anew meanwhile
+        end_renewals(tx); // requests whose buyers were lost and recreated meanwhile
         budget::note_provider(tx, "boomstream", circuit, rate);
         check_keys(tx, keys_, read_courses(tx));
         n.grants = count_waiting(tx);

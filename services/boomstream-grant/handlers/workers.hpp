@@ -1,9 +1,8 @@
-// The workers: they look at named students, call Boomstream, write down what it answered, and read back what
-// nobody knows.
+// The workers reconcile dirty students, call Boomstream, store its answers, and read back unknown outcomes.
 //
-// One loop per lane takes named students and due calls; calls run beside it; answers that arrive at the same
-// moment are written in one transaction. All of it on the daemon's executor; only transactions run on the
-// database's threads.
+// One loop per lane takes dirty students and due calls. Calls run concurrently with the loops; answers that
+// arrive together are stored in one transaction. Everything runs on the daemon's executor, except
+// transactions, which run on the database's threads.
 #pragma once
 
 #include "clients/video_provider.hpp"
@@ -41,14 +40,14 @@ struct worker_settings
 {
     budget_settings budget;
     std::chrono::milliseconds call_deadline{10'000}; // of one call to Boomstream
-    std::chrono::milliseconds lands_within{10'000}; // so long after its deadline a call may still take effect
-    std::chrono::milliseconds poll{1'000};          // the truth behind the wake-ups
-    int students_at_once = 64;                      // fresh lane; backfill takes a quarter
-    int daily_audit_budget = 100;                   // repairs of a daily audit
-    int moves_at_once = 50;                         // old codes that are replaced at the same time
+    std::chrono::milliseconds lands_within{10'000};  // how long after its deadline a call may take effect
+    std::chrono::milliseconds poll{1'000};           // fallback for missed wake-ups
+    int students_at_once = 64;                       // fresh lane; backfill takes a quarter
+    int daily_audit_budget = 100;                    // repairs of a daily audit
+    int moves_at_once = 50;                          // old codes that are replaced at the same time
 };
 
-// Must be registered before the pool starts. Outlives nothing it is given.
+// Must be registered before the pool starts. The constructor's arguments must outlive the object.
 class workers final : public async::component
 {
 public:
@@ -59,17 +58,17 @@ public:
     std::string_view name() const override { return "workers"; }
     async::task<void> start() override;
 
-    // No new calls; waits for those on their way and for their answers to be written (at most call_deadline
-    // and a bit).
+    // Starts no new calls. Waits until the calls in flight have ended and their answers are stored (a little
+    // more than call_deadline at most).
     async::task<void> stop() override;
 
-    // Not ok: a loop has not come round for a minute.
+    // Unhealthy if a loop has not finished an iteration for a minute.
     async::health check() const override;
 
-    // Timers of the daemon; each is one short look.
+    // The daemon's timers; each does one short step.
     async::task<void> name_unfinished(); // every 15 s
-    async::task<void> name_due();        // every 2 s: what ends by itself is closed at Boomstream within 10 s
-    async::task<void> name_stale();      // every minute: everybody within an hour
+    async::task<void> name_due();        // every 2 s: expired access closes at Boomstream within 10 s
+    async::task<void> name_stale();      // every minute; covers all students within an hour
     async::task<void> report();          // every 15 s: health rows and gauges
     async::task<void> request_daily_audits();
     async::task<void> move_old_codes();   // every 15 s, see storage/moved_codes.hpp
@@ -83,9 +82,9 @@ private:
         lane way;
         async::loop& loop;
         bool calls_may_wait = true;           // some call of this lane may be due
-        std::chrono::microseconds retry_in{}; // a call is due and may go out then
-        steady::time_point next_poll{};       // then calls are looked for, woken or not
-        bool catches_up = false; // an operator's pause is over: what waited goes before new passes
+        std::chrono::microseconds retry_in{}; // a due call may go out after this delay
+        steady::time_point next_poll{};       // when to look for due calls even without a wake-up
+        bool catches_up = false;              // after an operator's pause, the backlog goes before new passes
     };
 
     // workers.cpp
@@ -138,12 +137,12 @@ private:
     async::gate calls_;
     std::set<std::pair<std::string, lane>>
         reading_;                       // subscriptions whose list is being read, or waits for its turn
-    std::multiset<base::uuid> awaited_; // buyers whose call is under way here
+    std::multiset<base::uuid> awaited_; // buyers with a call in flight in this process
     std::map<std::int64_t, steady::time_point> noted_; // courses noted as good
     bool stopping_ = false;
-    async::workers pictures_;          // that decode posters
+    async::workers pictures_;          // threads that decode posters
     bool asks_about_videos_ = false;   // one batch at a time
-    bool writes_paused_ = false;       // by an operator, as seen last
+    bool writes_paused_ = false;       // by an operator, at the last check
     steady::time_point next_search_{}; // for codes that several projects know
 };
 

@@ -1,8 +1,8 @@
 // How many new devices a buyer may still be opened on. Boomstream counts down (`Recovery`); when nothing is left
 // its player refuses every device that it does not know.
 //
-// 0 means "used up" only where a higher value was seen: a new buyer may begin with 0, and is given the
-// subscription's own number.
+// 0 means "used up" only if a higher value was seen before: a new buyer may begin with 0, and then gets the
+// subscription's number of activations.
 #pragma once
 
 #include "coursegate/base/keyring.hpp"
@@ -16,30 +16,31 @@
 
 namespace coursegate::boomstream_grant {
 
-// Where Boomstream names no number and none was ever seen.
+// The default if Boomstream states no number and none was ever seen.
 inline constexpr int usual_activations = 20;
 
-// What Boomstream's list says of our buyers. Only what was settled before the list was asked for is compared:
-// its word may be older than our last call. Locks the students concerned.
+// Stores the activations that Boomstream lists for our buyers. Skips buyers that were not settled before the
+// list was requested, because the list may be older than our last call. Locks the students concerned.
 void note_activations(
     db::transaction& tx, const std::vector<our_buyer>& ours, const std::vector<listed_buyer>& theirs);
 
-// New buyers without activations: their subscription's number has to be known.
+// A subscription whose number of activations is needed, because it has new buyers without activations.
 struct unknown_number
 {
     std::int64_t course_id = 0;
     std::string subscription;
     base::secret api_key;
 };
-// Each is given out once in ten minutes, to one instance; a crash costs these. Where the number is known
-// already, the buyers get it at once (the calls become due) and nothing is given out.
+// Returns each subscription to one instance, at most once in ten minutes; a crash costs those ten minutes. If
+// the number is already known, the buyers get it at once (their calls become due) and the subscription is not
+// returned.
 std::vector<unknown_number> take_unknown_numbers(db::transaction& tx, const base::keyring& keys);
-// Good for a day. 0: the subscription counts no devices, so its buyers need nothing.
+// Caches the number for a day. 0: the subscription counts no devices, so its buyers need nothing.
 void note_number(db::transaction& tx, const std::string& subscription, int activations);
 
-// New activations for everything of the student's that is used up in the course; where nothing is known to be,
-// for all that is open there, because whoever asks has seen the player refuse. Returns how many buyers are to
-// get them. Locks the student.
+// Requests new activations for the student's used-up buyers in the course. If no buyer is known to be used
+// up, requests them for all of the student's open buyers there, because the person who asks has seen the
+// player refuse. Returns the number of buyers affected. Locks the student.
 int renew_activations(db::transaction& tx, const base::uuid& user_id, std::int64_t course_id);
 
 } // namespace coursegate::boomstream_grant

@@ -71,8 +71,8 @@ constexpr db::statement select_ours{"access.select_our_buyers", R"(
       case when course_id = $3 and not extend then $4::timestamptz else '-infinity' end as ends_at
     from buyers where subscription_code = $1 and hash_box is not null)"};
 
-// Not there any more: asked for again, with the code the student has now. Its grants stay confirmed and are
-// handed over.
+// Marks missing buyers as gone, so that each is added again with the student's current code. The grants stay
+// confirmed and move to the new buyer.
 constexpr db::statement bury_missing{"access.bury_missing_buyers",
     "update buyers set state = 'gone', extend = false, due_at = null, settled_at = now(), reason = 'not in Boomstream''s list'"
     " where buyer_id = any($1::uuid[]) and state = 'live' and asked_until is null returning user_id"};
@@ -81,8 +81,8 @@ constexpr db::statement extend_buyers{"access.extend_buyers",
     "update buyers set extend = true, ends_at = $2, due_at = now(), lane = 'backfill', settled_at = now()"
     " where buyer_id = any($1::uuid[]) and state = 'live' and asked_until is null"};
 
-// Deleted once, and there again (or still): told once more, unless the same student has become a buyer with
-// that code again.
+// Deletes again a buyer that we deleted and Boomstream still lists, unless the same student has become a
+// buyer with that code again.
 constexpr db::statement close_again{"access.close_buyers_again", R"(
     update buyers b set state = 'closing', due_at = now(), lane = 'backfill', settled_at = now()
     where buyer_id = any($1::uuid[]) and state = 'gone' and hash_box is not null and not exists
@@ -99,7 +99,7 @@ constexpr db::statement insert_daily_repair{"access.insert_daily_repair", R"(
     insert into audits (request_id, course_id, dry_run, budget, actor, daily_on)
     select $1, course_id, false, $3, actor, daily_on from audits where request_id = $2 on conflict do nothing)"};
 
-// Old ones that nothing uses any more are nobody's worry.
+// Only for subscriptions that the course still uses.
 constexpr db::statement note_gone{"access.note_gone_subscription", R"(
     insert into findings (course_id, kind, subscription_code, detail) select $1, 'subscription_gone', $2, $3
     where exists (select from catalog.v_lesson_media m join catalog.v_courses c using (course_id)
@@ -114,7 +114,8 @@ constexpr db::statement forget_unused{"access.forget_unused_subscriptions", R"(
 constexpr db::statement note_there{"access.note_known_subscription",
     "delete from findings where course_id = $1 and kind = 'subscription_gone' and subscription_code = $2"};
 
-// Repairs that the budget had no room for. The next audit goes on; a person may order one at once.
+// Records the repairs that exceeded the budget. The next audit continues them; a person may request that
+// audit at once.
 constexpr db::statement note_missing{"access.note_missing_buyers", R"(
     insert into findings (course_id, kind, buyers) values ($1, 'buyers_missing', $2)
     on conflict (course_id, kind, subscription_code) do update set buyers = excluded.buyers)"};
@@ -283,7 +284,7 @@ void end_audit(db::transaction& tx, const audit_request& a, const audit_end& e, 
     const auto rows = tx.exec(
         finish, a.request_id, e.missing, e.extra, e.wrong_end, e.repaired, e.findings, e.failed, a.claim);
     if (rows.empty())
-        return; // its claim ran out and somebody else finished it
+        return; // the claim expired and another instance took the audit
     events::audit_completed done;
     done.request_id = a.request_id;
     done.course_id = a.course_id;

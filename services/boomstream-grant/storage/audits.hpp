@@ -1,7 +1,7 @@
 // Audits as rows: asked for by a person or due each day, claimed by one instance, finished with their findings.
 //
-// Crash while one runs: its claim runs out and some instance starts it again; repairs that were written are
-// due calls by then, are counted, and are no longer found.
+// Crash during an audit: its claim expires and some instance starts it again. Committed repairs are due calls
+// by then: they count against the budget and are not found again.
 #pragma once
 
 #include "coursegate/base/keyring.hpp"
@@ -23,14 +23,15 @@ struct audit_request
     int budget = 0;
     std::string actor;
     bool daily = false;
-    int claim = 0;    // which one: whoever's claim ran out has another number
-    int repaired = 0; // by those who had it before
+    int claim = 0;    // fencing token: each new claim has a higher number
+    int repaired = 0; // under earlier claims
 };
 
-// The same request twice is one audit.
+// Idempotent by request id.
 void add_audit(db::transaction& tx, const audit_request& a);
 
-// A dry run for each connected course that had none since yesterday; none on its first day.
+// Adds a dry run for each connected course that had no daily audit since yesterday, except on the course's
+// first day.
 void add_daily_audits(db::transaction& tx);
 
 struct audit_start
@@ -39,38 +40,40 @@ struct audit_start
     course_row course;
     std::vector<std::string> subscriptions; // of its buyers, its media and its default
 };
-// The oldest audit nobody works on. Claimed for `claim`; renew_audit moves that. An audit of a course that is
-// not connected or has no usable key fails here, with its reason, and the next one is looked at.
+// Claims the oldest unclaimed audit for the duration `claim`; renew_audit extends the claim. If the course is
+// not connected or has no usable key, its audit fails here with that reason, and the next audit is tried.
 std::optional<audit_start> take_audit(
     db::transaction& tx, const base::keyring& keys, std::chrono::seconds claim);
-// False: the claim ran out and somebody else has it.
+// False: the claim expired and another instance holds the audit.
 bool renew_audit(db::transaction& tx, const audit_request& a, std::chrono::seconds claim);
 
-// The database's clock, to be read before Boomstream is asked for its list: only what was settled before
-// counts.
+// The database's clock. Read it before requesting Boomstream's list: only buyers settled before that time are
+// compared.
 base::time_point audit_clock(db::transaction& tx);
 
 // Our buyers of a subscription, with their codes; `asked_at` is audit_clock() from before the list.
 std::vector<our_buyer> read_our_buyers(db::transaction& tx, const base::keyring& keys,
     const std::string& subscription, const course_row& course, base::time_point asked_at);
 
-// One subscription's list against our rows. What it says of activations and of buyers made elsewhere is written
-// down; nothing is repaired. The findings point into `listed`.
+// Compares one subscription's list with our rows. Stores activations and foreign buyers, and repairs nothing.
+// The findings point into `listed`.
 std::vector<finding> compare_list(db::transaction& tx, const base::keyring& keys, const course_row& course,
     const std::string& subscription, const std::vector<listed_buyer>& listed, base::time_point asked_at);
 
-// Boomstream does not know a subscription that the course uses; empty: it does. Somebody has to put that right.
+// Records, for a person to fix, that Boomstream does not know a subscription that the course uses. An empty
+// `problem` clears the finding.
 void note_subscription(
     db::transaction& tx, std::int64_t course_id, const std::string& subscription, const std::string& problem);
-// The course's videos or its own subscription changed: what it does not use any more is nobody's worry.
+// Deletes the findings about subscriptions that the course no longer uses. Call it when the course's videos
+// or default subscription change.
 void forget_unused_subscriptions(db::transaction& tx, std::int64_t course_id);
 
-// Makes calls due that remove the differences, as far as they are still there; returns how many. Locks the
-// students first. Grants stay confirmed meanwhile: what is open stays open.
+// Schedules calls that remove the differences that still exist; returns how many. Locks the students first.
+// Grants stay confirmed meanwhile: what is open stays open.
 int repair(db::transaction& tx, const std::vector<finding>& findings, const course_row& course);
 
-// In the transaction of the repairs, so that whoever takes the audit up after a crash has what is left of its
-// budget. False: the claim ran out, and the repairs must not be committed.
+// Call it in the transaction of the repairs, so that an audit restarted after a crash has only the rest of
+// its budget. False: the claim expired, and the repairs must not be committed.
 bool count_repairs(db::transaction& tx, const audit_request& a, int repairs);
 
 struct audit_end
@@ -80,7 +83,8 @@ struct audit_end
     std::string findings;              // JSON array
     std::optional<std::string> failed; // why, for people
 };
-// Writes it down with audit_completed. A daily dry run that found something asks for its repairs.
+// Stores the result and publishes audit_completed. A daily dry run with findings schedules an audit that
+// repairs them.
 void end_audit(db::transaction& tx, const audit_request& a, const audit_end& e, int daily_budget);
 
 } // namespace coursegate::boomstream_grant

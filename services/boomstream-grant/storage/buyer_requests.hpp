@@ -1,6 +1,6 @@
-// What people ask about buyers: how many devices one has left, new ones, and what becomes of buyers that nobody
-// here made. Each is a row under its request id, so that the same message twice is one request, and
-// access.v_buyer_requests says what became of it.
+// People's requests about buyers: look up the devices left, allow new devices, decide on foreign buyers. Each
+// request is a row under its request id, so a redelivered message changes nothing. access.v_buyer_requests
+// shows the outcome.
 #pragma once
 
 #include "coursegate/base/keyring.hpp"
@@ -24,7 +24,8 @@ struct buyer_request
     std::string actor;
 };
 
-// False: it is there already. Ends at once where `detail` says how.
+// False: the request already exists. end_buyer_request() ends a request at once, with `detail` as its
+// outcome.
 bool add_buyer_request(db::transaction& tx, const buyer_request& r);
 void end_buyer_request(
     db::transaction& tx, const base::uuid& request_id, bool is_done, const std::string& detail);
@@ -32,18 +33,18 @@ void end_buyer_request(
 // A student's player did not start: the lists of the lesson's subscriptions are to be read, each once.
 void look_at_devices(db::transaction& tx, const base::uuid& request_id, std::int64_t lesson_id);
 
-// Lists that such requests wait for, each given to one instance: it starts the subscription's 5 s. Requests that
-// got no list within a minute end here.
+// Lists that look_at_devices() requests wait for. Each list goes to one instance, which starts the
+// subscription's 5 s rate limit. Requests that got no list within a minute are refused here.
 struct wanted_list
 {
     std::int64_t course_id = 0;
     std::string subscription;
 };
 std::vector<wanted_list> take_wanted_lists(db::transaction& tx);
-// It was read, and written down in this transaction.
+// Records that the list was read, and stored in this transaction.
 void note_list_read(db::transaction& tx, const std::string& subscription);
 
-// Requests for new devices whose calls are made.
+// Marks requests for new devices as done once their calls are made.
 void end_renewals(db::transaction& tx);
 
 void purge_buyer_requests(db::transaction& tx);

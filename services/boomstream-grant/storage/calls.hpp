@@ -5,9 +5,9 @@
 //   settle   one transaction: what the buyer is now, what becomes of the grants that wait for it, their events.
 //   unknown  a crash, a lost answer: see unknown_calls.hpp.
 //
-// Crash before the claim's commit: nothing happened. After it: asked_until passes, and the list is read.
-// After the call, before the settling commit: the same. Settling twice changes nothing the second time,
-// because it asks for the flight it belongs to.
+// Crash before the claim's commit: nothing happened. Crash after that commit, or between the call and the
+// settling commit: asked_until passes, and the list is read. Settling is idempotent, because it matches the
+// call's flight number.
 #pragma once
 
 #include "clients/video_provider.hpp"
@@ -47,8 +47,9 @@ struct call
     access what;        // for a revoke only key, subscription and hash count
 };
 
-// Under which a student becomes a buyer where Boomstream keeps another code for their e-mail. Each buyer has its own:
-// after a rotation the old one is still there. Nobody writes to it: we ask Boomstream not to.
+// The e-mail address used when Boomstream keeps another code for the student's real address. Each buyer has
+// its own address, because the old buyer still exists after a rotation. No mail goes there: we turn
+// Boomstream's notifications off.
 std::string made_up_address(const base::uuid& buyer_id);
 
 struct call_result
@@ -56,7 +57,7 @@ struct call_result
     call made;
     std::optional<refusal> refused;          // nullopt: it succeeded
     std::optional<base::time_point> ends_at; // as Boomstream answered
-    std::optional<int> activations_left{};   // the same
+    std::optional<int> activations_left{};   // as Boomstream answered
 };
 
 struct claimed
@@ -66,15 +67,15 @@ struct claimed
 };
 
 // Claims up to `limit` calls that are due in this lane. Courses whose key does not work or can't be opened
-// are left alone (check_keys says so to the author); students whose row somebody else holds come another
-// time.
+// are skipped (check_keys tells the author). Students whose row another transaction has locked are left for a
+// later round.
 claimed claim_calls(db::transaction& tx, const base::keyring& keys, const std::vector<course_row>& courses,
     lane way, int limit, std::chrono::milliseconds asked_for);
 
-// Calls of a course that wait for a person are due again: somebody changed its connection.
+// Makes the course's calls that wait for a person due again. Call it when the course's connection changes.
 void retry_waiting(db::transaction& tx, std::int64_t course_id);
 
-// Whether a student is named, or a call due, in this lane.
+// Whether this lane has a dirty student or a due call.
 bool anything_waits(db::transaction& tx, lane way);
 
 struct settling
@@ -86,9 +87,9 @@ struct settling
     bool calls_wait = false;          // some call is due again, now or later
 };
 
-// Writes down outcomes. Waits for the students' rows where somebody else holds them. Courses in
-// `noted_lately` were noted as good a moment ago: every successful call proves the key, and one row for all
-// calls would be written too often.
+// Stores the outcomes. Waits for the students' row locks. `noted_lately` lists courses whose key was recorded
+// as good a moment ago; they are not recorded again, because a write for every successful call would update
+// that row too often.
 settling settle_calls(
     db::transaction& tx, const std::vector<call_result>& results, const std::set<std::int64_t>& noted_lately);
 

@@ -15,8 +15,8 @@ using db::get_optional;
 
 namespace {
 
-// Course by course, so that the backlog of one whose key does not work is never read past. A paused course, or one whose
-// access has ended, opens nothing new; closing what a person closed goes on, and moving ends.
+// Reads course by course, so that the query never scans the backlog of a course with a broken key. A paused
+// or ended course opens nothing new, but its revokes and changes of the end date still go out.
 constexpr db::statement select_due{"access.select_due_calls", R"(
     select d.* from unnest($1::bigint[], $2::boolean[]) as c (course_id, connected) cross join lateral (
       select b.buyer_id, b.user_id, b.course_id, b.subscription_code, b.boom_media, b.state,
@@ -59,8 +59,8 @@ constexpr db::statement select_call_parts{"access.select_call_parts", R"(
     from buyers b left join accounts.v_users u using (user_id) left join subscription_lists l using (subscription_code)
     where b.buyer_id = any($1::uuid[]))"};
 
-// Looks once more for a call of the same student and subscription: the first look was before the student's
-// row was locked.
+// Checks again for a call in flight for the same student and subscription: the first check ran before the
+// student's row was locked.
 constexpr db::statement start_flights{"access.start_flights", R"(
     update buyers b set state = case when b.state = 'wanted' then 'asked' else b.state end,
       due_at = null, flight = b.flight + 1, asked_at = clock_timestamp(),
@@ -81,13 +81,13 @@ constexpr db::statement ask_waiting_grants{"access.ask_waiting_grants", R"(
       next_try_at = null, changed_at = now() from unnest($1::uuid[], $2::text[]) as t (user_id, code)
     where g.user_id = t.user_id and g.subscription_code = t.code and g.state in ('wanted', 'failed'))"};
 
-// Their code can't be opened, or they never had one (written before codes were made here). Boomstream does not know them,
-// so the student is looked at again and becomes another buyer.
+// Drops buyers whose code can't be decrypted, or that never had one (rows from before this daemon made
+// codes). Boomstream does not know them, so the student is reconciled again and gets a new buyer.
 constexpr db::statement drop_codeless{"access.drop_buyers_without_code",
     "delete from buyers where buyer_id = any($1::uuid[]) and state = 'wanted' and asked_until is null"
     " returning user_id"};
 
-// No call can be made with what is there; looked at again in a while.
+// Postpones calls that can't be made with the stored data.
 constexpr db::statement put_off{"access.put_off_calls", R"(
     update buyers set due_at = now() + interval '10 minutes', reason = $2
     where buyer_id = any($1::uuid[]) and asked_until is null)"};
@@ -108,7 +108,7 @@ std::string made_up_address(const base::uuid& buyer_id)
 
 namespace {
 
-// By the time at which each call was due.
+// Keyed by the time at which each call became due.
 std::multimap<base::time_point, call> read_due_calls(const pqxx::result& rows, lane way)
 {
     std::multimap<base::time_point, call> all;
@@ -181,7 +181,7 @@ claimed claim_calls(db::transaction& tx, const base::keyring& keys, const std::v
         std::string problem;
         auto key = open_key(keys, c, problem);
         if (key.empty())
-            continue; // health.cpp says so to the author as soon as somebody waits
+            continue; // check_keys() tells the author
         key_of.emplace(c.course_id, std::move(key));
         ids.push_back(c.course_id);
         connected.push_back(c.connected && !c.has_ended);

@@ -113,8 +113,8 @@ settings_read settings_cache::get(
         {
             const std::lock_guard lock(mutex_);
             const auto it = known_.find(c.course_id);
-            // The row itself is read each time; settings with another row's values are as old as those of another
-            // version.
+            // The course's row is read each time. A cache entry that differs from the row is stale, like an
+            // entry of another version.
             if (it != known_.end() && it->second.version == c.version &&
                 now - it->second.read_at < longest_kept &&
                 (it->second.what->state == "connected") == c.connected &&

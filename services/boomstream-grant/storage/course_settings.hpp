@@ -1,9 +1,9 @@
 // What authors and Stepik say about a course, read from the views of catalog and learning.
 //
-// They are the same for all students of a course and change seldom, so a worker keeps them. They are good while
-// the course's version (access.course_versions, raised in the transaction that names the students a change
-// concerns) is the one it was read with, and for a minute at most: should an event be lost, the next sweep
-// sees the change all the same.
+// Settings are the same for all students of a course and seldom change, so a worker caches them. An entry is
+// valid while the course's version is unchanged (access.course_versions, raised in the transaction that marks
+// the affected students dirty), and for a minute at most: if an event is lost, the next sweep still sees the
+// change.
 #pragma once
 
 #include "coursegate/base/keyring.hpp"
@@ -26,12 +26,12 @@ class result;
 
 namespace coursegate::boomstream_grant {
 
-// A course as its row in catalog.v_courses says, with what access knows of its key.
+// A course's row in catalog.v_courses, with the health of its key.
 struct course_row
 {
     std::int64_t course_id = 0;
     bool connected = true;
-    bool has_ended = false; // access to its videos, by the database's clock
+    bool has_ended = false; // access to its videos has ended, by the database's clock
     std::optional<std::string> default_subscription;
     base::time_point ends_at{};
     std::string api_key_box;    // empty: the author gave no key
@@ -43,10 +43,10 @@ struct course_row
     std::int64_t version = 0;
 };
 
-// Every course of the catalog. Few: one row per course.
+// Every course of the catalog; the result is small.
 std::vector<course_row> read_courses(db::transaction& tx);
 
-// The same for whoever reads more on the same way to the database.
+// The statement and parser behind read_courses(), for callers that batch several queries into one round trip.
 extern const db::statement select_courses;
 std::vector<course_row> courses_in(const pqxx::result& rows);
 
@@ -67,11 +67,12 @@ struct settings_read
 class settings_cache
 {
 public:
-    // The settings of each course named. Writes media_since for videos seen for the first time.
+    // The settings of each course in `wanted`. Writes media_since for videos seen for the first time.
     settings_read get(
         db::transaction& tx, const std::vector<course_row>& courses, const std::set<std::int64_t>& wanted);
 
-    // Not before the commit: what get() wrote might be undone, and what it read with it.
+    // Call only after the commit: a rollback would undo get()'s writes and invalidate the settings read with
+    // them.
     void keep(std::vector<kept_settings> fresh);
 
 private:

@@ -6,9 +6,8 @@ namespace coursegate::boomstream_grant {
 
 namespace {
 
-// In the order of ids everywhere: two transactions that name the same students never wait for each other in a
-// circle. A row that is being worked on is waited for; it is deleted with that work's commit, and named anew
-// here.
+// Always insert in id order, so that two transactions that mark the same students can't deadlock. If a worker
+// holds a row, the insert waits; the worker's commit deletes the row, and the insert adds it again.
 #define COURSEGATE_NAME_STUDENTS                                                                             \
     " order by 1 on conflict (user_id) do update set lane = 'fresh'"                                         \
     " where d.lane = 'backfill' and excluded.lane = 'fresh'"
@@ -23,8 +22,9 @@ constexpr db::statement name_by_stepik_id{"access.name_by_stepik_id",
     group by u.user_id)" COURSEGATE_NAME_STUDENTS
     " returning pg_backend_pid() || '/' || extract(epoch from pg_postmaster_start_time()) as written_by"};
 
-// Writes nothing but a record of the log: its commit waits until the disk has everything that was committed
-// before it. No connection outlives a crash of the server; its number may come again.
+// Writes only a WAL record, so that its commit waits until all earlier commits are on disk. It checks that
+// the writing connection still exists, since none survives a server crash, and checks the server's start
+// time, since a pid may be reused.
 constexpr db::statement wait_for_disk{"access.wait_for_disk", R"(
     select pg_logical_emit_message(true, 'coursegate', '')
     where exists (select from pg_stat_get_activity(split_part($1, '/', 1)::int))
@@ -34,7 +34,7 @@ constexpr db::statement name_users{"access.name_users",
     "insert into dirty as d (user_id, lane) select distinct id, $2::text from unnest($1::uuid[]) as "
     "id" COURSEGATE_NAME_STUDENTS};
 
-// One statement for both, so that the order of ids holds over all of them.
+// One statement for accounts and enrolments, so that all rows are locked in id order.
 constexpr db::statement name_students{"access.name_students", R"(
     insert into dirty as d (user_id, lane) select user_id, max(lane) from (
       select user_id, lane from unnest($1::uuid[], $2::text[]) as t (user_id, lane)

@@ -1,6 +1,6 @@
-// Naming students to look at again: all that a handler of an event writes. Naming somebody twice is naming
-// them once, so these need no inbox row: a message delivered twice costs one more look. Every function returns
-// how many students were newly named, but for mark_passes, and wakes this process's workers after the commit.
+// Marks students dirty, to be reconciled again; event handlers write nothing else. Marking is idempotent, so
+// it needs no inbox row: a redelivered message costs one more reconciliation. Every function wakes this
+// process's workers after the commit and, except mark_passes, returns how many students were newly marked.
 #pragma once
 
 #include "coursegate/db/pool.hpp"
@@ -23,11 +23,12 @@ struct dirty_pass
     lane way = lane::fresh;
 };
 
-// Students without an account here are nobody's: account_linked names them when there is one. The lane sees
-// the marks at once; until keep_passes() has returned a crash of the database may lose them.
-// Returns who wrote them, a connection of one run of the server; empty: everybody was named already.
+// Skips students without an account here; account_linked marks them later. The lane sees the marks at once,
+// but a database crash may lose them until keep_passes() has returned. Returns an id of the writing
+// connection and of this run of the server; empty if all students were already marked.
 std::string mark_passes(db::transaction& tx, const std::vector<dirty_pass>& passes);
-// By itself: its commit is what matters. Throws base::dependency_down when the server has begun anew since.
+// Waits until the marks are on disk. Run it in its own transaction, because its commit does the flush. Throws
+// base::dependency_down if the server has restarted since mark_passes().
 void keep_passes(db::transaction& tx, const std::string& written_by);
 
 int mark_user(db::transaction& tx, const base::uuid& user_id, lane way);
@@ -47,14 +48,15 @@ int mark_students(db::transaction& tx, const std::vector<dirty_student>& student
 // Everybody a change of the course can concern, in the backfill lane; raises the course's version.
 int mark_course(db::transaction& tx, std::int64_t course_id);
 
-// What looks unfinished and has no worker: requests without an outcome. (Calls that are due and calls whose outcome
-// is unknown have their own lists, see calls.hpp.)
+// Marks students who have requests without an outcome. (Due calls and calls of unknown outcome have their own
+// lists, see calls.hpp.)
 int mark_unfinished(db::transaction& tx);
 
-// Whose moment has come: a day of after_days, the beginning or the end of an entitlement.
+// Marks students whose look_again_at has come: an after_days date, or the start or end of an entitlement.
 int mark_due(db::transaction& tx);
 
-// Accounts not looked at for `age` (or ever), at most `limit`, longest first: the truth behind lost events.
+// Marks at most `limit` accounts not reconciled for `age` (or ever), oldest first. This is the fallback for
+// lost events.
 int mark_stale(db::transaction& tx, std::chrono::seconds age, int limit);
 
 // How many students wait per lane: {fresh, backfill}, counted up to 100,000.

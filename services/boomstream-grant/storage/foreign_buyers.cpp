@@ -36,7 +36,7 @@ constexpr db::statement forget{
 constexpr db::statement leave_alone{"access.leave_foreign_buyers",
     "update foreign_buyers set left_alone = true where course_id = $1 and not left_alone"};
 
-// The account's row is there already, or is made as a worker would.
+// Creates the student's row if it is missing, as a worker would.
 constexpr db::statement insert_student{"access.insert_student_of_takeover", R"(
     insert into students (user_id, stepik_user_id, linked_at)
     select user_id, stepik_user_id, created_at from accounts.v_users where user_id = $1 on conflict do nothing)"};
@@ -53,7 +53,7 @@ constexpr db::statement select_one{"access.select_foreign_buyer", R"(
         and b.state in ('wanted', 'asked')) as has_coming
     from foreign_buyers f where f.foreign_id = $1 and f.course_id = $2 for update)"};
 
-// It may be the student's own, which was only lost here for a while.
+// The foreign buyer may be the student's own buyer, which we lost track of for a while.
 constexpr db::statement is_students_own{"access.is_own_buyer", R"(
     select exists (select from buyers where user_id = $1 and subscription_code = $2 and hash_hmac = $3
       and state <> 'gone') as is_own)"};
@@ -67,7 +67,7 @@ constexpr db::statement select_lessons{"access.select_lessons_of_subscription", 
     where m.course_id = $1 and coalesce(m.subscription_code, c.default_subscription) = $2
     group by m.course_id, m.lesson_id order by m.lesson_id)"};
 
-// A code version of 0 is nobody's: the planner sees that the student needs a code of their own.
+// No student has code version 0, so the planner sees that the student needs a code of their own.
 constexpr db::statement insert_taken{"access.insert_taken_buyer", R"(
     insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, lane, code_version,
         hash_box, hash_hmac, ends_at, end_date, due_at, activations_left, activations_most)
@@ -152,7 +152,7 @@ std::string take_over(
         return "The student's own access to this subscription is just being opened; take this one over when it is.";
     if (!is_own) {
         const auto buyer_id = base::new_uuid();
-        const bool has_own = get<bool>(found[0], "has_own"); // then this one is one too many
+        const bool has_own = get<bool>(found[0], "has_own"); // then the foreign buyer is a duplicate
         const auto until = get_optional<base::time_point>(found[0], "ends_at").value_or(never_ends());
         tx.exec(insert_taken, buyer_id, t.user_id, course.course_id, subscription, media,
             has_own ? "closing" : "live", db::bytes(seal_hash(keys, buyer_id, *hash)), db::bytes(hmac),

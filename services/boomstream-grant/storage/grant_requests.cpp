@@ -11,7 +11,7 @@ constexpr db::statement insert_request{"access.insert_order",
     "insert into requests (request_id, kind, user_id, course_id, lesson_id, actor, reason, requested_at,"
     " for_student) values ($1, $2, $3, $4, $5, $6, $7, $8, $9) on conflict do nothing"};
 
-// The request may arrive behind its undoing: then it finds this row and changes nothing.
+// The request may arrive after its undo; it then finds this row and changes nothing.
 constexpr db::statement undo_request{"access.undo_request", R"(
     insert into requests as r (request_id, kind, user_id, course_id, lesson_id, actor, reason, requested_at)
     values ($1, $2, $3, $4, $5, $6, '', $7) on conflict (request_id) do update

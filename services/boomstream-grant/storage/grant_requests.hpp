@@ -1,5 +1,5 @@
-// A person asks to open or close a lesson. That is a row; the worker that looks at the student next carries it
-// out.
+// A person's request to open or close a lesson is stored as a row. The next worker that reconciles the
+// student carries it out.
 #pragma once
 
 #include "coursegate/db/pool.hpp"
@@ -9,18 +9,19 @@
 
 namespace coursegate::boomstream_grant {
 
-// Writes it down and names the student. The same request twice is one. `for_student`: what they may read about it.
+// Stores the request and marks the student dirty. Idempotent by request id. `for_student`: the explanation
+// that the student may read.
 void add_grant_request(db::transaction& tx, const base::uuid& user_id, const grant_request& r,
     const std::optional<std::string>& for_student);
 
-// The request with the id of `r` counts no more, whether it has arrived or not.
+// Cancels the request with the id of `r`, even if that request has not arrived yet.
 void undo_grant_request(db::transaction& tx, const base::uuid& user_id, const grant_request& r);
 
-// Requests that web-gateway has written down and whose event never came, because somebody deleted the queue that it
-// lay in. Those of the last minute may be on their way.
+// Adds requests that web-gateway stored but whose event never came, because its queue was deleted. Skips
+// requests of the last minute, whose events may still arrive.
 void add_lost_requests(db::transaction& tx);
 
-// Reasons, and what students were told, where the account has ended.
+// Erases the reasons and the explanations for students from the rows of deleted accounts.
 void forget_words_about_who_left(db::transaction& tx, const std::vector<base::uuid>& accounts);
 
 } // namespace coursegate::boomstream_grant

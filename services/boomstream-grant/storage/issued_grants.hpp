@@ -1,4 +1,4 @@
-// Events about grants from the rows that changed. Shared by whoever changes a grant's state.
+// Builds grant events from changed rows. Shared by all code that changes a grant's state.
 #pragma once
 
 #include "coursegate/db/transaction.hpp"
@@ -19,14 +19,15 @@ inline constexpr std::string_view service_name = "boomstream-grant";
     "g.next_try_at,"                                                                                         \
     " g.provider_reason, g.revoked_at, g.revoked_by, g.revoke_reason, g.entitled_by"
 
-// The same for tell_revoked(), with what the student may read about it.
+// The same for tell_revoked(), plus the explanation that the student may read.
 #define COURSEGATE_REVOKED_COLUMNS                                                                           \
     COURSEGATE_GRANT_COLUMNS                                                                                 \
     ", (select r.for_student from requests r where r.user_id = g.user_id and r.course_id = g.course_id"      \
     "   and r.lesson_id = g.lesson_id and r.kind = 'revoke' order by r.requested_at desc, r.request_id desc" \
     "   limit 1) as for_student"
 
-// They tell of the grant, unless it is a trial: what opens by monitor's word alone is nobody's news (access.v_trials).
+// The tell_ functions append the grant's event, except for a trial: a grant that only monitor's entitlement
+// opens publishes nothing (access.v_trials).
 using news = std::vector<events::envelope>;
 void tell_issued(news& to, const pqxx::row& grant);
 void tell_failed(news& to, const pqxx::row& grant);

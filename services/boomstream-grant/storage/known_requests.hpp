@@ -1,5 +1,6 @@
-// An event only says that there is something to do. What people asked for is written down by web-gateway, in the
-// transaction that checked who they are: whoever could forge an event alone would open videos to anybody.
+// An event only signals that there is work. web-gateway stores each request in the transaction that
+// authorised it, and we check the event against that row: otherwise a forged event could open videos to
+// anybody.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"
@@ -18,10 +19,10 @@ struct written_request
     std::int64_t course_id = 0;
     std::optional<std::int64_t> lesson_id{};
     std::optional<base::uuid> user_id{};
-    bool is_undone = false; // it was taken back, too
+    bool is_undone = false; // the request must also have been taken back
 };
 
-// Is exactly this written down?
+// Whether web-gateway has stored exactly this request.
 bool is_written_down(db::transaction& tx, const written_request& r);
 
 } // namespace coursegate::boomstream_grant

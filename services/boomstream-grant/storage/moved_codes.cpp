@@ -38,7 +38,7 @@ constexpr db::statement mark_shared{"access.mark_shared_codes", R"(
     where b.user_id = t.user_id and b.hash_hmac = t.hmac and b.state in ('wanted', 'asked', 'live')
       and b.user_id = any($3::uuid[]))"};
 
-// `watched` knows lessons: where a lesson's videos are in several subscriptions, one of them speaks for all.
+// `watched` is per lesson: if a lesson's videos are in several subscriptions, watching one counts for all.
 constexpr db::statement end_spare{"access.end_spare_buyers", R"(
     update buyers o set due_at = now() from buyers n
     where o.state = 'closing' and o.move_at is not null and o.due_at > now() and o.asked_until is null
@@ -58,7 +58,7 @@ constexpr db::statement begin_again{"access.begin_code_moves_again",
 constexpr db::statement count_moving{"access.count_moving_codes",
     "select count(*)::int as n from buyers where moved_from is not null and state in ('wanted', 'asked')"};
 
-// Buyers of one subscription together: one list tells of all of them.
+// Ordered by subscription, so that one list verifies many buyers.
 constexpr db::statement select_to_move{"access.select_codes_to_move", R"(
     select b.buyer_id, b.user_id from buyers b
     where b.move_at <= now() and b.state = 'live' and b.course_id = any($1::bigint[]) and b.asked_until is null
@@ -100,7 +100,7 @@ struct open_courses
     std::vector<std::string> projects;
 };
 
-// Those whose key can be used; `may_open`: and that new buyers can be asked for.
+// The courses with a usable key. With `may_open`, only those that may also get new buyers.
 open_courses usable(const std::vector<course_row>& courses, project_codes& codes, bool may_open)
 {
     open_courses out;
@@ -132,7 +132,7 @@ bool name_old_codes(db::transaction& tx, const base::keyring& keys)
         const auto id = get<base::uuid>(row, "buyer_id");
         const auto code = open_hash(keys, id, db::get_bytes(row, "hash_box"));
         ids.push_back(id);
-        // One that can't be opened is like no other.
+        // A code that can't be decrypted gets a unique HMAC, so it matches no other code.
         hmacs.push_back(hmac_of_code(keys, code.has_value() ? *code : base::secret(base::to_string(id))));
     }
     if (!ids.empty())
@@ -206,7 +206,7 @@ void move_codes(db::transaction& tx, const base::keyring& keys, int at_once)
     for (const auto& [buyer_id, user_id] : chosen) {
         const auto before = old.find(buyer_id);
         if (!mine.contains(user_id) || before == old.end())
-            continue; // changed meanwhile: another time
+            continue; // changed meanwhile: retry later
         const auto id = base::new_uuid();
         auto code = codes.choose(known[user_id], id, before->second.course_id, before->second.code_version);
         ids.push_back(id);

@@ -23,7 +23,7 @@ constexpr db::statement upsert_decisions{"access.upsert_decisions", R"(
     set open = excluded.open, reason = excluded.reason, detail = excluded.detail,
       decided_at = excluded.decided_at)"};
 
-// The nil uuid stands for none. Only the confirmed ones come back, for their events.
+// The nil uuid stands for none. Returns only the confirmed grants, for their events.
 constexpr db::statement insert_grants{"access.insert_grants", R"(
     with i as (insert into grants as g (grant_id, user_id, course_id, lesson_id, subscription_code,
           boom_media,
@@ -60,7 +60,8 @@ constexpr db::statement raise_grants{"access.raise_grants",
     "update grants set lane = 'fresh', changed_at = now()"
     " where grant_id = any($1::uuid[]) and lane = 'backfill' and state in ('wanted', 'failed')"};
 
-// Of both: how fast the pass opened it was told when it did.
+// This statement and the next clear the pass's timestamps: the latency was reported when the pass first
+// opened the lesson.
 constexpr db::statement grant_again{"access.grant_again", R"(
     update grants set state = 'wanted', cause = 'manual', entitled_by = null, lane = 'fresh', wanted_at = clock_timestamp(),
       attempts = 0, passed_after = null, passed_before = null, seen_at = null,
@@ -70,7 +71,7 @@ constexpr db::statement grant_again{"access.grant_again", R"(
       changed_at = now()
     where grant_id = any($1::uuid[]) and state = 'revoked')"};
 
-// Closed by a request that was taken back.
+// Restores grants whose revoke request was taken back.
 constexpr db::statement restore_grants{"access.restore_grants", R"(
     update grants set state = 'wanted', lane = 'fresh', wanted_at = clock_timestamp(), attempts = 0,
       passed_after = null, passed_before = null, seen_at = null,
@@ -133,13 +134,13 @@ constexpr db::statement close_buyers{"access.close_buyers", R"(
       settled_at = now()
     where buyer_id = any($1::uuid[]) and (state = 'live' or (state = 'closing' and due_at > now())))"};
 
-// One that Boomstream was about to be told to delete, and was not told yet. What it was to be told before is due again.
+// Reopens buyers whose delete call has not gone out yet. An update that was pending before becomes due again.
 constexpr db::statement reopen_buyers{"access.reopen_buyers",
     "update buyers set state = 'live', due_at = case when extend then now() end, failures = 0, misses = 0,"
     " settled_at = now()"
     " where buyer_id = any($1::uuid[]) and state = 'closing' and asked_until is null"};
 
-// Never asked for, or Boomstream's list shows that asking had no effect.
+// Drops buyers that were never asked for, or whose call had no effect according to Boomstream's list.
 constexpr db::statement drop_buyers{"access.drop_buyers",
     "delete from buyers where buyer_id = any($1::uuid[]) and state = 'wanted' and asked_until is null"};
 
@@ -150,8 +151,8 @@ constexpr db::statement hurry_buyers{"access.hurry_buyers", R"(
     from unnest($1::uuid[], $2::text[], $3::text[], $4::boolean[]) as t (buyer_id, lane, media, now)
     where b.buyer_id = t.buyer_id and b.state = 'wanted')"};
 
-// The nearest end first: a month before it, its turn comes before that of the passes that were queued since. Until then
-// there is time. A call that is on its way is followed by another one.
+// Buyers with the nearest end go first: the update is due 30 days before the end, so from that date it goes
+// before passes queued later. Earlier it is not urgent. If a call is in flight, another call follows it.
 constexpr db::statement move_ends{"access.move_ends", R"(
     update buyers b set ends_at = t.ends_at, extend = b.state <> 'wanted',
       lane = case when b.state = 'live' and not b.extend then 'backfill' else b.lane end,
@@ -290,7 +291,7 @@ public:
         out_.calls_wait = out_.calls_wait || !buyers_closed_.empty() || !buyers_left_.empty() ||
                           !hurried_.buyers.empty() || !moved_.empty();
         out_.fresh_calls_wait = out_.fresh_calls_wait || !buyers_closed_.empty();
-        // Buyers first: grants are confirmed with rows that must be there.
+        // Buyers first: confirming a grant needs its buyer's row.
         write_buyers();
         write_grants();
         if (!decisions_.users.empty())
@@ -373,7 +374,7 @@ private:
             confirmed_.push_back(grant_id);
             confirmed_with_.push_back(buyer_id);
         }
-        // Grants that were there before share the call of their subscription.
+        // Existing grants share the call of their subscription.
         for (const auto& code : codes_asked) {
             const bool old = std::any_of(s.grants.begin(), s.grants.end(),
                 [&](const grant& g) { return g.subscription == code && g.state != grant_state::confirmed; });
@@ -384,7 +385,8 @@ private:
         }
     }
 
-    // To be run with the others, in this order: none needs another's result. Returns its place.
+    // Queues a statement. The statements run together, in this order, so none may need another's result.
+    // Returns the statement's index.
     template <class... P>
     std::size_t put(const db::statement& what, const P&... params)
     {
@@ -392,7 +394,7 @@ private:
         return all_.size() - 1;
     }
 
-    // A dropped one makes room for a new one.
+    // Drops come first: a dropped buyer makes room for a new buyer.
     void write_buyers()
     {
         if (!buyers_dropped_.empty())
@@ -459,7 +461,7 @@ private:
     written out_;
     news envelopes_;
     std::vector<db::query> all_;
-    std::vector<std::size_t> issuing_; // those that return grants that are confirmed
+    std::vector<std::size_t> issuing_; // indexes of the statements that return confirmed grants
     std::optional<std::size_t> revoking_;
 
     decision_columns decisions_;
@@ -468,7 +470,7 @@ private:
     buyer_columns coming_;
     urgency_columns hurried_;
     std::vector<base::uuid> buyers_closed_, buyers_left_, buyers_reopened_, buyers_dropped_, moved_;
-    std::vector<std::optional<base::time_point>> moved_to_; // when access of those ends
+    std::vector<std::optional<base::time_point>> moved_to_; // the new ends of the buyers in moved_
     grant_columns fresh_;
     closing_columns revoked_, closing_;
     std::vector<base::uuid> again_, raised_, regranted_, restored_, adopted_, withdrawn_, reopened_;
@@ -478,7 +480,7 @@ private:
     std::vector<std::string> new_media_, asking_codes_;
 };
 
-// Requests for ids that are nobody's.
+// Refuses requests for user ids without an account.
 void refuse_strangers(db::transaction& tx, const batch& b)
 {
     if (b.students.size() == b.named.size())

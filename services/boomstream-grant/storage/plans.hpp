@@ -1,4 +1,4 @@
-// What plans change, written in a handful of set-based statements for all students of a batch.
+// Writes the plans of all students of a batch in a few set-based statements.
 #pragma once
 
 #include "storage/confirmations.hpp"
@@ -11,12 +11,12 @@
 
 namespace coursegate::boomstream_grant {
 
-// What a new buyer is written with.
+// The code that a new buyer's row is written with.
 struct first_code
 {
     std::string hash_box;
     std::string hash_hmac;
-    bool is_asked = false; // for, right after the commit
+    bool is_asked = false; // the call goes out right after the commit
 };
 
 struct written
@@ -27,8 +27,9 @@ struct written
     bool fresh_calls_wait = false; // some of them in the fresh lane
 };
 
-// Carries out the plans and takes the students off the list. `codes` has each new buyer's; `asked_for` is how long
-// those that are asked for are claimed. Adds grant_issued and grant_revoked to the outbox.
+// Carries out the plans and takes the students off the dirty list. `codes` has each new buyer's code;
+// `asked_for` is the length of the claim on buyers whose call goes out now. Adds grant_issued and
+// grant_revoked to the outbox.
 written write_plans(db::transaction& tx, const batch& b, const std::vector<plan>& plans,
     const std::map<base::uuid, first_code>& codes, std::chrono::milliseconds asked_for);
 

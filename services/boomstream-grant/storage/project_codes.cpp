@@ -16,7 +16,7 @@ constexpr int stocked_at_once = 200;
 constexpr db::statement select_taken{
     "access.select_taken_codes", "select hash_hmac from buyers where hash_hmac = any($1::bytea[])"};
 
-// Spreadsheets and people drop zeros from the front.
+// No leading zero: spreadsheets and people drop it.
 base::secret random_code()
 {
     for (;;)
@@ -24,8 +24,9 @@ base::secret random_code()
             return base::secret(std::move(digits));
 }
 
-// One that no student has: with one code two of them would close each other's videos. Looked up in stocks, so that a new student
-// costs no question of their own. What a transaction took that was rolled back is dropped.
+// Returns a code that no student has: two students with one code would close each other's videos. Codes are
+// checked in batches, so a new student costs no extra query. A code taken by a transaction that rolls back is
+// discarded.
 base::secret free_code(db::transaction& tx, const base::keyring& keys)
 {
     static std::mutex mutex;

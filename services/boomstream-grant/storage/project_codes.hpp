@@ -1,8 +1,10 @@
-// The codes by which students watch at Boomstream. Each project there (the key of an author) has its own one of a student: nine
-// random digits. Whoever reads a project can watch nothing elsewhere with them, nor sign in here.
+// The codes with which students watch at Boomstream. A student has a separate code, nine random digits, in
+// each project (an author's key). A code read from one project opens nothing in other projects and can't sign
+// in here.
 //
-// A code is made with its first buyer, in the transaction that writes the buyer and holds the student's row; sealed in that
-// row, and in none other. Crash before the commit: nobody has heard of it.
+// A code is created with its first buyer, in the transaction that inserts the buyer and locks the student's
+// row. It is stored sealed in the buyer's row and nowhere else. Crash before the commit: the code was never
+// sent anywhere.
 #pragma once
 
 #include "coursegate/base/keyring.hpp"
@@ -16,13 +18,13 @@
 
 namespace coursegate::boomstream_grant {
 
-// The code of one of the student's buyers, also of one that is gone.
+// The code of one of the student's buyers, which may be gone.
 struct known_code
 {
     base::uuid buyer_id{};
     std::int64_t course_id = 0;
     int code_version = 0;
-    bool is_shared = false; // other projects know it, too: no further buyer gets it
+    bool is_shared = false; // other projects know the code, so no further buyer gets it
     std::string box;
 };
 
@@ -30,26 +32,26 @@ struct project_code
 {
     base::secret code;
     std::string box;  // sealed for the buyer
-    std::string hmac; // names the code without telling it
+    std::string hmac; // identifies the code without revealing it
 };
 
-// Names a code; the same for all buyers that have it.
+// Identifies a code; equal for all buyers with that code.
 std::string hmac_of_code(const base::keyring& keys, const base::secret& code);
 
 class project_codes
 {
 public:
-    // All must outlive it.
+    // The arguments must outlive the object.
     project_codes(db::transaction& tx, const base::keyring& keys, const std::vector<course_row>& courses)
         : tx_(tx), keys_(keys), courses_(courses)
     {}
 
-    // For a new buyer: the code that the student has in the course's project already, or a new one. `known` are the
-    // student's; the new buyer's is added to them.
+    // Chooses a new buyer's code: the student's existing code in the course's project, or a new code. `known`
+    // holds the student's codes; the chosen code is appended.
     project_code choose(
         std::vector<known_code>& known, const base::uuid& buyer_id, std::int64_t course_id, int code_version);
 
-    // Courses with the same key are one project. Empty: there is no key that could be read.
+    // Courses with the same key are one project. Empty: the course has no readable key.
     const std::string& project_of(std::int64_t course_id);
 
 private:

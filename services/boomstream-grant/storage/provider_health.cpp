@@ -113,14 +113,14 @@ std::vector<probe> take_probes(
         const auto course = std::find_if(
             courses.begin(), courses.end(), [&](const course_row& c) { return c.course_id == id; });
         if (course == courses.end() || !course->connected)
-            continue; // nothing is asked for it anyway
+            continue; // such a course gets no calls anyway
         probe p;
         p.course_id = id;
         p.was_bad = get<bool>(row, "was_bad");
         std::string problem;
         p.api_key = open_key(keys, *course, problem);
         if (p.api_key.empty())
-            continue; // setting one tells course_connected, which probes at once
+            continue; // setting a key publishes course_connected, which probes at once
         p.subscription = get_optional<std::string>(row, "subscription_code")
                              .value_or(course->default_subscription.value_or(""));
         out.push_back(std::move(p));

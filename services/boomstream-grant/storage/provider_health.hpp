@@ -1,4 +1,4 @@
-// Whether each course's Boomstream key works: noted once for all instances.
+// Whether each course's Boomstream key works: stored once and shared by all instances.
 #pragma once
 
 #include "coursegate/base/keyring.hpp"
@@ -13,8 +13,8 @@
 
 namespace coursegate::boomstream_grant {
 
-// Calls of these courses got an answer; those of `bad` were refused because of the key, in Boomstream's
-// words. A course that turns bad is asked for nothing but a probe after 1, 2, 4, … and then every 30 s.
+// Courses in `good` got an answer. Courses in `bad` were refused because of the key; the value is
+// Boomstream's message. A bad course gets no calls except probes: after 1, 2, 4, … s, and then every 30 s.
 void note_health(
     db::transaction& tx, const std::set<std::int64_t>& good, const std::map<std::int64_t, std::string>& bad);
 
@@ -22,38 +22,40 @@ void note_health(
 // every course.
 void check_keys(db::transaction& tx, const base::keyring& keys, const std::vector<course_row>& courses);
 
-// The author may have put it right: probe at once.
+// Probes at once, because the author may have fixed the key.
 void probe_at_once(db::transaction& tx, std::int64_t course_id);
 
 struct probe
 {
     std::int64_t course_id = 0;
     base::secret api_key;
-    std::string subscription; // empty: the course has none, so nothing can be asked and nothing is wrong
+    std::string subscription; // empty: the course has none, so it counts as healthy without a call
     bool was_bad = false;
 };
 
-// access.provider_health: a bad course whose turn has come; and, where Boomstream has answered nobody for a minute, the good one
-// that it answered longest ago: so what breaks while no video opens is known, too.
+// A condition on access.provider_health. It matches bad courses whose probe is due. If no course got an
+// answer for a minute, it also matches the good course with the oldest answer, so that we detect an outage
+// even while no video is being opened.
 #define COURSEGATE_PROBE_IS_DUE                                                                              \
     " next_probe_at <= now() and (not ok or course_id = (select q.course_id from provider_health q"          \
     " join catalog.v_courses c using (course_id) where q.ok and c.state = 'connected'"                       \
     " and (select max(last_ok_at) from provider_health) < now() - interval '1 minute'"                       \
     " order by q.last_ok_at limit 1))"
 
-// Each is given to one instance.
+// Each probe is given to one instance.
 std::vector<probe> take_probes(
     db::transaction& tx, const base::keyring& keys, const std::vector<course_row>& courses);
 
-// An operator has paused all calls that change something there. Each transaction that claims such calls looks
-// itself (course_row::writes_paused): so all instances follow with their next one.
+// Whether an operator has paused all writes to Boomstream. Every transaction that claims such calls checks
+// this itself (course_row::writes_paused), so each instance obeys from its next transaction on.
 bool are_writes_paused(db::transaction& tx);
 
 struct waiting
 {
     int fresh = 0, backfill = 0; // grants not confirmed yet
     int bad_courses = 0;
-    // Since when the oldest fresh one is wanted, where nothing but us or Boomstream itself holds it up: no refused key, no pause.
+    // How long the oldest fresh grant has been wanted. Counts only grants that we or Boomstream delay, not
+    // those behind a refused key or a pause.
     std::chrono::seconds oldest{0};
 };
 waiting count_waiting(db::transaction& tx);

@@ -14,7 +14,7 @@ base::box_owner hash_owner(const std::string& buyer_id)
     return {"access.buyers", "hash_box", buyer_id};
 }
 
-// Once per box: registering copies what is registered.
+// Registers each key only once, because registering copies the list of registered secrets.
 void keep_out_of_logs(const std::string& box, const base::secret& key)
 {
     static std::mutex mutex;

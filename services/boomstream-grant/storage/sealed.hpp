@@ -9,16 +9,16 @@
 
 namespace coursegate::boomstream_grant {
 
-// Opens a course's key. Empty: the author gave none, or the box can't be opened; `problem` then says so to
+// Opens a course's key. Empty: the author gave no key, or the box can't be opened; `problem` then says so to
 // the author.
 base::secret open_key(const base::keyring& keys, const course_row& course, std::string& problem);
 
-// The code that a buyer was added with. errc of libs/base.
+// Seal and open the code that a buyer was added with. Errors: base::errc.
 std::string seal_hash(const base::keyring& keys, const base::uuid& buyer_id, const base::secret& hash);
 base::result<base::secret> open_hash(
     const base::keyring& keys, const base::uuid& buyer_id, std::string_view box);
 
-// For people, where that does not work.
+// The message for people when open_hash() fails.
 inline constexpr const char* unreadable_code =
     "The student's Boomstream code can't be read (it was sealed with another SECRET_KEY).";
 

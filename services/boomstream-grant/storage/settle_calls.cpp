@@ -12,8 +12,8 @@ using db::get;
 
 namespace {
 
-// The list may be read at once: should an addbuyer have had its effect, the student waits no longer. A
-// deletebuyer is looked for when asked_until has passed.
+// Allows the list to be read at once, so that the student does not wait if the addbuyer took effect. A
+// deletebuyer is checked only after asked_until has passed.
 constexpr db::statement mark_unknown{"access.mark_unknown", R"(
     update buyers b set read_from = clock_timestamp(), reason = t.reason
     from unnest($1::uuid[], $2::bigint[], $3::text[]) as t (buyer_id, flight, reason)
@@ -30,8 +30,8 @@ constexpr db::statement want_grants_again{"access.want_grants_again", R"(
     join buyers b on b.buyer_id = t.buyer_id
     where g.user_id = b.user_id and g.subscription_code = b.subscription_code and g.state = 'asked')"};
 
-// The buyer that has the e-mail may be one that the author made by hand: it stays as it is, and the student becomes
-// one more under another address.
+// The author may have made the buyer with this e-mail by hand. Leave that buyer alone, and add the student
+// under a made-up address.
 constexpr db::statement use_alias{"access.use_alias",
     "update buyers set alias = true where buyer_id = any($1::uuid[]) and state = 'wanted'"};
 
@@ -58,7 +58,7 @@ std::map<base::uuid, tries> tries_of(db::transaction& tx, const std::vector<cons
     return out;
 }
 
-// When to make a call again that had no effect. Empty: it waits for a person.
+// When to retry a call that had no effect. Empty: the call waits for a person.
 std::optional<base::time_point> next_try(const call_result& r, const tries& t)
 {
     if (r.refused->code == outcome::misconfigured)
@@ -135,7 +135,7 @@ settling settle_calls(
             renewed_devices.push_back(made.what.activations.value_or(-1));
         }
         if (!r.refused || r.refused->code == outcome::rejected)
-            good.insert(made.course_id); // whatever it said, the key is fine
+            good.insert(made.course_id); // even a rejection proves that the key works
         if (!r.refused && made.moves && made.kind == call_kind::grant) {
             unknown.add(made.buyer_id, made.flight);
             unknown_reasons.emplace_back(read_back_first);

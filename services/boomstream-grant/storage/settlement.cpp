@@ -11,7 +11,7 @@ using db::get;
 
 namespace {
 
-// The list is a SELECT for the reason that students.cpp gives.
+// The id list is wrapped in a SELECT for the reason given at NAMED in students.cpp.
 constexpr db::statement lock_students{"access.lock_students_of_answers", R"(
     select s.user_id, exists (select from requests r where r.user_id = s.user_id and r.state = 'pending')
       -- The code was rotated while the old one was on its way, or the last lesson has left the subscription.
@@ -30,8 +30,8 @@ constexpr db::statement lock_students{"access.lock_students_of_answers", R"(
           and o.state in ('asked', 'confirmed')) as look_again
     from students s where s.user_id = any (array(select unnest($1::uuid[]))) order by s.user_id for update of s)"};
 
-// A rotation: the buyer with the old code goes as soon as the one with the new code is there. A code that only moves
-// stays good for those who type it by hand: see moved_codes.hpp.
+// A rotation: closes the buyer with the old code as soon as the buyer with the new code is live. In a move,
+// the old code stays valid for students who type it by hand: see moved_codes.hpp.
 constexpr db::statement retire_replaced{"access.retire_replaced_buyers", R"(
     update buyers o set state = 'closing', lane = case when b.moved_from is null then 'fresh' else 'backfill' end,
       due_at = now() + case when b.moved_from = o.buyer_id then interval '30 days' else interval '0' end,
@@ -66,7 +66,7 @@ constexpr db::statement hand_over_grants{"access.hand_over_grants", R"(
       and g.subscription_code = b.subscription_code and g.state = 'confirmed' and g.buyer_id is distinct
     from b.buyer_id)"};
 
-// The end may have moved again since the call went out: then it is followed by another one.
+// If the end has moved again since the call went out, another call follows.
 constexpr db::statement end_extensions{"access.end_extensions", R"(
     update buyers b set end_date = coalesce(t.ends_at, t.asked), extend = b.ends_at <> t.asked,
       asked_until = null, due_at = case when b.ends_at <> t.asked then now() end, failures = 0,
@@ -75,7 +75,7 @@ constexpr db::statement end_extensions{"access.end_extensions", R"(
       as t (buyer_id, flight, asked, ends_at)
     where b.buyer_id = t.buyer_id and b.flight = t.flight and b.state = 'live' and b.asked_until is not null)"};
 
-// Whoever asked for new devices while another call was on its way gets them with the next one.
+// If new devices were requested while another call was in flight, the next call adds them.
 constexpr db::statement note_devices{"access.note_new_devices", R"(
     update buyers b set renew = b.renew and t.devices < 0,
       activations_left = case when t.devices > 0 then t.devices else b.activations_left end,
@@ -109,13 +109,13 @@ constexpr db::statement bury_buyers{"access.bury_buyers", R"(
         and o.state in ('live', 'asked', 'closing') and o.buyer_id <> b.buyer_id)
     returning )" COURSEGATE_REVOKED_COLUMNS};
 
-// Who comes back gets the code of the last one: of a student that comes and goes, one row is enough.
+// A returning student gets the code of their last buyer, so keep only that gone row.
 constexpr db::statement forget_former{"access.forget_former_buyers", R"(
     delete from buyers o using buyers b where b.buyer_id = any($1::uuid[]) and b.state = 'gone' and o.state = 'gone'
       and o.user_id = b.user_id and o.subscription_code = b.subscription_code and o.hash_hmac = b.hash_hmac
       and o.code_version = b.code_version and (o.settled_at, o.buyer_id) < (b.settled_at, b.buyer_id))"};
 
-// The call is over and had no effect. A next try of null waits for a person.
+// The call is over and had no effect. A null due_at means that the call waits for a person.
 constexpr db::statement end_flights{"access.end_flights", R"(
     update buyers b set state = case when b.state = 'asked' then 'wanted' else b.state end,
       extend = b.extend and b.state <> 'asked', asked_until = null, due_at = t.due_at,
@@ -148,8 +148,7 @@ settlement::settlement(db::transaction& tx, const std::vector<base::uuid>& users
     const bool replaces = added.replaces && !made.empty();
     std::vector<db::query> all{{lock_students, {users, buyers}}};
     if (replaces)
-        all.push_back(
-            {retire_replaced, {made.ids, made.numbers}}); // before the new one: there is one live buyer
+        all.push_back({retire_replaced, {made.ids, made.numbers}}); // first, so that only one buyer is live
     const auto confirming = all.size();
     if (!made.empty())
         all.push_back({confirm_buyers, {made.ids, made.numbers, db::times(added.ends), added.devices}});
@@ -231,7 +230,7 @@ void settlement::fail(
 
 settling settlement::finish()
 {
-    // A revoke may have waited for one of these calls, and a request wants its outcome.
+    // A revoke may have waited for one of these calls, and a pending request needs its outcome.
     mark_users(tx_, look_again_, lane::fresh);
     outbox::add_envelopes(tx_, envelopes_);
     return std::move(out);

@@ -1,4 +1,4 @@
-// Writing down how calls ended: what answers and what Boomstream's list says have in common.
+// Stores the outcomes of calls. Shared by outcomes from Boomstream's answers and outcomes read from its list.
 #pragma once
 
 #include "coursegate/db/transaction.hpp"
@@ -11,7 +11,8 @@
 
 namespace coursegate::boomstream_grant {
 
-// Calls, each with its number: what ended a moment ago must not be taken for a later call to the same buyer.
+// Calls with their flight numbers. The number keeps the outcome of an earlier call from being applied to a
+// later call for the same buyer.
 struct flights
 {
     std::vector<base::uuid> ids; // of buyers
@@ -27,7 +28,8 @@ struct flights
 
 using times = std::vector<std::optional<base::time_point>>;
 
-// addbuyer calls that worked, with the ends that Boomstream answered and the activations left; -1 where it does not say.
+// Successful addbuyer calls, with the ends that Boomstream answered and the activations left (-1 if not
+// stated).
 struct additions
 {
     flights made;
@@ -40,28 +42,29 @@ struct additions
 class settlement
 {
 public:
-    // Locks the students in the order of their ids, so that nobody waits in a circle. `added` are confirmed on the same way to
-    // the database: somebody waits for them.
+    // Locks the students in id order to avoid deadlocks. Confirms `added` in the same round trip, because
+    // students wait for those grants.
     settlement(db::transaction& tx, const std::vector<base::uuid>& users,
         const std::vector<base::uuid>& buyers, const additions& added);
 
-    // Of updatebuyer calls that worked: how many new devices each gave; -1: it was not about them.
+    // Stores how many new devices each successful updatebuyer call allowed; -1: the call was not about
+    // devices.
     void renew(const flights& f, const std::vector<std::int64_t>& devices);
-    // updatebuyer worked: the end that was asked for, and the one that Boomstream answered, where it did.
+    // updatebuyer worked. `asked`: the ends that we sent; `ends`: the ends that Boomstream answered, if any.
     void extend(const flights& f, const times& asked, const times& ends);
-    // Boomstream does not know these live buyers: their students are looked at, and become buyers again.
+    // Boomstream does not know these live buyers: their students are reconciled and become buyers again.
     void lose(const flights& f, const std::vector<std::string>& reasons);
     // deletebuyer worked.
     void bury(const flights& f);
-    // The calls had no effect and are due again; without a time they wait for a person. Returns the buyers that
-    // are still to be added.
+    // The calls had no effect and are due again at `due`; a call without a due time waits for a person.
+    // Returns the buyers that are still to be added.
     std::vector<base::uuid> end(const flights& f, const times& due, const std::vector<bool>& rejected,
         const std::vector<std::string>& reasons);
     // Boomstream refused these buyers.
     void fail(
         const std::vector<base::uuid>& buyers, const std::vector<std::string>& reasons, const times& due);
 
-    // Last: events, and students for whom this is not the end of the matter.
+    // Call last. Adds the events to the outbox and marks dirty the students who need more work.
     settling finish();
 
     settling out;

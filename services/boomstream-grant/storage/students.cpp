@@ -12,14 +12,15 @@ using db::get_optional;
 
 namespace {
 
-// Whom take_named took, until the transaction ends. So all that is asked about them goes to the server with it: students wait
-// for these ways. As `array(select unnest(…))`, since the planner does not look into what a SELECT makes. A short list that it
-// sees would seem cheaper than the plan it keeps for any list, and planning anew each time takes longer than the rest.
+// The ids that take_named took, kept in a setting until the transaction ends. This lets all queries about
+// these students go to the server in the same round trip as take_named; students wait for every round trip.
+// The `array(select unnest(…))` hides the list from the planner. If the planner saw a short list, a custom
+// plan would look cheaper than the cached generic plan, and planning each time takes longer than the query.
 #define NAMED "(array(select unnest(nullif(current_setting('coursegate.named', true), '')::uuid[])))"
 
-// The deleted row is the claim: no worker of any instance takes the same student, and a handler that names
-// them meanwhile waits for this transaction and names them anew. What is read about them is read by later
-// statements, which see all that was committed before they were named.
+// Deleting the row is the claim: no worker of any instance takes the same student, and a handler that marks
+// the student meanwhile waits for this transaction and then inserts a new row. Later statements read the
+// student's data, so they see everything committed before the student was marked.
 constexpr db::statement take_named{"access.take_named", R"(
     with taken as (delete from dirty where ctid = any (array (
         select ctid from dirty where lane = $1 order by since limit $2 for update skip locked))
@@ -31,8 +32,8 @@ constexpr db::statement leave_named{"access.leave_named",
     "insert into dirty (user_id, lane, since)"
     " select user_id, $3, since from unnest($1::uuid[], $2::timestamptz[]) as t (user_id, since)"};
 
-// With the account as it is now; without one the account's columns are NULL. `at` is not now(): the transaction may be
-// older than the purchase that named the student, and the purchase would seem not to have begun.
+// Joins the current account; its columns are NULL if there is none. `at` is not now(): the transaction may be
+// older than the purchase that marked the student, and the purchase would then seem not to have begun.
 constexpr db::statement lock_students{"access.lock_students", R"(
     select s.user_id, s.stepik_user_id as known_stepik_user_id, s.linked_at, s.look_again_at,
       s.reconciled_at < now() - interval '5 minutes' as looked_at_long_ago, clock_timestamp() as at,
@@ -43,7 +44,7 @@ constexpr db::statement lock_students{"access.lock_students", R"(
 constexpr db::statement select_known{
     "access.select_known_students", "select user_id from students where user_id = any($1::uuid[])"};
 
-// One row per lesson passed; an enrolment without any has one row, without a lesson.
+// One row per passed lesson. An enrolment without passes has one row with a NULL lesson.
 constexpr db::statement select_progress{"access.select_progress", R"(
     select e.course_id, e.stepik_user_id, coalesce(e.date_joined, e.first_seen_at) as joined_at,
       e.first_seen_at, e.in_first_sweep, e.left_at is not null as has_left, e.is_teacher, p.lesson_id, p.passed_after, p.passed_before,
@@ -135,7 +136,7 @@ public:
     }
 
 private:
-    // The students' rows, locked, and then what is known of them, in the order of read().
+    // Locks the students' rows and reads their data. The results are in the order that read() expects.
     std::vector<pqxx::result> take(int limit)
     {
         const std::vector<db::query> look{{lock_students, {}}, {select_courses, {}}, {select_progress, {}},
@@ -154,15 +155,16 @@ private:
         out_.full = static_cast<int>(out_.named.size()) == limit;
         if (static_cast<std::size_t>(found[0].size()) == out_.named.size())
             return found;
-        // New to us, held by somebody else, or nobody's. Only whoever took the name inserts the row. What was read before
-        // a row was ours may be old.
+        // Some student is new, locked by another transaction, or has no account. Only the worker that took
+        // the dirty mark inserts the row. Read again, because data read before the row was locked may be
+        // stale.
         tx_.exec(insert_students, out_.named);
         found = tx_.exec_together("access.read_students", look);
         leave_busy(found[0], since);
         return found;
     }
 
-    // Those whose row somebody else holds are named as before.
+    // Puts students whose row another transaction has locked back into access.dirty, unchanged.
     void leave_busy(const pqxx::result& locked, const std::unordered_map<base::uuid, base::time_point>& since)
     {
         std::set<base::uuid> mine;
@@ -197,7 +199,7 @@ private:
             s.way = way_;
             out_.now = get<base::time_point>(row, "at");
             out_.emails.emplace(s.who.user_id, get<std::string>(row, "email"));
-            // Linked, or linked otherwise, after we had looked at the account?
+            // Was the Stepik account linked or changed since the last reconciliation?
             const bool relinked =
                 get_optional<std::int64_t>(row, "known_stepik_user_id") != s.who.stepik_user_id;
             s.who.since = relinked ? out_.now : get<base::time_point>(row, "linked_at");
@@ -348,8 +350,8 @@ private:
     db::transaction& tx_;
     lane way_;
     batch out_;
-    std::unordered_map<base::uuid, std::size_t> places_; // of students in the batch
-    std::set<std::int64_t> wanted_;                      // courses that concern one of them
+    std::unordered_map<base::uuid, std::size_t> places_; // indexes into the batch's students
+    std::set<std::int64_t> wanted_;                      // courses that concern a student of the batch
 };
 
 } // namespace

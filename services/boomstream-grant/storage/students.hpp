@@ -17,22 +17,22 @@ namespace coursegate::boomstream_grant {
 
 struct batch
 {
-    base::time_point now{}; // the database's
+    base::time_point now{}; // the database's clock
     std::vector<course_row> courses;
     settings_read settings;
     std::vector<student> students;
     std::map<base::uuid, std::string> emails;
-    std::map<base::uuid, std::vector<known_code>> codes; // of their buyers, those that are gone last
-    std::vector<base::uuid> named; // taken from access.dirty: the students, and ids that are nobody's
-    bool full = false;             // as many as asked for: there may be more
-    bool some_busy = false;        // somebody's row is held by an answer being written: try again at once
+    std::map<base::uuid, std::vector<known_code>> codes; // of each student's buyers, gone buyers last
+    std::vector<base::uuid> named; // ids taken from access.dirty, with or without an account
+    bool full = false;             // the limit was reached: there may be more
+    bool some_busy = false;        // another transaction has locked a student's row: retry at once
 };
 
-// Takes up to `limit` named students nobody else is working on, and locks them until the transaction ends.
-// Students whose row somebody else holds (an answer is being written down) are left for the next time.
+// Takes up to `limit` dirty students that no other worker has, and locks them until the transaction ends.
+// Students whose row is locked (an answer is being stored) are left for the next round.
 batch take_students(db::transaction& tx, settings_cache& known, lane way, int limit);
 
-// Students as they were found: their Stepik accounts, and when to look at them again.
+// Values to store for reconciled students: their Stepik accounts, and when to reconcile them again.
 struct noted_students
 {
     std::vector<base::uuid> ids;

@@ -36,19 +36,19 @@ constexpr db::statement take_slot{"access.take_list_slot", R"(
     insert into subscription_lists as l (subscription_code, next_at) values ($1, now() + interval '5 seconds')
     on conflict (subscription_code) do update set next_at = excluded.next_at where l.next_at <= now())"};
 
-// `certain`: nothing can be under way any more, so what the list does not have is not there.
+// `certain`: the call can't still be running, so a buyer that is not listed does not exist.
 constexpr db::statement select_unknown_calls{"access.select_unknown_calls", R"(
     select buyer_id, flight, user_id, state, hash_box, ends_at, asked_until <= now() as certain, renew,
       moved_from is not null and state = 'asked' as moves, coalesce(reason = $3, false) as was_answered from buyers
     where subscription_code = $1 and course_id = $2 and (asked_until <= now() and buyer_id <> all($4::uuid[])
         or (read_from <= now() and asked_until is not null)))"};
 
-// Not in an early list: that proves nothing, the next one is read when asked_until has passed.
+// Absence from an early list proves nothing, so read the list again when asked_until has passed.
 constexpr db::statement read_later{"access.read_later",
     "update buyers b set read_from = null from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, flight)"
     " where b.buyer_id = t.buyer_id and b.flight = t.flight and b.state = 'asked'"};
 
-// The list shows that addbuyer had no effect: asked again at once, with the same code.
+// The list shows that addbuyer had no effect: retry at once, with the same code.
 constexpr db::statement ask_again{"access.ask_again", R"(
     with b as (update buyers x set state = 'wanted', asked_until = null, due_at = now(),
         misses = x.misses + 1, settled_at = now()
@@ -65,14 +65,14 @@ constexpr db::statement repeat_calls{"access.repeat_calls", R"(
     where b.buyer_id = t.buyer_id and b.flight = t.flight and b.state in ('closing', 'live')
       and b.asked_until is not null)"};
 
-// Boomstream keeps whole seconds, and may say nothing of an end that is none.
+// Boomstream keeps whole seconds, and may omit an end that means "never".
 bool is_same_end(const std::optional<base::time_point>& there, base::time_point asked)
 {
     const auto apart = there.value_or(never_ends()) - asked;
     return apart < std::chrono::minutes(1) && apart > -std::chrono::minutes(1);
 }
 
-// Calls whose code can't be read any more: no list can tell of them, so they wait for a person.
+// A call whose code can't be decrypted can't be found in any list, so it waits for a person.
 void give_up(settlement& s, const flights& f)
 {
     const auto n = f.ids.size();
@@ -104,7 +104,7 @@ std::vector<unclear_list> find_unknown(db::transaction& tx, const base::keyring&
         std::string problem;
         auto key = c.key_works ? open_key(keys, c, problem) : base::secret();
         if (key.empty())
-            continue; // nothing can be read with it either
+            continue; // no list can be read without a key
         key_of.emplace(c.course_id, std::move(key));
         ids.push_back(c.course_id);
     }

@@ -1,7 +1,8 @@
-// Calls of unknown outcome: a crash, a lost answer, and nobody can tell what Boomstream did. Its list tells.
+// Calls of unknown outcome: after a crash or a lost answer we don't know what Boomstream did. We read the
+// outcome from its list of buyers.
 //
-// Before asked_until has passed the request may still be running there: an early list (read_from) can only
-// confirm an addbuyer. After it, what the list does not have is not there.
+// Until asked_until the request may still be running at Boomstream, so an early list (read_from) can only
+// confirm an addbuyer. After asked_until, a buyer that is not listed does not exist.
 #pragma once
 
 #include "storage/calls.hpp"
@@ -20,17 +21,17 @@ struct unknown_call
     buyer_state state = buyer_state::asked; // asked: was it added? closing: deleted? live: moved its end?
     base::secret hash;                      // empty: its box can't be opened
     base::time_point ends_at{};
-    bool certain = false;      // asked_until has passed: nothing is under way any more
+    bool certain = false;      // asked_until has passed: the call can't still be running
     bool renew = false;        // live: was it given new devices?
     bool moves = false;        // see moved_codes.hpp
-    bool was_answered = false; // well; a code that moves is looked for all the same
+    bool was_answered = false; // the call succeeded; a moved code is verified anyway
 };
 
 struct unclear
 {
     bool calls = false;   // some call's outcome is unknown
     bool courses = false; // some course's key is to be tried again
-    bool buyers = false;  // somebody waits for what Boomstream knows of one
+    bool buyers = false;  // a request or a new buyer waits for data from Boomstream
 };
 unclear what_is_unclear(db::transaction& tx);
 
@@ -40,18 +41,19 @@ struct unclear_list
     std::int64_t course_id = 0;
     std::string subscription;
     base::secret api_key;
-    lane way = lane::fresh; // backfill: nobody's video hangs on it
+    lane way = lane::fresh; // backfill: no student's video depends on the list
 };
 std::vector<unclear_list> find_unknown(db::transaction& tx, const base::keyring& keys);
 
-// The calls that one listbuyers resolves; to be called when that call may go out at once, because it starts
-// the subscription's 5 s. Empty: somebody else was faster. A crash after it costs these 5 s.
-// `awaited`: buyers whose answers this process still waits for. Their asked_until passes early when the database's
-// clock is set forward, and they are left out.
+// Returns the calls that one listbuyers resolves. Call it only when listbuyers can go out at once, because it
+// starts the subscription's 5 s rate limit; a crash afterwards costs those 5 s. Empty: another worker was
+// faster.
+// `awaited`: buyers whose answers this process still waits for. They are left out, because their asked_until
+// passes early if the database's clock is set forward.
 std::vector<unknown_call> take_unknown(db::transaction& tx, const base::keyring& keys,
     const unclear_list& list, const std::vector<base::uuid>& awaited);
 
-// `there`: for each call, what the list says of it. nullopt: not in it.
+// A call and its buyer's entry in Boomstream's list. `there` is nullopt if the buyer is not listed.
 struct read_back
 {
     unknown_call call;
@@ -59,7 +61,7 @@ struct read_back
 };
 settling settle_unknown(db::transaction& tx, const std::vector<read_back>& all);
 
-// Whether the list of this subscription may be read now; true starts its 5 s.
+// Whether the list of this subscription may be read now; true starts its 5 s rate limit.
 bool take_list_slot(db::transaction& tx, const std::string& subscription);
 
 } // namespace coursegate::boomstream_grant

@@ -29,7 +29,7 @@ constexpr db::statement take_due{"access.take_due_media", R"(
       where course_id = $1 and ask_at <= now() order by ask_at, boom_media limit $2 for update skip locked)
     returning boom_media, poster_url)"};
 
-// One whose poster is another now stays taken until that is there.
+// A video whose poster changed stays claimed until the new poster is stored.
 constexpr db::statement note_known{"access.note_media", R"(
     update media m set seconds = nullif(t.seconds, 0), ask_at = case when t.poster_url <> m.poster_url then m.ask_at
         else now() + case when t.seconds = 0 then interval '1 hour' else interval '7 days' end end

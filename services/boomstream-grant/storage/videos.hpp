@@ -1,5 +1,5 @@
-// access.media: what pages show of the videos that authors have attached. Boomstream is asked soon after that, and then once a
-// week, because posters and videos can be replaced.
+// access.media: what pages show of the videos that authors have attached. Boomstream is asked soon after a
+// video is attached, and then once a week, because posters and videos can be replaced.
 #pragma once
 
 #include "clients/video_provider.hpp"
@@ -18,21 +18,21 @@ struct videos_due
     std::int64_t course_id = 0;
     base::secret api_key;
     std::vector<std::string> media;
-    std::vector<std::string> poster_urls; // of the same, as they were when their posters were read
+    std::vector<std::string> poster_urls; // one per video: the URL of its stored poster
 };
 
-// Follows what is attached and what no longer is, and takes videos of one course that are to be asked about. Nobody
-// else gets them for ten minutes: then a crash, or a poster that could not be had, is made up for.
+// Syncs access.media with the attached videos, and claims the due videos of one course for ten minutes. After
+// a crash or a failed poster download, the videos are due again when the claim expires.
 std::optional<videos_due> take_due_videos(db::transaction& tx, const base::keyring& keys);
 
-// Of a video that Boomstream does not know there is nothing in `known`: it is asked about again in an hour.
+// A video that Boomstream does not know is absent from `known`, and is asked about again in an hour.
 void note_videos(db::transaction& tx, const videos_due& asked, const std::vector<video_about>& known);
 
 struct kept_poster
 {
     std::string media;
     std::string url;
-    std::string image; // JPEG; empty: the video has none any more
+    std::string image; // JPEG; empty: the video no longer has a poster
 };
 void keep_posters(db::transaction& tx, std::int64_t course_id, const std::vector<kept_poster>& posters);
 
