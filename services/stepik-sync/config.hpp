@@ -1,4 +1,4 @@
-// What the daemon reads from the environment beside what all do.
+// The daemon's own settings from the environment, in addition to those common to all daemons.
 #pragma once
 
 #include "coursegate/runtime/environment.hpp"

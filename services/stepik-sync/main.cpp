@@ -58,7 +58,7 @@ try {
     start_timers(daemon, ticks, cfg.sweep_every);
     active_student_store active_students{database};
     read_active_students between_sweeps{stepik, budget, active_students, keys};
-    // Beside the timer: a slow answer of Stepik's is no reason for not being ready.
+    // Runs in the background, not in the timer: a slow answer from Stepik must not make the daemon unready.
     daemon.every(std::chrono::seconds(1), "lookers", [&]() -> async::task<void> {
         daemon.background().spawn("stepik-sync.read_lookers", [&] { return between_sweeps(); });
         co_return;

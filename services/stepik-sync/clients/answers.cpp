@@ -18,8 +18,7 @@ namespace {
 namespace od = simdjson::ondemand;
 using json_type = od::json_type;
 
-// A document stays readable only while its shape is whole: this leaves the parse, and the answer is
-// bad_answer.
+// Thrown when a document's structure is broken. It aborts the parse, and the result is bad_answer.
 struct broken
 {
     simdjson::error_code code;
@@ -111,7 +110,7 @@ std::vector<std::int64_t> read_ids(od::value& v)
     return out;
 }
 
-// A date that is there and not one makes the row suspect; null and nothing are everyday.
+// A value that is not a valid date makes the row malformed. A null or absent date is normal.
 struct read_time
 {
     std::optional<base::time_point> value;
@@ -147,8 +146,8 @@ digest digest_of(const void* bytes, std::size_t size)
     return out;
 }
 
-// Each thread keeps a parser: its buffers are as large as the largest answer it has seen, and making them
-// anew for each answer costs more than parsing.
+// Each thread keeps a parser: its buffers are as large as the largest answer it has seen, and allocating them
+// again for each answer costs more than parsing.
 od::parser& parser()
 {
     thread_local od::parser instance;
@@ -230,7 +229,7 @@ base::result<list_answer<T>> parse_objects(std::string& body, std::string_view n
     return out;
 }
 
-// "{lesson id}-{step position}"; the position is not looked at, it moves.
+// "{lesson id}-{step position}"; the position is ignored, because it can change.
 std::optional<std::int64_t> lesson_of(std::string_view key)
 {
     const auto dash = key.find('-');
@@ -290,7 +289,7 @@ base::result<grades_page> parse_grades(std::string& body)
                     out.complaint = wrong;
                 return;
             }
-            // Behind an object stands the white space up to the next token.
+            // The raw object includes the white space up to the next token: trim it.
             while (!row.results.empty() && row.results.back() != '}')
                 row.results.remove_suffix(1);
             row.results_digest = digest_of(row.results.data(), row.results.size());
@@ -309,7 +308,7 @@ base::result<grade_results> parse_results(std::string_view raw)
 {
     grade_results out;
     if (raw.empty())
-        return out; // null or []: a student without any
+        return out; // null or []: a student without results
     try {
         od::document document =
             must(parser().iterate(raw.data(), raw.size(), raw.size() + simdjson::SIMDJSON_PADDING));
@@ -336,7 +335,7 @@ base::result<grade_results> parse_results(std::string_view raw)
                 });
                 if (result.step_id == 0 || (!passed && !is_null))
                     ++out.malformed;
-                // An entry without an id may not help a lesson to be passed; it may only hold it back.
+                // An entry without an id counts as not passed, so it can only hold a lesson back.
                 result.is_passed = passed.value_or(false) && result.step_id != 0;
             }
             out.steps.push_back(result);
@@ -467,7 +466,7 @@ base::result<token_answer> parse_token(const std::string& body)
         return base::fail(stepik_errc::bad_answer, "the token endpoint's answer has no access_token");
     token_answer out;
     out.access_token = j["access_token"].get<std::string>();
-    // Without a lifetime: long enough to be of use, short enough to be true.
+    // If no lifetime is given, assume ten minutes: long enough to be useful, short enough to be safe.
     const auto& lifetime = j.contains("expires_in") ? j["expires_in"] : nlohmann::json();
     const double seconds = lifetime.is_number() ? lifetime.get<double>() : 600;
     out.expires_in = std::chrono::seconds(static_cast<std::int64_t>(std::clamp(seconds, 0.0, 1e7)));

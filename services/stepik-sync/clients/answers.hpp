@@ -1,5 +1,5 @@
-// What Stepik's answers say, parsed. simdjson stays in answers.cpp: an answer of the grade book is 1.2 MB and
-// most of it is skipped. Unknown fields, null, int for float and float for int are all fine.
+// Parsers for Stepik's answers. simdjson stays in answers.cpp: an answer of the grade book is 1.2 MB and most
+// of it is skipped. Unknown fields, null, int for float and float for int are all fine.
 //
 // Errors: stepik_errc::bad_answer (not JSON, cut, or not the list that was asked for).
 #pragma once
@@ -21,14 +21,13 @@ struct grades_page
     std::vector<grade_row> rows; // point into the body
     bool has_next = false;
     int malformed = 0;     // rows left out
-    std::string complaint; // what was wrong with the first of them; never a value from it
+    std::string complaint; // what was wrong with the first such row; never quotes its values
 };
 
-// `body` must outlive the page. Its capacity is extended where simdjson needs room behind the text.
+// `body` must outlive the page. Its capacity is extended where simdjson needs padding after the text.
 base::result<grades_page> parse_grades(std::string& body);
 
-// The results of one row. The view must lie inside a body that parse_grades has seen (there is room behind
-// it).
+// The results of one row. The view must lie inside a body that parse_grades has seen (so that it is padded).
 base::result<grade_results> parse_results(std::string_view raw);
 
 struct course_answer
@@ -63,7 +62,7 @@ struct lesson_answer
     std::int64_t id = 0;
     std::string title;
     std::vector<std::int64_t> steps;
-    bool is_blank = false; // made and never filled: having no steps is the truth
+    bool is_blank = false; // created but never filled: it really has no steps
 };
 
 struct step_answer

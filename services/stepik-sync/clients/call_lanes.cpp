@@ -14,13 +14,13 @@ budget::settings stepik_budget(double per_second, int at_once, std::string holde
     out.at_once = out.at_once_in_all = at_once;
     out.lanes.resize(3); // in the order of the enum
     out.lanes[0].name = "sweep";
-    // Well below the 30 s after which a queue that nothing comes through makes the daemon unready.
+    // Well below 30 s: a queue that makes no progress for that long makes the daemon unready.
     out.lanes[0].patience = seconds(15);
     out.lanes[1].name = "structure";
     out.lanes[1].patience = seconds(120);
     out.lanes[2].name = "urgent";
     out.lanes[2].is_urgent = true;
-    out.lanes[2].longest_quiet = seconds(2); // a person is told at once
+    out.lanes[2].longest_quiet = seconds(2); // don't keep a person waiting
     return out;
 }
 

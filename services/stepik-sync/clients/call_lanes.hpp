@@ -1,4 +1,4 @@
-// Who goes first with a call to Stepik, in the budget that all instances share (libs/budget).
+// Priorities of calls to Stepik in the budget that all instances share (libs/budget).
 #pragma once
 
 #include "coursegate/budget/call_budget.hpp"
@@ -9,7 +9,7 @@ namespace coursegate::stepik_sync {
 
 enum class lane
 {
-    sweep,     // pages, of which there are many: they wait in the database, not here
+    sweep,     // many pages; they wait in the database, not in this process
     structure, // a dozen calls in a row, seldom
     urgent,    // a person waits: goes ahead of every sweep
 };

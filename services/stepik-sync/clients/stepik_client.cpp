@@ -18,14 +18,14 @@ using clock = std::chrono::steady_clock;
 
 constexpr int tries_per_call = 3;
 constexpr std::size_t ids_per_call = 100; // what Stepik's own clients use; more are refused for their length
-constexpr int calls_to_isolate = 24;      // to find the object that a batch fails for
+constexpr int calls_to_isolate = 24;      // to find the object that breaks a batch
 constexpr auto quiet_without_word = 5s;   // a 429 without Retry-After
-constexpr auto quiet_for_logins = 60s;    // too many tokens asked for
-constexpr auto longest_quiet = 15min;     // whatever Retry-After says
-constexpr auto wrong_secret_stands = 10s; // a refused secret is not tried again before
+constexpr auto quiet_for_logins = 60s;    // after too many token requests
+constexpr auto longest_quiet = 15min;     // upper limit for Retry-After
+constexpr auto wrong_secret_stands = 10s; // wait before retrying a refused secret
 constexpr std::size_t cover_limit = 8 * 1024 * 1024;
 constexpr auto token_deadline = 10s; // a token is a few bytes
-constexpr auto long_enough = 10s;    // a call that took so long is not tried again on the spot
+constexpr auto long_enough = 10s;    // a call that took this long is not retried at once
 
 void count_call(const char* name, const char* outcome)
 {
@@ -54,9 +54,9 @@ struct stepik_client::token_entry
 {
     explicit token_entry(const async::executor& ex) : turn(ex, 1) {}
 
-    async::semaphore turn; // single flight: whoever waits here finds a fresh token
-    application keys;      // the newest that anybody came with
-    base::secret token;    // empty: there is none, or Stepik has refused it
+    async::semaphore turn; // single flight: waiters reuse the fresh token
+    application keys;      // the newest keys that any call brought
+    base::secret token;    // empty: no token, or Stepik has refused it
     clock::time_point refresh_at{};
     std::optional<base::error> refusal; // of the last try
     clock::time_point refused_at{};
@@ -73,7 +73,7 @@ struct stepik_client::raw_answer
 // What a call has learnt from its earlier tries.
 struct stepik_client::attempt_state
 {
-    bool token_renewed = false; // 401 with the one before
+    bool token_renewed = false; // the previous token got a 401
     bool went_out = false;      // the last try got as far as Stepik
 };
 
@@ -111,12 +111,12 @@ async::task<base::result<base::secret>> stepik_client::token_for(const applicati
     const auto entry = slot;
     const auto turn = co_await entry->turn.acquire();
 
-    // A call that waited long may come with keys that its author has replaced meanwhile: the newest count.
+    // A call that waited long may carry keys that the author has since replaced. Use the newest keys.
     if (app.as_of >= entry->keys.as_of) {
         const bool are_others =
             entry->keys.client_id != app.client_id || !(entry->keys.client_secret == app.client_secret);
         entry->keys = app;
-        if (are_others) { // nothing that was learnt about the old ones holds
+        if (are_others) { // the old keys' token and refusal no longer apply
             log::never_print(app.client_secret);
             entry->token = {};
             entry->refusal.reset();
@@ -124,8 +124,8 @@ async::task<base::result<base::secret>> stepik_client::token_for(const applicati
     }
     if (!entry->token.empty() && clock::now() < entry->refresh_at)
         co_return entry->token;
-    // What became of the try that was under way when we came holds for us, too: a dozen callers that each
-    // wait for a token endpoint that hangs would wait for minutes.
+    // Share the failure of the token request that was in flight when this call arrived. Otherwise a dozen
+    // callers would wait in turn for a hanging token endpoint, for minutes.
     if (entry->refusal && (entry->refused_at >= arrived || clock::now() < entry->refusal_until))
         co_return *entry->refusal;
 
@@ -142,7 +142,7 @@ async::task<base::result<base::secret>> stepik_client::token_for(const applicati
             entry->refusal_until += wrong_secret_stands;
         co_return answer.error();
     }
-    // Refreshed before it ends, not because it did: a tenth of its life earlier, at most five minutes.
+    // Refresh the token before it expires: a tenth of its lifetime earlier, at most five minutes.
     const clock::duration lifetime = answer->lifetime;
     entry->token = std::move(answer->token);
     entry->refresh_at = asked_at + lifetime - std::min<clock::duration>(5min, lifetime / 10);
@@ -197,7 +197,7 @@ async::task<base::result<stepik_client::fresh_token>> stepik_client::fetch_token
             stepik_errc::server_error, "the token endpoint answered " + std::to_string(status));
     }
     count_call("token", "refused");
-    // Only what OAuth says about the application is about the application: a proxy's 403 is not.
+    // Only OAuth's own errors mean a wrong secret; a proxy's 403 does not.
     const std::string said = error_detail(answer->body);
     const bool is_wrong =
         status == 401 || (status == 400 && (said == "invalid_client" || said == "unauthorized_client"));
@@ -217,8 +217,8 @@ async::task<base::result<stepik_client::raw_answer>> stepik_client::attempt(
         auto permit = co_await enter(l);
         if (!permit.has_value())
             co_return permit.error();
-        // While this call waited for its turn Stepik may have refused the token to another one, or somebody
-        // has got a new one: what counts is the token that there is now.
+        // While this call waited for its permit, Stepik may have refused the token in another call, or
+        // another call may have renewed it. Use the current token.
         const auto entry = tokens_.at(app.course_id);
         const base::secret token = entry->token;
         if (token.empty()) {
@@ -254,7 +254,8 @@ async::task<base::result<stepik_client::raw_answer>> stepik_client::attempt(
             if (entry->token == token)
                 entry->token = {};
             if (!state.token_renewed) {
-                // Tokens are revoked early now and then: once with a new one, then it is a fault.
+                // Stepik sometimes revokes a token early. Retry once with a new token; a second 401 is an
+                // error.
                 state.token_renewed = true;
                 continue;
             }
@@ -304,14 +305,14 @@ async::task<base::result<T>> stepik_client::call(const application& app, std::st
             }
             else
                 failure = answer.error();
-        } // the permit goes back before the rest
+        } // releases the permit before the backoff
         const bool is_limited =
             failure->code == stepik_errc::rate_limited || failure->code == stepik_errc::busy;
-        // Where the budget let nobody through, or the tries took long, the caller asks again later.
+        // If the budget gave no permit, or the tries took long, leave the retry to the caller.
         if (n >= tries || !may_pass_by_itself(*failure) || (is_limited && !state.went_out) ||
             clock::now() - begun > long_enough)
             co_return *failure;
-        if (!is_limited) // the budget's pause is rest enough
+        if (!is_limited) // the budget's pause is the backoff
             co_await async::sleep_for(rest.next());
     }
 }
@@ -379,7 +380,7 @@ async::task<base::result<course_answer>> stepik_client::course(const application
     auto answer =
         co_await call<course_answer>(app, std::move(path), "courses", lane::structure, parse, tries_per_call);
     if (!answer.has_value() && answer.error().code == stepik_errc::forbidden)
-        // Not shown to us: the same to its author.
+        // For the author, a course that is hidden from us is the same as a missing course.
         co_return base::fail(stepik_errc::not_found, answer.error().detail);
     co_return answer;
 }
@@ -436,7 +437,7 @@ async::task<base::result<objects<T>>> stepik_client::by_ids(const application& a
             std::string path = "/api/" + std::string(name) + query;
             if (page > 1)
                 path += "&page=" + std::to_string(page);
-            // Parts of a batch that failed are suspects: what fails again is cut further, not tried again.
+            // After a batch has failed, a part that fails again is split further instead of retried.
             const int tries = isolating == 0 ? tries_per_call : batch.size() > 1 ? 1 : 2;
             auto answer =
                 co_await call<list_answer<T>>(app, std::move(path), name, lane::structure, parse_body, tries);
@@ -446,8 +447,8 @@ async::task<base::result<objects<T>>> stepik_client::by_ids(const application& a
                     code == stepik_errc::server_error || code == stepik_errc::forbidden ||
                     code == stepik_errc::not_found || code == stepik_errc::refused;
                 if (!is_about_an_object || ++isolating > calls_to_isolate) {
-                    // `forbidden` is about the grade book; this is about objects that Stepik shows to nobody
-                    // like us.
+                    // `forbidden` is reserved for the grade book. Here Stepik only hides some objects from
+                    // us.
                     if (code == stepik_errc::forbidden)
                         co_return base::fail(stepik_errc::refused, answer.error().detail);
                     co_return answer.error();
@@ -457,7 +458,7 @@ async::task<base::result<objects<T>>> stepik_client::by_ids(const application& a
                     batches.emplace_front(middle, batch.end());
                     batches.emplace_front(batch.begin(), middle);
                 }
-                break; // a single one stays missing
+                break; // a single failed object stays in `missing`
             }
             for (auto& item : answer->items)
                 if (out.missing.erase(item.id) > 0)

@@ -1,6 +1,6 @@
 // Stepik's API, as far as Coursegate reads it. Every call goes through the shared budget, carries the
-// course's own application token, and is tried up to three times where that can help: all of them are reads,
-// so a try whose outcome is unknown may simply be made again.
+// course's own application token, and is tried up to three times where a retry can help. All calls are reads,
+// so a call of unknown outcome is safe to retry.
 //
 // Errors of every call: those of stepik_errc. Exceptions: base::dependency_down from the budget.
 #pragma once
@@ -28,11 +28,11 @@ struct application
     std::int64_t course_id = 0;
     std::string client_id;
     base::secret client_secret;
-    base::time_point as_of{}; // when the author gave these keys, or changed anything else of the course
+    base::time_point as_of{}; // when the author last changed these keys or anything else of the course
 };
 
-// A page of grades with what keeps it alive. `permit` is the right to a call in flight: whoever drops the
-// answer lets the next call begin.
+// A page of grades and the body that it points into. `permit` holds a concurrency slot: destroying the answer
+// lets the next call begin.
 struct grades_answer
 {
     std::unique_ptr<std::string> body; // on the heap: rows point into it
@@ -41,8 +41,8 @@ struct grades_answer
     budget::permit permit;
 };
 
-// Objects asked for by id. Single objects that Stepik can't give ("happens for certain steps") are named, not
-// fatal.
+// Objects requested by id. An object that Stepik can't return ("happens for certain steps") is listed in
+// `missing` and is not an error.
 template <class T>
 struct objects
 {
@@ -60,8 +60,8 @@ public:
         std::size_t max_response_bytes = 16 * 1024 * 1024; // more than ten times a page
     };
 
-    // How the HTTP client has to be for this: its circuit must bear the search for one broken object in a
-    // batch of a hundred, which is up to eleven errors in a row.
+    // The HTTP client's settings. Its circuit breaker must stay closed during the search for one broken
+    // object in a batch of a hundred, which causes up to eleven errors in a row.
     static http::client_settings web_settings();
 
     // `web` and `budget` must outlive the client. Used on one executor.
@@ -73,14 +73,14 @@ public:
     // The row of one student; no row is an empty page.
     async::task<base::result<grades_answer>> grades_of(
         const application& app, std::int64_t user, lane l = lane::urgent);
-    // Ids of the learners whom Stepik finds by an e-mail, ascending. Lane of the sweeps.
+    // Ids of the learners whom Stepik finds by an e-mail, ascending. Uses the sweep lane.
     async::task<base::result<std::vector<std::int64_t>>> learners_by_email(
         const application& app, std::int64_t learners_group, std::string email);
 
     // not_found also where Stepik does not show the course to the application's owner.
     async::task<base::result<course_answer>> course(const application& app);
 
-    // The file behind a course's cover, whatever it holds. Asked without a token: the address is anybody's.
+    // Downloads a course's cover without checking its content. Sends no token: the URL may point to any host.
     async::task<base::result<std::string>> cover(std::string url);
 
     // At most 100 ids per call.

@@ -1,5 +1,5 @@
-// What can go wrong between us and Stepik, as values. The detail is a sentence without secrets; of the body
-// it holds at most the first 160 characters of what Stepik itself calls `detail` or `error`.
+// Errors of calls to Stepik. The detail is a sentence without secrets. From the response body it quotes at
+// most the first 160 characters of Stepik's `detail` or `error`.
 #pragma once
 
 #include "coursegate/base/result.hpp"
@@ -11,7 +11,7 @@ enum class stepik_errc
     unreachable = 1, // no whole answer: resolver, connection, deadline, open circuit
     server_error,    // 5xx
     rate_limited,    // 429 (or 497 from the token endpoint), or a pause after one
-    busy,            // no call came free in time; Stepik was not asked
+    busy,            // no permit was available in time; Stepik was not asked
     wrong_secret,    // the token endpoint does not know the application
     unreadable_key,  // the stored secret can't be opened
     token_refused,   // 401 with a fresh token
@@ -24,7 +24,7 @@ enum class stepik_errc
 const std::error_category& stepik_category() noexcept;
 std::error_code make_error_code(stepik_errc e) noexcept;
 
-// True when Stepik may mean what was asked for, and neither the course nor its application.
+// True if the error may concern only the requested object, and not the course or its application.
 bool is_about_the_question(const base::error& e);
 
 // True when asking again soon may help.

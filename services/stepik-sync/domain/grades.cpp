@@ -7,7 +7,7 @@ namespace coursegate::stepik_sync {
 
 void normalise(std::vector<step_result>& steps)
 {
-    // Passed ones first among equals, so that unique() keeps them.
+    // Among equal steps the passed entry sorts first, so that unique() keeps it.
     std::sort(steps.begin(), steps.end(), [](const step_result& a, const step_result& b) {
         return std::tuple(a.lesson_id, a.step_id, !a.is_passed) <
                std::tuple(b.lesson_id, b.step_id, !b.is_passed);
@@ -22,7 +22,7 @@ row_change compare(const grade_row& row, const known_row* known, base::time_poin
 {
     if (known == nullptr)
         return row_change::appeared;
-    // Two readings may overtake each other (a sweep's page and somebody's "check me now").
+    // Two readings may arrive out of order (a sweep's page and a "check me now").
     if (read_at <= known->last_read_at)
         return row_change::older;
     if (known->results_digest != row.results_digest || known->has_left || known->is_teacher != row.is_teacher)

@@ -14,7 +14,7 @@ namespace coursegate::stepik_sync {
 using digest = std::array<std::uint8_t, 16>;
 
 // One row per student. `results` points into the answer it was read from and is not parsed: most rows of a
-// sweep say what they said last time, which the digest tells.
+// sweep are unchanged, and the digest shows that.
 struct grade_row
 {
     std::int64_t user = 0;
@@ -41,7 +41,7 @@ struct grade_results
     int malformed = 0;            // entries that could not be read
 };
 
-// Sorts, folds entries of the same step (passed when one of them is) and drops what is double.
+// Sorts the steps and merges the entries of each step into one, which is passed if any of them is.
 void normalise(std::vector<step_result>& steps);
 
 // What is stored of a row.
@@ -58,9 +58,9 @@ enum class row_change
 {
     appeared,  // never seen: student_enrolled
     unchanged, // only last_read_at moves
-    viewed,    // the student looked at something; the results are the same
-    changed,   // the results differ, or have to be decided again; came back; teaches now, or no longer
-    older,     // a newer reading is stored already: this one says nothing
+    viewed,    // only last_viewed changed; the results are the same
+    changed,   // results differ or are undecided, the student came back, or is_teacher changed
+    older,     // a newer reading is already stored: ignore this reading
 };
 
 row_change compare(const grade_row& row, const known_row* known, base::time_point read_at);

@@ -13,7 +13,7 @@ base::time_point cut(const reading& r)
     if (!r.last_viewed || *r.last_viewed >= r.read_at)
         return r.read_at;
     if (r.previous && *r.last_viewed <= *r.previous)
-        return r.read_at; // nothing was viewed since, and yet it is new: the grades were late
+        return r.read_at; // a new pass without new activity: the grades were late
     return *r.last_viewed;
 }
 
@@ -25,7 +25,7 @@ const step_result* result_of(results first, results last, std::int64_t step)
     return at == last ? nullptr : &*at;
 }
 
-// By what the lesson has now. True: it has a task that the row does not list, which the row can't be asked about.
+// Counts by the lesson's current tasks. Returns true if the row does not list one of those tasks.
 bool count_tasks(results first, results last, const std::set<std::int64_t>& tasks, lesson_state& now)
 {
     bool lacks_one = false;
@@ -97,7 +97,7 @@ row_decision decide(const std::vector<step_result>& steps, const std::map<std::i
             change.newly_passed = now.passed;
             if (row_says_passed) {
                 if (before != nullptr && before->seen_at) {
-                    // It was delayed: the reading that showed it first counts.
+                    // The decision was delayed: keep the times of the reading that first showed the pass.
                     now.passed_after = before->passed_after;
                     now.passed_before = before->passed_before;
                     now.seen_at = before->seen_at;

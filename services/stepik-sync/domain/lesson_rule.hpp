@@ -3,10 +3,10 @@
 // A lesson is passed when the student's row has at least one result of it and all its results are passed.
 // Once passed it stays passed, whatever an author inserts later. A gradable step that the structure knows but
 // the row lacks delays the decision only while the step is young: Stepik may not have put it into the grades
-// yet. One sweep later the row decides by itself.
+// yet. One sweep later the row alone decides.
 //
-// A row may also be older than the lesson, and go on listing a step that its author has deleted. Then the lesson
-// decides: all tasks that it has now must be passed in the row.
+// A row may also be older than the lesson, and still list a step that the author has deleted. Then the
+// structure decides: the row must show all current tasks of the lesson as passed.
 #pragma once
 
 #include "domain/grades.hpp"
@@ -35,20 +35,19 @@ struct lesson_state
 // Gradable steps that were first seen after the last good sweep began, by lesson.
 using young_steps = std::map<std::int64_t, std::set<std::int64_t>>;
 
-// Lessons whose row may be older than they are.
+// The current state of a lesson that may be newer than the student's row.
 struct lesson_now
 {
-    // What the lesson consists of now; nothing: the row lists no step that is gone for certain.
+    // The lesson's current tasks; nullopt if the row lists no step that is certainly deleted.
     std::optional<std::set<std::int64_t>> tasks{};
-    bool is_unsure =
-        false; // the row lists a step that may be gone or new: the next reading of the lesson tells
+    bool is_unsure = false; // a listed step may be deleted or new; the next reading of the lesson decides
 };
 using newer_lessons = std::map<std::int64_t, lesson_now>;
 
 struct reading
 {
     base::time_point read_at{};
-    std::optional<base::time_point> previous; // the last reading of this row before
+    std::optional<base::time_point> previous; // the previous reading of this row
     std::optional<base::time_point> last_viewed;
     bool backfill = false; // by the course's first sweep
 };
@@ -63,7 +62,7 @@ struct lesson_change
 struct row_decision
 {
     std::vector<lesson_change> changes; // lessons whose stored state differs, by lesson id
-    bool undecided = false;             // decide again next sweep even if the row says the same
+    bool undecided = false;             // decide again next sweep even if the row is unchanged
 };
 
 // `steps` normalised; `known` the stored states of this student by lesson.

@@ -39,11 +39,11 @@ newer_lessons newer_than(const std::vector<step_result>& row, std::optional<base
             unsure[s.lesson_id].insert(s.step_id);
         }
     }
-    // What may be new has to be passed like the others until that is known.
+    // A step that may be new counts as a task until we know.
     for (auto& [lesson, steps] : unsure)
         if (auto& tasks = out[lesson].tasks)
             tasks->merge(steps);
-    // An entry without an id could be any of them: the row decides, as it always does.
+    // An entry without an id could be any step, so the row alone decides, as usual.
     for (const auto lesson : unreadable)
         out.erase(lesson);
     return out;

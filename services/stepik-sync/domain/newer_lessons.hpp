@@ -1,7 +1,7 @@
-// Which lessons are newer than a student's row that tells of them.
+// Finds the lessons that changed after Stepik computed a student's row.
 //
-// Stepik counts a row anew when its student does something; until then it lists the steps that there were. What the
-// structure does not have (any more) is gone once the lesson was read after the row had listed it.
+// Stepik recomputes a row only when its student does something; until then the row lists the old steps. A
+// step that the structure lacks counts as deleted if the lesson was read after the row listed the step.
 #pragma once
 
 #include "domain/lesson_rule.hpp"
@@ -17,11 +17,11 @@ struct lesson_steps
     std::optional<base::time_point> read_at; // start of the reading
 };
 
-// Steps that are not passed, of lessons that the student has begun: only there a pass may depend on them.
+// The steps not yet passed in lessons that the student has begun. Only those steps can hold back a pass.
 std::vector<step_result> open_steps(const std::vector<step_result>& row);
 
-// `listed_at`: an earlier reading of the row that listed the same steps. `lessons`: those that have one of the
-// row's open steps not.
+// `listed_at`: an earlier reading of the row that listed the same steps. `lessons`: the lessons that lack one
+// of the row's open steps.
 newer_lessons newer_than(const std::vector<step_result>& row, std::optional<base::time_point> listed_at,
     const std::map<std::int64_t, lesson_steps>& lessons);
 

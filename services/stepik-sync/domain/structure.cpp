@@ -20,7 +20,7 @@ int course_lesson::gradable_steps() const
 
 namespace {
 
-// Notes in `out` what has changed about modules. Returns the position of each module that is there now.
+// Records module changes in `out`. Returns the position of each current module.
 std::map<std::int64_t, int> compare_modules(const known_structure& known, const structure_reading& reading,
     const std::map<std::int64_t, const course_module*>& modules_before, structure_change& out)
 {
@@ -54,7 +54,7 @@ void compare_steps(const known_structure& known, const std::map<std::int64_t, co
                            before->second->gradable != s.gradable;
         }
     for (const auto& s : known.steps) {
-        // Steps of lessons that were not looked into (skipped module, unreadable unit) stay what they are.
+        // Keep the steps of lessons that were not read (skipped module, unreadable unit).
         if (s.vanished || present_steps.contains(s.id) || !present_lessons.contains(s.lesson_id))
             continue;
         out.vanished_steps.push_back(s.id);
@@ -86,7 +86,7 @@ structure_change difference(const known_structure& known, const structure_readin
     for (const auto& s : known.steps)
         known_steps[s.id] = &s;
 
-    // Lessons that are there
+    // Lessons in the reading
     std::set<std::int64_t> present;
     for (auto& l : out.now.lessons) {
         present.insert(l.id);
@@ -121,7 +121,7 @@ structure_change difference(const known_structure& known, const structure_readin
         out.differs |= before->title != l.title;
     }
 
-    // Lessons that are not
+    // Lessons missing from the reading
     for (const auto& l : known.lessons) {
         if (l.vanished || present.contains(l.id) || reading.units_incomplete ||
             reading.skipped_modules.contains(l.module_id))

@@ -30,10 +30,10 @@ struct course_lesson
     int position = 0; // within its module
     std::string title;
     std::vector<course_step> steps;
-    bool opaque = false; // Stepik did not show the lesson or its steps: what is known of it stays
+    bool opaque = false; // Stepik hid the lesson or its steps: the stored data stays
 
-    // At least 1 for an opaque lesson of which nothing is known: a lesson without tasks may be opened by
-    // rule, and one must not become such by being hidden from us.
+    // At least 1 for an opaque lesson with no known steps. A rule may open a lesson without tasks, so a
+    // hidden lesson must not look like one.
     int gradable_steps() const;
 };
 
@@ -50,13 +50,13 @@ struct course_structure
     std::vector<course_lesson> lessons;
 };
 
-// One reading. Objects that Stepik did not give are named, so that their absence is not taken for their end.
+// One reading of the structure. It records what Stepik did not return, so that those objects are not taken
+// for deleted.
 struct structure_reading
 {
     course_structure read;
-    std::set<std::int64_t>
-        skipped_modules;           // in the course's list, but unreadable: what is known of them stays
-    bool units_incomplete = false; // some unit was unreadable: no lesson can be called vanished
+    std::set<std::int64_t> skipped_modules; // listed by the course but unreadable: the stored data stays
+    bool units_incomplete = false;          // some unit was unreadable: no lesson can be called vanished
 };
 
 // What is stored of a course.
@@ -89,13 +89,13 @@ struct known_structure
 // What to write. Nothing is ever deleted: progress and grants name these ids.
 struct structure_change
 {
-    course_structure now; // modules and lessons to store; opaque lessons with what is known of their steps
+    course_structure now;               // modules and lessons to store; opaque lessons keep their known steps
     std::vector<std::int64_t> added;    // lessons, ascending
     std::vector<std::int64_t> moved;    // in another module, or at another place
     std::vector<std::int64_t> vanished; // lessons gone from the course
     std::vector<std::int64_t> vanished_modules;
     std::vector<std::int64_t> vanished_steps;
-    bool differs = false; // anything at all, titles and steps included
+    bool differs = false; // anything changed, including titles and steps
     int steps = 0;        // of the lessons in the course now
     std::vector<std::int64_t> lessons_without_tasks;
 };

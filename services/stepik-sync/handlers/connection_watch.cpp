@@ -20,7 +20,7 @@ health_note note_of(const base::error& e)
 {
     health_note n;
     n.error = e.detail.empty() ? e.code.message() : e.detail;
-    n.last_call = health_note::call::worked; // it answered: what is wrong is known
+    n.last_call = health_note::call::worked; // Stepik answered, so the cause is known
     if (e.code == stepik_errc::wrong_secret)
         n.token = token_state::wrong_secret;
     else if (e.code == stepik_errc::unreadable_key) {
@@ -38,7 +38,7 @@ health_note note_of(const base::error& e)
         n.course_found = false;
     }
     else if (e.code == stepik_errc::rate_limited || e.code == stepik_errc::busy)
-        n.last_call = health_note::call::none; // the budget knows until when
+        n.last_call = health_note::call::none; // the budget tracks the pause
     else
         n.last_call = health_note::call::failed;
     return n;

@@ -1,6 +1,6 @@
-// Tells everybody how the connection to each course is: what the calls said goes to the health store, what
-// changed goes to the log, and how things stand goes to the metrics. A course whose connection is broken
-// never makes the daemon unready: its author has to act, not whoever runs the daemon.
+// Reports the health of each course's connection: call outcomes go to the health store, changes go to the
+// log, and the current state goes to the metrics. A broken connection never makes the daemon unready, because
+// the course's author has to fix it, not the operator.
 #pragma once
 
 #include "clients/stepik_client.hpp"
@@ -14,7 +14,7 @@
 
 namespace coursegate::stepik_sync {
 
-// The author's application out of the catalogue's row. stepik_errc::unreadable_key.
+// Decrypts the author's application from the catalogue's row. Errors: stepik_errc::unreadable_key.
 base::result<application> unseal(const base::keyring& keys, const course_row& course);
 
 class connection_watch
@@ -25,7 +25,7 @@ public:
     async::task<void> worked(std::int64_t course_id);
     async::task<void> failed(const course_row& course, base::error e);
     async::task<void> saw(std::int64_t course_id, const course_answer& course);
-    // Something else changed: a sweep ended, the structure is new.
+    // Re-evaluates the course's health after another change: a sweep ended, or the structure is new.
     async::task<void> judge(std::int64_t course_id);
 
     async::task<void> judge_all(); // timer

@@ -10,10 +10,10 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::chrono::seconds rest_of_course = 60s; // whose connection has a problem
+constexpr std::chrono::seconds rest_of_course = 60s; // backoff after a connection problem
 constexpr std::chrono::seconds rest_of_doubt = 10min;
-constexpr int most_doubts = 5; // one after the other: more would say no more
-constexpr int idle_beats = 10; // whoever is missing has been so since the last sweep at least
+constexpr int most_doubts = 5; // in a row; more tries would tell nothing new
+constexpr int idle_beats = 10; // no hurry: a missing student has been missing since the last sweep
 
 void count(const char* what, const char* outcome)
 {
@@ -27,7 +27,7 @@ bool is_about_the_budget(const base::error& e)
     return e.code == stepik_errc::rate_limited || e.code == stepik_errc::busy;
 }
 
-// Other courses would fare no better.
+// True if calls for other courses would fail, too.
 bool concerns_all(const base::error& e)
 {
     return is_about_the_budget(e) || e.code == stepik_errc::unreachable;
@@ -72,7 +72,7 @@ async::task<bool> lookups::work(std::chrono::milliseconds longest)
     const auto asked_before = asked_;
     bool students = true;
     bool emails = true;
-    // In turns, so that neither waits for thousands of the other.
+    // Alternate, so that neither kind waits behind thousands of the other.
     while ((students || emails) && std::chrono::steady_clock::now() - begun < longest) {
         if (students)
             students = co_await ask_for_student();
@@ -109,8 +109,7 @@ async::task<bool> lookups::ask_for_student()
             co_await students_.refused(*turn);
             co_return true;
         }
-        if (!is_about_the_budget(why) &&
-            !is_about_the_question(why)) // pages of grades say whether the course is there
+        if (!is_about_the_budget(why) && !is_about_the_question(why)) // sweeps check that the course exists
             co_await watch_.failed(turn->course, why);
         co_await students_.put_off(*turn, is_about_the_budget(why)     ? 2s
                                           : is_about_the_question(why) ? rest_of_doubt
@@ -152,7 +151,7 @@ async::task<absence> lookups::settle_absence(
         co_return out;
     const int doubts = ++doubts_[app.course_id];
     if (doubts == 1) {
-        // What we know of the course's number of learners may be older than their leaving.
+        // The stored number of learners may predate the students' leaving, so read it again.
         const auto course = co_await stepik_.course(app);
         if (course.has_value()) {
             co_await watch_.saw(app.course_id, *course);
@@ -190,7 +189,8 @@ async::task<bool> lookups::ask_for_email()
             co_await emails_.refused(*turn);
             co_return true;
         }
-        // Stepik shows the list of learners to fewer people than the grades: no fault of the connection.
+        // Stepik shows the list of learners to fewer people than the grades, so a refusal is not a connection
+        // problem.
         const bool is_refused = why.code == stepik_errc::forbidden || is_about_the_question(why);
         if (!is_about_the_budget(why) && !is_refused)
             co_await watch_.failed(turn->course, why);

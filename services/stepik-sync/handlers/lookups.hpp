@@ -1,9 +1,9 @@
-// Asks Stepik for single people, one after the other, in the gaps that sweeps leave: students whom the pages of a
-// sweep did not show, linked accounts that no sweep has met, and e-mails of accounts that are not linked.
+// Looks up single people at Stepik, one at a time, in the gaps between sweeps: students that a sweep's pages
+// did not list, linked accounts that no sweep has found, and the e-mails of unlinked accounts.
 //
-// Calls wait in the sweeps' lane behind the pages that are there already, so they get a small share while a sweep
-// runs and all of the budget when none does. What has to be asked stands in the database: a crash at any point costs
-// a call that is made again when its claim has run out.
+// Calls queue in the sweep lane behind the waiting pages, so they get a small share of the budget during a
+// sweep and all of it otherwise. The due lookups are stored in the database: a crash at any point costs one
+// call, which is repeated when its claim expires.
 #pragma once
 
 #include "clients/stepik_client.hpp"
@@ -25,18 +25,19 @@ public:
     lookups(stepik_client& stepik, lookup_store& students, email_store& emails, structure_store& structure,
         connection_watch& watch, const base::keyring& keys);
 
-    // At each beat of a timer: a round in the background, unless the last one is still under way, since a timer must
-    // not wait for Stepik. Where nothing was left to ask, only every tenth beat looks again.
+    // Call on each timer tick. Starts a round in the background, because a timer must not wait for Stepik,
+    // unless the last round is still running. After a round that found nothing, only every tenth tick starts
+    // a round.
     void start(async::gate& background);
 
-    // What is due, for about `longest`. False: there was nothing.
+    // Does due lookups for about `longest`. False: nothing was due.
     async::task<bool> work(std::chrono::milliseconds longest);
 
 private:
     async::task<void> round();
-    async::task<bool> ask_for_student(); // false: nothing is due, or Stepik can't be asked now by anybody
+    async::task<bool> ask_for_student(); // false: nothing is due, or Stepik is unavailable for all courses
     async::task<bool> ask_for_email();
-    bool refuses_one(std::int64_t course_id, const base::error& e); // false: it is about the course
+    bool refuses_one(std::int64_t course_id, const base::error& e); // false: the error concerns the course
     async::task<absence> settle_absence(
         const lookup_turn& turn, const application& app, base::time_point asked_at);
 
@@ -47,11 +48,11 @@ private:
     connection_watch& watch_;
     const base::keyring& keys_;
     bool is_busy_ = false;
-    std::int64_t asked_ = 0; // questions that were due
+    std::int64_t asked_ = 0; // lookups claimed so far
     int beats_ = 0;          // since the last round
     int next_beat_ = 1;
     std::map<std::int64_t, int> doubts_;   // by course: absences in a row that were not believed
-    std::map<std::int64_t, int> refusals_; // by course: questions in a row that Stepik refused
+    std::map<std::int64_t, int> refusals_; // by course: lookups in a row that Stepik refused
 };
 
 } // namespace coursegate::stepik_sync

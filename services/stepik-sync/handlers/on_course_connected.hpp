@@ -1,5 +1,5 @@
-// course_connected: an author connected a course, changed its keys, or resumed it: structure and sweep are
-// due now. Level, not edge: the leader finds a connected course without this message, too, only later.
+// course_connected: an author connected a course, changed its keys, or resumed it, so structure and sweep are
+// due now. The message only saves time: the leader also finds a connected course without it.
 #pragma once
 
 #include "coursegate/events/course_connected.hpp"

@@ -63,7 +63,7 @@ async::task<base::result<structure_change>> on_structure_sync_due::read(
     co_return change;
 }
 
-// Nothing: it can't be had now, which is no reason to keep the structure waiting.
+// Returns nullopt if the cover can't be downloaded now; that must not delay the structure.
 async::task<std::optional<std::string>> on_structure_sync_due::load_cover(std::string url) const
 {
     if (url.empty())

@@ -78,7 +78,7 @@ async::task<bool> on_sweep_page_due::read_page(
             context.log.warning("rows of the grade book could not be understood",
                 {{"course_id", course_id}, {"page", claim.page},
                     {"rows", page.malformed + saved.rows.skipped}, {"first", complaint}});
-    } // the answer's memory and its place among the calls in flight are free from here on
+    } // frees the answer's memory and its permit
 
     if (saved.sweep_ended)
         count_sweep("good", saved.sweep_took);

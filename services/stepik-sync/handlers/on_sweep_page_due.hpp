@@ -1,12 +1,14 @@
 // sweep_page_due: one page of a course's grade book.
 //
-// Claim the page (transaction 1), read it from Stepik, save rows, passes, events and the done mark
-// (transaction 2). Killed before the claim committed: the message comes again. Between claim and save: it
-// comes again and, being the same message, may claim again; Stepik is asked a second time, which changes
-// nothing there. After the save: the page is done and the second delivery finds nothing to do. A page that
-// fails is not the message's fault: it is acked, and the leader schedules the page again after a rest, so
-// Stepik being down for a night parks nothing. A page that the budget lets nobody ask for is put off until it
-// does: waiting happens in the database, so that the queue's other messages come through.
+// Claims the page (transaction 1), reads it from Stepik, and saves rows, passes, events and the done mark
+// (transaction 2).
+// - Crash before the claim commits: the message is redelivered.
+// - Crash between claim and save: the redelivered message has the same id and may claim again. Stepik is
+//   asked a second time, which changes nothing there.
+// - Crash after the save: the page is done, and the redelivery finds nothing to do.
+// If a page fails, its message is acked and the leader reschedules the page after a backoff, so a night's
+// outage of Stepik makes no dead letters. If the budget gives no permit, the page is postponed. It waits in
+// the database, so that the queue's other messages get through.
 #pragma once
 
 #include "clients/stepik_client.hpp"
@@ -31,8 +33,8 @@ public:
 private:
     async::task<bool> read_page(
         const page_claim& claim, const application& app, events::message_context& context) const;
-    // Once per sweep: the course object shows the rights we have, how many learners there are, and whether it
-    // was edited.
+    // Once per sweep: the course object shows the rights we have, how many learners there are, and whether
+    // the course was edited.
     async::task<void> look_at_course(const course_row& known, const application& app) const;
 
     stepik_client* stepik_;

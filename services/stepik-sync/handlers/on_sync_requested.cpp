@@ -8,7 +8,7 @@ namespace coursegate::stepik_sync {
 
 namespace {
 
-// For the student as well as for the author: no codes, no names of ours.
+// Both students and authors read this, so it has no error codes or internal names.
 std::string sentence_for(const base::error& e)
 {
     if (e.code == stepik_errc::unreachable || e.code == stepik_errc::server_error ||
@@ -58,7 +58,7 @@ async::task<events::verdict> on_sync_requested::operator()(
         co_await requests_->answer(e, failed, detail, because);
         co_return events::verdict::ack();
     }
-    // Only the row that was asked for, whatever else stands in the answer.
+    // Keep only the requested row, whatever else the answer contains.
     std::erase_if(answer->page.rows, [&](const grade_row& row) { return row.user != e.stepik_user_id; });
     if (answer->page.rows.empty()) {
         const bool is_unreadable = answer->page.malformed > 0;

@@ -1,10 +1,9 @@
-// sync_requested: somebody waits for one student's progress. One call, ahead of every sweep; answered by
-// sync_completed whatever comes of it, and never retried behind the asker's back for longer than the client's
-// own tries.
+// sync_requested: a person waits for one student's progress. Makes one call, ahead of every sweep, and always
+// answers with sync_completed. There are no retries beyond those of the Stepik client.
 //
-// Killed before the request was written down, or before its answer: the message comes again, finds the
-// request open, and goes on. After the answer: it finds it answered. The row is saved as a sweep would save
-// it, in the answer's transaction.
+// Crash before the request is stored, or before its answer: the redelivered message finds the request open
+// and continues. Crash after the answer: the message finds the request answered. The row is saved as a sweep
+// would save it, in the answer's transaction.
 #pragma once
 
 #include "clients/stepik_client.hpp"

@@ -1,4 +1,4 @@
-// What a reading of grades found, counted.
+// Metrics of what a reading of grades found.
 #pragma once
 
 #include "storage/rows.hpp"
@@ -7,7 +7,8 @@
 
 namespace coursegate::stepik_sync {
 
-// `source`: "sweep", "first_sweep", "check" or "look". `since_last_byte`: from the answer's last byte to the commit.
+// `source`: "sweep", "first_sweep", "check", "lookup" or "look". `since_last_byte`: from the answer's last
+// byte to the commit.
 void count_rows(const rows_saved& saved, int malformed, const char* source,
     std::chrono::duration<double> since_last_byte);
 void count_page(const char* outcome); // "ok", "beyond", "postponed", "failed"

@@ -34,7 +34,7 @@ async::task<void> read_active_students::operator()()
         co_await read_all();
     }
     catch (const base::dependency_down&) {
-        // Whoever needs the database says so; here nobody waits.
+        // Other components report the database outage; nothing waits for this reading.
     }
 }
 
@@ -42,7 +42,8 @@ async::task<void> read_active_students::read_all()
 {
     for (;;) {
         if (next_.empty()) {
-            // Also for those of whom Stepik answers nothing: their results stay old.
+            // Limit the rate of rounds, too: a student for whom Stepik returns no row keeps old results and
+            // is found again.
             const auto now = std::chrono::steady_clock::now();
             if (now - round_began_ < least_age)
                 co_return;
@@ -58,12 +59,12 @@ async::task<void> read_active_students::read_all()
         const auto who = std::move(next_.front());
         next_.pop_front();
         const bool is_old = co_await store_->is_old(who, least_age);
-        if (is_old) // another instance may have read it a moment ago
+        if (is_old) // another instance may have just read the student
             co_await read(who);
     }
 }
 
-// What is wrong with a connection is for the sweeps to find.
+// Ignores errors: the sweeps detect connection problems.
 async::task<void> read_active_students::read(const active_student& who)
 {
     const auto app = unseal(*keys_, who.course);

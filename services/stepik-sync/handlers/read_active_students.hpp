@@ -1,8 +1,8 @@
-// Students who look at their pages share what the sweeps leave of the budget: they are read one by one, the one whose
-// results are the oldest first. So a lesson that is passed while its page is open opens there within seconds, and the
-// page says truthfully how old its results are.
+// Students who have their pages open share the budget that the sweeps leave. They are read one by one, oldest
+// results first. So a lesson passed while its page is open appears there within seconds, and the page shows
+// the true age of its results.
 //
-// Nothing is promised to anybody: a crash, a refusal or a full budget leaves it to the next sweep.
+// Best effort: after a crash, a refusal or an exhausted budget, the next sweep reads the student.
 #pragma once
 
 #include "clients/stepik_client.hpp"
@@ -17,13 +17,14 @@ namespace coursegate::stepik_sync {
 class read_active_students
 {
 public:
-    // Nobody is read more often. Below the ten seconds up to which a page says how fast a lesson opened.
+    // The minimum time between two readings of a student. It is below ten seconds, the longest time for which
+    // a page shows how fast a lesson opened.
     static constexpr std::chrono::seconds least_age{8};
 
     read_active_students(stepik_client& stepik, const budget::call_budget& budget,
         active_student_store& store, const base::keyring& keys);
 
-    // Reads as long as calls are spare; at once where a round goes on already.
+    // Reads students while the budget has spare calls. Returns at once if a round is already running.
     async::task<void> operator()();
 
 private:

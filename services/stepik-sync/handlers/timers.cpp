@@ -30,7 +30,7 @@ async::task<bool> schedule_tick(sweep_store& sweeps)
 
 void start_timers(runtime::daemon& daemon, const timed& t, std::chrono::seconds sweep_every)
 {
-    // Sweeps may be seconds apart (demonstrations, tests); then a second of delay would show.
+    // Sweeps may be seconds apart (demonstrations, tests); then a one-second delay would be noticeable.
     const std::chrono::milliseconds beat = sweep_every < 10s ? 500ms : 1000ms;
     const auto next_tick = std::make_shared<steady::time_point>();
     daemon.every(beat, "schedule", [&sweeps = t.sweeps, next_tick]() -> async::task<void> {

@@ -1,4 +1,4 @@
-// What happens without a message: the schedule, the judgement of each connection, the clearing up.
+// The daemon's timers: the schedule, the health check of each connection, and the cleanup.
 #pragma once
 
 #include "coursegate/runtime/daemon.hpp"
@@ -8,7 +8,7 @@
 
 namespace coursegate::stepik_sync {
 
-// Registers them with the daemon; all arguments must outlive it.
+// start_timers() registers the timers with the daemon; all arguments must outlive the daemon.
 struct timed
 {
     sweep_store& sweeps;

@@ -1,6 +1,6 @@
-// Stopped before the consumer: handlers that wait for a call to Stepik get a moment to make it. Then they let go, and their messages
-// go back to the queue.
-// The lease of the schedule is given back, so that the next leader need not wait.
+// Stops before the consumer. Handlers that wait for a call to Stepik get a moment to make it; then they give
+// up, and their messages return to the queue. Also releases the schedule's lease, so that the next leader
+// need not wait.
 #pragma once
 
 #include "coursegate/async/component.hpp"

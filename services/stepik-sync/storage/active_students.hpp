@@ -1,4 +1,4 @@
-// Students who look at their pages right now (accounts.v_lookers): whose results are the oldest.
+// Students who have their pages open right now (accounts.v_lookers), oldest results first.
 #pragma once
 
 #include "coursegate/db/pool.hpp"
@@ -15,7 +15,7 @@ struct active_student
 {
     std::int64_t stepik_user_id = 0;
     course_row course;
-    base::time_point found_at{}; // the database's clock, at the moment below
+    base::time_point found_at{}; // the database's clock at found_here
     std::chrono::steady_clock::time_point found_here{};
 
     base::time_point database_time(std::chrono::steady_clock::time_point t) const
@@ -29,13 +29,12 @@ class active_student_store
 public:
     explicit active_student_store(db::pool& pool) : pool_(pool) {}
 
-    // Who was read longest ago first, each of their courses by itself; nobody whose results are younger than
-    // `age`.
+    // One entry per student and course, least recently read first. Skips results younger than `age`.
     async::task<std::vector<active_student>> who_looks(std::chrono::seconds age);
     async::task<bool> is_old(
-        const active_student& who, std::chrono::seconds age); // nobody has read them since
+        const active_student& who, std::chrono::seconds age); // the results are still older than `age`
 
-    // As a sweep would save it: progress and its events in one transaction.
+    // Saves the rows as a sweep would: progress and its events in one transaction.
     async::task<rows_saved> save(const rows_to_save& rows);
 
 private:

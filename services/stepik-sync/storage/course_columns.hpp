@@ -1,4 +1,4 @@
-// Reading catalog.v_courses in the storage's own statements: they all select these columns of `v`.
+// The columns of catalog.v_courses (aliased `v`) that this layer's statements select.
 #pragma once
 
 #include "coursegate/db/transaction.hpp"

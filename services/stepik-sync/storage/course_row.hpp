@@ -1,4 +1,4 @@
-// A connected course as web-gateway publishes it in catalog.v_courses: whom to ask, and with which
+// A connected course as web-gateway publishes it in catalog.v_courses: which course to read, and with which
 // application.
 #pragma once
 
@@ -16,7 +16,7 @@ struct course_row
     bool is_connected = false; // false: paused, or not in the catalogue at all
     std::string client_id;
     std::string secret_box;              // sealed, see base::keyring
-    std::chrono::seconds sweep_every{0}; // 0: as the setting says
+    std::chrono::seconds sweep_every{0}; // 0: use the daemon's setting
     base::time_point as_of{};            // when its author changed it last
 };
 

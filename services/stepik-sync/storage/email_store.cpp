@@ -12,8 +12,8 @@ BOOST_DESCRIBE_STRUCT(email_turn, (), (learners_group, user_id, email, absences)
 
 namespace {
 
-// $1: one course, or null: those whose account changed a moment ago, in all of them. Another e-mail is another
-// question.
+// $1: a course, or null for the recently changed accounts in all courses. A changed account may have another
+// e-mail, so its lookup starts over.
 constexpr db::statement list_accounts{"learning.list_accounts", R"(
     insert into email_lookups as l (user_id, course_id, account_as_of)
     select a.user_id, v.course_id, a.changed_at
@@ -44,7 +44,7 @@ constexpr db::statement claim_email{"learning.claim_email", R"(
       )" STEPIK_SYNC_COURSE_COLUMNS R"(
     from next n cross join claimed c join catalog.v_courses v using (course_id))"};
 
-// Where the account has changed since the question was read ($6), it is due already, and stays so.
+// If the account has changed since its e-mail was read ($6), the lookup is already due and stays due.
 constexpr db::statement settle_email{"learning.settle_email", R"(
     update email_lookups set looked_up_at = now(), outcome = $3::text, stepik_user_id = $7::bigint, claimed_until = null,
       absences = case when account_as_of > $6::timestamptz then absences else $4::int end,
@@ -90,7 +90,7 @@ async::task<std::optional<email_turn>> email_store::claim()
         out.account_as_of = db::get<base::time_point>(rows[0], "changed_at");
         return out;
     };
-    co_return co_await pool_.autocommit(body); // in doubt: the claim runs out
+    co_return co_await pool_.autocommit(body); // if the commit is in doubt, the claim expires
 }
 
 async::task<void> email_store::answered(const email_turn& turn, const std::vector<std::int64_t>& learners)

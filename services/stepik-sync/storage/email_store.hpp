@@ -1,7 +1,8 @@
-// Accounts without a Stepik id, looked up by their e-mail among a course's learners. Who is found is told to
-// web-gateway, which owns accounts and links them; who is not is asked for again after ever longer rests.
+// Accounts without a Stepik id, looked up by their e-mail among a course's learners. A match is published for
+// web-gateway, which owns accounts and links them. Without a match, the lookup is retried with a growing
+// backoff.
 //
-// Claims as in lookup_store: a crash while Stepik is asked costs another call.
+// Claims work as in lookup_store: a crash during the call to Stepik costs one more call.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"
@@ -30,13 +31,15 @@ class email_store
 public:
     email_store(db::pool& pool, std::chrono::seconds sweep_every);
 
-    // Accounts that are new or changed. Cheap: a sweep's end lists all that a course lacks.
+    // Queues only new or changed accounts, so it is cheap. The end of a sweep queues all accounts that its
+    // course lacks.
     async::task<void> list_new();
     async::task<std::optional<email_turn>> claim();
-    // One learner: stepik_account_found is told. None, or several: nothing is linked.
+    // Publishes stepik_account_found for exactly one learner. With none or several, nothing is linked.
     async::task<void> answered(const email_turn& turn, const std::vector<std::int64_t>& learners);
-    async::task<void> refused(const email_turn& turn); // Stepik won't look for this one, which alone rests
-    async::task<void> put_off(const email_turn& turn, std::chrono::seconds rest); // all of the course
+    async::task<void> refused(const email_turn& turn); // Stepik refused: backs off this lookup only
+    // All of the course's lookups.
+    async::task<void> put_off(const email_turn& turn, std::chrono::seconds rest);
     async::task<void> purge(); // accounts that are linked or gone
 
 private:

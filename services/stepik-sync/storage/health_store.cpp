@@ -34,8 +34,8 @@ constexpr db::statement store_note{"learning.note_health", R"(
       last_error = coalesce($7::text, h.last_error),
       last_error_at = coalesce(excluded.last_error_at, h.last_error_at))"};
 
-// $1: one course, or null for all. Courses that no reading has begun for have no row in `courses` yet; the
-// leader makes it.
+// $1: one course, or null for all. A course has no row in `courses` until the leader starts its first
+// reading.
 constexpr db::statement read_facts{"learning.health_facts", R"(
     select c.course_id, v.state <> 'connected' as paused, v.connected_at,
       coalesce(v.sweep_seconds, 0) as sweep_seconds,

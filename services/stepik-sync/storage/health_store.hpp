@@ -1,5 +1,5 @@
-// The health of each course's connection: facts as the calls brought them, and what they mean, judged again
-// whenever a fact or the time changes. learning.v_course_health shows it to the other slices.
+// The health of each course's connection: facts from the calls, and a verdict that is recomputed when a fact
+// changes or time passes. learning.v_course_health shows it to the other slices.
 #pragma once
 
 #include "coursegate/db/pool.hpp"
@@ -18,26 +18,26 @@ struct course_verdict
     std::int64_t course_id = 0;
     std::vector<problem> problems;
     std::vector<std::string> before; // names of the problems that were stored
-    std::chrono::seconds overdue{0}; // the reading of all students' progress
-    bool changed = false;            // this call stored another answer: whoever sees it logs it
+    std::chrono::seconds overdue{0}; // how late the full sweep is
+    bool changed = false;            // this call changed the problems, so the caller logs them
 };
 
-// Safe on any number of instances: they come to the same answer, and one of them stores a change.
+// Safe on any number of instances: they reach the same verdict, and one of them stores a change.
 class health_store
 {
 public:
     health_store(db::pool& pool, std::chrono::seconds sweep_every);
 
-    // Stores what an exchange said and judges the course again, in one transaction. Doubled notes do no harm
-    // beyond a failure counted twice; a lost one (crash) is made up for by the next call.
+    // Stores a call's outcome and re-evaluates the course, in one transaction. A duplicate note only counts a
+    // failure twice. If a crash loses a note, the next call makes up for it.
     async::task<course_verdict> note(std::int64_t course_id, health_note n);
 
-    // Judges every course again: time passes, sweeps end.
+    // Re-evaluates every course, because verdicts change as time passes and sweeps end.
     async::task<std::vector<course_verdict>> judge_all();
 
 private:
     db::pool& pool_;
-    std::chrono::seconds sweep_every_; // for courses that do not say
+    std::chrono::seconds sweep_every_; // for courses without their own interval
 };
 
 } // namespace coursegate::stepik_sync

@@ -9,10 +9,11 @@ namespace coursegate::stepik_sync {
 struct course_steps
 {
     young_steps young;
-    std::map<std::int64_t, lesson_steps> lessons; // those that have one of `open` not
+    std::map<std::int64_t, lesson_steps> lessons; // the lessons that lack a step in `open`
 };
 
-// `open`: the rows' open_steps(). One statement, to be run with others: a student waits.
+// `open`: the rows' open_steps(). Returns one statement to batch with others, because a student waits for
+// every round trip.
 db::query course_steps_query(std::int64_t course_id, const std::vector<step_result>& open);
 course_steps course_steps_in(const pqxx::result& rows);
 

@@ -24,7 +24,7 @@ constexpr db::statement list_missing{"learning.list_missing", R"(
     where course_id = $1::bigint and left_at is null and not is_teacher and last_read_at < $2::timestamptz
     order by stepik_user_id
     on conflict (course_id, stepik_user_id) do update set was_there = true, due_at = now(), absences = 0)"};
-// What was answered about them earlier stands. Staff are in no page, so they are asked for like strangers.
+// Keeps the results of earlier lookups. No page lists staff, so they are looked up like unknown students.
 constexpr db::statement list_linked{"learning.list_linked", R"(
     insert into lookups (course_id, stepik_user_id, was_there, due_at)
     select $1::bigint, s.stepik_user_id, false, now() from accounts.v_students s
@@ -66,7 +66,7 @@ constexpr db::statement rest_course{"learning.rest_lookups", R"(
       claimed_until = null
     where course_id = $1::bigint and due_at <= now() + $2::bigint * interval '1 second')"};
 
-// Only students count; the one who is asked for may teach.
+// Counts only students, although the person looked up may be a teacher.
 constexpr db::statement read_absence{"learning.read_absence", R"(
     select count(*) filter (where not e.is_teacher)::int as known,
       count(*) filter (where not e.is_teacher and e.last_read_at < c.good_sweep_started_at)::int as missing,
@@ -76,8 +76,8 @@ constexpr db::statement read_absence{"learning.read_absence", R"(
         and o.left_at is null) as is_elsewhere
     from courses c left join enrolments e on e.course_id = c.course_id and e.left_at is null
     where c.course_id = $1::bigint group by c.course_id)"};
-// A page, or somebody's "check me now", may have shown them since. The answer counts as a reading: pages that were
-// read before it say nothing more.
+// A page or a "check me now" may have listed the student since. The empty answer counts as a reading, so
+// pages that were read before it are ignored.
 constexpr db::statement leave{"learning.leave", R"(
     update enrolments e set left_at = $3::timestamptz, last_read_at = $3::timestamptz from courses c
     where e.course_id = $1::bigint and e.stepik_user_id = $2::bigint and e.left_at is null
@@ -122,7 +122,7 @@ async::task<std::optional<lookup_turn>> lookup_store::claim()
         out.course = read_course(rows[0], db::get<std::int64_t>(rows[0], "course_id"));
         return out;
     };
-    co_return co_await pool_.autocommit(body); // in doubt: the claim runs out
+    co_return co_await pool_.autocommit(body); // if the commit is in doubt, the claim expires
 }
 
 async::task<rows_saved> lookup_store::present(const lookup_turn& turn, const rows_to_save& rows)
@@ -130,7 +130,7 @@ async::task<rows_saved> lookup_store::present(const lookup_turn& turn, const row
     const auto body = [&](db::transaction& tx) {
         auto saved = save_rows(tx, rows);
         outbox::add_envelopes(tx, saved.events);
-        // No sweep shows staff, so nothing else would notice that they are none any more.
+        // No sweep lists staff, so only a daily lookup notices when a person stops being staff.
         if (saved.teachers > 0)
             tx.exec(rest_lookup, turn.course.course_id, turn.stepik_user_id,
                 static_cast<std::int64_t>(a_day.count()), 0);

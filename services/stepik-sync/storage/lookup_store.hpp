@@ -1,9 +1,9 @@
-// Students who are asked for one by one, because the last whole reading of the grade book did not show them: those who
-// were there, and accounts here that are linked to a Stepik id. What comes of it: they are there after all, they have
-// left, or they never were in the course, which is remembered.
+// Students that the last full sweep did not list are looked up one by one: students who were enrolled, and
+// accounts here that are linked to a Stepik id. A lookup finds that the student is enrolled after all, has
+// left, or never was in the course; the last result is remembered.
 //
-// The list is made anew from the facts whenever a sweep has ended well, in its transaction. A claim keeps other
-// instances away from a row and runs out; a crash while Stepik is asked costs another call.
+// The list is rebuilt in the transaction that ends a good sweep. A claim keeps other instances away from a
+// row until it expires; a crash during the call to Stepik costs one more call.
 #pragma once
 
 #include "coursegate/db/pool.hpp"
@@ -20,7 +20,7 @@ struct lookup_turn
     course_row course;
     std::int64_t stepik_user_id = 0;
     int absences = 0;              // earlier answers without a row
-    base::time_point claimed_at{}; // the database's clock, at the moment below
+    base::time_point claimed_at{}; // the database's clock at claimed_here
     std::chrono::steady_clock::time_point claimed_here{};
 
     base::time_point database_time(std::chrono::steady_clock::time_point t) const
@@ -31,9 +31,9 @@ struct lookup_turn
 
 enum class absence
 {
-    left,       // was there: student_left is told
-    remembered, // was not, or a newer reading shows them
-    doubted,    // too many are missing: it comes again when the others have been asked for
+    left,       // was enrolled: student_left is published
+    remembered, // was not enrolled, or a newer reading lists the student
+    doubted,    // too many students are missing: retried after the other lookups
 };
 
 class lookup_store
@@ -41,23 +41,24 @@ class lookup_store
 public:
     lookup_store(db::pool& pool, std::chrono::seconds sweep_every);
 
-    // Those who were there first, then those who were asked for least.
+    // Claims the next lookup: students who were enrolled first, then those with the fewest absences.
     async::task<std::optional<lookup_turn>> claim();
 
     async::task<rows_saved> present(const lookup_turn& turn, const rows_to_save& rows);
-    // `asked_at`: the last byte of the answer without a row.
+    // `asked_at`: when the last byte of the empty answer arrived.
     async::task<absence> absent(const lookup_turn& turn, base::time_point asked_at);
 
-    // Stepik won't speak of this one: they alone rest, longer each time, and everybody else comes first.
+    // Stepik refused this lookup. Only this student backs off, longer each time, and all others go first.
     async::task<void> refused(const lookup_turn& turn);
 
-    // Stepik could not be asked, or not understood: the course's lookups rest.
+    // Stepik was unreachable or its answer was unreadable: postpones all of the course's lookups.
     async::task<void> put_off(const lookup_turn& turn, std::chrono::seconds rest);
 
-    // Those who are missing stay missed, which the course's health tells, and its lookups rest.
+    // Leaves the missing students enrolled, reports them in the course's health, and postpones the course's
+    // lookups.
     async::task<void> doubt(const lookup_turn& turn, std::chrono::seconds rest);
 
-    async::task<void> purge(); // whom nobody asks about any more
+    async::task<void> purge(); // deletes lookups that are no longer needed
 
 private:
     db::pool& pool_;

@@ -20,8 +20,8 @@ constexpr db::statement open_request{"learning.open_request", R"(
     from (select 1) one left join sync_requests r on r.request_id = $1::uuid
     left join catalog.v_courses v on v.course_id = $2::bigint)"};
 
-// One row per student; whoever gets it back may ask Stepik. The same request gets it again (delivered twice,
-// crash).
+// One row per student. A request may call Stepik only if this returns the row. The same request gets the row
+// again after a redelivery or a crash.
 constexpr db::statement start_check{"learning.start_check", R"(
     insert into student_checks as c (course_id, stepik_user_id, request_id, asked_at)
     values ($1::bigint, $2::bigint, $3::uuid, now())
@@ -32,7 +32,7 @@ constexpr db::statement read_check{"learning.read_check", R"(
     select ceil(extract(epoch from asked_at + $3::bigint * interval '1 second' - now()))::int as seconds_left
     from student_checks where course_id = $1::bigint and stepik_user_id = $2::bigint)"};
 
-// A check that failed was none: the next one may come at once.
+// A failed check does not start the cooldown.
 constexpr db::statement forget_check{"learning.forget_check",
     "delete from student_checks where course_id = $1::bigint and stepik_user_id = "
     "$2::bigint and request_id = $3::uuid"};
@@ -41,7 +41,7 @@ constexpr db::statement finish_request{"learning.finish_request",
     "update sync_requests set finished_at = now(), outcome = $2::text, detail = $3::text "
     "where request_id = $1::uuid and finished_at is null returning finished_at"};
 
-// The answer, once, with the events that go before it; somebody may have given it already.
+// Publishes the events in `before`, and then the answer unless the request is already answered.
 void finish(db::transaction& tx, const events::sync_requested& e, const std::string& outcome,
     std::vector<std::int64_t> newly_passed, const std::optional<std::string>& detail,
     const events::cause& because, std::vector<events::envelope> before = {})

@@ -1,7 +1,7 @@
 // "Check me now": one student, one call, one answer.
 //
 // learning.sync_requests keys everything by the request's id, so a message delivered twice, or again after a
-// crash, ends in one answer: the answer's event commits with the row that says it was given.
+// crash, ends in one answer: the answer's event commits with the row that marks the request as answered.
 #pragma once
 
 #include "coursegate/db/pool.hpp"
@@ -20,12 +20,12 @@ struct request_turn
 {
     enum class state
     {
-        answered, // before, or just now as "cooldown": nothing to do
+        answered, // earlier, or just now as "cooldown": nothing to do
         open,     // ask Stepik
     };
     state what = state::answered;
     course_row course;
-    base::time_point opened_at{}; // the database's clock, at the moment below
+    base::time_point opened_at{}; // the database's clock at opened_here
     std::chrono::steady_clock::time_point opened_here{};
 
     base::time_point database_time(std::chrono::steady_clock::time_point t) const
@@ -39,12 +39,12 @@ class request_store
 public:
     request_store(db::pool& pool, std::chrono::seconds cooldown);
 
-    // Writes the request down (once) and looks at the cooldown: another request for the same student within
-    // it is answered at once. The same request may come again.
+    // Stores the request (idempotent by its id) and checks the cooldown. Another request for the same student
+    // within the cooldown is answered at once; a redelivery of the same request is not held back.
     async::task<request_turn> open(const events::sync_requested& e, events::cause because);
 
-    // The row was read: saves it as a sweep would and answers "checked", in one transaction. Of staff there is
-    // nothing to check: "not_enrolled", with a sentence.
+    // The row was read: saves it as a sweep would and answers "checked", in one transaction. Staff have no
+    // progress, so their answer is "not_enrolled", with a sentence.
     async::task<rows_saved> checked(const events::sync_requested& e, const rows_to_save& rows);
 
     // "not_enrolled" or "failed", with a sentence.

@@ -17,7 +17,7 @@ BOOST_DESCRIBE_STRUCT(lesson_state, (),
 
 namespace {
 
-// The planner does not look into a list that a SELECT makes: else it would plan anew for each short one.
+// The SELECT hides the list from the planner, which would otherwise plan again for each short list.
 constexpr db::statement lock_rows{"learning.lock_rows", R"(
     select stepik_user_id, results_digest, layout, last_viewed, last_read_at, left_at is not null as has_left,
       is_teacher
@@ -25,7 +25,7 @@ constexpr db::statement lock_rows{"learning.lock_rows", R"(
     where course_id = $1::bigint and stepik_user_id = any (array(select unnest($2::bigint[])))
     order by stepik_user_id for update)"};
 
-// One statement for all that say what they said before: most of every sweep.
+// One statement for all unchanged rows, which are most of every sweep.
 constexpr db::statement touch_rows{"learning.touch_rows",
     "update enrolments set last_read_at = $3::timestamptz "
     "where course_id = $1::bigint and stepik_user_id = any ($2::bigint[])"};
@@ -40,10 +40,10 @@ constexpr db::statement read_lesson_states{"learning.read_lesson_states", R"(
       seen_at, backfill
     from lesson_progress where course_id = $1::bigint
       and stepik_user_id = any (array(select unnest($2::bigint[]))))"};
-// An empty digest stands for null: decide again next time. found_by stays the inserting transaction's, so of
-// two that meet on a new student one tells student_enrolled. Never replaces a newer reading.
-// Days in the course: who comes back has lost none and gained none. Who left and came back between two readings
-// has another date_joined and was never away.
+// An empty digest stands for null: decide again next time. found_by keeps the inserting transaction's mark,
+// so if two transactions find the same new student, only one publishes student_enrolled. Never replaces a
+// newer reading. days_from: a returning student keeps the days spent in the course, without the time away. A
+// student who left and came back between two readings has a new date_joined and counts as never away.
 constexpr db::statement upsert_rows{"learning.upsert_rows", R"(
     with written as (
       insert into enrolments as e (course_id, stepik_user_id, date_joined, last_viewed, results_digest,
@@ -65,8 +65,8 @@ constexpr db::statement upsert_rows{"learning.upsert_rows", R"(
       returning stepik_user_id, found_by)
     select stepik_user_id, found_by = $9::uuid as is_new from written order by stepik_user_id)"};
 
-// `passed` only ever turns on, and whoever turns it leaves its mark: exactly one transaction gets the row
-// back.
+// `passed` never goes back to false, and the transaction that sets it stores its mark in found_by. So exactly
+// one transaction gets the row back.
 constexpr db::statement upsert_lesson_rows{"learning.upsert_lesson_rows", R"(
     with written as (
       insert into lesson_progress as p (course_id, stepik_user_id, lesson_id, passed, steps_passed,
@@ -93,8 +93,8 @@ constexpr db::statement upsert_lesson_rows{"learning.upsert_lesson_rows", R"(
 constexpr db::statement remember_layout{"learning.remember_layout",
     "insert into row_layouts (course_id, layout, step_ids) values ($1::bigint, $2::bytea, $3::bigint[]) "
     "on conflict do nothing returning true as is_new"};
-// The rows list a step that the structure does not have: an author added it, and the structure is due. A
-// reading that is under way may have begun before that: due from now on, it is made again after it.
+// If the rows list a step that the structure lacks, an author added it, and the structure is due. A reading
+// in progress may have begun before the edit, so the due time is set to now and another reading follows.
 constexpr db::statement hint_structure{"learning.hint_structure", R"(
     update courses set structure_due_at = case when structure_claimed_until > now() then now()
       else least(structure_due_at, now()) end
@@ -114,7 +114,7 @@ std::optional<digest> read_digest(const pqxx::row& row, const char* column)
     const std::string raw = db::get_bytes(row, column);
     digest out{};
     if (raw.size() != out.size())
-        return std::nullopt; // of another kind: read it again
+        return std::nullopt; // another digest format: parse the row again
     std::copy(raw.begin(), raw.end(), reinterpret_cast<char*>(out.data()));
     return out;
 }
@@ -140,10 +140,10 @@ struct parsed_row
 {
     const grade_row* row = nullptr;
     const stored_row* before = nullptr; // nullptr: new
-    grade_results results;              // none of staff
+    grade_results results;              // empty for staff
     row_decision decision;
 
-    // New, back again, staff from now on, or a student again.
+    // True if the person is new, has come back, or changed between student and staff.
     bool is_news() const
     {
         return before == nullptr || before->known.has_left || before->known.is_teacher != row->is_teacher;
@@ -236,7 +236,8 @@ db::query write_rows(const rows_to_save& in, const std::vector<parsed_row>& rows
         students.push_back(r.row->user);
         joined.push_back(r.row->date_joined);
         viewed.push_back(r.row->last_viewed);
-        // An entry that could not be read is read, and reported, again until it can.
+        // Store no digest if an entry was unreadable, so that the row is parsed and reported again until it
+        // is readable.
         const bool again = r.decision.undecided || r.results.malformed > 0;
         digests.push_back(again ? std::string{} : as_bytes(r.row->results_digest));
         layouts.push_back(r.results.layout ? as_bytes(*r.results.layout) : std::string{});
@@ -247,7 +248,8 @@ db::query write_rows(const rows_to_save& in, const std::vector<parsed_row>& rows
                          db::byte_arrays(layouts), in.read_at, in.first_sweep, mark, teachers}};
 }
 
-// Whose rows were written: the others have a newer reading by now. True: this transaction saw them first.
+// The students whose rows were written; the others have a newer reading by now. The value is true if this
+// transaction inserted the row.
 std::map<std::int64_t, bool> written_in(const pqxx::result& rows)
 {
     std::map<std::int64_t, bool> out;
@@ -330,9 +332,10 @@ void decide_lessons(db::transaction& tx, const rows_to_save& in,
 void write_progress(db::transaction& tx, const rows_to_save& in, const std::vector<parsed_row>& parsed,
     bool all_were_there, rows_saved& out)
 {
-    const base::uuid mark = base::new_uuid(); // of this try of this transaction
+    const base::uuid mark = base::new_uuid(); // unique to this try of the transaction
     lesson_columns lessons;
-    // A row that was there is ours until the end, and written for certain: then its lessons need not wait to hear that.
+    // Existing rows are locked, so their writes are certain to succeed. If all rows exist, write the lessons
+    // in the same round trip.
     std::vector<db::query> writes{write_rows(in, parsed, mark)};
     if (all_were_there)
         for (const auto& p : parsed)
@@ -421,7 +424,7 @@ rows_saved save_rows(db::transaction& tx, const rows_to_save& in)
             continue;
         }
         if (results->malformed > 0) {
-            // What could be read counts; a lesson with an entry that could not be read is not passed.
+            // The readable entries count; a lesson with an unreadable entry is not passed.
             ++out.skipped;
             if (out.complaint.empty())
                 out.complaint = "a result has no step id or no is_passed";

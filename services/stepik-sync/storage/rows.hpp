@@ -1,6 +1,5 @@
-// Rows of the grade book into the database: what is new, what changed, who passed what. Part of a transaction
-// that also marks the page or answers the request, so that progress and its events exist together or not at
-// all.
+// Saves rows of the grade book: new students, changed results, passes. Runs in the transaction that also
+// marks the page or answers the request, so that progress and its events exist together or not at all.
 #pragma once
 
 #include "coursegate/base/result.hpp"
@@ -24,7 +23,7 @@ struct rows_to_save
     const std::vector<grade_row>* rows = nullptr; // outlives the call
     base::time_point read_at{};                   // last byte of the answer, by the database's clock
     bool first_sweep = false;                     // passes found are backfill
-    bool asked_for_one = false; // staff are kept, too; a sweep leaves out those whom nobody asked about
+    bool asked_for_one = false; // also store staff; a sweep skips staff that were never looked up
     results_reader read_results;
     events::cause because;
 };
@@ -36,16 +35,16 @@ struct rows_saved
     int changed = 0;
     int skipped = 0; // their results could not be understood
     int teachers = 0;
-    std::string complaint;                                     // about the first skipped one
+    std::string complaint;                                     // about the first skipped row
     std::vector<std::pair<std::int64_t, std::int64_t>> passes; // (student, lesson) newly passed
-    std::vector<events::envelope> events; // what they tell, for the caller to add to the outbox
+    std::vector<events::envelope> events;                      // for the caller to add to the outbox
 };
 
-// Who has left and is listed again comes back: they go on where they were, and student_enrolled says so.
+// A student who left and is listed again resumes with their old progress, and student_enrolled is published.
 //
 // The caller adds `events` to the outbox in the same transaction. Idempotent: the same rows again are
 // unchanged rows. Two transactions with the same student wait for each other (row locks, taken in the order
-// of ids); the one that turns a lesson's `passed` tells it.
+// of ids); the transaction that sets a lesson's `passed` publishes the event.
 rows_saved save_rows(db::transaction& tx, const rows_to_save& in);
 
 } // namespace coursegate::stepik_sync

@@ -105,10 +105,9 @@ constexpr db::statement lessons_read{"learning.lessons_read",
     "update stepik_lessons set steps_read_at = $3::timestamptz where course_id = $1::bigint "
     "and lesson_id = any ($2::bigint[])"};
 
-// Where steps are gone, lessons may be passed: the next sweep, which judges their students anew, comes at once.
-// A request to read it again that came while this reading was under way stays. structure_read_at names what
-// was written before it in this transaction: web-gateway keeps a copy of the structure as long as
-// v_course_health says the same time.
+// Deleting steps may complete lessons, so the next sweep, which decides those students again, is due at once.
+// A request for another reading that came during this reading stays due. structure_read_at is the version of
+// what this transaction wrote: web-gateway caches the structure while v_course_health shows the same time.
 constexpr db::statement structure_done{"learning.structure_done", R"(
     update courses set structure_read_at = $2::timestamptz, structure_failures = 0, structure_mark = $3::text,
       learners_count = coalesce($4::int, learners_count), unreadable_lessons = $5::int,
@@ -200,7 +199,7 @@ void write_now(db::transaction& tx, std::int64_t course_id, const course_structu
     tx.exec(upsert_steps, course_id, step_ids, step_lessons, step_positions, blocks, step_gradable, is_first);
 }
 
-// One that can't be read leaves the picture that there was; the next reading tries again.
+// If the file can't be decoded, the old cover stays; the next reading tries again.
 void keep_cover(db::transaction& tx, std::int64_t course_id, const structure_facts::course_cover& c)
 {
     if (c.file.empty()) {

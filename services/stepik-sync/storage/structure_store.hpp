@@ -1,4 +1,4 @@
-// The course's structure as stored, and the turn to read it.
+// The course's stored structure, and the claim to read it again.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"
@@ -15,7 +15,7 @@ struct structure_turn
 {
     course_row course;
     base::time_point claimed_at{}; // the database's clock
-    std::string cover{};           // where the course's picture was when it was read
+    std::string cover{};           // the URL of the stored cover
 };
 
 struct structure_facts
@@ -27,9 +27,9 @@ struct structure_facts
     struct course_cover
     {
         std::string url;
-        std::string file; // as it came; empty: the course has none any more
+        std::string file; // as downloaded; empty: the course no longer has a cover
     };
-    std::optional<course_cover> cover{}; // nothing: the same as before
+    std::optional<course_cover> cover{}; // nullopt: unchanged
 };
 
 class structure_store
@@ -37,12 +37,12 @@ class structure_store
 public:
     structure_store(db::pool& pool, std::chrono::seconds sweep_every);
 
-    // A course was connected, or its keys changed: read everything now, and tell the structure even if
+    // A course was connected, or its keys changed: read everything now, and publish the structure even if
     // nothing changed. Idempotent. The message that starts the reading commits with it.
     async::task<void> course_connected(std::int64_t course_id, events::cause because);
 
-    // The right to read the structure, or nullopt: it is not due (any more), or another message is at it. The
-    // same message gets it again after a crash.
+    // Claims the reading of the structure. Returns nullopt if it is not due, or another message holds the
+    // claim. The same message gets the claim again after a crash.
     async::task<std::optional<structure_turn>> claim(std::int64_t course_id, base::uuid message_id);
 
     // Stores the reading: rows, what changed, event. One transaction; a reading that began before one already
@@ -52,7 +52,7 @@ public:
 
     async::task<void> fail(const structure_turn& turn);
 
-    // The course object, seen by a sweep: when it was edited, its structure is due.
+    // Stores the course object that a sweep read. If the course was edited, its structure becomes due.
     async::task<void> course_seen(std::int64_t course_id, std::optional<int> learners_count,
         std::optional<std::int64_t> learners_group, std::string mark);
 

@@ -22,11 +22,11 @@ constexpr const char* lease_name = "schedule";
 // ---- the schedule -----------------------------------------------------------------------------------------
 
 // Everything that is due, in one statement, because it runs every second and mostly finds nothing.
-//   structure  never read, or its time has come, and nobody is at it. A message lost on its way is sent again after 2 min.
-//   sweep      its time has come and none is running. A new course's first sweep gives the structure a chance to be first.
-//   page       failed and has rested
+//   structure  never read or due, and not claimed; a lost message is sent again after 2 min
+//   sweep      due, and none is running; a new course's first sweep waits a while for the structure
+//   page       failed, and its backoff is over
 //   stuck      a sweep without progress
-//   request    a "check me now" nobody answered: its message is a dead letter
+//   request    an unanswered "check me now": its message is a dead letter
 constexpr db::statement find_due{"learning.find_due", R"(
     select 'structure' as kind, v.course_id, null::uuid as id, 0 as page
     from catalog.v_courses v left join courses c using (course_id)
@@ -62,8 +62,8 @@ constexpr db::statement begin_sweep{"learning.begin_sweep", R"(
     from catalog.v_courses v where c.course_id = $1::bigint and v.course_id = c.course_id
     returning c.last_page, c.learners_count, c.page_rows, c.last_sweep_good,
       c.first_sweep_done_at is null as is_first, c.steps_gone <> '{}' as lacks_steps)"};
-// Students' rows do not change by an author's deleting a task that they have not solved, and yet it was the last
-// one for some: this sweep decides about them again.
+// When an author deletes a task, the rows of students who had not solved it don't change, although it may
+// have been their last open task. Clear their digests, so that this sweep decides them again.
 constexpr db::statement judge_anew{"learning.judge_anew", R"(
     with gone as (select steps_gone from courses where course_id = $1::bigint),
       concerned as (
@@ -74,8 +74,8 @@ constexpr db::statement judge_anew{"learning.judge_anew", R"(
       done as (update courses set steps_gone = '{}' where course_id = $1::bigint)
     update enrolments e set results_digest = null from concerned c
     where e.course_id = $1::bigint and e.stepik_user_id = c.stepik_user_id)"};
-// Pages of ended sweeps go here and not where a sweep ends: others may still be busy with one of them, and
-// everybody locks pages before sweeps.
+// Pages of ended sweeps are deleted here, not when the sweep ends: other transactions may still hold a page,
+// and the lock order is pages before sweeps.
 constexpr db::statement drop_old_pages{"learning.drop_old_pages",
     "delete from sweep_pages p using sweeps s "
     "where s.course_id = $1::bigint and s.finished_at is not null and p.sweep_id = s.sweep_id"};
@@ -94,7 +94,7 @@ constexpr db::statement adopt_sweep{"learning.adopt_sweep",
 constexpr db::statement count_outstanding{"learning.count_outstanding",
     "select count(*)::int as pages from sweep_pages p join sweeps s using (sweep_id) "
     "where s.finished_at is null and p.done_at is null and p.page <= coalesce(s.last_page, p.page)"};
-// Pages that somebody has claimed are being worked on; the claim of a killed instance runs out.
+// Skips claimed pages, which are being worked on. The claim of a killed instance expires.
 constexpr db::statement stuck_pages{"learning.stuck_pages", R"(
     update sweep_pages p set failures = p.failures + 1, retry_at = null from sweeps s
     where p.sweep_id = $1::uuid and s.sweep_id = p.sweep_id and p.done_at is null
@@ -105,7 +105,7 @@ constexpr db::statement give_up_request{"learning.give_up_request",
     "update sync_requests set finished_at = now(), outcome = 'failed', detail = $2::text "
     "where request_id = $1::uuid and finished_at is null returning course_id, stepik_user_id, finished_at"};
 
-// What nobody looks at any more. Once an hour is plenty.
+// Deletes rows that are no longer read. Once an hour is enough.
 constexpr db::statement purge_sweeps{"learning.purge_sweeps",
     "delete from sweeps s where s.finished_at < now() - interval '7 days' and s.started_at < "
     "  (select max(started_at) from sweeps l where l.course_id = s.course_id)"};
@@ -117,7 +117,7 @@ constexpr db::statement purge_checks{
 // ---- pages ------------------------------------------------------------------------------------------------
 
 // The same message may claim again (it was delivered again after a crash), even when another leader took the
-// sweep over meanwhile; another one may not while a claim stands.
+// sweep over meanwhile; another message may not until the claim expires.
 constexpr db::statement claim_page{"learning.claim_page", R"(
     with claimed as (
       update sweep_pages p set claimed_by = $3::uuid, claimed_until = now() + interval '15 minutes'
@@ -131,7 +131,7 @@ constexpr db::statement claim_page{"learning.claim_page", R"(
       coalesce(h.failed_calls > 0 or h.token_state <> 'ok', true) as unwell, )" STEPIK_SYNC_COURSE_COLUMNS R"(
     from claimed c left join catalog.v_courses v using (course_id) left join course_health h using (course_id))"};
 
-// Counts the page once, whoever comes second. The sweep's row is locked last and shortly.
+// Counts the page once, even if two transactions finish it. The sweep's row is locked last, and briefly.
 constexpr db::statement page_done{"learning.page_done", R"(
     with done as (
       update sweep_pages set done_at = now(), retry_at = null where sweep_id = $1::uuid and page = $2::int
@@ -215,7 +215,7 @@ std::vector<events::envelope> page_events(const base::uuid& sweep_id, std::int64
     return out;
 }
 
-// True when this transaction ended it.
+// True if this transaction ended the sweep.
 bool end(
     db::transaction& tx, const base::uuid& sweep_id, const char* outcome, std::chrono::duration<double>* took)
 {
@@ -238,12 +238,12 @@ bool end(
     return true;
 }
 
-// The page failed: it rests, or ends the sweep.
+// Records a page's failure: the page backs off, or the sweep fails.
 void rest(db::transaction& tx, const page_claim& claim, bool for_good = false)
 {
     const auto rows = tx.exec(lock_page, claim.sweep_id, claim.page);
     if (rows.empty())
-        return; // done or over meanwhile
+        return; // the page is done or the sweep ended meanwhile
     const int failures = db::get<int>(rows[0], "failures") + 1;
     const auto how_long = rest_after_failure(failures);
     if (for_good || !how_long) {
@@ -271,7 +271,7 @@ void mark_done(db::transaction& tx, const page_claim& claim, const page_facts& f
     const auto row = rows[0];
     const auto last_page = db::get_optional<int>(row, "last_page");
     if (last_page) {
-        // Its own statement: with the sweep's row locked it sees every page that is done.
+        // Count in a separate statement: now that the sweep's row is locked, it sees every finished page.
         if (db::get<int>(row, "pages_done") < *last_page ||
             db::get<int>(tx.exec(count_done, claim.sweep_id, *last_page)[0], "pages") < *last_page)
             return;
@@ -417,7 +417,7 @@ async::task<schedule_report> sweep_store::schedule()
 async::task<void> sweep_store::step_down()
 {
     const auto body = [this](db::transaction& tx) {
-        // Renewing says whether it is ours; only then is there anything to give back.
+        // Renewing shows whether we hold the lease; release it only then.
         if (const auto lease = db::take_lease(tx, lease_name, settings_.instance, settings_.lease))
             db::drop_lease(tx, *lease);
     };
@@ -451,7 +451,7 @@ async::task<std::optional<page_claim>> sweep_store::claim(
         out.course = read_course(rows[0], db::get<std::int64_t>(rows[0], "course_id"));
         return out;
     };
-    // In doubt: the message comes again, and a claim of its own does not keep it out.
+    // If the commit is in doubt, the message is redelivered, and its own claim does not block it.
     co_return co_await pool_.autocommit(body);
 }
 
@@ -470,7 +470,7 @@ async::task<page_saved> sweep_store::save(
         if (last)
             facts.last_page = claim.page;
         else if (claim.page == 1 && rows_on_page > 0)
-            // A page with a next one is a full one.
+            // A page with a successor is full, so it gives the page size.
             tx.exec(see_page_rows, claim.course.course_id, rows_on_page);
         mark_done(tx, claim, facts, rows.because, out);
         return out;
@@ -484,7 +484,7 @@ async::task<bool> sweep_store::not_there(const page_claim& claim)
         const auto rows = tx.exec(look_before, claim.sweep_id, claim.page);
         if (rows.empty() || db::get<bool>(rows[0], "ends_before"))
             return true;
-        // A page that was read and is not the last one said that this one is there.
+        // The previous page was read and said that this page exists.
         if (db::get<bool>(rows[0], "is_promised"))
             rest(tx, claim);
         else

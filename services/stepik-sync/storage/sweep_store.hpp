@@ -1,10 +1,10 @@
-// Sweeps: who begins one, which page is whose, when it is over.
+// Sweeps: starting them, claiming their pages, ending them.
 //
-// The leader (a row lease whose renewal is part of the same transaction, so that a leader of yesterday writes
-// nothing) begins sweeps and puts their pages into the outbox as sweep_page_due. Any instance may get a page:
-// it claims the page's row, reads it from Stepik, and saves rows, passes, events and the page's done mark in
-// one transaction. A page event that is lost or doubled is harmless: claims and done marks are per (sweep,
-// page), and the leader schedules again what does not get on.
+// The leader begins sweeps and puts their pages into the outbox as sweep_page_due. It holds a row lease and
+// renews it in the same transaction, so a former leader writes nothing. Any instance may get a page: it
+// claims the page's row, reads the page from Stepik, and saves rows, passes, events and the page's done mark
+// in one transaction. A lost or duplicate page event is harmless: claims and done marks are per (sweep,
+// page), and the leader reschedules pages that make no progress.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"
@@ -26,12 +26,11 @@ struct page_claim
     base::uuid sweep_id;
     int page = 0;
     bool is_first_sweep = false;
-    bool was_unwell = false;       // the connection's health has something to take back when this works
-    base::time_point claimed_at{}; // the database's clock, at the moment below
+    bool was_unwell = false;       // the connection's health has an error to clear if this page works
+    base::time_point claimed_at{}; // the database's clock at claimed_here
     std::chrono::steady_clock::time_point claimed_here{};
 
-    // The database's time of a moment of this process: rows read by different instances are put in order by
-    // it.
+    // Converts this process's steady time to database time, which orders rows read by different instances.
     base::time_point database_time(std::chrono::steady_clock::time_point t) const
     {
         return claimed_at + std::chrono::duration_cast<base::duration>(t - claimed_here);
@@ -69,10 +68,10 @@ public:
     sweep_store(db::pool& pool, settings s);
 
     // One tick of the schedule, one transaction: takes or renews the lease and, when this instance leads,
-    // puts everything that is due into the outbox. Crash: the next tick, here or elsewhere, finds the same
-    // things due.
+    // puts everything that is due into the outbox. After a crash, the next tick of any instance finds the
+    // same things due.
     async::task<schedule_report> schedule();
-    // Old sweeps, requests and cooldowns. Any instance, any time.
+    // Deletes old sweeps, requests and cooldowns. Safe on any instance at any time.
     async::task<void> purge();
     async::task<void> step_down(); // clean stop: the next leader need not wait for the lease
 
@@ -80,19 +79,21 @@ public:
     // term).
     async::task<std::optional<page_claim>> claim(const events::sweep_page_due& e, base::uuid message_id);
 
-    // `last` the page says that it is the last one.
+    // `last`: Stepik says that this is the last page.
     async::task<page_saved> save(
         const page_claim& claim, bool last, int rows_on_page, int malformed, const rows_to_save& rows);
 
-    // Stepik has no such page. True: the sweep is known to end before it. Otherwise the page is read again:
-    // soon when the page before it is not read yet, as after a failure when that one promised this one.
+    // Stepik has no such page. Returns true if the sweep is known to end before it. Otherwise the page is
+    // read again: soon if the previous page is not read yet, or after a failure's backoff if the previous
+    // page announced a successor.
     async::task<bool> not_there(const page_claim& claim);
 
-    // Stepik could not be asked: the page is scheduled again when a pause is over, or soon. No failure.
+    // Stepik could not be asked: reschedules the page for the end of the budget's pause, or soon. Does not
+    // count as a failure.
     async::task<void> postpone(const page_claim& claim);
 
-    // The page failed. `for_good`: so would the others, the sweep has failed. Otherwise the page rests and is
-    // scheduled again, until it failed too often.
+    // The page failed. With `for_good`, the other pages would fail too, so the sweep fails. Otherwise the
+    // page is rescheduled after a backoff, until it has failed too often.
     async::task<void> fail(const page_claim& claim, bool for_good);
 
     // The course was paused or taken out of the catalogue.
