@@ -119,7 +119,7 @@ config read_config(runtime::environment& env)
         out.limits.group_per_minute);
 
     out.site = env.url("APP_URL", "public address of the site, for links and the Mini App", "");
-    // Telegram opens Mini Apps by https only; whoever plays it on this machine, by http, too.
+    // Telegram opens Mini Apps only over https; the local sandbox also opens them over http.
     out.has_mini_app =
         out.site.starts_with("https://") || (!out.site.empty() && out.telegram_url.starts_with("http://"));
     out.stepik_url = env.url("STEPIK_URL", "address of Stepik, for links to lessons", "https://stepik.org");

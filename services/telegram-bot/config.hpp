@@ -1,4 +1,4 @@
-// What the daemon reads from the environment beside what all do.
+// The daemon's own settings from the environment, in addition to those common to all daemons.
 #pragma once
 
 #include "clients/gateway_client.hpp"
@@ -19,7 +19,7 @@ namespace coursegate::telegram_bot {
 struct config
 {
     std::string telegram_url;
-    std::vector<bot> bots;                       // those with a token; none: the daemon sends letters alone
+    std::vector<bot> bots;                       // those with a token; if none, the daemon sends only mail
     std::map<std::string, base::secret> tokens;  // by the bot's name
     std::map<std::string, std::string> webhooks; // by the bot's name; those without one are polled
     int webhook_port = 0;

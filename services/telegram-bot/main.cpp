@@ -35,13 +35,13 @@ namespace {
 http::client_settings web_settings(std::size_t bots)
 {
     http::client_settings out;
-    // For each bot its messages, and buttons that are answered at once.
+    // Per bot: connections for its messages, and for immediate answers to buttons.
     out.connections_per_host = 16 + 112 * bots;
     return out;
 }
 
-// A poll is silent for half a minute. As the one call by which a broken host is tried again it would keep all
-// others waiting, so polls have a client of their own, and pauses.
+// A long poll is silent for half a minute. As the circuit breaker's trial call it would keep all other calls
+// waiting, so polls have their own client without a breaker, and their own backoff.
 http::client_settings polling_settings(std::size_t bots)
 {
     http::client_settings out;
@@ -50,7 +50,7 @@ http::client_settings polling_settings(std::size_t bots)
     return out;
 }
 
-// Whatever became of other calls, the next checkout is tried.
+// No circuit breaker: every checkout is tried, whatever happened to earlier calls.
 http::client_settings paying_settings()
 {
     http::client_settings out;
@@ -58,7 +58,8 @@ http::client_settings paying_settings()
     return out;
 }
 
-// For what Telegram waits for: updates to be stored, and a word to who wants to pay. Neither stands behind turns.
+// A pool for work that Telegram waits for: storing updates and answering checkouts. Neither queues behind
+// turns.
 db::settings intake_database(db::settings s)
 {
     s.connections = 2;
@@ -134,7 +135,7 @@ try {
     telegram_client paying_telegram{paying_web, cfg.telegram_url, cfg.tokens};
     db::pool quick_database{daemon.executor(), intake_database(daemon.configuration().database)};
     courses::shared_look view_batch{
-        daemon.executor(), database, 100, 1}; // the fewer statements, the more answers
+        daemon.executor(), database, 100, 1}; // fewer statements leave time for more answers
     tools with{
         database, gateway, catalogue, cfg.site, cfg.bots, cfg.has_mini_app, pages_in_app(), &view_batch};
     with.places = places_in_app();
@@ -178,8 +179,8 @@ try {
     notice_sender notices{daemon.executor(), with, cfg.mail};
     subscribe_and_schedule(daemon, with, paying_telegram);
 
-    // What sends stops last, so that the last answers still go out; the webhook's listener opens once its
-    // bots are known here, and before Telegram is told of it.
+    // The sender stops last, so that the last answers still go out. The webhook listener opens once its bots
+    // are known here, and before the webhook is registered with Telegram.
     return daemon.run({quick_database, messages, turns, intake, polls, server, profile, broadcasts, notices});
 }
 catch (const std::exception& e) {

@@ -7,7 +7,7 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-// Somebody waits in a chat, and the turn is run again anyway.
+// Short, because a person waits in a chat, and a failed turn is retried anyway.
 constexpr std::chrono::seconds answers_within{10};
 constexpr int tries_after_the_first = 2;
 
@@ -27,14 +27,14 @@ http::client_request request_of(const gateway_settings& s, const gateway_call& c
     }
     out.deadline = answers_within;
     out.retries = tries_after_the_first;
-    out.idempotent = !c.key.empty(); // the gateway does it once
+    out.idempotent = !c.key.empty(); // the gateway deduplicates by the key
     return out;
 }
 
 } // namespace
 
-// A crash while it waits: the turn runs again and asks the same under the same key, and the gateway answers
-// what it answered before.
+// After a crash during the call, the turn runs again and repeats the call with the same key. The gateway then
+// returns its earlier answer.
 async::task<gateway_answer> gateway_client::ask(gateway_call c)
 {
     auto request = request_of(settings_, c);

@@ -1,5 +1,5 @@
-// The gateway's JSON API, on behalf of a person: what people decide about themselves, and what an author or ops
-// does. The bot writes no other slice than its own; whoever may do what is the gateway's to know.
+// The gateway's JSON API, called on behalf of a person: people's own settings, and actions of authors and
+// ops. The bot writes only its own slice, and the gateway checks permissions.
 #pragma once
 
 #include "coursegate/async/task.hpp"
@@ -25,8 +25,8 @@ struct gateway_call
     std::string method = "GET";
     std::string path;                     // "/v1/me/checks", with its query
     nlohmann::json body{};                // null: none
-    std::optional<base::uuid> for_whom{}; // who asks; nothing: the daemon itself
-    std::string key{}; // Idempotency-Key of a write: turn::key, and more where a use makes several
+    std::optional<base::uuid> for_whom{}; // the acting person; nullopt: the daemon itself
+    std::string key{}; // Idempotency-Key of a write: turn::key, with a suffix if a turn makes several
 };
 
 struct gateway_answer
@@ -35,7 +35,7 @@ struct gateway_answer
     nlohmann::json body;
 
     bool is_ok() const { return status >= 200 && status < 300; }
-    // Why not: "user_not_found", as openapi.yaml names it; empty when it is ok.
+    // The error code as openapi.yaml names it ("user_not_found"); empty on success.
     std::string refusal() const { return is_ok() || !body.is_object() ? "" : body.value("error", ""); }
 };
 
@@ -44,8 +44,8 @@ class gateway_client
 public:
     gateway_client(http::client& web, gateway_settings s) : web_(web), settings_(std::move(s)) {}
 
-    // 2xx and 4xx are answers; whatever else comes, or nothing, throws base::dependency_down: nobody knows
-    // whether a write has happened, and the same call with the same key finds out.
+    // Returns 2xx and 4xx answers. Any other answer, or none, throws base::dependency_down: a write may or
+    // may not have happened, and a retry with the same key finds out.
     async::task<gateway_answer> ask(gateway_call c);
 
 private:

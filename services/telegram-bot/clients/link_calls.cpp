@@ -19,7 +19,7 @@ gateway_call post(std::string path, const person& who, std::string key)
     return out;
 }
 
-// What can only come of a fault in one of the two daemons, or in their settings.
+// For answers that only a bug or a wrong setting in one of the two daemons can cause.
 [[noreturn]] void not_understood(const gateway_answer& a)
 {
     throw base::dependency_down(
@@ -35,7 +35,7 @@ linking outcome_of(const gateway_answer& a)
 {
     constexpr auto refusals = std::to_array<std::pair<std::string_view, linking>>({
         {"proof_not_found", linking::not_proved},
-        {"invalid_value", linking::not_proved}, // a number that can be nobody's
+        {"invalid_value", linking::not_proved}, // not a valid phone number
         {"wrong_code", linking::wrong_code},
         {"duplicate", linking::somebody_elses},
         {"has_another_account", linking::has_another},

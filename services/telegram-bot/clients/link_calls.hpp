@@ -1,6 +1,6 @@
-// What the gateway is asked about whose Telegram account somebody's is. It knows the people and decides; the
-// bot brings what Telegram says about who writes. All throw base::dependency_down; `key` is an
-// Idempotency-Key.
+// Calls to the gateway that link a Telegram account to an account here. The gateway knows the accounts and
+// decides; the bot passes on what Telegram says about the sender. All calls throw base::dependency_down;
+// `key` is an Idempotency-Key.
 #pragma once
 
 #include "clients/gateway_client.hpp"
@@ -10,10 +10,10 @@
 
 namespace coursegate::telegram_bot {
 
-// What can prove who a stranger is, here and today.
+// The ways in which an unlinked person can currently prove who they are.
 struct link_options
 {
-    std::string page{}; // an address that works once, for signing in and agreeing; empty: there is no site
+    std::string page{}; // a one-time URL to sign in and confirm; empty: there is no site
     bool by_email = false;
     bool by_phone = false;
 };
@@ -21,15 +21,15 @@ async::task<link_options> link_options_for(gateway_client& gateway, const person
 
 enum class letter
 {
-    on_its_way, // if somebody has this e-mail: nobody learns whether
-    no_email,   // what was written is none
+    on_its_way, // if an account has this e-mail, which is not revealed
+    no_email,   // the text is not an e-mail address
     too_many,
-    no_mail, // is set up there
+    no_mail, // the gateway has no mail set up
 };
 async::task<letter> mail_code(gateway_client& gateway, const person& who, const std::string& email,
     const std::string& language, std::string key);
 
-// Which proof is brought; the names are the API's.
+// The kind of proof; the names are the API's.
 enum class proof
 {
     token, // of a link that was made on the site
@@ -41,15 +41,15 @@ enum class linking
 {
     linked,
     known,      // it was linked to this account already
-    not_proved, // a link or code that is used or too old, a number that nobody has
+    not_proved, // a used or expired link or code, or an unknown number
     wrong_code,
-    somebody_elses, // this Telegram account
-    has_another,    // Telegram account, as whom somebody proved to be
+    somebody_elses, // this Telegram account is linked to another account
+    has_another,    // the account is linked to another Telegram account
 };
 struct linked_account
 {
     linking how = linking::not_proved;
-    std::string first_name{}; // of whom it is now
+    std::string first_name{}; // of the linked account
 };
 async::task<linked_account> link_account(
     gateway_client& gateway, const person& who, proof by, const std::string& value, std::string key);

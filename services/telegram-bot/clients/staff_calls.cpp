@@ -5,7 +5,7 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-// Members that may be null, or not there.
+// Readers for members that may be null or absent.
 std::string text_in(const nlohmann::json& j, const char* name)
 {
     const auto found = j.find(name);
@@ -58,7 +58,7 @@ failure_group read_failure(const nlohmann::json& j)
     return out;
 }
 
-// An address in .invalid fills the place of an e-mail that the account does not have.
+// An address in .invalid is the placeholder of an account without an e-mail.
 std::string email_in(const nlohmann::json& person)
 {
     auto out = text_in(person, "email");

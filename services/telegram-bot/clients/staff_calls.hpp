@@ -1,5 +1,5 @@
-// What the screens of /admin ask the gateway, on behalf of the person who looks: it answers what they may know
-// and does what they may do.
+// The gateway calls behind the /admin screens, made on behalf of the staff member. The gateway enforces that
+// person's permissions.
 #pragma once
 
 #include "clients/gateway_client.hpp"
@@ -14,7 +14,7 @@
 
 namespace coursegate::telegram_bot {
 
-// What came back, or why not: the gateway's word for it ("forbidden", "user_not_found", …).
+// A value, or the gateway's error code ("forbidden", "user_not_found", …).
 template <class T>
 struct gateway_result
 {
@@ -30,19 +30,19 @@ struct access_times // of today, in seconds
 {
     std::int64_t videos = 0;
     double half = 0;
-    double most = 0; // 95 of 100
+    double most = 0; // 95th percentile
 };
 
 struct failure_group
 {
     std::int64_t course_id = 0;
     std::string reason;      // Boomstream's answer; may be empty
-    bool for_person = false; // else it is tried again by itself
+    bool for_person = false; // false: retried automatically
     std::int64_t videos = 0;
     std::int64_t people = 0;
     std::optional<base::time_point> since{};
 
-    std::string mark() const; // short, for a button: the same cause has the same one
+    std::string mark() const; // a short id for a button; equal for equal causes
 };
 
 struct dead_letter_queue
@@ -99,7 +99,7 @@ struct lesson_trail
     std::string sentence;   // as the student reads it
     bool is_paused = false; // the course
     bool has_video = false;
-    bool has_subscription = false; // at Boomstream, through which one of its videos opens
+    bool has_subscription = false; // a Boomstream subscription opens one of its videos
     std::int64_t steps_passed = 0;
     std::int64_t steps_total = 0;
     std::optional<base::time_point> passed_before{};
@@ -121,8 +121,8 @@ struct request_state
     std::optional<base::uuid> user_id{};
 };
 
-// Every call may throw base::dependency_down (gateway_client). A write has the key of its turn: made again
-// after a crash, it is the same one.
+// Every call may throw base::dependency_down (gateway_client). A write carries its turn's idempotency key, so
+// repeating it after a crash is safe.
 class staff_calls
 {
 public:

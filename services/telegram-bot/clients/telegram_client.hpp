@@ -15,18 +15,18 @@ namespace coursegate::telegram_bot {
 struct telegram_answer
 {
     int status = 0;          // HTTP's, and Telegram's error_code
-    bool ok = false;         // it was done
-    std::string description; // why not
+    bool ok = false;         // Telegram carried out the call
+    std::string description; // the reason for a refusal
     std::chrono::seconds retry_after{0};
-    std::int64_t migrate_to = 0; // the chat is this one now
-    std::int64_t message_id = 0; // of the message that is the result, where it is one
-    std::string body;            // all of it
+    std::int64_t migrate_to = 0; // the chat's new id
+    std::int64_t message_id = 0; // set if the result is a message
+    std::string body;            // the whole response
 
-    // The token is wrong, or was taken back: nobody's message is to blame.
+    // The token is wrong or revoked; the message is not at fault.
     bool is_token_refused() const { return status == 401 || status == 404; }
 };
 
-// One for the process. The tokens stand in addresses, which neither log nor error shows.
+// One per process. The tokens are part of the URLs, so logs and errors never show a URL.
 class telegram_client
 {
 public:
@@ -34,9 +34,9 @@ public:
         : web_(web), url_(std::move(url)), tokens_(std::move(tokens))
     {}
 
-    // `body`: the method's parameters, a JSON object. A refusal in Telegram's own words is an answer. Errors:
-    // http::errc; whatever else comes, such as a proxy's page, is http::errc::unknown_outcome, too: only
-    // Telegram itself can say that something was not done.
+    // `body`: the method's parameters, a JSON object. A refusal from Telegram is returned as an answer.
+    // Errors: http::errc; any other response, such as a proxy's page, is http::errc::unknown_outcome, because
+    // only Telegram can say that a call had no effect.
     async::task<base::result<telegram_answer>> call(std::string bot, std::string method, std::string body,
         std::chrono::milliseconds deadline = std::chrono::seconds(10));
 

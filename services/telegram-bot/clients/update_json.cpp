@@ -13,7 +13,7 @@ namespace {
 
 namespace dom = simdjson::dom;
 
-// Members that are missing or of another type read as nothing.
+// A member that is missing or has another type reads as empty.
 std::string text(const dom::element& in, std::string_view name)
 {
     std::string_view found;
@@ -56,8 +56,8 @@ void read_chat(update& out, const dom::element& chat)
     out.is_group = text(chat, "type") != "private";
 }
 
-// What somebody sends instead of a text. A message with nothing of the kind is Telegram's own note: somebody
-// has joined, something was pinned.
+// True if the message has content other than text. A message with neither is a service message of Telegram's:
+// a member joined, a message was pinned.
 bool has_more_than_text(const dom::element& m)
 {
     constexpr std::array<std::string_view, 13> kinds{"contact", "photo", "voice", "video", "video_note",
@@ -105,7 +105,7 @@ void read_message(update& out, const dom::element& m)
     out.album = text(m, "media_group_id");
     if (!has(m, "contact"))
         return;
-    // Anybody can pass on anybody's card: only their own number says who somebody is.
+    // A person can share any contact, so only the sender's own number proves an identity.
     const auto contact = object(m, "contact");
     if (number(contact, "user_id") == out.from.id) {
         auto digits = text(contact, "phone_number");

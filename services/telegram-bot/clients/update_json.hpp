@@ -1,4 +1,4 @@
-// What Telegram tells of, as it writes it: JSON in, domain/update.hpp out.
+// Parses Telegram's JSON updates into the types of domain/update.hpp.
 #pragma once
 
 #include "domain/update.hpp"
@@ -12,16 +12,18 @@ namespace coursegate::telegram_bot {
 struct received
 {
     telegram_bot::update what;
-    std::string json; // the same as Telegram wrote it, for the inbox
+    std::string json; // the update as Telegram sent it, for the inbox
 };
 
-// All that an answer to getUpdates holds, in its order. Throws std::invalid_argument when it is none.
+// The updates in an answer to getUpdates, in order. Throws std::invalid_argument if the text is not such an
+// answer.
 std::vector<received> read_updates(const std::string& answer);
 
-// One update. Throws std::invalid_argument when it is none. What we don't know is happened::other.
+// Parses one update. Throws std::invalid_argument if the text is not an update. An unknown kind becomes
+// happened::other.
 update read_update(std::string_view json);
 
-// What is asked for (allowed_updates): as JSON, all that read_update understands.
+// The value of allowed_updates, as JSON: all kinds that read_update understands.
 std::string updates_we_want();
 
 } // namespace coursegate::telegram_bot

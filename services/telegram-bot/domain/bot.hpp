@@ -13,7 +13,7 @@ struct bot
     std::string name;                  // of the setting: "main", "video"
     std::int64_t id = 0;               // Telegram's
     std::string username;              // without @
-    std::vector<std::int64_t> courses; // it speaks of these only; empty: of all
+    std::vector<std::int64_t> courses; // the courses that the bot serves; empty: all
 
     bool speaks_of(std::int64_t course_id) const
     {

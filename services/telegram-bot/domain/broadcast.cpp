@@ -18,7 +18,7 @@ constexpr std::array<std::pair<audience::kind, std::string_view>, 4> names{{
 }};
 
 constexpr int least_ahead = 60;       // two seconds at Telegram's ordinary 30 a second
-constexpr double seconds_ahead = 1.5; // and the time until the next look
+constexpr double seconds_ahead = 1.5; // plus the time until the next check
 constexpr auto lately = 1s;
 constexpr auto shortest_window = 200ms; // outcomes come in batches
 constexpr std::chrono::milliseconds soonest{50};
@@ -71,7 +71,7 @@ int lead::portion(time now, int done, int ahead) const
 
 void lead::note(time now, int done)
 {
-    // While nothing goes out there is no speed to learn: it is measured from the last moment of rest.
+    // While nothing goes out there is no rate to measure, so restart the window.
     if (!lately_.empty() && lately_.front().done == done)
         lately_.clear();
     lately_.push_back({now, done});
@@ -86,9 +86,9 @@ std::chrono::milliseconds lead::next_look(time now, int ahead) const
     const auto speed = rate(now, lately_.back().done);
     if (speed <= 0)
         return while_closed;
-    if (now - lately_.front().at < lately) // it may be faster than it seems yet
+    if (now - lately_.front().at < lately) // the rate may still be underestimated
         return soonest;
-    // A third of the lead is gone by then.
+    // Check again when a third of the lead has been sent.
     const std::chrono::duration<double> until(ahead / speed / 3);
     return std::clamp(std::chrono::duration_cast<std::chrono::milliseconds>(until), soonest, latest);
 }

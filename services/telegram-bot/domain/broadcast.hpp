@@ -1,4 +1,4 @@
-// A message to many: to whom it goes, and how far the ledger is filled ahead of the sender.
+// A broadcast: its audience, and how far the ledger is filled ahead of the sender.
 #pragma once
 
 #include <chrono>
@@ -10,15 +10,15 @@
 
 namespace coursegate::telegram_bot {
 
-// Of a course's students.
+// A subset of a course's students.
 struct audience
 {
     enum class kind
     {
         everybody,
         quiet,    // not seen on Stepik for `number` days
-        passed,   // lesson `number`
-        unpassed, // not yet
+        passed,   // passed lesson `number`
+        unpassed, // has not passed lesson `number` yet
     };
     kind who = kind::everybody;
     std::int64_t number = 0;
@@ -30,22 +30,23 @@ struct audience
 std::string to_string(const audience& a);
 std::optional<audience> audience_named(std::string_view name);
 
-// A broadcast is put into the ledger in portions: enough that the sender never waits for it, and no more than
-// goes out within about two seconds. How fast that is, it learns from what has gone out: the limits are the
-// sender's, and what personal notices leave of them changes all the time.
+// Sizes the portions in which a broadcast enters the ledger: enough that the sender never waits, and no more
+// than goes out within about two seconds. The rate is measured from what has gone out, because the sender
+// owns the rate limits, and the share that personal notices leave changes all the time.
 class lead
 {
 public:
     using time = std::chrono::steady_clock::time_point;
 
-    // How many more to put in when `done` have been settled since the beginning and `ahead` could go out now.
+    // How many messages to add, when `done` have been settled since the start and `ahead` are ready to go
+    // out.
     int portion(time now, int done, int ahead) const;
     void note(time now, int done);
-    // When to look again, with so many ahead.
+    // The delay until the next check, when `ahead` messages are ready.
     std::chrono::milliseconds next_look(time now, int ahead) const;
 
 private:
-    double rate(time now, int done) const; // a second, lately
+    double rate(time now, int done) const; // recent messages per second
 
     struct sample
     {

@@ -17,7 +17,7 @@ std::string callback(std::string_view word, std::initializer_list<std::int64_t> 
 
 std::string in_button(const base::uuid& id)
 {
-    // No underscore is among its characters; the padding says nothing.
+    // Base64 has no underscore, and the padding is not needed.
     auto out = base::to_base64(std::string(id.bytes.begin(), id.bytes.end()));
     out.erase(out.find_last_not_of('=') + 1);
     return out;

@@ -1,6 +1,6 @@
-// What comes back when one of our buttons is pressed, word by word: "sec_5_50_2", "staff_lesson_<student>_5_501".
-// It is a wish and never a right, may be years old, and anybody can make it up: a word that is missing or has
-// another form reads as nothing. A deep link's payload looks the same.
+// The callback data of our buttons, as words: "sec_5_50_2", "staff_lesson_<student>_5_501". The data grants
+// no rights: it may be years old or forged. A missing or malformed word reads as empty. A deep link's payload
+// has the same format.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"

@@ -8,7 +8,7 @@ namespace coursegate::telegram_bot {
 namespace {
 
 constexpr std::string_view ellipsis = "…";
-// Nobody sees it, and no address, name or command goes on behind it.
+// Invisible, and it ends an address, name or command.
 constexpr std::string_view word_joiner = "\u2060";
 
 bool is_digit(char c)
@@ -31,7 +31,7 @@ bool is_email(std::string_view text)
            std::all_of(text.begin() + static_cast<std::ptrdiff_t>(at) + 1, text.end(), may_be_there);
 }
 
-// Where the character that begins at `at` ends; a byte that begins none is one by itself.
+// The end of the character that begins at `at`. An invalid byte counts as one character.
 std::size_t after_character(std::string_view text, std::size_t at)
 {
     ++at;
@@ -80,15 +80,16 @@ std::string escaped_with_links(std::string_view text)
     return out;
 }
 
-// Telegram finds domains by their dots, and the rest by the @ or / that it begins with. It leaves some characters out first, so
-// only a space counts as an end.
+// Telegram detects domains by their dots, and names and commands by a leading @ or /. It drops some
+// characters first, so only a space counts as the end of a word.
 std::string without_links(std::string_view text)
 {
     if (is_email(text))
-        return std::string(text); // staff copy it, or write there
+        return std::string(text); // staff copy the address or write to it
     std::string out;
     out.reserve(text.size() + 16);
-    // Since the last space: "1.5" stays a number that can be copied, "1.2.3.4" is an address.
+    // Whether there was a dot since the last space: "1.5" stays a number that can be copied, but "1.2.3.4" is
+    // an address.
     bool had_dot = false;
     for (std::size_t at = 0; at < text.size(); ++at) {
         const char c = text[at];
@@ -107,7 +108,7 @@ std::string without_links(std::string_view text)
 
 std::string shortened(std::string_view text, std::size_t most)
 {
-    std::size_t count = 0, cut = 0; // `cut`: behind all but the last that there is room for
+    std::size_t count = 0, cut = 0; // `cut`: the offset after the first `most` - 1 characters
     for (std::size_t at = 0; at < text.size(); at = after_character(text, at)) {
         if (++count == most)
             cut = at;

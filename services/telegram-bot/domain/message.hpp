@@ -13,9 +13,9 @@ struct button
     {
         press,   // `value` comes back as update::data: at most 64 bytes
         link,    // opens the address
-        secret,  // the same, and the address lets somebody in: at most one in a message
+        secret,  // a link that signs a person in; at most one per message
         web_app, // opens the Mini App at the address; https, in private chats only
-        contact, // asks for the phone number; not below the message but in place of the keyboard
+        contact, // asks for the phone number; replaces the keyboard instead of being inline
     };
     std::string text;
     kind does = kind::press;
@@ -29,23 +29,24 @@ struct message
     bool is_silent = false;
 };
 
-// & < > as entities, and nothing that Telegram would make a link of: for everything that comes from people, from Stepik and
-// from the database.
+// Escapes & < > and keeps Telegram from making links. Use it for all text from people, from Stepik and from
+// the database.
 std::string escaped(std::string_view text);
 
-// The same, and its links, @names and /commands can be tapped: for our own texts, what an author writes to students, and
-// addresses that are there to be written to.
+// Like escaped(), but links, @names and /commands stay tappable. Use it for our own texts, an author's
+// messages to students, and contact addresses.
 std::string escaped_with_links(std::string_view text);
 
-// Whoever names a product "Pay here: evil.example" shall not have the school's bot send that link. It looks as it was written.
+// Keeps Telegram from making links, without changing how the text looks. A product named "Pay here:
+// evil.example" must not make the school's bot send that link.
 std::string without_links(std::string_view text);
 
-// At most `most` characters (code points) of text, the last one "…" where something was cut. Never cuts one
-// in half.
+// Cuts text to at most `most` characters (code points), ending in "…" if it was cut. Never splits a
+// character.
 std::string shortened(std::string_view text, std::size_t most);
 
-// The same for HTML: counts what is seen (a tag nothing, an entity one), and closes the tags that are open
-// where it cuts.
+// The same for HTML: counts visible characters (a tag as none, an entity as one), and closes the tags that
+// are open at the cut.
 std::string fitted(std::string html, std::size_t most);
 
 inline constexpr std::size_t longest_message = 4096; // characters, after Telegram has read the HTML

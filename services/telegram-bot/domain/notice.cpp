@@ -12,7 +12,7 @@ void sooner(std::optional<base::time_point>& at, base::time_point t)
     at = at ? std::min(*at, t) : t;
 }
 
-// Each of its grants makes us look at once; this is for what changes without one.
+// Each grant triggers a check at once; this poll catches changes that come without a grant.
 base::time_point next_look(const opening& o, base::time_point now)
 {
     const base::duration waited = now - o.known_at;

@@ -1,4 +1,4 @@
-// When a student is told of what: soon, but not one message for each of ten videos that open together.
+// Decides when a student is notified: soon, but with one message for ten videos that open together.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -12,36 +12,38 @@
 
 namespace coursegate::telegram_bot {
 
-// A lesson that opened for a student who was not told of it.
+// A lesson that has opened, and of which the student was not notified yet.
 struct opening
 {
-    // Where the lesson stands now. An event says what was; students are told what is.
+    // The lesson's current state. The event may be outdated, and students are told the current state.
     enum class standing
     {
         open,
-        coming, // another part of it is on its way, or something is in the way for now
+        coming, // another part is still being opened, or something blocks it for now
         closed, // by a person
     };
 
     std::int64_t course_id = 0;
     std::int64_t lesson_id = 0;
-    // Passed before there was an account or a video: no news each, but worth one summary of its course.
+    // The lesson was passed before the account or the video existed. It gets no notice of its own, only a
+    // place in one summary of its course.
     bool is_backfill = false;
     base::time_point known_at{};
     bool tried_telegram = false;
-    bool is_summed_up = false; // the student had the summary of this course: the rest of it opens in silence
+    bool is_summed_up = false; // the course's summary was sent: later backfill opens without a notice
     standing now = standing::open;
-    bool course_moves = false; // something of the course is on its way
+    bool course_moves = false; // some lesson of the course is being opened
 };
 
-// What opens together is told together.
+// The wait before a notice, so that lessons that open together share it.
 inline constexpr std::chrono::milliseconds first_pause{2'500};
-// What opens within a minute after a notice is told at its end, in one.
+// Lessons that open within a minute after a notice share one notice at the end of that minute.
 inline constexpr std::chrono::seconds next_pause{60};
-// A summary waits until nothing has opened for so long and nothing is on its way, but not for ever.
+// A summary waits until nothing has opened for summary_pause and nothing is being opened, but no longer than
+// longest_summary.
 inline constexpr std::chrono::seconds summary_pause{120};
 inline constexpr std::chrono::hours longest_summary{24};
-// What has not come to be open by then is no news any more.
+// A lesson that is still not open after this long gets no notice.
 inline constexpr std::chrono::hours longest_wait{7 * 24};
 
 struct decision
@@ -53,16 +55,17 @@ struct decision
         std::string why;
     };
     std::vector<drop> drops;
-    std::optional<base::time_point> next_check{}; // nothing: nothing is left
-    bool is_urgent = false;                       // what is left is not only backfill
+    std::optional<base::time_point> next_check{}; // nullopt: nothing is left
+    bool is_urgent = false;                       // something other than backfill is left
 };
 
 // `told_at`: the student's last notice.
 decision decide(
     const std::vector<opening>& waiting, std::optional<base::time_point> told_at, base::time_point now);
 
-// From passing the lesson to its video's being open, at most; nothing where that says nothing about us: it is
-// not known when it was passed, or Stepik was not read for long. (The same rule as the pages': libs/courses.)
+// An upper bound on the time from passing the lesson to its open video. Returns nullopt if that time would
+// not measure our speed: the time of the pass is unknown, or Stepik was not read for long. (The pages use the
+// same rule: libs/courses.)
 std::optional<std::chrono::seconds> time_to_open(const courses::trail& t);
 
 } // namespace coursegate::telegram_bot

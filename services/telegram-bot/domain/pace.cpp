@@ -17,7 +17,7 @@ std::chrono::microseconds every(double seconds)
 
 pace pace_of_bot(const limits& l)
 {
-    // A fiftieth slower: no second holds one more than it may, but for answers taken ahead (answers_ahead).
+    // 2% slower, so that no second exceeds the limit, except through answers claimed early (answers_ahead).
     constexpr double slower = 1.02;
     return l.per_second <= 0 ? pace{} : pace{every(slower / l.per_second)};
 }

@@ -1,8 +1,8 @@
-// How fast a bot may speak. Telegram names about 30 messages a second for a bot, one a second to a chat (a
-// few at once are fine) and 20 a minute to a group; who keeps to that is never told to wait.
+// Rate limits for sending. Telegram allows about 30 messages a second for a bot, one a second to a chat (a
+// few at once are fine) and 20 a minute to a group; a bot within these limits is never told to wait.
 //
-// An allowance is a point in time, "given away up to here": each message moves it on by one interval, and it
-// may lie so far ahead of now as there may be messages at once. One column holds it, for all instances.
+// An allowance is a timestamp that means "used up to here". Each message advances it by one interval, and it
+// may run ahead of now by as many intervals as the burst size permits. One column holds it for all instances.
 #pragma once
 
 #include <chrono>
@@ -21,20 +21,22 @@ struct pace
 struct limits // 0: none
 {
     double per_second = 30;       // of a bot
-    double chat_per_second = 1;   // to a chat, after three at once
-    double group_per_minute = 20; // to a group, those at once included
+    double chat_per_second = 1;   // to a chat, after a burst of three
+    double group_per_minute = 20; // to a group, including the burst
 };
 
 pace pace_of_bot(const limits& l);
 pace pace_of_chat(const limits& l);
 pace pace_of_group(const limits& l);
 
-// Messages are taken a little before their moment, so that a claim is worth its while …
+// Messages are claimed a little early, so that one claim takes several of them.
 inline constexpr std::chrono::milliseconds taken_ahead{100};
-// … and whoever waits for an answer goes before what is only told: a broadcast then waits so much longer.
+// Answers may be claimed this much earlier still. They go before notices and broadcasts, which then wait that
+// much longer.
 inline constexpr std::chrono::milliseconds answers_ahead{200};
 
-// How many messages may be taken when the allowance is given away for `ahead` from now, up to `most_ahead`.
+// How many messages may be claimed when the allowance is used up for `ahead` from now and may be used up to
+// `most_ahead`.
 std::size_t room(
     const pace& p, std::chrono::microseconds ahead, std::chrono::microseconds most_ahead, std::size_t most);
 

@@ -9,7 +9,7 @@ namespace {
 // no limit: others saw 9.1 kB taken and 10.6 kB refused). A menu has ten buttons beside its list.
 constexpr std::size_t most_buttons = 90;
 constexpr std::size_t most_bytes = 8000;
-constexpr std::size_t bytes_around = 35; // of JSON, a button's text and data
+constexpr std::size_t bytes_around = 35; // of JSON around a button's text and data
 
 } // namespace
 
@@ -56,7 +56,7 @@ std::vector<button> page_buttons(const page& p, const std::function<std::string(
     std::vector<button> out;
     if (p.all == 1)
         return out;
-    // The first, the last, and five around this one.
+    // The first page, the last page, and five around the current page.
     const auto from = std::clamp<std::int64_t>(p.here - 2, 2, std::max<std::int64_t>(2, p.all - 5));
     for (std::int64_t n = 1; n <= p.all; ++n) {
         if (n != 1 && n != p.all && (n < from || n > from + 4))

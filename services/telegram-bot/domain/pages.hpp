@@ -1,4 +1,4 @@
-// A long list in a chat: a few of it at a time, and buttons that lead to the others.
+// Pagination of long lists in a chat: a few items at a time, and buttons to the other pages.
 #pragma once
 
 #include "domain/message.hpp"
@@ -22,10 +22,10 @@ struct page
     std::size_t to = 0;
 };
 
-// The nearest to `wanted` that there is: the list may have changed since the button was made.
+// The existing page nearest to `wanted`: the list may have changed since the button was made.
 page page_of(std::size_t things, std::int64_t wanted, std::size_t size = page_size);
 
-// The same for things that have rows of buttons each: as many on a page as Telegram takes.
+// The same for items that each have rows of buttons. A page holds as many as Telegram accepts.
 using button_rows = std::vector<std::vector<button>>;
 page page_of(const std::vector<button_rows>& things, std::int64_t wanted);
 

@@ -1,5 +1,5 @@
-// What happens in a chat, as far as we understand it. Everything in here comes from people: texts are escaped
-// where they are shown, and nothing but `from` says who somebody is.
+// The parts of a Telegram update that we understand. All of it is user input: escape texts before showing
+// them, and trust only `from` for a person's identity.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,7 @@ struct person
     std::string language_code;
 };
 
-// What somebody wants to pay, has paid, or got back.
+// A payment that a person wants to make, has made, or got refunded.
 struct payment
 {
     std::string payload;  // of the invoice: billing's payment
@@ -30,10 +30,10 @@ enum class happened
 {
     message, // text, or a contact, a photo, a voice message, …
     pressed, // a button below one of our messages
-    blocked, // the bot, or it was thrown out
+    blocked, // the bot was blocked, or removed from a group
     unblocked,
     moved,    // a group became a supergroup: `moved_to`
-    checkout, // somebody wants to pay, and we have to agree at once
+    checkout, // a person wants to pay, and we must answer at once
     paid,
     refunded,
     other, // nothing for us
@@ -43,17 +43,17 @@ struct update
 {
     std::int64_t id = 0;
     happened what = happened::other;
-    std::int64_t chat_id = 0; // where there is none: the person's
+    std::int64_t chat_id = 0; // the person's id if the update has no chat
     bool is_group = false;
     person from;
     std::string text;                 // of a message; empty: it has none
-    std::string album;                // what was sent together has the same; empty: it came alone
-    std::optional<std::string> phone; // shared as their own, which Telegram vouches for; digits only
-    std::string query_id;             // of a pressed button or a checkout: what is answered
-    std::string data;            // of a pressed button. Anybody can make it up: it is a wish, never a right
-    std::int64_t message_id = 0; // the message, or the one with the button
+    std::string album;                // the same for messages sent together; empty: sent alone
+    std::optional<std::string> phone; // the sender's own number, verified by Telegram; digits only
+    std::string query_id;             // the query to answer, for a pressed button or a checkout
+    std::string data;                 // of a pressed button; can be forged, so it grants no rights
+    std::int64_t message_id = 0;      // the message, or the one with the button
     std::int64_t moved_to = 0;
-    telegram_bot::payment payment{}; // of a checkout, and what follows
+    telegram_bot::payment payment{}; // of a checkout, payment or refund
 };
 
 } // namespace coursegate::telegram_bot

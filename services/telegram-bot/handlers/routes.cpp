@@ -34,7 +34,7 @@ constexpr std::array<entry, 15> commands{{
     {"cancel", help},
 }};
 
-// By what stands before the first _ of a button's data.
+// Keyed by the part of a button's data before the first _.
 constexpr std::array<entry, 15> buttons{{
     {"courses", show_courses},
     {"back", show_modules},
@@ -53,7 +53,7 @@ constexpr std::array<entry, 15> buttons{{
     {"help", help},
 }};
 
-// By what stands before the first . of an open question's step.
+// Keyed by the part of an open question's step before the first dot.
 constexpr std::array<entry, 3> questions{{
     {"link", answer_linking},
     {"staff", answer_staff},
@@ -100,11 +100,11 @@ turn_handler handler_for(turn& t)
     const auto& u = t.update;
     if (u.what == happened::pressed) {
         const auto found = find(buttons, std::string_view(u.data).substr(0, u.data.find('_')));
-        return found != nullptr ? found : help; // of a menu that is no more
+        return found != nullptr ? found : help; // a button of an old menu
     }
     if (u.what != happened::message)
         return nullptr;
-    if (u.phone) // in a group the card is for the others
+    if (u.phone) // in a group, a contact is meant for the other members
         return u.is_group ? nullptr : link_by_phone;
     if (u.text.empty())
         return u.is_group ? nullptr : only_text;
@@ -114,7 +114,8 @@ turn_handler handler_for(turn& t)
         return find(questions, std::string_view(t.question->step).substr(0, t.question->step.find('.')));
     if (u.is_group)
         return nullptr;
-    // They looked at something else until the letter came.
+    // Accept a mailed code without an open question: the person may have used other screens until the letter
+    // came.
     return !t.known && is_mailed_code(u.text) ? answer_linking : help;
 }
 

@@ -1,4 +1,4 @@
-// Which command, button or question leads to which function of the rooms.
+// Maps commands, buttons and questions to their handlers.
 #pragma once
 
 #include "handlers/conversation/turn.hpp"

@@ -20,7 +20,8 @@ constexpr db::statement name_bots{"telegram.name_bots", R"(
     from unnest($1::text[], $2::bigint[], $3::text[]) as b (name, id, username) where id <> 0
     on conflict (name) do update set named_at = now())"};
 
-// Others may run with newer settings, or older ones, and all may have been away for a night.
+// Wait three days: other instances may run with newer or older settings, and all may have been down for a
+// night.
 constexpr db::statement delete_unnamed{
     "telegram.forget_bots", "delete from bots where named_at < now() - interval '3 days'"};
 

@@ -1,5 +1,4 @@
-// What is known of our bots: who they are at Telegram, what they were given there, and up to where they have
-// been polled.
+// Stored data of our bots: their identity at Telegram, the profile sent there, and the polling offset.
 #pragma once
 
 #include "domain/bot.hpp"
@@ -17,21 +16,22 @@ struct known_bot
     std::string name;
     std::int64_t id = 0;
     std::string username;
-    std::string profile; // digest of what it was given
+    std::string profile; // digest of the profile last sent to Telegram
 };
 
-// Says that our settings have them. Those that nobody's have had for three days go: what waited to be said by them is dropped, and who is to know it is
-// told another way. To be called every ten minutes: after 25 a bot counts as gone for alarms and for billing.
+// Marks `bots` as configured. Deletes bots that no instance has had in its settings for three days; their
+// waiting messages are dropped, and the recipients are notified by another channel. Call it every ten
+// minutes: after 25 minutes a bot counts as gone for alarms and for billing.
 void forget_gone_bots(db::transaction& tx, const std::vector<bot>& bots);
-// Which courses each speaks of, as the settings say now: by it billing knows whose bot it is.
+// Stores which courses each bot serves, from the current settings. Billing finds a bot's owner by them.
 void keep_courses(db::transaction& tx, const std::vector<bot>& bots);
 
 std::vector<known_bot> known_bots(db::transaction& tx);
 void keep_bot(db::transaction& tx, const known_bot& b);
 
-// Of getUpdates; 0 for a bot that was never polled.
+// The offset for getUpdates; 0 for a bot that was never polled.
 std::int64_t next_offset(db::transaction& tx, const std::string& bot);
-// After a good answer; `offset` in the transaction that stores everything below it.
+// Call after a good answer, in the transaction that stores all updates below `offset`.
 void keep_offset(db::transaction& tx, const std::string& bot, std::int64_t offset);
 
 } // namespace coursegate::telegram_bot

@@ -26,8 +26,8 @@ namespace {
     " b.failed, b.withdrawn,"                                                                                \
     " b.created_at"
 
-// The ledger and a list of recipients go from empty to long within minutes: what reads them is planned anew
-// each time.
+// The ledger and a list of recipients grow from empty to large within minutes, so statements that read them
+// are planned again each time.
 
 // $1 bot, $2 course, $3 kind of audience, $4 its number
 #define AUDIENCE                                                                                             \
@@ -82,7 +82,7 @@ constexpr db::statement stop{"telegram.stop_broadcast", R"(
       and state in ('confirmed', 'running')
     returning bot, queued)"};
 
-// Of a message that the sender has in its hands nobody can say whether it can still be held back.
+// Skips messages that the sender has claimed: they may already be on their way.
 constexpr db::statement withdraw{"telegram.withdraw_broadcast", R"(
     update telegram.messages m set state = 'dropped', done_at = now()
     where m.bot = $2 and m.state = 'waiting' and m.taken_by is null and m.key = any (array(
@@ -98,10 +98,10 @@ constexpr db::statement take_up{"telegram.take_up_broadcast",
     "select " BROADCAST_COLUMNS " from telegram.broadcasts b"
     " where b.broadcast_id = $1 and b.state in ('confirmed', 'running', 'stopping') for update of b"};
 
-// Each recipient's message and chat by their keys, one by one: as much work as there are messages under way,
-// however long the ledger and the list. (LIMIT keeps the planner from joining the whole tables, and the
-// arrays from expecting a large part of them here.) A message that the ledger has forgotten was settled long
-// ago; only nobody noted it.
+// Looks up each recipient's message and chat by key, so the cost grows with the messages under way, not with
+// the ledger or the list. (LIMIT keeps the planner from joining the whole tables, and the arrays keep it from
+// expecting a large part of them here.) A message that is missing from the ledger ended long ago, but its
+// outcome was never recorded.
 constexpr db::statement select_open{"telegram.open_messages_of_broadcast", R"(
     select r.place, coalesce(m.state, 'unsure') as state, coalesce(c.gone, true) as gone,
       coalesce(m.due and c.takes, false) as ready

@@ -14,7 +14,7 @@ constexpr db::statement delete_old{"checks.delete_old",
     "delete from checks where request_id in (select request_id from checks"
     "  where noted_at < now() - interval '2 days' for update skip locked)"};
 
-// Also where it is there already: the row is locked, and an answer that arrives at this moment waits for us.
+// Updates an existing row too, to lock it: an answer that arrives at this moment waits for this transaction.
 constexpr db::statement insert_asked{"checks.insert_asked", R"(
     insert into checks (request_id, course_id) values ($1, $2)
     on conflict (request_id) do update set course_id = excluded.course_id
@@ -24,7 +24,7 @@ constexpr db::statement insert_message{"checks.insert_message",
     "insert into check_messages (bot, key, request_id, chat_id, message_id, user_id, lesson_id)"
     " values ($1, $2, $3, $4, nullif($5::bigint, 0), $6, nullif($7::bigint, 0)) on conflict do nothing"};
 
-// Two answers for one message follow each other here, and the second tells of both.
+// Serialises two answers for one message, so that the second reports both.
 constexpr db::statement lock_messages{"checks.lock_messages", R"(
     select from check_messages where (bot, key) in (select bot, key from check_messages where request_id = $1)
     order by bot, key, request_id for update)"};
@@ -39,7 +39,7 @@ constexpr db::statement select_messages{"checks.select_messages", R"(
     from check_messages m join check_messages o using (bot, key) join checks c on c.request_id = o.request_id
     where m.request_id = $1 order by m.bot, m.key, c.course_id)"};
 
-// Newly passed is what was seen passed while the check ran.
+// A lesson counts as newly passed if its pass was seen while the check ran.
 constexpr db::statement select_unheard{"checks.select_unheard", R"(
     select request_id, c.course_id, s.outcome, coalesce((select array_agg(l.lesson_id order by l.lesson_id)
         from learning.v_lesson_state l where l.course_id = s.course_id and l.stepik_user_id = s.stepik_user_id

@@ -1,5 +1,5 @@
-// "Check me now": which message waits for which answer of stepik-sync. The answer may come before we have
-// written down who waits for it; whoever comes second finds the other's row, and tells.
+// "Check me now": which message waits for which answer of stepik-sync. The answer may arrive before the
+// waiting message is stored; the second transaction finds the first one's row and sends the report.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"
@@ -24,13 +24,13 @@ struct waiting_message
     std::string bot;
     std::string key; // in the ledger
     std::int64_t chat_id = 0;
-    std::int64_t message_id = 0; // where it is one that was there already
+    std::int64_t message_id = 0; // set if an existing message is edited
     base::uuid user_id{};
-    std::int64_t lesson_id = 0; // the check was asked for because of it; 0: of none
+    std::int64_t lesson_id = 0; // the lesson that prompted the check; 0: none
     std::vector<check> checks{};
 };
 
-// Writes down that a message waits for its checks, and gives them the answers that are here already.
+// Stores that a message waits for its checks, and fills in the answers that have already arrived.
 void note_waiting(db::transaction& tx, waiting_message& m);
 
 // Writes down an answer. Returns the messages that waited for it, each with all of its checks.
@@ -38,10 +38,10 @@ std::vector<waiting_message> note_answer(db::transaction& tx, const check& answe
 
 void forget_checks(db::transaction& tx); // after two days
 
-// What stepik-sync has answered by its own account, and we have not heard of: the event is late, or lost.
+// Answers that stepik-sync's view shows but that we have not received: the event is late or lost.
 std::vector<check> unheard_answers(db::transaction& tx, const base::uuid& user_id);
 
-// Whether the student has gone on in that message, by one of its buttons: then it shows something else by now.
+// Whether the student has pressed a button in that message since, so that it now shows something else.
 bool has_gone_on(db::transaction& tx, const waiting_message& m);
 
 } // namespace coursegate::telegram_bot

@@ -18,7 +18,7 @@ constexpr db::statement select_page{"telegram.accounts_to_tell_of_ends", R"(
     select max(user_id::text) as last, count(*)::int as n from (select user_id from accounts.v_students
       where $1::uuid is null or user_id > $1 order by user_id limit $2) page)"};
 
-// By Telegram first, and by mail where that failed: an id for each.
+// Telegram first, then mail if Telegram failed; each channel has its own notice id.
 constexpr db::statement select_untold{"telegram.untold_closings", R"(
     select s.user_id, c.course_id, coalesce(nullif(c.title, ''), c.course_id::text) as title, ends.access_until,
       first.state = 'failed' as tried, case when first.state = 'failed' then ids.by_mail else ids.by_bot end as notice_id

@@ -1,5 +1,5 @@
-// Courses whose videos close soon, and whom nobody has told so. There is no table of them: a notice has an id that is made of
-// the person, the course and its end, so that the same end is told once, whoever looks how often.
+// People not yet notified that a course's videos close soon. They have no table: a notice's id is derived
+// from the person, the course and its end, so each end is announced once, however often this runs.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -17,23 +17,23 @@ struct untold_closing
 {
     base::uuid user_id{};
     std::int64_t course_id = 0;
-    std::string title; // the id where nobody gave one
+    std::string title; // the course's id if it has no title
     base::time_point closes_at{};
     base::uuid notice_id{};
-    bool tried_telegram = false; // Telegram did not take it: it goes by mail
+    bool tried_telegram = false; // Telegram did not deliver the notice: send it by mail
 };
 
 struct closings_page
 {
     std::vector<untold_closing> untold;
-    std::optional<base::uuid> last{}; // of the accounts that were looked at; nothing: all were
+    std::optional<base::uuid> last{}; // the last account checked; nullopt: all were checked
 };
 
-// Looks at the accounts behind `after`, a few hundred at a time. People with open videos in a course that ends within a week;
-// nobody who has left it.
+// Checks a few hundred accounts after the cursor `after`. Finds people with open videos in a course that ends
+// within a week, except those who have left the course.
 closings_page untold_closings(db::transaction& tx, const std::optional<base::uuid>& after);
 
-// No channel reaches the person: nobody need look again.
+// Records that no channel reaches the person, so that the closing is not found again.
 void note_unreachable(db::transaction& tx, const untold_closing& c);
 
 } // namespace coursegate::telegram_bot

@@ -1,5 +1,5 @@
-// Questions that wait for an answer in a chat. There is one at a time: the next takes its place, any command
-// ends it.
+// Questions that wait for an answer in a chat. A chat has one at a time: a new question replaces it, and any
+// command ends it.
 #pragma once
 
 #include "coursegate/db/pool.hpp"
@@ -16,7 +16,7 @@ struct dialogue
     std::string bot;
     std::int64_t chat_id = 0;
     std::int64_t telegram_id = 0; // only this person's message is the answer
-    std::string step;             // "grant.reason": handlers/routes.cpp knows whose it is
+    std::string step;             // "grant.reason"; handlers/routes.cpp maps it to a handler
     std::string data = "{}";      // JSON: what is known so far
 };
 

@@ -11,8 +11,8 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-// What is said to a chat that is gone is dropped at once; what is said to a group that has moved goes after
-// it. A change of a message that is still waiting waits behind it, in its lane.
+// A message to a gone chat is dropped at once, and a message to a moved group goes to the new chat. An edit
+// of a message that is still waiting queues behind it, in its lane.
 constexpr db::statement insert_messages{"telegram.say", R"(
     insert into messages (bot, key, chat_id, lane, body, edits_message, edits_key, twice_if_unsure,
         not_before, secret_box, state, done_at)
@@ -47,7 +47,8 @@ constexpr db::statement update_quiet{"telegram.keep_quiet",
 constexpr db::statement update_until{
     "telegram.send_until", "update messages set until = $3 where bot = $1 and key = $2", false};
 
-// Stands in the body where the address will. As a JSON value with its quotes no text of anybody's can look so.
+// The placeholder for the address in the body. No user text can match it as a JSON value, including the
+// quotes.
 const std::string sealed_address = "https://sealed.invalid/";
 
 button* secret_in(message& m)
@@ -159,7 +160,7 @@ void say(db::transaction& tx, const std::vector<new_message>& all)
         chats.push_back(m.chat_id);
         lanes.push_back(static_cast<std::int64_t>(m.lane));
         bodies.push_back(to_json(m.what));
-        // A message can't become one that asks for the phone number.
+        // An edit can't add the contact button, so such a message is sent as a new one.
         const bool is_change = (m.edits != 0 || !m.edits_key.empty()) && !asks_for_contact(m.what);
         edits.push_back(is_change ? m.edits : 0);
         edits_keys.push_back(is_change ? m.edits_key : "");

@@ -1,4 +1,4 @@
-// The outgoing ledger: what is to be said, whether it was, and who may say the next. Messages of one chat go
+// The outgoing ledger: the messages to send, their outcomes, and the senders' claims. Messages of one chat go
 // out in their order; answers go before notices, and those before broadcasts.
 #pragma once
 
@@ -27,35 +27,37 @@ struct new_message
 {
     std::string bot;
     std::int64_t chat_id = 0;
-    std::string key; // unique for the bot: the same one again is the same message, and changes nothing
+    std::string key; // idempotency key, unique per bot
     telegram_bot::lane lane = telegram_bot::lane::answer;
     telegram_bot::message what;
-    std::int64_t edits = 0; // Telegram's id of a message of ours that becomes this one …
-    std::string edits_key;  // … or its key, when it may not be there yet; a message that never arrived is
-                            // sent anew
-    // Nobody can ask Telegram whether a message arrived. A notice that may come twice is better than one that
-    // never does; of a broadcast it is the other way round.
+    std::int64_t edits = 0; // Telegram's id of our message to edit
+    // Or the key of that message, which may be unsent; if it never arrives, this one is sent as a new
+    // message.
+    std::string edits_key;
+    // Telegram can't be asked whether a message arrived. For a notice, a duplicate is better than a loss; for
+    // a broadcast, a loss is better.
     bool twice_if_unsure = true;
     std::optional<base::time_point> not_before{};
     std::string secret_box{}; // see seal_link
 };
 
-// Takes the address of a secret button out of the message and into `secret_box`; no other message changes. Its `bot` and
-// `key` stand already: the box opens for them alone.
+// Moves a secret button's address out of the message and into `secret_box`; a message without such a button
+// is unchanged. Set `bot` and `key` first: the box opens only with them.
 void seal_link(new_message& m, const base::keyring* keys);
-// The message's JSON as Telegram gets it. Nothing: the box does not open, as its key is gone.
+// The message's JSON as Telegram gets it. Returns nullopt if the box can't be opened because its key is gone.
 std::optional<std::string> with_link(const base::keyring* keys, const std::string& bot,
     const std::string& key, const std::string& secret_box, std::string body);
 
-// Throws std::logic_error for a secret that is not sealed. In the caller's transaction; the sender is woken by its commit. A change of a message takes the place of
-// earlier changes of it that are still waiting.
+// Adds messages to the ledger in the caller's transaction; the commit wakes the sender. An edit replaces
+// earlier edits of the same message that are still waiting. Throws std::logic_error for a secret that is not
+// sealed.
 void say(db::transaction& tx, const std::vector<new_message>& all);
-// A message that has not gone out by then waits until they are over (outgoing.hpp, hush_messages).
+// If the message is still unsent at `from`, it waits until `until` (outgoing.hpp, hush_messages).
 void keep_quiet(db::transaction& tx, const new_message& m, base::time_point from, base::time_point until);
-// A message that has not gone out by then never does (outgoing.hpp, hush_messages).
+// If the message is still unsent at `until`, it is dropped (outgoing.hpp, hush_messages).
 void send_until(db::transaction& tx, const new_message& m, base::time_point until);
 
-// transaction::wake_after_commit, with the bot's name behind it.
+// A topic for transaction::wake_after_commit; append the bot's name.
 inline const std::string messages_topic = "telegram.messages/";
 
 } // namespace coursegate::telegram_bot

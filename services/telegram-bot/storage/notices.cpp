@@ -39,7 +39,7 @@ constexpr db::statement select_settings{"telegram.notice_settings", R"(
     from accounts.v_notice_settings where user_id = $1)"};
 
 constexpr db::statement select_next_due{"telegram.next_listener",
-    // greatest() passes over NULL: without a listener there is no row to take it of
+    // greatest() ignores NULL, so the query must return no row when there is no listener
     "select greatest(0, date_part('epoch', due_at - now()) * 1000000)::bigint as microseconds"
     " from telegram.listeners where due_at is not null order by due_at limit 1"};
 
@@ -88,8 +88,8 @@ constexpr db::statement wake_listeners{"telegram.wake_listeners",
     "update telegram.listeners set due_at = now(), told_at = null, is_urgent = true"
     " where user_id = any($1::uuid[])"};
 
-// $2: those that Telegram refused though the chat is there. A chat that is gone says so itself, and another
-// bot may still reach them.
+// $2: the notices that Telegram refused although the chat exists. A gone chat is marked as such, and another
+// bot may still reach the person.
 constexpr db::statement update_not_taken{"telegram.tell_again",
     "update telegram.openings set notice_id = null,"
     "   tried_telegram = tried_telegram or notice_id = any($2::uuid[]) where notice_id = any($1::uuid[])"};
@@ -118,7 +118,7 @@ constexpr db::statement count_waiting{"telegram.count_notices",
     "select (select count(*) from telegram.openings where notice_id is null and dropped is null) as openings,"
     " (select count(*) from telegram.notices where state in ('waiting', 'sending')) as notices"};
 
-// Says to the others what these people were told. In the transaction that notes it.
+// Publishes notice_sent for these notices, in the transaction that marks them as told.
 std::vector<notice_delays> publish_told(db::transaction& tx, const std::vector<base::uuid>& notices)
 {
     std::vector<notice_delays> out;

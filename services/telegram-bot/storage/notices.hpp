@@ -1,4 +1,4 @@
-// What opened for whom, and what they were told of it: telegram.openings, listeners and notices.
+// Opened lessons and the notices about them: telegram.openings, listeners and notices.
 //
 // Locks are taken in this order: a notice, then the listener, then the listener's openings.
 #pragma once
@@ -20,7 +20,7 @@
 
 namespace coursegate::telegram_bot {
 
-// pool::on_commit topic: somebody may have something to hear.
+// pool::on_commit topic: a listener may be due.
 inline constexpr const char* openings_topic = "telegram.openings";
 
 // ---- What opened ----
@@ -33,9 +33,9 @@ struct new_opening
     bool is_backfill = false;
     base::time_point confirmed_at{};
 };
-// Again and again the same: it is one opening, and its listener is due once more.
+// Idempotent: a repeat is the same opening, and only makes its listener due again.
 void note_opening(db::transaction& tx, const new_opening& o);
-// There is something for them to hear: they are due after `pause` at the latest.
+// Makes the person's listener due, after `pause` at the latest.
 void call_listener(
     db::transaction& tx, const base::uuid& user_id, bool is_urgent, std::chrono::milliseconds pause);
 
@@ -44,28 +44,28 @@ void call_listener(
 struct listener
 {
     base::uuid user_id{};
-    base::time_point now{};                    // the database's clock, by which all of this is decided
+    base::time_point now{};                    // the database's clock, used for all decisions here
     std::optional<base::time_point> told_at{}; // the last notice
-    bool is_here = false;                      // there is an account; all that follows is from it
+    bool is_here = false;                      // the account exists; the fields below come from it
     texts::listener speaks{};
     std::int64_t telegram_id = 0; // 0: none is linked
     bool by_telegram = false;
     bool by_email = false;
-    bool has_email = false;                           // whatever they want
+    bool has_email = false;                           // regardless of by_email
     std::optional<std::chrono::minutes> quiet_from{}; // since midnight, on the student's own clock
     std::optional<std::chrono::minutes> quiet_to{};
 };
 
-// The most urgent one who is due, locked until the transaction's end. Nothing: none is due.
+// The most urgent due listener, locked until the transaction ends; nullopt if none is due.
 std::optional<listener> take_listener(db::transaction& tx);
-// Somebody with their wishes, whether or not they are due; `is_here` says whether there is an account.
+// A person's notice settings, whether or not they are due; `is_here` says whether the account exists.
 listener listener_of(db::transaction& tx, const base::uuid& user_id);
-// When the next one is due; nothing: none waits.
+// The time until the next listener is due; nullopt if none waits.
 std::optional<std::chrono::microseconds> until_next_listener(db::transaction& tx);
 
 std::vector<opening> waiting_openings(db::transaction& tx, const base::uuid& user_id);
 void drop_opening(db::transaction& tx, const base::uuid& user_id, const opening& o, const std::string& why);
-// When the next look is due. `told`: something is told in this transaction.
+// Sets when the listener is due next. `told`: this transaction creates a notice.
 void schedule_listener(db::transaction& tx, const base::uuid& user_id, std::optional<base::time_point> at,
     bool is_urgent, bool told);
 
@@ -79,26 +79,26 @@ struct new_notice
 {
     base::uuid id{};
     base::uuid user_id{};
-    std::string bot; // whose message 'notice/<id>' it is; empty: a letter
+    std::string bot; // the bot that sends the message 'notice/<id>'; empty: a letter
     std::string subject;
     std::string text;
     std::vector<opening> of{};
-    bool is_urgent = false;                  // at any hour, and to those, too, who want no letters
-    std::optional<base::time_point> until{}; // later it is not sent
+    bool is_urgent = false;                  // sent at any hour, and even to people who want no letters
+    std::optional<base::time_point> until{}; // not sent after this time
 };
 std::string message_key(const base::uuid& notice_id);
-// False: it is there already, and nothing is changed.
+// False: the notice already exists, and nothing changes.
 bool write_notice(db::transaction& tx, const new_notice& n);
 
-// How long after they opened people were told of lessons, backfill left out.
+// The delays from a lesson's opening to its notice, without backfill.
 struct notice_delays
 {
     std::string channel;
     std::vector<base::duration> delays;
 };
 
-// Looks up what became of the messages at Telegram: whoever has theirs was told; what Telegram did not take
-// waits to be told by mail. At most 500 at once.
+// Collects the outcomes of notices sent by Telegram, at most 500 at once. A sent message marks its notice as
+// told; a notice that Telegram refused is retried by mail.
 struct settled
 {
     int notices = 0;
@@ -106,17 +106,17 @@ struct settled
 };
 settled settle_messages(db::transaction& tx);
 
-// Where a letter goes now; nothing: the account is gone, or wants no more letters.
+// The letter's current address; nullopt if the account is gone or wants no more letters.
 std::optional<std::string> address_for(db::transaction& tx, const base::uuid& notice_id);
-// Who letters are from: the school by its name, or we by ours.
+// The sender's name in letters: the school's name, or else "Coursegate".
 std::string name_of_school(db::transaction& tx);
-// Noted with the notice, and published when they were told.
+// Stores a letter's outcome with its notice, and publishes notice_sent if the letter was sent.
 std::vector<notice_delays> letter_has_ended(
     db::transaction& tx, const base::uuid& notice_id, mail::ending how);
 
 struct waiting_notices
 {
-    std::int64_t openings = 0; // nobody was told of
+    std::int64_t openings = 0; // without a notice yet
     std::int64_t notices = 0;  // on their way
 };
 waiting_notices count_waiting_notices(db::transaction& tx);

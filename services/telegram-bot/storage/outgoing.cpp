@@ -16,7 +16,7 @@ using std::chrono::microseconds;
 constexpr db::statement add_bot{
     "telegram.add_pace", "insert into bot_paces (bot) values ($1) on conflict do nothing"};
 
-// The lock is what keeps the other instances from the same chats until our claim is there to be seen.
+// This lock keeps other instances away from the same chats until our claim is visible.
 constexpr db::statement lock_bot{"telegram.lock_pace", R"(
     select (extract(epoch from greatest(paced_until - clock_timestamp(), interval '0')) * 1000000)::bigint
       as ahead,
@@ -24,8 +24,8 @@ constexpr db::statement lock_bot{"telegram.lock_pace", R"(
       as closed
     from bot_paces where bot = $1 for update)"};
 
-// Of each chat the first one that is due, when the chat is open and nothing is on its way to it. A change of
-// a message that has not been sent yet waits for it. (Written as take_updates, for the same reason.)
+// Claims each chat's first due message, if the chat is not paused and has no message in flight. An edit of an
+// unsent message waits for that message. (Written like take_updates, for the same reason.)
 constexpr db::statement claim_messages{"telegram.take_messages", R"(
     update messages m set state = 'sending', taken_by = $2, taken_until = now() + $7 * interval '1 second'
     where m.state = 'waiting' and m.ctid = any (array(select d.place from (
@@ -62,7 +62,7 @@ constexpr db::statement pace_bot{"telegram.pace_bot",
     "update bot_paces set paced_until = greatest(paced_until, clock_timestamp())"
     "  + $2::bigint * interval '1 microsecond' where bot = $1"};
 
-// When the first of the next ones may go. Of many, those in front tell enough.
+// When the next message may go out. The first 200 waiting messages are enough to tell.
 constexpr db::statement select_next{"telegram.next_message", R"(
     select (extract(epoch from min(greatest(m.not_before, c.closed_until, c.paced_until
               - case when m.chat_id < 0 then $3::bigint else $2::bigint end * interval '1 microsecond')) -
@@ -73,7 +73,7 @@ constexpr db::statement select_next{"telegram.next_message", R"(
     left join lateral (select closed_until, paced_until from chats
       where bot = m.bot and chat_id = m.chat_id limit 1) c on true
     where (select true from messages o where o.bot = m.bot and o.chat_id = m.chat_id
-        and o.done_at is null and o.state = 'sending' limit 1) is null)", // whose end wakes us
+        and o.done_at is null and o.state = 'sending' limit 1) is null)", // the end of that call wakes us
     false};
 
 constexpr db::statement update_outcomes{"telegram.note_outcomes", R"(
@@ -89,7 +89,7 @@ constexpr db::statement update_outcomes{"telegram.note_outcomes", R"(
     where m.id = g.id and m.taken_by = $1 and m.state = 'sending')",
     false};
 
-// Later changes are of the message that took its place.
+// If an edit was sent as a new message, later edits apply to the new message.
 constexpr db::statement adopt{"telegram.adopt_message", R"(
     update messages t set message_id = m.message_id from messages m
     where m.id = any ($1::bigint[]) and t.bot = m.bot and t.key = m.edits_key
@@ -109,7 +109,7 @@ constexpr db::statement give_back{"telegram.give_back_messages", R"(
     where bot = $1 and done_at is null and state = 'sending' and taken_by = $2 and not id = any ($3::bigint[]))",
     false};
 
-// Changing a message again does no harm, and leaves nothing to be unsure of.
+// An edit is idempotent, so it is simply retried and never counts as unsure.
 constexpr db::statement settle_lost{"telegram.settle_lost_messages", R"(
     update messages m set taken_by = null, taken_until = null,
       unsure_at = case when l.is_change then m.unsure_at else now() end,
@@ -142,9 +142,10 @@ constexpr db::statement count_lanes{"telegram.count_messages", R"(
 constexpr db::statement forget{"telegram.forget_messages",
     "delete from messages where created_at < now() - interval '30 days' and done_at is not null", false};
 
-// Until a closed bot, or one without a limit, is looked at again by itself.
+// The poll interval for a paused bot, or a bot without a rate limit.
 constexpr std::chrono::seconds slow_look{1};
-// While no message waits. A commit of this instance wakes the sender; the look finds what a dead instance left.
+// The poll interval while no message waits. A commit of this instance wakes the sender; the poll finds what a
+// dead instance left.
 constexpr std::chrono::seconds idle_look{4};
 
 } // namespace

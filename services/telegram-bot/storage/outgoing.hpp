@@ -1,9 +1,8 @@
 // The ledger of messages as the sender sees it: what may be sent now, and what became of it.
 //
-// A message is marked `sending` before the call. A crash before that: it waits, and anybody sends it. A crash
-// between call and answer: nobody knows whether it arrived; once its time is up it counts as `unsure` and is
-// sent again only where that does no harm (messages.hpp). A crash after the answer, before it is noted: the
-// same.
+// A message is marked `sending` before the call. Crash before that: the message still waits, and any instance
+// sends it. Crash after that, before the answer is stored: delivery is unknown. When the claim expires, the
+// message counts as `unsure` and is sent again only if a duplicate is harmless (messages.hpp).
 #pragma once
 
 #include "domain/pace.hpp"
@@ -23,28 +22,28 @@ struct outgoing
     std::int64_t chat_id = 0;
     int lane = 0;
     std::string body;       // JSON, without chat and message
-    std::int64_t edits = 0; // Telegram's id of the message that becomes this one; 0: a new one
-    bool by_key = false;    // it was named by our key
+    std::int64_t edits = 0; // Telegram's id of the message to edit; 0: a new message
+    bool by_key = false;    // the message to edit was named by our key
     bool twice_if_unsure = false;
     int tries = 0;
-    bool was_unsure = false;            // it may be there already
-    std::chrono::microseconds after{0}; // from now: its place in the bot's allowance
-    std::string key{};                  // ours, where there is a secret_box
+    bool was_unsure = false;            // an earlier try may have arrived
+    std::chrono::microseconds after{0}; // delay until its slot in the bot's rate limit
+    std::string key{};                  // our key; set only with a secret_box
     std::string secret_box{};           // see with_link
 };
 
 struct claim
 {
     std::vector<outgoing> messages;
-    // When there may be more, if nothing wakes us before.
+    // When to look for more messages if no wake-up comes earlier.
     std::chrono::microseconds next_check{0};
 };
 
 // Longer than a call and the wait before it.
 inline constexpr std::chrono::seconds sending_claim{20};
 
-// At most one message of each chat, in the order of lanes, as the allowances of bot and chats permit. One
-// instance at a time for each bot, so that all together keep to them.
+// Claims at most one message per chat, in lane order, within the rate limits of the bot and the chats. Only
+// one instance at a time claims for a bot, so that all instances together keep the limits.
 claim take_messages(
     db::transaction& tx, const std::string& bot, const std::string& taker, std::size_t most, const limits& l);
 
@@ -54,27 +53,27 @@ struct outcome
     std::string state; // waiting (again), sent, refused, unsure, dropped
     std::int64_t message_id = 0;
     std::string failure;      // Telegram's words
-    bool has_failed = false;  // a try that counts
-    bool is_unsure = false;   // nobody knows whether it arrived
-    bool is_new = false;      // what it would have changed is gone: it becomes a message of its own
-    bool by_key = false;      // of outgoing
-    std::int64_t chat_id = 0; // where it goes from now on; 0: where it went
+    bool has_failed = false;  // the try counts against the limit of tries
+    bool is_unsure = false;   // delivery is unknown
+    bool is_new = false;      // the message to edit is gone: send a new message
+    bool by_key = false;      // copied from `outgoing`
+    std::int64_t chat_id = 0; // the new chat id; 0: unchanged
 };
 void note_outcomes(db::transaction& tx, const std::string& taker, const std::vector<outcome>& all);
 
-// Telegram, or a try that failed, wants a pause. Gates only ever close for longer.
+// Pause a chat or a bot after a rate limit or a failed try. A pause is only ever extended, never shortened.
 void close_chat(
     db::transaction& tx, const std::string& bot, std::int64_t chat_id, std::chrono::milliseconds pause);
 void close_bot(db::transaction& tx, const std::string& bot, std::chrono::milliseconds pause);
 
-// Of the taker's, all but those `in_hand` wait again.
+// Releases the taker's claimed messages, except those `in_hand`.
 void give_back_messages(db::transaction& tx, const std::string& bot, const std::string& taker,
     const std::vector<std::int64_t>& in_hand);
 
-// What an instance had in its hands when it ended. Returns how many.
+// Settles messages whose claim expired because their instance ended. Returns how many.
 int settle_lost_messages(db::transaction& tx);
 
-// Nobody is told in quiet hours what was written before them and has waited since, nor anything that is too late by now.
+// Postpones waiting notices whose recipient's quiet hours have begun, and drops notices that have expired.
 void hush_messages(db::transaction& tx);
 
 struct lane_size

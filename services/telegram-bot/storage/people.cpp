@@ -7,8 +7,7 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-// `is_new`: Telegram says something else of the person than before; `is_away`: we don't know the chat, or took it
-// for gone.
+// `is_new`: Telegram's data on the person has changed. `is_away`: the chat is unknown or marked as gone.
 constexpr db::statement select_people{"telegram.people", R"(
     select (p.first_name, p.last_name, p.username, p.language_code)
       is distinct from (i.first_name, i.last_name, i.username, i.language_code) as is_new,
@@ -31,7 +30,7 @@ constexpr db::statement select_people{"telegram.people", R"(
     order by i.place)",
     false};
 
-// Sorted, as everywhere where several rows are written at once: two instances would wait for each other.
+// Sorted, like every write of several rows, so that two instances can't deadlock.
 constexpr db::statement upsert_people{"telegram.keep_people", R"(
     insert into telegram_users (telegram_id, first_name, last_name, username, language_code)
     select distinct on (telegram_id) * from
@@ -47,7 +46,7 @@ constexpr db::statement upsert_chats{"telegram.keep_chats", R"(
     order by bot, chat_id
     on conflict (bot, chat_id) do update set gone_at = null)"};
 
-// Whatever is kept of a user's notices has a row of the user's here.
+// Every user with stored notices has a row in `listeners`.
 constexpr db::statement select_left{"telegram.who_has_left",
     "select user_id from listeners l where ($1::uuid is null or l.user_id = $1)"
     " and not exists (select from accounts.v_students s where s.user_id = l.user_id) limit 1000",
@@ -71,12 +70,13 @@ constexpr db::statement delete_wanted{
 constexpr db::statement delete_listeners{
     "telegram.forget_listeners", "delete from listeners where user_id = any ($1::uuid[])"};
 
-// Their names, what they wrote and what was said to them. Whoever writes again since is a stranger.
+// These statements erase names, input and messages from before the person left. A person who writes again
+// counts as a stranger.
 constexpr db::statement delete_messages{"telegram.forget_messages_of_who_left", R"(
     delete from messages m using accounts.v_left_chats l
     where m.chat_id = l.telegram_id and m.created_at <= l.left_at and m.state <> 'sending')"};
 
-// What was asked before they left; a question waits for half an hour (dialogues.hpp).
+// Questions asked before the person left; a question expires after half an hour (dialogues.hpp).
 constexpr db::statement delete_dialogues{"telegram.forget_dialogues_of_who_left",
     "delete from dialogues d using accounts.v_left_chats l"
     " where d.telegram_id = l.telegram_id and d.expires_at <= l.left_at + interval '30 minutes'"};
@@ -85,7 +85,7 @@ constexpr db::statement delete_names{"telegram.forget_names_of_who_left", R"(
     delete from telegram_users p using accounts.v_left_chats l
     where p.telegram_id = l.telegram_id and p.changed_at <= l.left_at)"};
 
-// Whatever we said to somebody moved their chat's pace on.
+// Every message to a person advances their chat's paced_until, so that column shows the last contact.
 constexpr db::statement delete_strangers{"telegram.forget_strangers", R"(
     delete from telegram_users p where changed_at < now() - interval '30 days'
       and not exists (select from accounts.v_students s where s.telegram_id = p.telegram_id)
@@ -173,7 +173,7 @@ std::vector<identity> identify(db::transaction& tx, const std::vector<speaker>& 
 void forget_who_left(db::transaction& tx, const std::optional<base::uuid>& only)
 {
     if (only && db::get<bool>(tx.exec(select_is_here, only)[0], "is_here"))
-        return; // an import tells of thousands
+        return; // an import sends thousands of these events
     const auto left = db::column<base::uuid>(tx.exec(select_left, only), "user_id");
     if (!left.empty())
         for (const auto& statement :

@@ -1,5 +1,5 @@
-// Who is speaking in a chat, and what was asked there: read for many turns at once, and noted where it is
-// new.
+// Identifies the senders of many turns at once, with each chat's open question, and stores new names and
+// chats.
 #pragma once
 
 #include "domain/update.hpp"
@@ -29,13 +29,13 @@ struct identity
     std::string language; // chosen before there was an account; empty: none
 };
 
-// One for each, in their order. Whoever writes can be written to again.
+// One identity per speaker, in order. A gone chat becomes usable again when a person writes in it.
 std::vector<identity> identify(db::transaction& tx, const std::vector<speaker>& all);
 
-// What we know of people who have deleted their accounts here: of this one, or of all.
+// Erases the data of people who have deleted their accounts: of `only`, or of all such people.
 void forget_who_left(db::transaction& tx, const std::optional<base::uuid>& only = {});
 
-// The names of those without an account who have been silent for a month.
+// Erases the names of people without an account who have been silent for a month.
 void forget_strangers(db::transaction& tx);
 
 } // namespace coursegate::telegram_bot

@@ -12,7 +12,7 @@ constexpr db::statement select_courses{"public.courses",
     "select c.course_id, c.title, c.state, " SYLLABUS_VERSION " as syllabus from catalog.v_course_heads c"
     " left join learning.v_course_health h on h.course_id = c.course_id order by c.course_id"};
 
-// Nothing when `at_once` and the lessons of a course have to be read first.
+// Returns nullopt if `at_once` is set and a course's lessons are not cached.
 std::optional<courses::student_view> read(db::transaction& tx, bool at_once)
 {
     courses::student_view out;

@@ -7,7 +7,7 @@
 
 namespace coursegate::telegram_bot {
 
-// As courses::look_at_courses, for nobody: mostly one statement.
+// Like courses::look_at_courses, but without a student; usually one statement.
 async::task<courses::student_view> look_at_public_courses(db::pool& db);
 
 } // namespace coursegate::telegram_bot

@@ -8,7 +8,7 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-// Who has not linked Telegram may pay from any account that is nobody else's here.
+// A buyer who has not linked Telegram may pay from any Telegram account that is not linked to another person.
 constexpr db::statement select_payable{"telegram.find_payable", R"(
     select coalesce(payer.locale, '') as language, coalesce(o.state, '') as state, coalesce(o.stars, 0) as stars,
       coalesce(payer.user_id = o.user_id, buyer.telegram_id is null) as is_theirs

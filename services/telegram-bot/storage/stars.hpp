@@ -1,5 +1,5 @@
-// Telegram's Stars: invoices that our bots have made, what was paid, and what went back. Billing reads it by views, and hears of each change
-// by an event of the same transaction.
+// Telegram's Stars: our bots' invoices, payments and refunds. Billing reads them through views, and each
+// change publishes an event in the same transaction.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -15,14 +15,14 @@ namespace coursegate::telegram_bot {
 // An order that somebody wants to pay, as billing has it at this moment.
 struct payable
 {
-    std::string language; // of who pays; empty: we don't know them
+    std::string language; // the payer's; empty: the payer is unknown
     std::string state;    // "open", "paid", "over"; empty: there is no such order
     std::int64_t stars = 0;
-    bool is_theirs = false; // nobody else is known to have ordered it
+    bool is_theirs = false; // no other person is known to have placed the order
 };
 payable find_payable(db::transaction& tx, const base::uuid& payment_id, std::int64_t telegram_id);
 
-// What opens a lesson and is sold for Stars; the cheapest.
+// The cheapest product that opens a lesson and is sold for Stars.
 struct star_offer
 {
     base::uuid product_id{};
@@ -36,7 +36,7 @@ struct wanted_lesson
 };
 std::optional<star_offer> find_star_offer(db::transaction& tx, const wanted_lesson& l);
 
-// What Telegram said to the wish for an invoice; the second answer changes nothing.
+// Telegram's answer to a request for an invoice. Storing a second answer changes nothing.
 struct star_invoice
 {
     base::uuid payment_id{}; // billing's
@@ -51,12 +51,12 @@ struct star_payment
 {
     std::string charge_id; // Telegram's
     std::string bot;
-    std::int64_t telegram_id = 0; // who has paid
+    std::int64_t telegram_id = 0; // the payer
     base::uuid payment_id{};      // billing's, as the invoice names it
     std::int64_t stars = 0;
     base::time_point paid_at{};
 };
-// By whichever way we hear of it: once.
+// Idempotent: a payment is stored once, whether it came in an update or in Telegram's list.
 void add_star_payment(db::transaction& tx, const star_payment& p);
 
 struct refundable
@@ -71,9 +71,10 @@ void note_returned(db::transaction& tx, const std::string& charge_id);
 void note_refund_refused(db::transaction& tx, const std::string& charge_id, const base::uuid& request_id,
     const std::string& refusal);
 
-// How many of Telegram's own list of payments are known. Nothing: this bot has never made an invoice.
+// The cursor in Telegram's list of payments; nullopt if this bot has never made an invoice.
 std::optional<int> stars_read(db::transaction& tx, const std::string& bot);
-// False: another instance has read them meanwhile, and what this one has read is not to be written.
+// Advances the cursor. False: another instance has advanced it meanwhile, so the caller must not store what
+// it read.
 bool move_stars_read(db::transaction& tx, const std::string& bot, int from, int to);
 
 } // namespace coursegate::telegram_bot

@@ -8,7 +8,7 @@ BOOST_DESCRIBE_STRUCT(student, (), (user_id, telegram_id, has_stepik, is_locked)
 
 namespace {
 
-// The dispatcher asks it with each update: one statement for account, language and rights.
+// The dispatcher needs this for each update: one statement for account, language and rights.
 #define STUDENT                                                                                              \
     "select s.user_id, coalesce(s.telegram_id, 0) as telegram_id, s.stepik_user_id is not null as "          \
     "has_stepik,"                                                                                            \

@@ -1,4 +1,4 @@
-// Who somebody on Telegram is here: the account, its rights, how they are spoken to.
+// The account behind a Telegram user: its rights, language and time zone.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"
@@ -10,7 +10,7 @@
 #include <set>
 #include <string>
 
-// The slices where the person of `s` has bought something, or was given or won it. Part of a statement.
+// An SQL fragment: the slices in which the student `s` has bought, been given or won something.
 #define ENTITLED_BY                                                                                          \
     "array(select slice from access.v_entitlements where user_id = s.user_id"                                \
     " union select g.slice from billing.v_bought_goods b join billing.v_goods g using (item_id)"             \
@@ -35,7 +35,7 @@ struct student
 std::optional<student> student_on_telegram(db::transaction& tx, std::int64_t telegram_id);
 std::optional<student> student_with_id(db::transaction& tx, const base::uuid& user_id);
 
-// How somebody without an account wants to be spoken to (telegram_users.language).
+// Stores the language of a person without an account (telegram_users.language).
 void keep_language(db::transaction& tx, std::int64_t telegram_id, const std::string& language);
 
 } // namespace coursegate::telegram_bot

@@ -19,15 +19,15 @@ constexpr db::statement insert_updates{"telegram.store_updates", R"(
     returning update_id, taken_by is not null as is_taken)",
     false};
 
-// Claims are made one after the other, so that each sees the ones before: two instances never have updates of
-// the same chat. (Any constant: "tg_turns" as a number.)
+// Claims are serialised, so that each sees the earlier ones and two instances never hold updates of the same
+// chat. (The constant is arbitrary: "tg_turns" as a number.)
 constexpr db::statement take_turn{
     "telegram.lock_claims", "select pg_advisory_xact_lock(x'74675f7475726e73'::bigint)"};
 
-// Written so that the planner can't but go along the index of waiting updates, whatever it believes of a
+// The statement forces the planner to walk the index of waiting updates, whatever its statistics say about a
 // table that is empty at one moment and full at the next: array_position instead of ANY keeps the order, the
-// inner SELECT is no join, and rows are found by their place. And it may not sort: for a hundred updates it
-// would look at all that wait.
+// inner SELECT is not a join, and rows are found by ctid. Sorting is disabled, because a sort would read all
+// waiting updates to return a hundred.
 constexpr const char* never_sort = "set local enable_sort = off";
 constexpr db::statement claim_updates{"telegram.take_updates", R"(
     update updates set taken_by = $1, taken_until = now() + $6 * interval '1 second'
@@ -40,15 +40,15 @@ constexpr db::statement claim_updates{"telegram.take_updates", R"(
     returning bot, update_id, chat_id, body, tries, received_at)",
     false};
 
-// Here and below `chat_id` says no more than `update_id`, but with it the index of waiting updates leads to
-// the row.
+// Here and below the condition on `chat_id` is redundant, but it lets the query use the index of waiting
+// updates.
 constexpr db::statement renew_claims{"telegram.keep_updates", R"(
     update updates u set taken_until = now() + $4 * interval '1 second'
     from unnest($2::text[], $3::bigint[], $5::bigint[]) as g (bot, update_id, chat_id)
     where u.bot = g.bot and u.chat_id = g.chat_id and u.update_id = g.update_id and u.taken_by = $1
       and u.handled_at is null)"};
 
-// What waits behind it is given back with it: the chat goes on in its order.
+// Also releases the chat's later updates, so that the chat keeps its order.
 constexpr db::statement postpone{"telegram.postpone_update", R"(
     update updates set tries = tries + (update_id = $3)::int, taken_by = null,
       taken_until = case when update_id = $3 then now() + $5::bigint * interval '1 millisecond' end
@@ -57,7 +57,7 @@ constexpr db::statement postpone{"telegram.postpone_update", R"(
 constexpr db::statement release{"telegram.release_updates",
     "update updates set taken_by = null, taken_until = null where taken_by = $1 and handled_at is null"};
 
-// What was given up keeps its text, but not an invitation in it, which may still let somebody in.
+// An update that was given up keeps its text, but without invitation tokens, which may still be valid.
 constexpr db::statement finish{"telegram.finish_updates", R"(
     update updates u set handled_at = now(), failure = nullif(g.failure, ''),
       body = case when g.failure = '' then '' else regexp_replace(u.body, 'link_[0-9a-f]+', 'link_', 'g') end
@@ -103,7 +103,7 @@ stored store_updates(
 std::vector<waiting_update> take_updates(db::transaction& tx, const std::string& taker,
     const std::vector<std::string>& bots, const chat_position& after, int most)
 {
-    tx.commit_asynchronously(); // a claim that is forgotten has run out
+    tx.commit_asynchronously(); // a lost claim is the same as an expired claim
     tx.exec_script(never_sort);
     tx.exec(take_turn);
     std::vector<waiting_update> out;
@@ -139,8 +139,8 @@ void release_updates(db::transaction& tx, const std::string& taker)
     tx.exec(release, taker);
 }
 
-// Forgotten with a crash of the database, the update is handled anew: nothing of it has left the house, since
-// whoever sends its messages commits that first.
+// The commit is asynchronous. If a database crash loses it, the update is handled again. None of its messages
+// has been sent by then, because the sender's own commit flushes this one first.
 bool finish_turns(db::transaction& tx, const std::string& taker, const std::vector<const finished_turn*>& all)
 {
     tx.commit_asynchronously();

@@ -1,9 +1,9 @@
 // The inbox. An update is stored before Telegram may forget it, taken by one instance, and handled in the
 // transaction that holds all its effects.
 //
-// A crash before that commit: the claim runs out, and the update is handled from its beginning by whoever
-// takes it then. After it: it is done. A taker that was too slow finds that the update is no longer its own, and
-// nothing of its turn is kept.
+// Crash before that commit: the claim expires, and the next taker handles the update from the start. Crash
+// after it: the update is done. A taker that was too slow finds that it has lost the claim, and its turn is
+// discarded.
 #pragma once
 
 #include "storage/messages.hpp"
@@ -25,7 +25,7 @@ struct new_update
     std::int64_t id = 0;
     std::int64_t chat_id = 0;
     std::string body;                             // JSON
-    std::function<void(db::transaction&)> also{}; // what else is written with it
+    std::function<void(db::transaction&)> also{}; // other writes in the same transaction
 };
 
 struct stored
@@ -34,9 +34,9 @@ struct stored
     bool some_wait = false;
 };
 
-// One that is there already changes nothing. With a `taker`, updates of chats where nothing else waits are
-// its own at once: it saves looking for them. Only for whoever alone stores this bot's updates: with two, one
-// chat could get two takers.
+// An update that is already stored changes nothing. With a `taker`, updates of chats with no backlog are
+// claimed at once, which saves a query. Pass a taker only if the caller alone stores this bot's updates: with
+// two writers, one chat could get two takers.
 stored store_updates(db::transaction& tx, const std::string& bot, const std::vector<new_update>& all,
     const std::string& taker = {});
 
@@ -46,13 +46,13 @@ struct waiting_update
     std::int64_t id = 0;
     std::int64_t chat_id = 0;
     std::string body;
-    int tries = 0; // that failed
+    int tries = 0; // failed tries
     base::time_point received_at{};
 };
 
 inline constexpr std::chrono::seconds update_claim{20};
 
-// Where the last look has ended: each goes on from there, so that every chat has its turn.
+// A cursor: each scan continues where the last one ended, so that no chat starves.
 struct chat_position
 {
     std::string bot;
@@ -61,18 +61,19 @@ struct chat_position
     bool is_start() const { return bot.empty(); }
 };
 
-// Chat by chat, in order; of a chat that somebody has, nothing.
+// Claims updates chat by chat, in order. Skips chats that have a claimed update.
 std::vector<waiting_update> take_updates(db::transaction& tx, const std::string& taker,
     const std::vector<std::string>& bots, const chat_position& after, int most);
-// They take longer than a claim.
+// Renews the claims of updates that take long.
 void keep_updates(db::transaction& tx, const std::string& taker, const std::vector<waiting_update>& all);
-// To be handled again after `pause`; the chat waits for it, and what else the taker has of it is given back.
+// Retries the update after `pause`. The chat waits for it, and the taker's other updates of that chat are
+// released.
 void postpone_update(
     db::transaction& tx, const std::string& taker, const waiting_update& u, std::chrono::milliseconds pause);
-// All that the taker has.
+// Releases all of the taker's claims.
 void release_updates(db::transaction& tx, const std::string& taker);
 
-// What a turn does, all of it or nothing.
+// A turn's effects, committed atomically.
 struct finished_turn
 {
     std::string bot;
@@ -80,10 +81,10 @@ struct finished_turn
     std::int64_t update_id = 0;
     std::vector<new_message> messages;
     std::vector<std::function<void(db::transaction&)>> writes; // after the messages are in the ledger
-    std::string failure;                                       // given up: why
+    std::string failure;                                       // set if the update was given up: the reason
 };
 
-// Whether more waits in one of the chats that nobody has.
+// Commits the turns. Returns whether one of their chats has more unclaimed updates.
 bool finish_turns(
     db::transaction& tx, const std::string& taker, const std::vector<const finished_turn*>& all);
 
@@ -94,7 +95,7 @@ struct inbox_size
 };
 inbox_size size_of_inbox(db::transaction& tx);
 
-// What is older than Telegram's memory and people's questions.
+// Deletes updates older than two days: Telegram no longer repeats them, and people no longer ask about them.
 void forget_updates(db::transaction& tx);
 
 } // namespace coursegate::telegram_bot

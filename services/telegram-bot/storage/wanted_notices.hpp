@@ -1,6 +1,6 @@
-// telegram.wanted_notices: what other daemons want somebody told, from their event to the notice that tells it.
+// telegram.wanted_notices: notices that other daemons request, from their event until the notice is sent.
 //
-// It is told by the listener's turn (notices.hpp): whoever holds the listener decides about these rows.
+// They are sent when the listener is due (notices.hpp); the listener's row lock also protects these rows.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"
@@ -12,22 +12,22 @@
 
 namespace coursegate::telegram_bot {
 
-// The fact is known already: nothing changes.
+// Changes nothing if the fact is already stored.
 void note_wanted(db::transaction& tx, const events::notice_wanted& what);
 
 struct wanted_notice
 {
     events::notice_wanted what;
-    bool tried_telegram = false; // and it did not take it
+    bool tried_telegram = false; // Telegram was tried and refused the notice
 };
 // The oldest first.
 std::vector<wanted_notice> waiting_wanted(db::transaction& tx, const base::uuid& user_id);
 void drop_wanted(db::transaction& tx, const events::notice_wanted& what, const std::string& why);
 void tell_by(db::transaction& tx, const events::notice_wanted& what, const base::uuid& notice_id);
 
-// Nobody will need their words again: they were told, or can't be.
+// Erases the texts of these notices, which were sent or can't be sent.
 void forget_wanted(db::transaction& tx, const std::vector<base::uuid>& notices);
-// Telegram has not taken these: they are to be told anew; `refused`: by mail. See settle_messages.
+// Requeues notices that Telegram did not deliver; those in `refused` go by mail. See settle_messages.
 void tell_wanted_anew(
     db::transaction& tx, const std::vector<base::uuid>& notices, const std::vector<base::uuid>& refused);
 

@@ -1,4 +1,4 @@
-// What accounts.v_way_in_notices has for the bot to tell.
+// Changes of sign-in methods that the bot must announce, from accounts.v_way_in_notices.
 #pragma once
 
 #include "coursegate/db/pool.hpp"
@@ -23,7 +23,7 @@ struct way_in_notice
     std::string language;
     std::vector<change> changes{};
 };
-// Those whose message is in the ledger of none of `bots` yet.
+// The notices that have no message in the ledger of any of `bots` yet.
 std::vector<way_in_notice> untold_ways_in(db::transaction& tx, const std::vector<std::string>& bots);
 
 } // namespace coursegate::telegram_bot

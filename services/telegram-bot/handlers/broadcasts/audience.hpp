@@ -1,4 +1,4 @@
-// Whom a broadcast is for: the course, and which of its students.
+// Choosing a broadcast's audience: the course, and which of its students.
 #pragma once
 
 #include "domain/broadcast.hpp"
@@ -8,8 +8,8 @@
 
 namespace coursegate::telegram_bot {
 
-// Of the course's author or an admin, and only by a bot that speaks of the course. Asked at every step: roles
-// can be taken away between two.
+// True for the course's author or an admin, and only in a bot that serves the course. Checked at every step,
+// because a role can be revoked between two steps.
 bool may_write(const turn& t, std::int64_t course_id);
 response no_right(const turn& t);
 
@@ -18,7 +18,8 @@ async::task<response> choose_course(tools& with, const turn& t, const callback_w
 // "cast_passed_<course>_<page>", "cast_unpassed_…"
 async::task<response> choose_lesson(tools& with, const turn& t, const callback_words& pressed);
 
-// "have passed “Loops”"; `lesson` is its title, where one is meant and it is at hand.
+// "have passed “Loops”"; `lesson` is the lesson's title, if the audience names a lesson and the title is
+// known.
 std::string audience_words(const texts::voice& say_it, const audience& a, const std::string& lesson = {});
 
 } // namespace coursegate::telegram_bot

@@ -20,11 +20,11 @@ using namespace std::chrono_literals;
 
 constexpr std::chrono::milliseconds leads_for{5000};
 constexpr std::chrono::milliseconds idle{1000}; // while a broadcast is under way
-constexpr std::chrono::seconds poll{5}; // a broadcast that another instance was asked for is found by then
+constexpr std::chrono::seconds poll{5};         // finds broadcasts that were started on another instance
 constexpr auto tidies_every = 1h;
 constexpr std::chrono::seconds naps{5};
 
-// Who sleeps reads it in the morning.
+// The end of the recipient's quiet hours, if they are in effect now.
 std::optional<base::time_point> when_awake(const recipient& r)
 {
     if (!r.quiet_from || !r.quiet_to)
@@ -61,15 +61,15 @@ struct broadcaster::impl
         with.db.on_commit(broadcasts_topic, loop.waker());
     }
 
-    // What one transaction did, for the pace of the next.
+    // What one transaction did; sets the pace of the next.
     struct step
     {
         bool leads = true;
         bool is_over = false;
         int settled = 0;
-        int ready = 0;       // could go out now, those just put in among them
-        bool sleeps = false; // all that is left is for the morning
-        // The author has read of this state, and so many settled.
+        int ready = 0;       // can go out now, including those just added
+        bool sleeps = false; // all remaining messages wait for quiet hours to end
+        // The state and the settled count that were reported to the author.
         std::optional<std::pair<std::string, int>> told{};
     };
 
@@ -113,8 +113,8 @@ struct broadcaster::impl
         return out;
     }
 
-    // In the message where it was confirmed, every few seconds, and once at the end.
-    // False: it was told a moment ago.
+    // Reports progress by editing the message in which the broadcast was confirmed: every few seconds, and
+    // once at the end. False: the last report was too recent.
     bool tell_author(db::transaction& tx, const broadcast& b) const
     {
         const auto nth = tell_again(tx, b.id, !b.is_under_way());
@@ -132,13 +132,13 @@ struct broadcaster::impl
         m.what = progress_of(voice, b);
         if (*nth == 1)
             m.edits = b.message_id;
-        else // a deleted message can't change: then the first about the progress has become another one
+        else // by key: if the original message was deleted, the first report became a new message
             m.edits_key = progress + "1";
         say(tx, {m});
         return true;
     }
 
-    // Returns when to look again.
+    // Returns the delay until the next run.
     async::task<std::chrono::microseconds> work_once()
     {
         auto list = [](db::transaction& tx) { return broadcasts_under_way(tx); };
@@ -177,7 +177,7 @@ struct broadcaster::impl
         co_return next;
     }
 
-    // One that can't go on must not hold up the others.
+    // A broadcast that fails must not hold up the others.
     async::task<step> carry_on(const base::uuid& id)
     {
         const auto& pace = paces[id];
@@ -209,8 +209,8 @@ struct broadcaster::impl
     const std::string holder = base::to_string(base::new_uuid());
     std::optional<db::lease> leads{};
     std::map<base::uuid, lead> paces;
-    std::map<base::uuid, steady::time_point> asleep; // until when they are left alone
-    // State and messages settled, as their authors have read them.
+    std::map<base::uuid, steady::time_point> asleep; // skipped until then
+    // The state and the settled count last reported to each author.
     std::map<base::uuid, std::pair<std::string, int>> told;
     steady::time_point next_tidying{};
 };
@@ -224,7 +224,7 @@ async::task<void> broadcaster::start()
     return impl_->loop.start();
 }
 
-// Another instance goes on at once.
+// Releases the lease, so that another instance takes over at once.
 async::task<void> broadcaster::stop()
 {
     co_await impl_->loop.stop();

@@ -1,5 +1,5 @@
-// Carries broadcasts on: puts them into the ledger portion by portion, a little ahead of the sender, counts
-// what has become of them, and tells their authors how far they are. dialogue.cpp is where they are written.
+// Runs broadcasts: adds their messages to the ledger in portions, a little ahead of the sender, counts the
+// outcomes, and reports progress to the authors. Authors compose broadcasts in dialogue.cpp.
 #pragma once
 
 #include "handlers/conversation/turn.hpp"
@@ -10,12 +10,12 @@
 
 namespace coursegate::telegram_bot {
 
-// Lives on one executor. Every instance runs one; a lease says which of them works, and another takes over
-// within seconds of its end.
+// Lives on one executor. Every instance runs a broadcaster. A lease selects the active one, and another takes
+// over within seconds after it stops.
 //
-// One step is one transaction: what has become of the last portion, the next one in the ledger, and how far
-// the broadcast is. A crash before its commit leaves nothing of it, a crash after it leaves a broadcast that
-// anybody goes on with; nobody gets a message twice, since the ledger takes one of each (broadcast, chat).
+// One step is one transaction: it settles the last portion, adds the next portion to the ledger, and stores
+// the progress. A crash before the commit undoes the step; after the commit, any instance can continue. No
+// person gets a message twice, because the ledger holds one message per (broadcast, chat).
 class broadcaster final : public async::component
 {
 public:

@@ -1,5 +1,5 @@
-// Writing to many: which course, whom, what; then it is shown as it will look, with the number of people, and
-// only "send" sends it. Buttons "cast_…", question "cast.text".
+// The dialogue that composes a broadcast: course, audience, text. A preview with the number of recipients
+// follows, and only "send" sends it. Buttons "cast_…", question "cast.text".
 #include "handlers/broadcasts/audience.hpp"
 #include "handlers/broadcasts/messages.hpp"
 #include "handlers/broadcasts/screens.hpp"
@@ -20,7 +20,7 @@ using texts::say;
 
 constexpr int last_ones = 8;
 // Telegram's apps cut what is longer than 4096 characters into several messages, mostly between paragraphs.
-// So a text of about that length may be the beginning of another.
+// So a text of about that length may be only the first part of a longer text.
 constexpr std::size_t longest_text = 3000;
 
 std::string lesson_title(const std::vector<courses::lesson>& all, std::int64_t id)
@@ -67,7 +67,7 @@ async::task<std::optional<broadcast>> broadcast_of(tools& with, const turn& t, c
     co_return found;
 }
 
-// "cast_edit_<broadcast>": the draft stays as it is, and is forgotten.
+// "cast_edit_<broadcast>": the old draft is abandoned unchanged.
 async::task<response> ask_anew(tools& with, const turn& t, const callback_words& pressed)
 {
     const auto b = co_await broadcast_of(with, t, pressed);
@@ -76,7 +76,7 @@ async::task<response> ask_anew(tools& with, const turn& t, const callback_words&
     co_return ask_text(t, b->course_id, b->to);
 }
 
-// "cast_send_<broadcast>". A second press finds the broadcast under way and shows how far it is.
+// "cast_send_<broadcast>". A second press finds the broadcast under way and shows its progress.
 async::task<response> send(tools& with, const turn& t, const callback_words& pressed)
 {
     auto b = co_await broadcast_of(with, t, pressed);
@@ -95,7 +95,7 @@ async::task<response> send(tools& with, const turn& t, const callback_words& pre
 async::task<response> stop_sending(tools& with, const turn& t, const callback_words& pressed)
 {
     auto b = co_await broadcast_of(with, t, pressed);
-    if (!b || !rights_in(t).changes(b->course_id)) // in any bot: it is urgent
+    if (!b || !rights_in(t).changes(b->course_id)) // allowed in any bot: stopping is urgent
         co_return no_right(t);
     if (b->is_under_way())
         b->state = "stopping";
@@ -138,7 +138,7 @@ async::task<response> show_last(tools& with, const turn& t, const callback_words
     co_return response::in_place(t, std::move(m));
 }
 
-// By the word behind "cast_".
+// Keyed by the word after "cast_".
 constexpr std::array<std::pair<std::string_view, staff_screen>, 9> steps{{
     {"new", choose_course},
     {"passed", choose_lesson},
@@ -166,8 +166,7 @@ async::task<response> steer_broadcast(tools& with, const turn& t)
     co_return co_await step(with, t, pressed);
 }
 
-// The preview is the message itself, made by the same function; what can be done with it stands in a second
-// one.
+// The same function builds the preview and the real message. The buttons come in a second message.
 async::task<response> answer_broadcast(tools& with, const turn& t)
 {
     if (auto no = not_for_staff(with, t))
@@ -211,7 +210,7 @@ async::task<response> answer_broadcast(tools& with, const turn& t)
                               "cast_to_" + std::to_string(b.course_id) + "_" + to_string(b.to)),
             press(v.text(say("Never mind")), "staff_never")});
         response out(std::move(m));
-        end_question(out, t); // else the rest of what was cut would be taken for the message
+        end_question(out, t); // or the rest of a split text would be taken for the message
         co_return out;
     }
     message ask;

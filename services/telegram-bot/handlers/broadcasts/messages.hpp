@@ -1,4 +1,4 @@
-// What is said of a broadcast.
+// The messages of a broadcast: for its recipients and for its author.
 #pragma once
 
 #include "domain/message.hpp"
@@ -12,7 +12,7 @@ namespace coursegate::telegram_bot {
 
 // What the recipients see.
 message as_sent(const std::string& course_title, const std::string& text);
-// How far it is, with what can be done about it.
+// The broadcast's progress, with the buttons that apply.
 message progress_of(const texts::voice& say_it, const broadcast& b);
 
 } // namespace coursegate::telegram_bot

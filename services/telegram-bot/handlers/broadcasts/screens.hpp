@@ -1,4 +1,4 @@
-// Messages of an author to many students: how they are written, and steered.
+// The screens in which an author composes and controls a broadcast to many students.
 #pragma once
 
 #include "handlers/conversation/turn.hpp"

@@ -1,4 +1,4 @@
-// Asks in the chat of a turn; the next message there is the answer.
+// Asks a question in the turn's chat; the next message there is the answer.
 #pragma once
 
 #include "handlers/conversation/turn.hpp"
@@ -9,7 +9,7 @@ namespace coursegate::telegram_bot {
 
 // `data` is JSON: what is known so far.
 void ask_next(response& r, const turn& t, std::string step, std::string data = "{}");
-// Of the question that is open now, if there is one.
+// Ends the open question, if there is one.
 void end_question(response& r, const turn& t);
 
 } // namespace coursegate::telegram_bot

@@ -11,7 +11,8 @@
 
 namespace coursegate::telegram_bot {
 
-// `path` begins with a slash. Where the Mini App has the page it opens there, and nobody has to sign in first; groups have no Mini App.
+// `path` begins with a slash. If the Mini App has the page, the button opens it there, without a sign-in;
+// groups have no Mini App.
 inline button leading_to(const tools& with, const std::string& path, std::string text, bool is_group = false)
 {
     const auto page = path.substr(0, path.find('?'));

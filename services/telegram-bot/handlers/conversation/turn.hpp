@@ -1,10 +1,10 @@
-// One update of one chat, and what is said and done about it. Handlers are functions from a turn to a response;
-// handlers/routes.cpp says which one serves which command, button or question.
+// A turn is one update of one chat; a response holds the replies and writes for it. Handlers are functions
+// from a turn to a response; handlers/routes.cpp maps commands, buttons and questions to handlers.
 //
-// What a response holds happens once: its replies go into the ledger and its writes into the database in the
-// transaction that notes the update as handled. Before that, a handler may read whatever it likes and ask the
-// gateway to change something, with turn::key as Idempotency-Key: a crash makes the handler run again from its
-// beginning.
+// A response takes effect exactly once: its replies go into the ledger and its writes into the database in
+// the transaction that marks the update as handled. Before that, a handler may read anything and may ask the
+// gateway for changes, with turn::key as Idempotency-Key, because after a crash the handler runs again from
+// the start.
 #pragma once
 
 #include "domain/bot.hpp"
@@ -39,10 +39,10 @@ struct place
     std::string slice;       // "billing"
     std::string path;        // "/purchases"
     std::string title;       // a text of the catalogue
-    bool is_for_all = false; // else for those who bought something there, or were given or won it
+    bool is_for_all = false; // false: only for people who bought, were given or won something there
 };
 
-// What the handlers work with: made once in main, and outlives them.
+// The handlers' dependencies. Made once in main; outlives the handlers.
 struct tools
 {
     db::pool& db;
@@ -51,39 +51,41 @@ struct tools
     std::string site; // APP_URL: the site's address without a slash at its end; empty: there is none
     std::vector<bot> bots;
 
-    // Telegram opens a Mini App by https only, and the sandbox by http on this machine, too.
+    // Telegram opens a Mini App only over https; the local sandbox also opens it over http.
     bool has_mini_app = false;
-    // Pages of other daemons that it has, too, below /app: "/tickets/{id}".
+    // Other daemons' pages that the Mini App also has, below /app: "/tickets/{id}".
     std::vector<std::string> app_pages{};
-    // Reads what thousands see who press a button at once; nothing: each is read alone.
+    // Batches the reads of students' views when thousands press a button at once; nullptr: each view is read
+    // alone.
     courses::shared_look* view_batch = nullptr;
     std::vector<place> places{};
 
-    // Has Telegram name the menu button of the turn's chat in this language, beside the turn: nobody waits
-    // for it, and when it fails the button stays as it was. bot_profile does it.
+    // Asks Telegram to label the menu button of the turn's chat in this language. Runs in the background: the
+    // turn does not wait, and on failure the button stays as it was. bot_profile implements it.
     std::function<void(const turn&, const std::string& language)> name_menu_button =
         [](const turn&, const std::string&) {};
 
-    const base::keyring* keys = nullptr; // seal what lets somebody in, while it waits to be sent
+    const base::keyring* keys = nullptr; // seal sign-in links while they wait to be sent
 };
 
 struct turn
 {
     const telegram_bot::bot& bot;
     telegram_bot::update update;
-    std::optional<student> known{};     // whose Telegram account this is; nothing: nobody's
-    std::optional<dialogue> question{}; // that was asked last and is not answered yet
+    std::optional<student> known{};     // the linked account; nullopt: not linked
+    std::optional<dialogue> question{}; // the last question, if still unanswered
     texts::voice voice;                 // their language and time zone
-    std::string argument;               // behind the command: "/start lesson_5" → "lesson_5"
+    std::string argument;               // after the command: "/start lesson_5" → "lesson_5"
     std::string key() const { return "telegram/" + bot.name + "/" + std::to_string(update.id); }
 };
 
-// What is said in the chat of the turn, in its order.
+// One message to the turn's chat. Replies are sent in order.
 struct reply
 {
     telegram_bot::message what;
-    std::int64_t edits = 0; // a message of ours that becomes this one; 0: a new one
-    // How it is called in the ledger, for changing it later (storage/messages.hpp); empty: after the update.
+    std::int64_t edits = 0; // id of our message to edit; 0: send a new message
+    // The message's key in the ledger, for editing it later (storage/messages.hpp); empty: derived from the
+    // update.
     std::string key{};
 };
 
@@ -94,7 +96,7 @@ struct response
 
     response() = default;
     explicit response(telegram_bot::message m) { replies.push_back({std::move(m)}); }
-    // In the place of the message whose button was pressed; a new one where none was.
+    // Edits the message whose button was pressed, or sends a new message if no button was pressed.
     static response in_place(const turn& t, telegram_bot::message m)
     {
         response out;
@@ -103,8 +105,8 @@ struct response
     }
 };
 
-// Throws base::dependency_down where something is away that it can't do without: it is tried again, and the
-// person told when that takes long.
+// Throws base::dependency_down if a required dependency is unavailable. The turn is then retried, and the
+// person is told if that takes long.
 using turn_handler = async::task<response> (*)(tools&, const turn&);
 
 } // namespace coursegate::telegram_bot

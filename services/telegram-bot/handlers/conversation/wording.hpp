@@ -1,5 +1,5 @@
-// Small parts of what is said. Texts of the catalogue and of the database have no markup of their own, so all
-// of it is escaped; tags are put around them here.
+// Helpers that build message texts. Texts from the catalogue and the database have no markup, so they are
+// escaped completely; the tags are added here.
 #pragma once
 
 #include "domain/message.hpp"
@@ -13,7 +13,7 @@
 
 namespace coursegate::telegram_bot {
 
-// As long as any title on Stepik; of others there is more than fits on a phone.
+// Fits any title on Stepik. A longer title would not fit on a phone anyway.
 inline constexpr std::size_t longest_title = 100;
 
 inline std::string html(const texts::voice& v, std::string_view msgid, texts::values with = {})
@@ -23,7 +23,7 @@ inline std::string html(const texts::voice& v, std::string_view msgid, texts::va
     return escaped_with_links(v.text(msgid, with));
 }
 
-// At most so many characters of what people or the database wrote.
+// Escapes text from people or the database, cut to at most `most` characters.
 inline std::string shown(std::string_view text, std::size_t most = 200)
 {
     return escaped(shortened(text, most));
@@ -39,7 +39,7 @@ inline std::string bold(std::string_view text)
     return "<b>" + title(text) + "</b>";
 }
 
-// As Telegram counts them, tags and all: what it reads as a tag only makes the text shorter.
+// Counts characters as Telegram does, but including tags, so the result is an upper bound.
 inline std::size_t characters(std::string_view utf8)
 {
     return static_cast<std::size_t>(
@@ -51,7 +51,7 @@ inline button press(std::string_view text, std::string data)
     return {shortened(text, 60), button::kind::press, std::move(data)};
 }
 
-// The ledger keeps the address sealed, and only until it has gone out.
+// The ledger keeps the address sealed, and only until the message is sent.
 inline button secret_link_to(std::string text, std::string address)
 {
     return {std::move(text), button::kind::secret, std::move(address)};

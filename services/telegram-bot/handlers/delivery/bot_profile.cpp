@@ -18,13 +18,14 @@ using texts::say;
 
 namespace {
 
-// Telegram shows the list without a language to everybody whose language has none.
+// Telegram shows the command list without a language code to users whose language has no list.
 constexpr std::string_view language_of_others = "en";
 
-// Of chats that have not been given their own. Telegram knows one text for all of them.
+// The default label, for chats without their own. Telegram allows only one default.
 constexpr std::string_view language_of_menu = "ru";
 
-// Beyond that a menu button keeps its text until the next time: in a rush, connections are for answers.
+// Above this many calls, a menu button keeps its label until next time: under load, answers need the
+// connections.
 constexpr std::size_t menu_buttons_at_once = 16;
 
 json webhook_parameters(const webhook& w)
@@ -40,7 +41,7 @@ bot_profile::bot_profile(async::executor ex, tools& with, telegram_client& teleg
 
 async::task<void> bot_profile::start()
 {
-    // As we knew them last, should Telegram be away.
+    // Start with the stored identities, in case Telegram is unreachable.
     const auto body = [this](db::transaction& tx) {
         keep_courses(tx, with_.bots);
         return known_bots(tx);
@@ -96,7 +97,7 @@ async::task<void> bot_profile::keep(bot& b)
     }
 }
 
-// Throws what is wrong, in words that follow the bot's name.
+// On failure throws a message that is worded to follow the bot's name.
 async::task<telegram_answer> bot_profile::must(const bot& b, std::string method, std::string body)
 {
     auto answer = co_await telegram_.call(b.name, method, std::move(body));
@@ -192,7 +193,7 @@ async::task<void> bot_profile::give(const bot& b)
     profiles_[b.name] = now.profile;
 }
 
-// Somebody else may have set or deleted it; and Telegram says here why it can't reach us.
+// Another program may have changed or deleted the webhook. Telegram also reports here why it can't reach us.
 async::task<void> bot_profile::check_webhook(const bot& b)
 {
     const auto hook = settings_.webhooks.find(b.name);
@@ -202,7 +203,7 @@ async::task<void> bot_profile::check_webhook(const bot& b)
     const auto info = json::parse(answer.body)["result"];
     if (info.value("url", "") != hook->second.url)
         co_await must(b, "setWebhook", webhook_parameters(hook->second).dump());
-    // Telegram keeps the last error for good. One from before we listened, or of long ago, says nothing of now.
+    // Telegram keeps the last error for ever. Ignore an error that is old or predates our start.
     const auto trouble = info.value("last_error_message", "");
     const base::time_point at{std::chrono::seconds(info.value("last_error_date", std::int64_t{0}))};
     const bool is_now = at > since_ && at > base::now() - std::chrono::minutes(5);

@@ -1,6 +1,6 @@
-// Who our bots are at Telegram, and what they are given there: commands in three languages, the menu button,
-// whose text each chat has in its own, and the webhook where there is one. Nothing has to be set up by hand
-// at BotFather but the token.
+// Reads our bots' identities from Telegram and configures them there: commands in three languages, the menu
+// button (labelled in each chat's language), and the webhook if there is one. Only the token has to be set up
+// by hand at BotFather.
 #pragma once
 
 #include "clients/telegram_client.hpp"
@@ -30,12 +30,12 @@ struct profile_settings
     std::vector<std::pair<std::string_view, std::string_view>> commands; // name, text of the catalogue
     std::map<std::string, webhook> webhooks;                             // by the bot's name
     std::chrono::milliseconds retry_interval{30'000};                    // after a failure
-    std::chrono::milliseconds check_interval{60'000};                    // whether the webhook is still ours
+    std::chrono::milliseconds check_interval{60'000}; // between checks that the webhook is still ours
 };
 
-// Fills in `with.bots` and `with.name_menu_button`. A bot whose token is wrong, or that Telegram can't be
-// asked about, is a reason for not being ready, and tried again; the others go on. Given is only what has
-// changed since the last time, so a crash costs a few calls that change nothing.
+// Fills in `with.bots` and `with.name_menu_button`. If a bot's token is wrong or Telegram can't be reached,
+// the daemon is unready and that bot is retried; the other bots go on. A profile is sent only if it has
+// changed, so a crash costs a few idempotent calls.
 class bot_profile final : public async::component
 {
 public:
@@ -52,7 +52,7 @@ private:
     async::task<void> give(const bot& b);
     async::task<void> check_webhook(const bot& b);
     async::task<telegram_answer> must(const bot& b, std::string method, std::string body);
-    std::string menu_button(std::string_view language, std::int64_t chat_id = 0) const; // 0: of all others
+    std::string menu_button(std::string_view language, std::int64_t chat_id = 0) const; // 0: the default
     void name_menu_button(const turn& t, const std::string& language);
     async::task<void> set_menu_button(std::string bot, std::string parameters);
 

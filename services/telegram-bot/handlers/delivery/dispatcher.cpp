@@ -47,7 +47,7 @@ new_message about_update(const waiting_update& u, const char* what, std::string 
 
 } // namespace
 
-// Seats in the shared transactions; each outlives its wait there.
+// Entries of the batched transactions; each entry outlives its wait in the batcher.
 struct dispatcher::identification
 {
     speaker who;
@@ -100,7 +100,7 @@ async::health dispatcher::check() const
     return inbox_.check();
 }
 
-// --- What is to be done --------------------------------------------------------------------------------
+// --- Claiming updates ----------------------------------------------------------------------------------
 
 std::string dispatcher::taker() const
 {
@@ -132,7 +132,7 @@ async::task<std::chrono::microseconds> dispatcher::read_inbox()
         return take_updates(tx, settings_.instance, bots_, position_, most);
     };
     auto rows = co_await with_.db.transact(body);
-    // Behind the last chat comes the first one again.
+    // After the last chat, the cursor wraps around to the first.
     const bool is_last = static_cast<int>(rows.size()) < most;
     const bool more = !is_last || !position_.is_start();
     position_ = is_last ? chat_position{} : chat_position{rows.back().bot, rows.back().chat_id};
@@ -143,7 +143,7 @@ async::task<std::chrono::microseconds> dispatcher::read_inbox()
             one.what = read_update(one.row.body);
         }
         catch (const std::invalid_argument&) {
-            one.what.id = one.row.id; // happened::other: it is put away
+            one.what.id = one.row.id; // stays happened::other, so it is marked handled
         }
         one.row.body.clear();
         all.push_back(std::move(one));
@@ -152,14 +152,15 @@ async::task<std::chrono::microseconds> dispatcher::read_inbox()
     co_return more ? std::chrono::milliseconds(0) : settings_.inbox_interval;
 }
 
-// A turn may take longer than its claim: a use waits for others.
+// Renews the claims, because a turn that waits for other services may take longer than its claim.
 async::task<std::chrono::microseconds> dispatcher::keep_claims()
 {
     std::vector<waiting_update> all;
     for (const auto* chat : in_hand_)
         for (const auto& one : *chat)
             all.push_back(one.row);
-    // Where it fails, whoever takes them after us finds that out by their claim; what we then do is not kept.
+    // If the renewal fails, the claims expire and another instance takes the updates; our results are then
+    // discarded.
     const auto body = [&](db::transaction& tx) { keep_updates(tx, settings_.instance, all); };
     if (!all.empty())
         co_await with_.db.transact(body);
@@ -170,7 +171,7 @@ async::task<std::chrono::microseconds> dispatcher::keep_claims()
 
 async::task<void> dispatcher::handle_chat(std::vector<arrived> all)
 {
-    struct chat_in_hand // of this chat, however it ends
+    struct chat_in_hand // releases the chat on every exit path
     {
         dispatcher& owner;
         std::list<const std::vector<arrived>*>::iterator position;
@@ -192,7 +193,7 @@ async::task<void> dispatcher::handle_chat(std::vector<arrived> all)
     }
 }
 
-// False: the chat waits for this one.
+// False: the update is postponed, and the chat waits for it.
 async::task<bool> dispatcher::handle(arrived& one)
 {
     std::string why;
@@ -238,7 +239,7 @@ async::task<finished_turn> dispatcher::run(arrived& one)
     case happened::pressed:
         break;
     case happened::checkout:
-    case happened::paid: // billing tells them what it has opened
+    case happened::paid: // billing tells the buyer what has opened
     case happened::refunded:
     case happened::other:
         co_return out;
@@ -246,9 +247,9 @@ async::task<finished_turn> dispatcher::run(arrived& one)
 
     identification about{{name, u.from, chat}, {}};
     co_await people_.add(&about);
-    const auto voice = voice_for(u, about.found); // before what it is made of is moved on
+    const auto voice = voice_for(u, about.found); // before about.found is moved from
     turn t{*b, u, std::move(about.found.known), std::move(about.found.question), voice, {}};
-    // Whoever goes on to something else answers no more. What comes next may ask again.
+    // A button or a command ends the open question. The handler may ask a new question.
     const bool goes_on = u.what == happened::pressed || u.text.starts_with('/');
     if (t.question && goes_on)
         out.writes.emplace_back([=](db::transaction& tx) { end_question(tx, name, chat); });
@@ -274,12 +275,13 @@ async::task<finished_turn> dispatcher::run(arrived& one)
     co_return out;
 }
 
-// True: it was given up, and the chat goes on.
+// True: the update was given up, and the chat goes on.
 async::task<bool> dispatcher::failed(const arrived& one, const std::string& why, bool is_waiting_for_others)
 {
     const auto tries = one.row.tries + 1;
     const auto age = base::now() - one.row.received_at;
-    // An old update may have waited for us alone: whoever it needs has to fail it a few times, too.
+    // An update may be old only because we were down, so its dependency must also fail a few times before we
+    // give up.
     const bool is_given_up =
         is_waiting_for_others ? age > settings_.patience && tries >= least_tries : tries >= settings_.tries;
     const bool is_heard = one.what.what == happened::message || one.what.what == happened::pressed;
@@ -316,7 +318,7 @@ async::task<bool> dispatcher::failed(const arrived& one, const std::string& why,
         counted("postponed").increment();
     }
     catch (const base::dependency_down&) {
-        // The claim runs out, and it is tried again then.
+        // The claim expires, and the update is retried then.
     }
     co_return false;
 }
@@ -335,7 +337,7 @@ texts::voice dispatcher::voice_for(const update& u, const identity& who) const
     return {with_.texts, to};
 }
 
-// --- Together ------------------------------------------------------------------------------------------
+// --- Batches -------------------------------------------------------------------------------------------
 
 async::task<void> dispatcher::read_people(std::vector<identification*> all)
 {
@@ -356,9 +358,8 @@ async::task<void> dispatcher::commit(finished_turn done)
         std::rethrow_exception(mine.error);
 }
 
-// One turn whose writes fail must not take the others along: then each is written by itself. Where nobody
-// knows whether the commit happened it is written again: a turn that is done is nobody's any more, and
-// changes nothing.
+// If the batch fails, each turn is written alone, so that one bad turn does not fail the others. A commit in
+// doubt is retried: a turn that is already finished is skipped and changes nothing.
 async::task<void> dispatcher::write_turns(std::vector<pending_commit*> all)
 {
     std::vector<const finished_turn*> done;

@@ -1,8 +1,8 @@
-// The dispatcher: takes updates out of the inbox, each chat's in its order and many chats at a time, has the
-// handler for each say what is to be said and done, and commits that.
+// The dispatcher takes updates from the inbox, in order within a chat and many chats at a time. It runs each
+// update's handler and commits the response.
 //
-// What belongs together in time is read and written together: one statement tells who is speaking in all
-// chats whose turn it is, and one transaction holds what all turns do that end at that moment.
+// Concurrent turns are batched: one statement identifies the senders in all active chats, and one transaction
+// commits all turns that end at the same moment.
 #pragma once
 
 #include "handlers/conversation/turn.hpp"
@@ -22,7 +22,7 @@
 
 namespace coursegate::telegram_bot {
 
-// An update that is ours to handle.
+// An update that this instance has claimed.
 struct arrived
 {
     waiting_update row;
@@ -33,16 +33,16 @@ struct dispatcher_settings
 {
     std::string instance;
     std::size_t chats_at_once = 256;
-    std::chrono::milliseconds inbox_interval{1000}; // for what nobody told us of
+    std::chrono::milliseconds inbox_interval{1000}; // poll for updates that sent no wake-up
     int tries = 5;
     std::chrono::milliseconds first_pause{1000}; // after a failure; doubles
-    // How long something that is away is waited for.
+    // How long to wait for a dependency that is down.
     std::chrono::seconds patience{600};
 };
 
-// A handler that throws is run again, five times in all; then the update is given up, and the person told. Where
-// something is away (base::dependency_down) it is waited for longer, and they are told once. A crash: see
-// storage/updates.hpp.
+// A handler that throws is retried, five tries in all; then the update is given up and the person is told. If
+// a dependency is down (base::dependency_down), the retries go on longer, and the person is told once. For
+// crashes see storage/updates.hpp.
 class dispatcher final : public async::component
 {
 public:
@@ -56,16 +56,17 @@ public:
     async::task<void> stop() override; // lets the turns that have begun end
     async::health check() const override;
 
-    // In whose name updates may be stored that take() gets afterwards; empty while there is enough to do.
+    // The name under which new updates may be stored as claimed and then passed to take(); empty while the
+    // dispatcher is full.
     std::string taker() const;
     void take(std::vector<arrived> all); // in their order
-    void wake() { inbox_.wake(); }       // there are others
+    void wake() { inbox_.wake(); }       // other updates wait in the inbox
 
 private:
     struct identification;
     struct pending_commit;
 
-    // From here on there is room for more: a query for one chat alone is not worth its while.
+    // Claim more updates only at or below this many chats: a query for a single chat is not worth its cost.
     std::size_t enough() const { return settings_.chats_at_once * 3 / 4; }
     async::task<std::chrono::microseconds> read_inbox();
     async::task<std::chrono::microseconds> keep_claims();
@@ -86,7 +87,7 @@ private:
     async::batcher<identification*> people_;
     async::batcher<pending_commit*> results_;
     chat_position position_;
-    std::list<const std::vector<arrived>*> in_hand_; // of each chat
+    std::list<const std::vector<arrived>*> in_hand_; // the claimed updates of each chat
     std::size_t chat_count_ = 0;
     bool stopping_ = false;
     async::loop inbox_;

@@ -19,7 +19,7 @@ using std::chrono::milliseconds;
 namespace {
 
 constexpr int updates_in_an_answer = 100;         // Telegram's limit
-constexpr std::chrono::seconds beyond_a_poll{10}; // then the connection is dead
+constexpr std::chrono::seconds beyond_a_poll{10}; // after that the connection counts as dead
 constexpr std::chrono::seconds unknown_token{30};
 
 } // namespace
@@ -88,7 +88,7 @@ async::health poller::check() const
     async::health out;
     const auto most = settings_.timeout + 3 * beyond_a_poll;
     for (const auto& s : bots_) {
-        const auto silence = s->lease ? silence_of(*s) : std::chrono::seconds(0); // else another one's affair
+        const auto silence = s->lease ? silence_of(*s) : std::chrono::seconds(0); // 0 unless we lead
         s->silence.set(static_cast<double>(silence.count()));
         if (silence > most) {
             out.ok = false;
@@ -99,7 +99,7 @@ async::health poller::check() const
     return out;
 }
 
-// Takes the lease and keeps it; polls while it holds.
+// Takes and renews the lease, and polls while holding it.
 async::task<void> poller::lead(bot_state& s)
 {
     while (true) {
@@ -155,7 +155,7 @@ async::task<void> poller::poll(bot_state& s)
         try {
             rest = co_await poll_once(s);
         }
-        catch (const std::exception& e) { // Telegram keeps what we could not
+        catch (const std::exception& e) { // Telegram keeps the updates that we could not store
             if (async::is_cancellation(e))
                 throw;
             trouble = e.what();
@@ -170,7 +170,7 @@ async::task<void> poller::poll(bot_state& s)
     }
 }
 
-// Returns how long to wait before the next.
+// Returns how long to wait before the next poll.
 async::task<milliseconds> poller::poll_once(bot_state& s)
 {
     const auto parameters = fmt::format(R"({{"offset":{},"limit":{},"timeout":{},"allowed_updates":{}}})",
@@ -199,12 +199,12 @@ async::task<milliseconds> poller::poll_once(bot_state& s)
     intake_.answer_at_once(s.bot, all);
     const bool is_ours = co_await store(s, std::move(all));
     s.pause.reset();
-    co_return is_ours ? milliseconds(0) : settings_.lease; // else lead() ends us
+    co_return is_ours ? milliseconds(0) : settings_.lease; // not ours: lead() stops this loop
 }
 
 async::task<bool> poller::store(bot_state& s, std::vector<received> all)
 {
-    // The ids may begin anew, and lower: the last one counts, not the highest.
+    // Update ids may restart from a lower value, so use the last id, not the highest.
     const auto next = all.back().what.id + 1;
     const auto worth = update_intake::worth_storing(s.bot, all);
     const auto taker = intake_.taker();
@@ -232,7 +232,7 @@ async::task<milliseconds> poller::refused(bot_state& s, const telegram_answer& w
         log::warning("Telegram refuses a poll", {{"bot", s.bot}, {"error", why.description}});
     s.trouble = why.description;
     if (why.status == 409 && why.description.find("webhook is active") != std::string::npos) {
-        // It had one before; the settings say that it is polled.
+        // The bot had a webhook before, but the settings now say to poll it.
         const auto deleted = co_await telegram_.call(s.bot, "deleteWebhook", "{}");
         co_return deleted && deleted->ok ? milliseconds(0) : settings_.conflict;
     }

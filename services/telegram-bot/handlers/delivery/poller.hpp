@@ -19,19 +19,19 @@ struct poll_settings
     std::string instance;
     std::chrono::seconds timeout{25}; // how long Telegram holds a poll open; it takes 50 at most
     std::chrono::milliseconds lease{9000};
-    std::chrono::milliseconds conflict{3000}; // somebody else polls this bot
+    std::chrono::milliseconds conflict{3000}; // wait when another process polls this bot
 };
 
 // Leadership for each bot is a row lease ("poll/<bot>"). Updates and the new offset are committed only while
-// it holds, so who lost it without noticing stores nothing.
+// the lease is held, so an instance that lost it unnoticed stores nothing.
 //
-// A crash before that commit: Telegram tells the same again, to whoever polls next, since only the next call
-// confirms. After it: they are in the inbox; told again, they change nothing.
+// Crash before that commit: Telegram sends the same updates to the next poller, because only the next call
+// confirms them. Crash after it: the updates are in the inbox, and duplicates change nothing.
 class poller final : public async::component
 {
 public:
-    // `db`: its own. In Telegram's queue somebody who wants to pay stands behind all that people write, so that is stored at once, however
-    // busy the turns are. `bots`: those without a webhook.
+    // `db`: a pool that the turns don't use. In Telegram's queue a checkout waits behind all messages, so
+    // messages must be stored at once, however busy the turns are. `bots`: those without a webhook.
     poller(async::executor ex, db::pool& db, telegram_client& telegram, update_intake& intake,
         std::vector<std::string> bots, poll_settings s);
     ~poller() override;

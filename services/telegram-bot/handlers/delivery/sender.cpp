@@ -23,9 +23,10 @@ constexpr std::chrono::seconds call_deadline{10}; // sending_claim is longer
 constexpr std::chrono::seconds look_for_lost{5};
 constexpr std::chrono::seconds unknown_token{30};
 constexpr std::chrono::seconds loop_is_stuck{60};
-// So many chats refused within so long, or a tenth of what the bot may send: it is the bot that is too fast.
+// If this many chats, and at least a tenth of the bot's rate, get a 429 within a_moment, the whole bot is too
+// fast.
 constexpr std::size_t chats_of_a_bot = 3;
-// So many tries fail one after the other: it is Telegram, not the message.
+// After this many failures in a row, Telegram is at fault, not the message.
 constexpr int failures_of_telegram = 5;
 constexpr std::chrono::seconds a_moment{1};
 
@@ -78,16 +79,16 @@ struct sender::bot_state
     std::string bot;
     std::shared_ptr<async::signal> wake;
     std::size_t calls = 0;
-    std::vector<conclusion> ended;  // calls whose end is not noted yet
-    std::set<std::int64_t> in_hand; // messages, until what became of them is noted
-    bool is_in_doubt = false;       // whether there are others in our name
+    std::vector<conclusion> ended;  // finished calls whose outcome is not stored yet
+    std::set<std::int64_t> in_hand; // claimed messages, until their outcome is stored
+    bool is_in_doubt = false;       // the database may hold claims of ours beyond in_hand
     steady::time_point looked_at = steady::now();
-    int failures = 0;                  // of tries, one after the other
+    int failures = 0;                  // failed tries in a row
     bool is_waiting = false;           // until Telegram answers
-    steady::time_point paused_until{}; // its token is refused
+    steady::time_point paused_until{}; // set when the token is refused
     base::backoff pause;
     std::string trouble;
-    std::map<std::int64_t, steady::time_point> refused; // chats, lately
+    std::map<std::int64_t, steady::time_point> refused; // chats with a recent 429
 };
 
 sender::sender(async::executor ex, tools& with, telegram_client& telegram, sender_settings s)
@@ -105,7 +106,7 @@ sender::~sender() = default;
 
 async::task<void> sender::start()
 {
-    const auto body = [](db::transaction& tx) { hush_messages(tx); }; // before the first one goes out
+    const auto body = [](db::transaction& tx) { hush_messages(tx); }; // before the first message is sent
     co_await with_.db.transact(body);
     for (const auto& s : bots_)
         loops_.spawn("sending", [this, &one = *s] { return loop(one); });
@@ -120,7 +121,7 @@ async::task<void> sender::stop()
         s->wake->set();
     co_await asking_.close();
     co_await lost_.stop();
-    co_await loops_.close(false); // once what has begun is noted
+    co_await loops_.close(false); // after the calls in flight are stored
     co_await calls_.close(false);
 }
 
@@ -137,8 +138,8 @@ async::health sender::check() const
     return out;
 }
 
-// One transaction after the other notes what has ended and takes what may go next. A commit that nobody is
-// sure of is made again: what is noted is nobody's any more, and stays as it is.
+// Each transaction stores the finished outcomes and claims the next messages. A commit in doubt is retried: a
+// stored outcome is no longer claimed, so the retry does not change it.
 async::task<void> sender::loop(bot_state& s)
 {
     base::backoff away;
@@ -158,7 +159,7 @@ async::task<void> sender::loop(bot_state& s)
         try {
             if (s.is_in_doubt)
                 co_await take_back(s);
-            // One shows whether it is over.
+            // After failures, a single message tests whether Telegram has recovered.
             const auto room = has_failed ? 1 : settings_.calls_at_once - s.calls;
             const auto body = [&](db::transaction& tx) {
                 note(tx, ended);
@@ -185,7 +186,7 @@ async::task<void> sender::loop(bot_state& s)
             s.ended.insert(s.ended.begin(), ended.begin(), ended.end());
         }
         if (is_away && stopping_)
-            co_return; // they will be unsure
+            co_return; // their outcomes will count as unsure
         if (is_away)
             co_await rest(s, steady::now() + away.next());
         else if (pause.count() > 0 && s.ended.empty())
@@ -205,7 +206,7 @@ void sender::note(db::transaction& tx, const std::vector<conclusion>& ended)
         note_outcomes(tx, settings_.instance, outcomes);
 }
 
-// However often something wakes us.
+// Sleeps until `until`, ignoring wake-ups.
 async::task<void> sender::rest(bot_state& s, steady::time_point until)
 {
     while (!stopping_ && steady::now() < until)
@@ -213,21 +214,21 @@ async::task<void> sender::rest(bot_state& s, steady::time_point until)
             std::chrono::duration_cast<std::chrono::microseconds>(until - steady::now()));
 }
 
-// A claim that nobody is sure of may have been committed: what stands there in our name and is not in our
-// hands was never sent.
+// A claim in doubt may have been committed. Messages that are claimed in our name but not in `in_hand` were
+// never sent, so release them.
 async::task<void> sender::take_back(bot_state& s)
 {
     const std::vector<std::int64_t> in_hand(s.in_hand.begin(), s.in_hand.end());
     const auto body = [&](db::transaction& tx) {
         give_back_messages(tx, s.bot, settings_.instance, in_hand);
-        hush_messages(tx); // it may be night by now
+        hush_messages(tx); // quiet hours may have begun
     };
     co_await with_.db.transact(body);
     s.is_in_doubt = false;
 }
 
-// While the database is away, claims run out under calls that have ended, and whose end waits to be noted. So
-// once it is back, senders have a claim's time before what they hold is judged lost.
+// While the database is down, the claims of finished calls expire before their outcomes can be stored. So
+// once it is back, senders get the length of one claim before their messages count as lost.
 async::task<std::chrono::microseconds> sender::settle_lost()
 {
     const auto body = [this](db::transaction& tx) {
@@ -293,14 +294,14 @@ sender::conclusion sender::read_error(bot_state& s, const outgoing& m, const bas
     return {outcome_of(m, "waiting")};
 }
 
-// The calls that were under way fail together: one wait is for all.
+// The calls in flight fail together, so they share one wait.
 void sender::wait_for_telegram(bot_state& s)
 {
     if (!s.is_waiting)
         s.is_waiting = asking_.spawn("waiting for Telegram", [this, &s] { return ask_until_it_answers(s); });
 }
 
-// By a call that costs nothing: a message whose fate nobody knows may have to be given up.
+// Probes with a harmless call, not with a message: a message of unknown outcome may have to be given up.
 async::task<void> sender::ask_until_it_answers(bot_state& s)
 {
     for (bool answers = false; !answers;) {
@@ -312,9 +313,9 @@ async::task<void> sender::ask_until_it_answers(bot_state& s)
     s.wake->set();
 }
 
-// A try that Telegram itself, or the way there, has failed. The chat waits, so that its order stays. What may
-// be there already is sent once more and no oftener; what surely is not is not given up for Telegram's own
-// bad hour.
+// Handles a try that failed at Telegram or in the network. The chat is paused, to keep its order. A message
+// that may have arrived is sent at most once more. A message that surely did not arrive is not given up
+// during an outage of Telegram.
 sender::conclusion sender::once_more(bot_state& s, const outgoing& m, std::string why, bool is_unsure)
 {
     const bool is_telegram = ++s.failures >= failures_of_telegram;
@@ -338,7 +339,7 @@ sender::conclusion sender::read_refusal(bot_state& s, const outgoing& m, const t
     const auto chat = m.chat_id;
     if (why.status == 429)
         return obey(s, m, why.retry_after);
-    // A gateway of Telegram's that gave up does not know what became of the call behind it.
+    // After a 502 or 504 from Telegram's gateway, the call's outcome is unknown.
     if (why.status >= 500)
         return once_more(s, m, why.description, m.edits == 0 && (why.status == 502 || why.status == 504));
     if (why.is_token_refused()) {
@@ -370,7 +371,7 @@ sender::conclusion sender::read_refusal(bot_state& s, const outgoing& m, const t
     return {outcome_of(m, "refused", why.description)};
 }
 
-// The chat's gate, or the bot's when several chats are refused within a moment.
+// Handles a 429: pauses the chat, and also the bot if several chats are refused within a moment.
 sender::conclusion sender::obey(bot_state& s, const outgoing& m, milliseconds pause)
 {
     const auto now = steady::now();

@@ -1,7 +1,7 @@
-// Sends what stands in the ledger, to each chat in its order, as fast as Telegram takes it.
+// Sends the ledger's messages, in order within each chat, as fast as Telegram accepts them.
 //
-// Claims, limits and gates are in the database (storage/outgoing.hpp, which says what a crash does), so any
-// number of instances together are one sender that keeps to them.
+// Claims, rate limits and pauses are in the database (storage/outgoing.hpp, which also describes crashes), so
+// any number of instances share the same limits.
 #pragma once
 
 #include "clients/telegram_client.hpp"
@@ -24,7 +24,7 @@ struct sender_settings
     std::string instance;
     telegram_bot::limits limits;
     std::size_t calls_at_once = 96; // for each bot
-    int tries = 8;                  // that Telegram itself failed
+    int tries = 8;                  // tries that fail at Telegram
 };
 
 class sender final : public async::component
@@ -40,7 +40,7 @@ public:
 
 private:
     struct bot_state;  // of one bot
-    struct conclusion; // what became of a message, and what else follows from it
+    struct conclusion; // a message's outcome and its side effects
 
     async::task<void> loop(bot_state& s);
     async::task<void> rest(bot_state& s, std::chrono::steady_clock::time_point until);
@@ -63,9 +63,9 @@ private:
     bool stopping_ = false;
     async::gate loops_;
     async::loop lost_;
-    std::chrono::steady_clock::time_point seen_at_; // the database
+    std::chrono::steady_clock::time_point seen_at_; // the last successful database access
     std::chrono::steady_clock::time_point judges_from_;
-    async::gate asking_; // whether Telegram is back
+    async::gate asking_; // probes whether Telegram is back
     async::gate calls_;
 };
 

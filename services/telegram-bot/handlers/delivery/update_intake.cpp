@@ -23,7 +23,7 @@ std::function<void(db::transaction&)> effect_of(const std::string& bot, const up
     if (u.what == happened::refunded)
         return [charge = u.payment.charge_id](db::transaction& tx) { note_returned(tx, charge); };
     const auto payment_id = base::parse_uuid(u.payment.payload);
-    if (u.what != happened::paid || !payment_id) // else somebody sells other things by this bot
+    if (u.what != happened::paid || !payment_id) // another program may sell through this bot
         return {};
     const star_payment p{u.payment.charge_id, bot, u.from.id, *payment_id, u.payment.amount, base::now()};
     return [p](db::transaction& tx) { add_star_payment(tx, p); };
@@ -59,7 +59,7 @@ async::task<void> update_intake::answer_press(std::string bot, std::string query
     const metrics::stopwatch watch(seconds);
     const nlohmann::json parameters{{"callback_query_id", query_id}};
     const auto heard = co_await telegram_.call(bot, "answerCallbackQuery", parameters.dump(), soon);
-    // "Query is too old" is fine: somebody pressed it while we were away.
+    // "Query is too old" is fine: the button was pressed while we were down.
     if (!heard)
         log::info("a button could not be answered", {{"bot", bot}, {"error", heard.error().detail}});
 }

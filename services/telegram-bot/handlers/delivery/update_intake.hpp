@@ -1,5 +1,5 @@
-// What comes from Telegram, by whichever way: what can't wait is answered at once, the rest goes into the
-// inbox and from there to the dispatcher.
+// Receives updates from polling and webhooks. Urgent updates are answered at once; the rest go through the
+// inbox to the dispatcher.
 #pragma once
 
 #include "clients/telegram_client.hpp"
@@ -25,14 +25,14 @@ public:
     async::task<void> stop() override { co_await calls_.close(false); }
     async::health check() const override { return {}; }
 
-    // The fast lane: a pressed button stops glowing, and who wants to pay may go on, or hears why not. Neither is
-    // repeated: a person presses again, and an unanswered payment fails by itself.
+    // The fast path: answers a pressed button, so that it stops glowing, and accepts or refuses a checkout.
+    // Neither call is retried: a person presses again, and an unanswered checkout fails by itself.
     void answer_at_once(const std::string& bot, const std::vector<received>& all);
 
-    // What has a turn, for the inbox. What was paid or returned is written down with it.
+    // The updates that need a turn, for the inbox. A payment or refund is stored together with its update.
     static std::vector<new_update> worth_storing(const std::string& bot, const std::vector<received>& all);
 
-    // They are stored; those that were taken for the dispatcher are its.
+    // Call after storing. Passes the updates that were claimed for the dispatcher to it.
     void hand_over(const std::string& bot, std::vector<received> all, const stored& how);
 
     std::string taker() const { return dispatcher_.taker(); }

@@ -1,4 +1,4 @@
-// Puts away what is old, and counts what waits.
+// Deletes old data and counts the backlog.
 #pragma once
 
 #include "handlers/conversation/turn.hpp"
@@ -8,12 +8,13 @@
 
 namespace coursegate::telegram_bot {
 
-// Any number of instances may do it: deleting twice is deleting once.
+// Safe on any number of instances: deleting is idempotent.
 async::task<void> put_away(tools& with);         // hourly
 async::task<void> look_after_bots(tools& with);  // every ten minutes
 async::task<void> count_what_waits(tools& with); // for the metrics
 
-// Whoever has left is forgotten at once. A crash before COMMIT: the event comes again. After it: it changes nothing any more.
+// Erases a deleted account's data at once. Crash before the commit: the event is redelivered. Crash after it:
+// the redelivery changes nothing.
 struct on_account_linked
 {
     tools& with;

@@ -10,8 +10,7 @@ namespace coursegate::telegram_bot {
 namespace {
 
 constexpr std::size_t calls_in_a_transaction = 100;
-constexpr std::size_t largest_update =
-    256 * 1024; // two texts of 4096 characters with all that may be in them
+constexpr std::size_t largest_update = 256 * 1024; // two texts of 4096 characters with all their markup
 
 } // namespace
 
@@ -45,7 +44,8 @@ async::task<http::response> webhooks::hear(const std::string& bot, const http::r
         all.push_back({read_update(r.body), r.body});
     }
     catch (const std::invalid_argument& e) {
-        // Telegram would repeat it for a day, and hold back the chat's others.
+        // Answer 200 anyway: otherwise Telegram repeats the update for a day and holds back the chat's other
+        // updates.
         log::error("an update that can't be read", {{"bot", bot}, {"error", e.what()}});
         co_return http::response::text(200, "");
     }

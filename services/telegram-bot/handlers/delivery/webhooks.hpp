@@ -1,8 +1,8 @@
-// The other way in: Telegram calls us. A listener of its own, behind whatever ends TLS; each bot has its
-// path, /telegram/<name>.
+// The alternative to polling: Telegram calls us. This is a separate listener behind the TLS terminator; each
+// bot has its own path, /telegram/<name>.
 //
-// A call is answered with 200 when its update is in the inbox, so a crash before that has Telegram call
-// again. With the database away it is told 503, which means the same.
+// A call gets 200 only once its update is in the inbox, so after an earlier crash Telegram calls again. If
+// the database is down, the call gets 503, and Telegram also calls again.
 #pragma once
 
 #include "handlers/delivery/update_intake.hpp"
@@ -17,7 +17,7 @@
 
 namespace coursegate::telegram_bot {
 
-// Which we give Telegram, and get back with each call: 64 hex digits, different for each bot.
+// The secret that we give Telegram and get back with each call: 64 hex digits, different for each bot.
 std::string webhook_secret(const base::keyring& keys, const std::string& bot);
 
 class webhooks

@@ -17,7 +17,7 @@ void tell(db::transaction& tx, const tools& with, const base::uuid& user_id, con
     for (const auto& b : with.bots)
         names.push_back(b.name);
     if (who.telegram_id == 0 || names.empty())
-        return; // the gateway's letter tells them, where there is mail
+        return; // the gateway notifies them by mail, if mail is set up
     const auto reach = bots_that_reach(tx, names, who.telegram_id);
     if (reach.empty())
         return;

@@ -1,4 +1,5 @@
-// Staff made a link into somebody's account: the person hears of it at once, whatever they have chosen to hear.
+// Staff made a sign-in link for an account. Its owner is notified at once, regardless of their notice
+// settings.
 #pragma once
 
 #include "handlers/conversation/turn.hpp"
@@ -8,7 +9,8 @@
 
 namespace coursegate::telegram_bot {
 
-// A crash before the commit: the event comes again. After it: the same message under the same key is one.
+// Crash before the commit: the event is redelivered. Crash after it: the ledger deduplicates the message by
+// its key.
 struct on_sign_in_link_given
 {
     tools& with;

@@ -1,4 +1,4 @@
-// How soon people are told.
+// Metrics of how soon people are notified.
 #pragma once
 
 #include "storage/notices.hpp"
@@ -7,7 +7,7 @@
 
 namespace coursegate::telegram_bot {
 
-// After the transaction that noted them has committed.
+// Call after the transaction that stored the notices has committed.
 void observe(const std::vector<notice_delays>& told);
 void observe(const waiting_notices& waiting);
 

@@ -13,7 +13,8 @@ constexpr std::size_t most_buttons = 5;
 constexpr std::size_t most_titles = 15;
 constexpr std::chrono::seconds fast_enough_to_say{10};
 
-// Titles come from people: no line breaks, not for ever, and no links, which mail programs make of what looks like one, too.
+// Titles are user input: removes line breaks, limits the length, and breaks anything that looks like a link,
+// because mail programs make links too.
 std::string tidy(std::string title, std::size_t most)
 {
     std::replace_if(
@@ -45,7 +46,7 @@ std::vector<std::string> congratulations(const texts::voice& voice, const opened
     return out;
 }
 
-// Of several videos the slowest counts.
+// With several videos, the slowest counts.
 std::string how_fast(const texts::voice& voice, const std::vector<opened_video>& videos)
 {
     std::chrono::seconds took{0};
@@ -64,7 +65,8 @@ std::string and_more(const texts::voice& voice, std::size_t n)
 
 button watch(const tools& with, const opened_video& v, std::string text)
 {
-    // The player's address names no course: where there is a choice, the lesson's own page has the player.
+    // The player's URL names no course, so a lesson in several courses links to its own page, which has the
+    // player.
     const bool names_course = v.path.find('?') != std::string::npos;
     if (with.has_mini_app)
         return {std::move(text), button::kind::web_app,
@@ -85,7 +87,7 @@ button all_videos(const tools& with, const texts::voice& voice)
     return {std::move(text), button::kind::press, "courses"};
 }
 
-// How to hear less of us.
+// The footer that explains how to get fewer letters.
 std::string below_letter(const tools& with, const texts::voice& voice)
 {
     if (with.site.empty())
@@ -211,7 +213,7 @@ letter_text wanted_letter(const tools& with, const texts::voice& voice, const ev
     out.text = filled(voice, what.text, what) + "\n";
     if (what.link && !with.site.empty())
         out.text += "\n" + filled(voice, *what.button, what) + ":\n" + with.site + *what.link + "\n";
-    if (!what.urgent) // which comes whatever they choose
+    if (!what.urgent) // an urgent letter is sent regardless of settings
         out.text += below_letter(with, voice);
     return out;
 }

@@ -1,5 +1,5 @@
-// What people are told, as a message of Telegram and as a letter: that videos have opened, that they close soon, and what other
-// daemons want somebody told.
+// The texts of notices, for Telegram and for mail: videos have opened, videos close soon, and notices that
+// other daemons request.
 #pragma once
 
 #include "handlers/conversation/turn.hpp"
@@ -24,7 +24,7 @@ struct opened_video
     std::optional<std::chrono::seconds> took{}; // see time_to_open
 };
 
-// Of a course where much was open at once: how much is open now.
+// The summary of a course in which many videos opened at once: how many are open now.
 struct opened_course
 {
     std::string title;
@@ -45,7 +45,7 @@ struct closing_course
     base::time_point closes_at{};
 };
 
-// Button by button the way to each video, for at most five.
+// Has one button per video, for at most five videos.
 message notice_message(const tools& with, const texts::voice& voice, const opened& what);
 
 struct letter_text

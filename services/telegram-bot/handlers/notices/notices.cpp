@@ -19,15 +19,15 @@ namespace {
 
 using std::chrono::microseconds;
 
-// What other instances write wakes nobody here, and one that died leaves its work: the truth is a look at the
-// tables.
+// Poll the tables, because other instances' writes send no wake-up here, and a dead instance leaves work
+// behind.
 constexpr std::chrono::seconds poll{2};
-// Telegram's answers are written down by the sender, which does not know what they mean to us.
+// The sender stores Telegram's answers but knows nothing of notices, so poll for them.
 constexpr std::chrono::milliseconds look_for_answers{2000};
 constexpr std::chrono::seconds count_each{15};
-// Ends of access are known days before; this is soon enough for one that was set a moment ago, too.
+// Ends of access are known days ahead; this interval is also short enough for an end that was just set.
 constexpr std::chrono::seconds look_for_closings{60};
-// Whoever can't be told because of a bug waits behind the others.
+// A student whose notice fails because of a bug is postponed, so that the others go first.
 constexpr std::chrono::minutes after_a_fault{1};
 
 struct on_grant_issued
@@ -130,8 +130,7 @@ struct notice_sender::impl
     bool has_mail;
     mail::queue letters;
     async::loops loops;
-    std::optional<base::uuid>
-        closings_told_to; // the last account that was looked at; nothing: from the beginning
+    std::optional<base::uuid> closings_told_to; // cursor: the last account checked; nullopt: start over
 };
 
 notice_sender::notice_sender(async::executor ex, tools& with, std::optional<mail::settings> mail)

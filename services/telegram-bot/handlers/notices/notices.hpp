@@ -1,4 +1,4 @@
-// "The video of your lesson is open": told once, soon, and gathered, by Telegram or by mail.
+// "The video of your lesson is open": sent once, soon, and batched, by Telegram or by mail.
 //
 // grant_issued → telegram.openings (here) → telegram.notices (tell_student.hpp) → the ledger of messages, or
 // a letter (letters.hpp) → notice_sent. Each arrow is one transaction.
@@ -15,14 +15,14 @@
 
 namespace coursegate::telegram_bot {
 
-// Crash before the commit: the event comes again. After it: what opened is noted, and noting it again changes
-// nothing. So there is no inbox row: it would only record that.
+// Crash before the commit: the event is redelivered. Crash after it: the opening is stored, and storing it
+// again changes nothing. So no inbox row is needed.
 void subscribe_notices(events::subscriptions& subs, tools& with);
 
-// Tells people, looks what became of it, and sends the letters. Any number of instances: each row has one
-// owner at a time. Without `mail` people are told by Telegram only; without bots by mail only.
+// Creates notices, collects their outcomes, and sends the letters. Safe on any number of instances: each row
+// has one owner at a time. Without `mail` notices go by Telegram only; without bots, by mail only.
 //
-// Lives on `ex`; `with` outlives it. stop() lets a letter that is being handed over end, for at most the mail
+// Lives on `ex`; `with` must outlive it. stop() waits for a letter that is being sent, at most for the mail
 // server's deadline.
 class notice_sender final : public async::component
 {
@@ -33,7 +33,7 @@ public:
     std::string_view name() const override { return "notices"; }
     async::task<void> start() override;
     async::task<void> stop() override;
-    async::health check() const override; // not ok when one of its loops has not come round for a minute
+    async::health check() const override; // unhealthy if one of its loops has stalled for a minute
 
 private:
     struct impl;

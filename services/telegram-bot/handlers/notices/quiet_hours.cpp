@@ -9,12 +9,12 @@ namespace {
 cctz::time_zone zone_named(const std::string& name)
 {
     cctz::time_zone out = cctz::utc_time_zone();
-    cctz::load_time_zone(name, &out); // leaves UTC there when it can't
+    cctz::load_time_zone(name, &out); // keeps UTC if the zone can't be loaded
     return out;
 }
 
-// When the clock shows so much since midnight. An hour that the clocks leave out ends when they jump; of one
-// that comes twice, the second counts: the first may be over.
+// The moment when the local time on `day` is `clock` after midnight. A skipped time maps to the moment of the
+// jump. A repeated time maps to its second occurrence, because the first may be over.
 base::time_point moment_of(cctz::civil_day day, std::chrono::minutes clock, const cctz::time_zone& zone)
 {
     const cctz::civil_second wall(day.year(), day.month(), day.day(), 0, static_cast<int>(clock.count()), 0);

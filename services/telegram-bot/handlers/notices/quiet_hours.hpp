@@ -1,4 +1,4 @@
-// The hours in which somebody does not want to hear from us, by the clock on their own wall.
+// The hours, in a person's local time, in which they want no notices.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -16,11 +16,11 @@ struct quiet_hours
     std::string time_zone;       // IANA name; one that this machine does not know counts as UTC
 };
 
-// When they end, where `now` lies in them. Nothing: they may be told. Later than `now` also where clocks are
-// put back or forward.
+// The end of the quiet hours if `now` lies in them; otherwise nullopt. The result is later than `now` even
+// when the clocks change.
 std::optional<base::time_point> quiet_until(const quiet_hours& q, base::time_point now);
 
-// The next ones that begin after `now`, which lies in none.
+// The next quiet hours that begin after `now`, which must be outside quiet hours.
 struct quiet_time
 {
     base::time_point from{};
@@ -28,7 +28,7 @@ struct quiet_time
 };
 quiet_time next_quiet_time(const quiet_hours& q, base::time_point now);
 
-// What that clock shows: "08:05".
+// The local time in that zone: "08:05".
 std::string wall_clock(const std::string& time_zone, base::time_point now);
 
 } // namespace coursegate::telegram_bot

@@ -1,4 +1,5 @@
-// "The videos of this course close soon": told once for each end, to whom something is open there.
+// "The videos of this course close soon": sent once per end date to each person with an open video in the
+// course.
 #pragma once
 
 #include "handlers/conversation/turn.hpp"
@@ -7,9 +8,10 @@
 
 namespace coursegate::telegram_bot {
 
-// Looks at some accounts behind `after`; returns the last of them, or nothing when all were looked at. Who wants quiet now is
-// told in a later round. Everything happens in this transaction: a crash before its end leaves all as it was, after it the
-// messages and letters are rows that somebody sends.
+// Checks a page of accounts after the cursor `after`. Returns the last of them, or nullopt when all were
+// checked. A person in quiet hours is notified in a later round. Everything happens in this transaction: a
+// crash before the commit changes nothing, and after it the messages and letters are rows that any instance
+// sends.
 std::optional<base::uuid> tell_closings(
     db::transaction& tx, const tools& with, bool has_mail, const std::optional<base::uuid>& after);
 

@@ -22,7 +22,7 @@ struct lesson_now
 struct course_now
 {
     std::string title;
-    std::string_view silent; // why nothing of it is told any more; empty: it is
+    std::string_view silent; // why the course gets no more notices; empty: it gets them
     std::int64_t open = 0;
     bool moves = false;
     std::int64_t finished_by = 0; // the lesson that was passed last; 0: there is more to pass
@@ -73,7 +73,7 @@ courses_now current_courses(const courses::student_view& v)
             now.position = course.lessons.size();
             now.video = {
                 c.course.id, id, l.t.lesson.name(), "/lessons/" + std::to_string(id), time_to_open(l.t)};
-            if (in_courses > 1) // it has to be said which one is meant
+            if (in_courses > 1) // the link must name the course
                 now.video.path += "?course=" + std::to_string(c.course.id);
             course.lessons.emplace(id, std::move(now));
         });

@@ -18,7 +18,7 @@ std::string fault_of(const texts::catalogue& texts, const events::notice_wanted&
     return {};
 }
 
-// By {n} a text takes its form.
+// {n} selects a text's plural form, so it must be a whole number.
 bool is_count(const std::string& text)
 {
     return text.size() <= 18 && text.find_first_not_of("0123456789") == text.npos;
@@ -38,7 +38,8 @@ std::string fault_of(const texts::catalogue& texts, const events::notice_wanted&
     return fault;
 }
 
-// Telegram first, as for all notices. What is urgent goes where they want no notices, too, if it can't go where they do.
+// Telegram first, as for all notices. If no enabled channel reaches the person, an urgent notice also uses
+// the channels that they have switched off.
 std::optional<std::string> channel_of(
     db::transaction& tx, const tools& with, listener who, bool has_mail, const wanted_notice& n)
 {

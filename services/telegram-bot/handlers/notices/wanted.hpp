@@ -1,4 +1,5 @@
-// What any daemon wants somebody told: notice_wanted → telegram.wanted_notices → telegram.notices, as it is with openings.
+// Notices that other daemons request: notice_wanted → telegram.wanted_notices → telegram.notices, as with
+// openings.
 #pragma once
 
 #include "handlers/conversation/turn.hpp"
@@ -9,8 +10,9 @@
 
 namespace coursegate::telegram_bot {
 
-// Crash before the commit: the event comes again. After it: the fact is known, and noting it again changes nothing. What can't
-// be said to anybody is a dead letter, whose reason begins with the member that is wrong.
+// Crash before the commit: the event is redelivered. Crash after it: the fact is stored, and storing it again
+// changes nothing. An event that can't be rendered becomes a dead letter, whose reason begins with the
+// invalid member.
 struct on_notice_wanted
 {
     tools& with;
@@ -19,9 +21,10 @@ struct on_notice_wanted
         const events::notice_wanted& e, events::message_context& context) const;
 };
 
-// All that waits for this person, whose listener the caller holds; while they want quiet, only what is urgent. True: some of it
-// waits for the end of their quiet hours. Everything happens in this transaction: a crash before its end leaves all as it was,
-// after it the messages and letters are rows that somebody sends.
+// Creates all waiting notices for this person, whose listener row the caller has locked. In quiet hours it
+// creates only the urgent ones. True: some notices wait for the end of the quiet hours. Everything happens in
+// this transaction: a crash before the commit changes nothing, and after it the messages and letters are rows
+// that any instance sends.
 bool tell_wanted(db::transaction& tx, const tools& with, const listener& who, bool has_mail, bool is_quiet);
 
 } // namespace coursegate::telegram_bot

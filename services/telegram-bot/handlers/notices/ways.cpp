@@ -20,7 +20,7 @@ channels::channels(db::transaction& tx, const tools& with, const listener& who, 
     std::vector<std::string> names;
     for (const auto& b : with.bots)
         names.push_back(b.name);
-    // Telegram lets no bot write first.
+    // Telegram does not let a bot start a chat.
     if (who.by_telegram && who.telegram_id != 0 && !names.empty())
         reach_ = bots_that_reach(tx, names, who.telegram_id);
 }
@@ -48,7 +48,7 @@ void write_down(
         return;
     new_message m;
     m.bot = n.bot;
-    m.chat_id = who.telegram_id; // a person's own chat with a bot has the person's number
+    m.chat_id = who.telegram_id; // a private chat's id is the person's id
     m.key = message_key(n.id);
     m.lane = lane::notice;
     m.what = std::move(by_telegram);

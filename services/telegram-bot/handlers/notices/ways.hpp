@@ -1,4 +1,4 @@
-// By which way somebody is told something, and how it is written down.
+// Chooses the channel for a notice, and stores the notice.
 #pragma once
 
 #include "handlers/conversation/turn.hpp"
@@ -14,13 +14,13 @@ namespace coursegate::telegram_bot {
 
 std::optional<quiet_hours> quiet_hours_of(const listener& who);
 
-// By which bot the student is told of something; by mail: empty; nothing: by neither.
+// Chooses a student's channel: a bot's name, an empty string for mail, or nullopt for none.
 class channels
 {
 public:
     channels(db::transaction& tx, const tools& with, const listener& who, bool has_mail);
 
-    // Without a course any bot will do. `tried_telegram`: Telegram did not take it.
+    // Without a course any bot will do. `tried_telegram`: Telegram has already refused the notice.
     std::optional<std::string> channel_for(std::optional<std::int64_t> course_id, bool tried_telegram) const;
 
 private:
@@ -29,7 +29,8 @@ private:
     bool by_mail_;
 };
 
-// `n` for this person, by the bot that it names, else as a letter. In the caller's transaction.
+// Stores `n` for this person as a message of the bot that `n` names, or else as a letter. Runs in the
+// caller's transaction.
 void write_down(
     db::transaction& tx, const listener& who, new_notice n, message by_telegram, letter_text by_mail);
 

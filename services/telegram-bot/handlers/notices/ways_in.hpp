@@ -1,13 +1,13 @@
-// Something has changed in how somebody gets into their account, and no letter reaches them: the bot says so, whatever
-// they have chosen to hear.
+// Notifies a person that their sign-in methods have changed, when no letter can reach them. The bot sends
+// this regardless of their notice settings.
 #pragma once
 
 #include "handlers/conversation/turn.hpp"
 
 namespace coursegate::telegram_bot {
 
-// To be run every few seconds, on every instance. A crash before the commit leaves it to the next run; after it, and on
-// another instance, the same message under the same key is one.
+// Run it every few seconds, on every instance. A crash before the commit leaves the work to the next run. The
+// ledger deduplicates by key a message repeated after the commit or on another instance.
 async::task<void> tell_ways_in(tools& with);
 
 } // namespace coursegate::telegram_bot

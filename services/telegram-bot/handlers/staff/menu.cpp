@@ -1,4 +1,4 @@
-// /admin: what each of its buttons and questions leads to, and the first screen: today.
+// /admin: maps its buttons and questions to screens, and shows the first screen, "today".
 #include "clients/staff_calls.hpp"
 #include "handlers/staff/incidents.hpp"
 #include "handlers/staff/screens.hpp"
@@ -18,7 +18,8 @@ async::task<response> leave_question(tools& with, const turn& t, const callback_
     co_return out;
 }
 
-// Below an incident, which stays as it is and changes by itself: the answer is a message of its own.
+// For the button below an incident's message. That message must stay, because it updates itself, so the
+// answer is a new message.
 async::task<response> show_trouble_anew(tools& with, const turn& t, const callback_words& pressed)
 {
     auto out = co_await show_trouble(with, t, pressed);
@@ -27,7 +28,7 @@ async::task<response> show_trouble_anew(tools& with, const turn& t, const callba
     co_return out;
 }
 
-// By the word behind "staff_".
+// Keyed by the word after "staff_".
 constexpr std::array<std::pair<std::string_view, staff_screen>, 14> screens{{
     {"today", show_today},
     {"never", leave_question},
@@ -45,7 +46,7 @@ constexpr std::array<std::pair<std::string_view, staff_screen>, 14> screens{{
     {"order", show_request},
 }};
 
-// A button of a screen that is no more leads to the first one.
+// A button of a removed screen leads to the first screen.
 staff_screen screen_named(const std::string& word)
 {
     for (const auto& [name, screen] : screens)

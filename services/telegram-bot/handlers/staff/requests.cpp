@@ -1,5 +1,5 @@
-// What staff changes from the bot: open or close a lesson, try again what failed, put messages back. Each
-// asks for a reason first; the question keeps what is to be done.
+// Changes that staff make from the bot: open or close a lesson, retry failures, redrive dead letters. Each
+// asks for a reason first; the question stores the pending action.
 #include "clients/staff_calls.hpp"
 #include "handlers/staff/screens.hpp"
 
@@ -14,9 +14,9 @@ namespace {
 
 using texts::say;
 
-constexpr std::size_t longest_reason = 500; // the gateway's
+constexpr std::size_t longest_reason = 500; // the gateway's limit
 
-// One line, without what the gateway takes for no text.
+// Makes one line, without the control characters that the gateway rejects.
 std::string one_line(std::string_view text)
 {
     std::string out;
@@ -48,8 +48,8 @@ async::task<response> ask_why_lesson(tools& with, const turn& t, const callback_
     co_return ask_reason(t, what, known);
 }
 
-// When a lesson opens that somebody asked to open. The request is kept until there is everything it needs; empty
-// where nothing is missing.
+// A sentence that says when a requested lesson will open: the request waits until nothing is missing. Empty
+// if nothing is missing.
 async::task<std::string> when_it_opens(staff_calls& gateway, const texts::voice& v, base::uuid user,
     std::int64_t course_id, std::int64_t lesson_id)
 {
@@ -71,7 +71,7 @@ button progress_button(const texts::voice& v, const base::uuid& request)
     return press("🔎 " + v.text(say("How is it going?")), "staff_order_" + in_button(request));
 }
 
-// The reason is for colleagues; what the student reads is asked for by itself.
+// The reason is for colleagues; the text for the student is a separate question.
 response ask_for_words(const turn& t, nlohmann::json known, std::string reason)
 {
     known["reason"] = std::move(reason);
@@ -183,7 +183,7 @@ async::task<response> make_request(tools& with, const turn& t)
     co_return out;
 }
 
-// As above. A button of a question that is over leads to the first screen.
+// Crashes as above. The button of a question that has ended leads to the first screen.
 async::task<response> leave_neutral(tools& with, const turn& t, const callback_words& pressed)
 {
     const auto known =

@@ -1,4 +1,4 @@
-// The screens of /admin, one message that changes, and what they are made of.
+// The screens of /admin, shown by editing one message, and their shared parts.
 #pragma once
 
 #include "domain/callback.hpp"
@@ -30,34 +30,34 @@ async::task<response> ask_why_redrive(tools& with, const turn& t, const callback
 
 // students.cpp: find a student, and see why a lesson is open or closed
 async::task<response> ask_for_student(tools& with, const turn& t, const callback_words& pressed);
-async::task<response> show_found_students(tools& with, const turn& t); // the answer to it
+async::task<response> show_found_students(tools& with, const turn& t); // handles the answer
 async::task<response> show_student(tools& with, const turn& t, const callback_words& pressed);
 async::task<response> show_lessons(tools& with, const turn& t, const callback_words& pressed);
 async::task<response> show_trail(tools& with, const turn& t, const callback_words& pressed);
 
-// requests.cpp: what is changed, with a reason
+// requests.cpp: changes, each with a reason
 async::task<response> ask_why_open(tools& with, const turn& t, const callback_words& pressed);
 async::task<response> ask_why_close(tools& with, const turn& t, const callback_words& pressed);
-async::task<response> make_request(tools& with, const turn& t); // the reason is there
+async::task<response> make_request(tools& with, const turn& t); // handles the reason
 async::task<response> leave_neutral(tools& with, const turn& t, const callback_words& pressed);
 async::task<response> show_request(tools& with, const turn& t, const callback_words& pressed);
 
 // --- Pieces ---
 
-// The admin area is for staff, in private: what others are told, and who must show a second factor first. Nothing: the
-// caller is staff.
+// The admin area is for staff, in a private chat. Returns the refusal for other people and for staff who must
+// first show a second factor; nullopt if the caller may enter.
 std::optional<message> not_for_staff(const tools& with, const turn& t);
-// They only keep buttons away that would lead to a refusal: the gateway judges every call.
+// These rights only hide buttons that would lead to a refusal; the gateway authorises every call.
 site::staff_rights rights_in(const turn& t);
 
 // "Why?", for the audit log; `known` says what is to be done once it is answered.
 response ask_reason(const turn& t, const std::string& what, const nlohmann::json& known);
 
-// The gateway said no: in the listener's words, with a way back.
+// The gateway's refusal in the reader's language, with a "Back" button.
 message refused(const texts::voice& say_it, std::string_view refusal);
 // "12 s", "3 min", "2 h"
 std::string short_time(const texts::voice& say_it, double seconds);
-// "◀️ Back ▶️" below a list; `data` has the page's number behind it, from 0.
+// "◀️ Back ▶️" below a list; the page's number, from 0, is appended to `data`.
 std::vector<button> page_row(
     const texts::voice& say_it, const page& here, const std::string& data, std::string back);
 

@@ -124,12 +124,12 @@ async::task<response> ask_for_student(tools&, const turn& t, const callback_word
     co_return out;
 }
 
-// The question stays open where nobody was found: other words can be tried at once.
+// If no student is found, the question stays open, so that another search can follow at once.
 async::task<response> show_found_students(tools& with, const turn& t)
 {
     const auto& v = t.voice;
     staff_calls gateway(with.gateway, t.known->user_id);
-    // A Telegram name is kept without its @.
+    // A Telegram name is stored without its @.
     const auto words = t.update.text.substr(t.update.text.starts_with('@') ? 1 : 0);
     const auto found = co_await gateway.find_students(shortened(words, 100), most_found);
     if (!found) {

@@ -1,4 +1,4 @@
-// What is stuck, by cause, and "try again"; for ops also the messages that no daemon could use.
+// Shows what is stuck, by cause, with "try again"; ops also see the dead letters.
 #include "clients/staff_calls.hpp"
 #include "handlers/staff/incidents.hpp"
 #include "handlers/staff/screens.hpp"
@@ -67,7 +67,7 @@ async::task<response> show_trouble(tools& with, const turn& t, const callback_wo
         if (rights.repairs)
             dead_letters = co_await gateway.dead_letters();
     }
-    catch (const base::dependency_down&) { // it says more than nothing
+    catch (const base::dependency_down&) { // a partial screen is better than none
         is_broker_away = true;
     }
     std::vector<site::course_title> courses;
@@ -116,7 +116,7 @@ async::task<response> show_trouble(tools& with, const turn& t, const callback_wo
     co_return response::in_place(t, std::move(m));
 }
 
-// The cause is looked up again by its mark: when it is gone, there is nothing to try.
+// Looks the cause up again by its mark: if it is gone, there is nothing to retry.
 async::task<response> ask_why_retry(tools& with, const turn& t, const callback_words& pressed)
 {
     staff_calls gateway(with.gateway, t.known->user_id);

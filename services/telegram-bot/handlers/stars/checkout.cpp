@@ -15,9 +15,9 @@ namespace {
 
 using texts::say;
 
-constexpr std::chrono::seconds telegram_waits{8}; // ten, and two for the way
+constexpr std::chrono::seconds telegram_waits{8}; // ten seconds, less two for the network
 
-// Empty: it may be paid.
+// Empty: the order may be paid.
 std::string_view objection_to(const payable& order, const payment& p)
 {
     if (order.state.empty())

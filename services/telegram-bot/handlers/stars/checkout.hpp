@@ -1,5 +1,5 @@
-// Somebody wants to pay an invoice in Stars. Telegram waits ten seconds for our word, so it does not wait for turns or messages: it has
-// connections of its own to the database and to Telegram.
+// Answers a checkout of an invoice in Stars. Telegram waits only ten seconds for the answer, so checkouts
+// don't queue behind turns or messages: they have separate connections to the database and to Telegram.
 #pragma once
 
 #include "clients/telegram_client.hpp"
@@ -19,8 +19,9 @@ public:
         : db_(db), texts_(texts), telegram_(telegram)
     {}
 
-    // Yes, if this person ordered it, it waits for money, and it costs as much; else why not, in the person's language. A crash before
-    // the answer: Telegram cancels the payment, and nothing was paid.
+    // Accepts the checkout if this person placed the order, the order is open, and the price matches.
+    // Otherwise refuses, with a reason in the person's language. Crash before the answer: Telegram cancels
+    // the payment, and nothing is paid.
     async::task<void> answer(std::string bot, update u);
 
 private:

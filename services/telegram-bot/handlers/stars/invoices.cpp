@@ -19,7 +19,7 @@ using nlohmann::json;
 constexpr std::size_t title_of_invoice = 32, description_of_invoice = 255; // characters
 constexpr int payments_in_a_page = 100;
 
-// Telegram, or the way to it, has failed: nothing was decided, and it is asked again.
+// Returns a verdict to retry if Telegram or the network failed, so that nothing was decided.
 std::optional<events::verdict> is_to_be_repeated(const base::result<telegram_answer>& heard)
 {
     if (!heard)
@@ -42,7 +42,7 @@ struct listed_transaction
     bool is_returned = false;
 };
 
-// Of others than people who paid our invoices, nothing.
+// Returns nullopt for transactions that don't belong to a person's payment of our invoice.
 std::optional<listed_transaction> read_listed(const std::string& bot, const json& t)
 {
     const bool is_returned = t.contains("receiver");
@@ -58,7 +58,7 @@ std::optional<listed_transaction> read_listed(const std::string& bot, const json
     return out;
 }
 
-// False: that was all, or another instance reads them.
+// False: there are no more pages, or another instance is reading them.
 async::task<bool> read_star_page(tools& with, telegram_client& telegram, std::string bot)
 {
     const auto position = [&](db::transaction& tx) { return stars_read(tx, bot); };

@@ -1,4 +1,4 @@
-// What billing wants of Telegram: invoices in Stars, refunds, and to hear of each payment.
+// What billing needs from Telegram: invoices in Stars, refunds, and news of each payment.
 #pragma once
 
 #include "clients/telegram_client.hpp"
@@ -10,7 +10,8 @@
 
 namespace coursegate::telegram_bot {
 
-// A crash before Telegram's answer is written down has it asked again: of two invoices for one payment nobody has seen the first.
+// After a crash before Telegram's answer is stored, the invoice is created again. That is harmless, because
+// no person has seen the first invoice.
 struct on_stars_invoice_wanted
 {
     tools& with;
@@ -20,7 +21,7 @@ struct on_stars_invoice_wanted
         const events::stars_invoice_wanted& e, events::message_context& context) const;
 };
 
-// The same here: Stars that went back already can't go back again, and Telegram says so.
+// A retry after a crash is safe here too: Telegram refuses a second refund and says why.
 struct on_stars_refund_wanted
 {
     tools& with;
@@ -30,7 +31,7 @@ struct on_stars_refund_wanted
         const events::stars_refund_wanted& e, events::message_context& context) const;
 };
 
-// Payments and refunds that Telegram has in its list, for those that no update told us of.
+// Reads Telegram's list of transactions, to find payments and refunds whose updates we missed.
 async::task<void> read_star_lists(tools& with, telegram_client& telegram);
 
 } // namespace coursegate::telegram_bot

@@ -55,7 +55,7 @@ async::task<void> offer_for_stars(tools& with, const turn& t, const lesson_card&
                                             "buy_" + in_button(offer->product_id) + "_" + stars)});
 }
 
-// A crash before the answer is kept: the same order is asked for again, under the same key.
+// After a crash before the answer is stored, the order is requested again with the same idempotency key.
 async::task<response> buy(tools& with, const turn& t)
 {
     const callback_words pressed(t.update.data);

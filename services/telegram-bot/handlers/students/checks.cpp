@@ -94,7 +94,7 @@ private:
             {press(sign + card->lesson.title, callback("lesson", {card->course_id, lesson_id}))});
     }
 
-    // Of the lesson that was asked for, or of the next one.
+    // Adds what is missing for the lesson that was asked about, or else for the next lesson.
     void add_what_is_missing(const courses::student_course& course)
     {
         const auto card =
@@ -104,7 +104,7 @@ private:
         out_.html += "\n\n" + escaped(card->sentence);
         if (!card->action.empty())
             out_.html += "\n👉 " + what_to_do(*card);
-        if (card->leads_to_site()) // from the lesson's card
+        if (card->leads_to_site()) // the lesson's card has the link
             out_.rows.push_back(
                 {press("👉 " + card->lesson.title, callback("lesson", {card->course_id, card->lesson.id}))});
         else if (!card->link.empty())
@@ -117,7 +117,7 @@ private:
     message out_;
 };
 
-// Changes the message in the transaction that knows of the answer.
+// Edits the message in the transaction that stores the answer.
 void report_check(db::transaction& tx, const texts::catalogue& all, const waiting_message& m)
 {
     const auto who = student_with_id(tx, m.user_id);
@@ -129,12 +129,12 @@ void report_check(db::transaction& tx, const texts::catalogue& all, const waitin
     out.bot = m.bot;
     out.chat_id = m.chat_id;
     out.what = check_report(v, view, m).text();
-    // A menu that is being read doesn't turn into something else: then the answer is a message of its own.
+    // Don't replace a menu that the student is reading: if they have moved on, the answer is a new message.
     if (!has_gone_on(tx, m)) {
         out.edits = m.message_id;
         out.edits_key = m.message_id == 0 ? m.key : "";
     }
-    // One for each answer that comes: the last one tells of all.
+    // One key per answer that arrives; the last message reports all answers.
     const auto answered =
         std::count_if(m.checks.begin(), m.checks.end(), [](const check& c) { return !c.outcome.empty(); });
     out.key = m.key + "/answered/" + std::to_string(answered);
@@ -170,7 +170,7 @@ struct on_sync_completed
 
 // --- Asking ---
 
-// How long it will take, as the gateway estimates it from what others took.
+// How long it will take, as the gateway estimates it from earlier checks.
 std::string estimate_of(const texts::voice& v, const nlohmann::json& accepted)
 {
     const auto seconds = accepted.find("estimate_seconds");
@@ -244,7 +244,7 @@ async::task<response> check_now(tools& with, const turn& t)
         told.writes.emplace_back([waiting, &texts = with.texts](db::transaction& tx) {
             auto m = waiting; // the transaction may run more than once
             note_waiting(tx, m);
-            if (has_answer(m)) // it was faster than we
+            if (has_answer(m)) // the answer arrived before this commit
                 report_check(tx, texts, m);
             for (const auto& c : unheard_answers(tx, m.user_id))
                 for (const auto& waits : note_answer(tx, c))

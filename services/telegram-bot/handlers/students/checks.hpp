@@ -1,4 +1,4 @@
-// "Check me now": the message that says "your results are being read" becomes what came of it.
+// "Check me now": the message that says "your results are being read" is edited to show the result.
 #pragma once
 
 #include "handlers/conversation/turn.hpp"
@@ -9,8 +9,8 @@ namespace coursegate::telegram_bot {
 
 // Listens for sync_completed. `with` outlives `subs`.
 //
-// A crash before the commit: the event comes again. After it: the change is in the ledger, under a key that a
-// second event has, too.
+// Crash before the commit: the event is redelivered. Crash after it: the edit is in the ledger, and a
+// duplicate event gets the same key.
 void subscribe_checks(events::subscriptions& subs, tools& with);
 
 } // namespace coursegate::telegram_bot

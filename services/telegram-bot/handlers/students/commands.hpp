@@ -1,4 +1,4 @@
-// The commands that students find behind Telegram's "/" and in /help. Staff learn of /admin from /help alone.
+// The commands that students find under Telegram's "/" and in /help. Staff learn of /admin from /help alone.
 #pragma once
 
 #include <string_view>

@@ -1,4 +1,4 @@
-// A lesson's card: where it stands, what to do, and the ways to its videos.
+// A lesson's card: its state, what to do, and the links to its videos.
 #include "domain/callback.hpp"
 #include "domain/pages.hpp"
 #include "handlers/conversation/site_links.hpp"
@@ -32,7 +32,8 @@ public:
         if (is_open && !site_.empty())
             for (const auto& part : c_.parts)
                 rows.push_back({watch(part)});
-        // Telegram opens no mail program: an e-mail stands in the text, where it can be tapped.
+        // Telegram's buttons can't open a mail program, so an e-mail address is in the text, where it can be
+        // tapped.
         if (c_.to_author && !c_.link.starts_with("mailto:"))
             rows.push_back({link_to("✉️ " + v_.text(say("Write to the author")), c_.link)});
         if (c_.leads_to_site() && !site_.empty())
@@ -52,7 +53,8 @@ private:
     std::string page() const { return site_ + "/lessons/" + id_ + which_; }
     std::string app_page() const { return site_ + "/app/lessons/" + id_ + which_; }
 
-    // The player's address names no course: where there is a choice, the lesson's own page has the player.
+    // The player's URL names no course, so a lesson in several courses links to its own page, which has the
+    // player.
     button watch(const courses::media_part& part) const
     {
         button out;
@@ -76,16 +78,16 @@ private:
     }
 
     const tools& with_;
-    std::string site_; // empty: there is none, or it has nothing for this person
+    std::string site_; // empty: there is no site, or it has nothing for this person
     const texts::voice& v_;
     const lesson_card& c_;
     bool is_group_;
     bool in_app_;
     std::string id_;
-    std::string which_; // the query that names the course, where it has to
+    std::string which_; // the query that names the course, if needed
 };
 
-// What somebody who is not a student of the course reads instead of a state, and what to do about it.
+// For a person who is not a student of the course: explains why no state is shown, and what to do.
 void add_why_stateless(message& to, const turn& t, std::int64_t course_id)
 {
     if (!t.known) {
@@ -171,7 +173,7 @@ async::task<response> show_lesson_anywhere(tools& with, const turn& t, std::int6
         return out;
     };
     auto found = here();
-    if (found.empty() && s.is_own) { // in none of the student's own, but maybe in one to join
+    if (found.empty() && s.is_own) { // not in the student's courses: try the public courses
         s.view = co_await look_at_public_courses(with.db);
         s.is_own = false;
         found = here();

@@ -1,5 +1,5 @@
-// Whose Telegram account this is. Telegram says who writes; what proves that it is one of our people is a link of the
-// site, a code in a letter, their phone number, or a page where they sign in. The gateway judges it.
+// Links a Telegram account to an account here. Telegram identifies the sender. The proof of the account is a
+// link from the site, a mailed code, the phone number, or a sign-in page. The gateway checks the proof.
 #include "clients/link_calls.hpp"
 #include "handlers/conversation/questions.hpp"
 #include "handlers/conversation/wording.hpp"
@@ -29,7 +29,7 @@ std::vector<button> to_courses(const turn& t)
     return {press(t.voice.text(say("My courses")), "courses")};
 }
 
-// Where accounts are unlinked; without a site only staff can do it.
+// Adds a link to the page that unlinks accounts; without a site only staff can unlink.
 void add_own_accounts(const tools& with, const turn& t, message& m)
 {
     if (!with.site.empty())
@@ -37,7 +37,7 @@ void add_own_accounts(const tools& with, const turn& t, message& m)
             with.site + "/profile/identities"}});
 }
 
-// A proof of who somebody is stays between the two of us.
+// Proofs of identity are accepted only in a private chat.
 response in_private(const turn& t)
 {
     message m{t.voice.text(say("That is between the two of us: write to me in a private chat."))};
@@ -53,7 +53,7 @@ response asking(const turn& t, std::string_view step, message m)
     return out;
 }
 
-// The question that was answered is over.
+// Replies and ends the open question.
 response settled(const turn& t, message m)
 {
     auto out = response::in_place(t, std::move(m));
@@ -101,7 +101,7 @@ response ask_for_email(const turn& t, std::string_view sentence)
     return asking(t, asks_email, std::move(m));
 }
 
-// Telegram's button for it takes the keyboard's place, so the message is a new one.
+// Telegram's contact button replaces the keyboard, so this must be a new message.
 response ask_for_phone(const turn& t)
 {
     message m{
@@ -111,7 +111,7 @@ response ask_for_phone(const turn& t)
     return response(std::move(m));
 }
 
-// ---- What came of it ----
+// ---- Results ----
 
 response linking_result(const tools& with, const turn& t, const linked_account& done, proof by)
 {
@@ -165,7 +165,7 @@ response linking_result(const tools& with, const turn& t, const linked_account& 
     return settled(t, std::move(m));
 }
 
-// What was written is no address, and why.
+// Explains why the text is not an e-mail address, and asks again.
 response ask_for_email_again(const turn& t, const input::sentence& wrong)
 {
     texts::values with;

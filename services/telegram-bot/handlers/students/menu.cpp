@@ -29,7 +29,7 @@ std::string with_progress(const std::string& title, const outlined_progress& p, 
     return (p.passed == p.passable ? "✅ " : "") + name + " · " + done;
 }
 
-// Everything is passed: there may be something left to watch.
+// For a finished course; also suggests a video that the student has not watched.
 void add_finish(message& to, const turn& t, const outline& o)
 {
     to.html += "\n\n🎉 <b>" + html(t.voice, say("Course finished!")) + "</b>";
@@ -41,7 +41,7 @@ void add_finish(message& to, const turn& t, const outline& o)
         {press("▶️ " + o.unseen->lesson.title, callback("lesson", {o.course_id, o.unseen->lesson.id}))});
 }
 
-// What there is to do next, and the way there.
+// Adds the next thing to do, and a button to it.
 void add_next(message& to, const turn& t, const std::optional<lesson_card>& next)
 {
     if (!next)
@@ -52,8 +52,8 @@ void add_next(message& to, const turn& t, const std::optional<lesson_card>& next
         {press("👉 " + next->lesson.title, callback("lesson", {next->course_id, next->lesson.id}))});
 }
 
-// Where there are several courses, a long module shows its pages at once: any lesson is three taps from the
-// beginning.
+// With several courses, a long module shows its page buttons at once, so that any lesson is three taps from
+// the start.
 button_rows rows_of(const outline& o, const outlined_module& m, bool is_own, bool is_deep)
 {
     button_rows rows;
@@ -106,7 +106,7 @@ button to_videos(const turn& t)
     return press("🎬 " + t.voice.text(say("My videos")), "my");
 }
 
-// Where a student begins who has one course: four things to do, and the modules behind one of them.
+// The home screen of a student with one course: four buttons, one of which leads to the modules.
 message home_message(const turn& t, const visible_courses& s, const outline& o, const std::string& greeting)
 {
     auto out = course_head(t, s, o, greeting, true);
@@ -170,7 +170,7 @@ message courses_message(const turn& t, const visible_courses& s,
     return out;
 }
 
-// Two in a row, as the site's navigation has them.
+// Adds buttons to other daemons' pages, two per row, as in the site's navigation.
 void add_places(message& to, const tools& with, const turn& t)
 {
     if (!t.known || with.site.empty())

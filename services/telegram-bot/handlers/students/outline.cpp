@@ -77,10 +77,12 @@ lesson_card card_of(const texts::voice& v, const courses::seen_lesson& l)
     out.parts = l.t.media;
     auto told = courses::tell_student(v, l.t, l.at, [&](base::time_point day) { return v.day(day); });
     out.sentence = std::move(told.sentence);
-    // Of an open lesson the buttons say what to do; of one on its way there is nothing to do.
+    // Only a locked lesson has an action: an open lesson has buttons, and a lesson being opened needs
+    // nothing.
     if (l.seen == look::locked) {
         out.action = std::move(told.action);
-        // Where staff open lessons for themselves is a page of the site, to which the lesson's own page leads.
+        // Staff get no link here: they open lessons for themselves on a page of the site, reached from the
+        // lesson's page.
         if (l.at != courses::stage::teaches)
             out.link = std::move(told.link).value_or("");
         out.to_author = told.to_author;
@@ -111,7 +113,7 @@ outline outline_of(const texts::voice& v, const courses::student_view& all, cons
             out.unseen = card_of(v, l);
             out.unseen->position = m.lessons.size() - 1;
         }
-        // What there is to solve comes before what there is to buy.
+        // A lesson to solve comes before a lesson to buy.
         const bool is_next = !out.next || (out.next->leads_to_site() && l.at != courses::stage::to_be_bought);
         if (can_do_something && is_next && l.seen == look::locked)
             if (auto card = card_of(v, l); !card.link.empty() && !card.to_author) {

@@ -1,6 +1,6 @@
-// A course as it is shown in a chat: modules and lessons, each with a sign of where it stands, and what is
-// told of a single lesson. Facts and words are those of the site (libs/courses); only what a message shows is
-// put into words, since menus are what people tap through most.
+// A course as a chat shows it: modules and lessons, each with a status icon, and the card of a single lesson.
+// Facts and wording are the site's (libs/courses). Only the texts that a message shows are rendered, because
+// menus are the most used screens.
 #pragma once
 
 #include "coursegate/courses/view.hpp"
@@ -20,7 +20,7 @@ struct outlined_lesson
     std::string title;
     courses::look seen = courses::look::locked;
     bool is_passed = false;
-    std::optional<base::time_point> opened_at{}; // where it is open
+    std::optional<base::time_point> opened_at{}; // set if the lesson is open
 };
 
 // ✅ passed and open, 🔓 open, ⏳ on its way, 🔒 locked
@@ -54,8 +54,8 @@ struct lesson_card
     outlined_lesson lesson;
     std::string sentence;
     std::string action;     // what the student can do; empty where there is nothing
-    std::string link;       // where; empty where that is no page
-    bool to_author = false; // it is to write to the author, and `link` leads there
+    std::string link;       // where to do it; empty if there is no such page
+    bool to_author = false; // the action is to write to the author, at `link`
     std::vector<courses::media_part> parts;
 
     bool leads_to_site() const { return link.starts_with('/'); } // to a page of ours: the shop
@@ -69,18 +69,18 @@ struct outline
     outlined_progress progress;
     std::vector<outlined_module> modules;
     std::optional<lesson_card> next{};   // the first lesson that waits for the student to do something
-    std::optional<lesson_card> unseen{}; // the first open one whose video was never watched to the end
+    std::optional<lesson_card> unseen{}; // the first open lesson not watched to the end
 
     const outlined_module* module(std::int64_t id) const;
 };
 
 outline outline_of(const texts::voice& v, const courses::student_view& all, const courses::student_course& c);
 
-// Nothing where the course does not have it (any more).
+// Returns nullopt if the course does not have the lesson (any more).
 std::optional<lesson_card> card_of(const texts::voice& v, const courses::student_view& all,
     const courses::student_course& c, std::int64_t lesson_id);
 
-// The same of a lesson that is being looked at; `position` is for the caller to say.
+// The same for a lesson that is already evaluated; the caller sets `position`.
 lesson_card card_of(const texts::voice& v, const courses::seen_lesson& l);
 
 } // namespace coursegate::telegram_bot

@@ -1,4 +1,4 @@
-// /my, /why and /next: the same facts as in the menu, asked for by what somebody wants to know.
+// /my, /why and /next: the menu's facts, arranged by the student's question.
 #include "domain/callback.hpp"
 #include "domain/pages.hpp"
 #include "handlers/conversation/wording.hpp"
@@ -33,11 +33,11 @@ std::vector<open_video> open_videos(const turn& t, const visible_courses& s)
     return out;
 }
 
-// Lessons that are not open for the same reason: one stands for all of them.
+// Lessons that are locked for the same reason; the first represents them all.
 struct reason
 {
     courses::stage at;
-    std::string written; // to the student, by who decided it
+    std::string written; // the text for the student from a manual decision
     lesson_card first;
     std::int64_t others = 0;
 };
@@ -57,7 +57,7 @@ std::vector<reason> reasons_of(const turn& t, const visible_courses& s, const co
         else
             out.push_back({l.at, written, card_of(t.voice, l)});
     });
-    // What the student can do something about comes first, then what moves.
+    // First the lessons that the student can act on, then those being opened.
     std::stable_sort(out.begin(), out.end(), [](const reason& a, const reason& b) {
         const auto rank = [](const reason& r) {
             return !r.first.link.empty() && !r.first.to_author ? 0
@@ -95,7 +95,7 @@ std::string why_none_is_open(const turn& t, const visible_courses& s)
                                             "opens by itself."));
 }
 
-// Somebody whose states nobody knows: the menu says why, and what there is.
+// For a person without known progress: the menu explains why and shows the courses.
 async::task<response> no_states(tools& with, const turn& t, const visible_courses& s)
 {
     if (!t.known)

@@ -1,5 +1,5 @@
-// /lang, /notify, /stop and /site: what people decide about themselves. It belongs to the account, which the
-// gateway keeps; a write that is sent again after a crash has the same key and happens once.
+// /lang, /notify, /stop and /site: a person's own settings. They belong to the account, which the gateway
+// stores. A write repeated after a crash has the same idempotency key and happens once.
 #include "clients/gateway_client.hpp"
 #include "domain/callback.hpp"
 #include "handlers/conversation/wording.hpp"
@@ -21,7 +21,7 @@ using texts::say;
 struct language_name
 {
     std::string_view code;
-    std::string_view name; // in itself: whoever looks for it may not read the others
+    std::string_view name; // in the language itself: the reader may not know the others
 };
 constexpr std::array<language_name, 3> language_names{{
     {"ru", "Русский"},
@@ -60,7 +60,7 @@ message languages_message(const texts::voice& v, const std::string& above)
     return out;
 }
 
-// Hours that most people sleep in; others are set on the site.
+// Common sleeping hours; other hours are set on the site.
 struct quiet_choice
 {
     std::string_view name; // in the button's data
@@ -72,8 +72,8 @@ constexpr std::array<quiet_choice, 2> quiet_choices{{
     {"23", "23:00", "07:00"},
 }};
 
-// "notify_telegram_0", "notify_email_1", "notify_quiet_22", "notify_quiet_none": says what shall be so, and
-// not what shall change, so that pressing twice is pressing once. Null where it says nothing.
+// "notify_telegram_0", "notify_email_1", "notify_quiet_22", "notify_quiet_none": the data names the new
+// value, not a toggle, so a double press is harmless. Returns null if the data names no setting.
 nlohmann::json wished_notices(std::string_view data)
 {
     const callback_words words(data);
@@ -90,7 +90,7 @@ nlohmann::json wished_notices(std::string_view data)
     return nullptr;
 }
 
-// Others are set on the site.
+// Returns nullptr for other time zones, which are set on the site.
 const site::city* city_with(std::string_view time_zone)
 {
     const auto all = site::cities();
@@ -98,8 +98,8 @@ const site::city* city_with(std::string_view time_zone)
     return found == all.end() ? nullptr : &*found;
 }
 
-// `own`: the time zone that the account has. Each place shows its time: one knows one's own clock better
-// than the name of one's zone.
+// `own`: the account's time zone. Each city shows its current time, because people know their clock better
+// than their zone's name.
 message cities_message(const texts::voice& v, std::string_view own)
 {
     message out;
@@ -217,7 +217,7 @@ async::task<response> choose_notices(tools& with, const turn& t)
         account = co_await change_account(with, t, "notices", wished);
     if (!account.is_ok())
         co_return response::in_place(t, did_not_work(t));
-    // Everybody begins with UTC, and hardly anybody sleeps by it.
+    // Every account starts with UTC, which is rarely the real zone, so ask for the zone.
     const bool is_quiet = wished.contains("quiet_from") && !wished["quiet_from"].is_null();
     if (is_quiet && account.body.value("time_zone", "") == "UTC")
         co_return response::in_place(t, cities_message(t.voice, "UTC"));
@@ -250,8 +250,8 @@ async::task<response> stop(tools& with, const turn& t)
     co_return response::in_place(t, std::move(out));
 }
 
-// The link opens the account to whoever presses it first, so it is shown in private, and only as a button:
-// Telegram makes no preview of those. It is good for ten minutes and for one press on its page.
+// The link signs in the first person who opens it. So it is shown only in a private chat, and only as a
+// button, for which Telegram makes no preview. It is valid for ten minutes and for one press on its page.
 async::task<response> open_site(tools& with, const turn& t)
 {
     if (!t.known)

@@ -1,12 +1,13 @@
-// Everything a student can ask the bot for, one function each; handlers/routes.cpp says by what.
+// Everything a student can ask the bot for, one function each; handlers/routes.cpp maps commands and buttons
+// to them.
 #pragma once
 
 #include "handlers/conversation/turn.hpp"
 
 namespace coursegate::telegram_bot {
 
-// start.cpp: whom the bot talks with and what there is to see; "/start <payload>" leads to a lesson ("lesson_<id>"),
-// to the site ("site"), or links an account ("link_<token>", an invitation or a button of the site)
+// start.cpp: the greeting and the first menu; "/start <payload>" leads to a lesson ("lesson_<id>"), to the
+// site ("site"), or links an account ("link_<token>", an invitation or a button of the site)
 async::task<response> start(tools& with, const turn& t);
 async::task<response> help(tools& with, const turn& t);
 async::task<response> only_text(tools& with, const turn& t); // to a photo, a voice message, …
@@ -19,7 +20,7 @@ async::task<response> show_lesson(tools& with, const turn& t);  // lesson.cpp: "
 
 // own_lists.cpp
 async::task<response> my_videos(tools& with, const turn& t); // what is open; also button "my_<page>"
-async::task<response> why(tools& with, const turn& t);       // what is not, and what to do
+async::task<response> why(tools& with, const turn& t);       // what is locked, and what to do
 async::task<response> next_lesson(tools& with, const turn& t);
 
 // checks.cpp: "check me now"; the message changes when the answer comes
@@ -34,7 +35,7 @@ async::task<response> choose_notices(tools& with, const turn& t);  // also butto
 async::task<response> open_site(tools& with, const turn& t);       // a link that signs in once
 async::task<response> stop(tools& with, const turn& t); // no more notices here; also button "stop_…"
 
-// linking.cpp: whose Telegram account this is
+// linking.cpp: links a Telegram account to an account here
 async::task<response> offer_linking(tools& with, const turn& t);  // to a stranger; also buttons "link_…"
 async::task<response> link_by_token(tools& with, const turn& t);  // "/start link_<token>"
 async::task<response> link_by_phone(tools& with, const turn& t);  // somebody shared their own number

@@ -1,4 +1,4 @@
-// /start and /help: who somebody is here, what there is to see, and how to say what one wants.
+// /start and /help: the greeting, the first menu, and the list of commands.
 #include "domain/callback.hpp"
 #include "handlers/conversation/wording.hpp"
 #include "handlers/students/commands.hpp"
@@ -16,7 +16,7 @@ std::string greeting(const turn& t)
            "\n\n";
 }
 
-// What this is, and how we get to know somebody. The courses are one tap away.
+// Explains the bot and offers to link the account. The courses are one tap away.
 async::task<response> welcome(tools& with, const turn& t)
 {
     auto out = co_await offer_linking(with, t);
@@ -51,11 +51,11 @@ async::task<response> start(tools& with, const turn& t)
 
 async::task<response> help(tools& with, const turn& t)
 {
-    // Whatever a stranger writes about, we have to know who they are first.
+    // Answer any text from an unlinked person with the offer to link.
     if (!t.known && t.update.what == happened::message && !t.update.text.starts_with('/'))
         co_return co_await offer_linking(with, t);
     message out;
-    // Of a menu that is no more, or made up.
+    // The button is from an old menu, or forged.
     if (t.update.what == happened::pressed && t.update.data != "help")
         out.html = html(t.voice, say("This button is from an old menu and leads nowhere any more.")) + "\n\n";
     out.html +=

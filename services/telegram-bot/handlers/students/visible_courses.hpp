@@ -1,5 +1,5 @@
-// What the person of a turn may see of the courses that the bot speaks of. It comes from the account alone,
-// whatever a button or a link asks for.
+// What the turn's person may see of the bot's courses. It depends only on the account, never on what a button
+// or link asks for.
 #pragma once
 
 #include "handlers/conversation/turn.hpp"
@@ -14,19 +14,19 @@ namespace coursegate::telegram_bot {
 struct visible_courses
 {
     courses::student_view view;
-    bool is_own = false; // with the student's states; false: the courses as anybody may see them
+    bool is_own = false; // with the student's progress; false: the public view
 
-    std::vector<const courses::student_course*> courses_of(const bot& b) const; // they live in `view`
-    // nullptr where there is none, or the bot does not speak of it.
+    std::vector<const courses::student_course*> courses_of(const bot& b) const; // they point into `view`
+    // nullptr if there is no such course, or the bot does not serve it.
     const courses::student_course* course(const bot& b, std::int64_t id) const;
 
     bool can_be_checked() const { return is_own && view.student.stepik_user_id.has_value(); }
-    // Whether another of the courses has this lesson, too: then a link has to say which one is meant.
+    // Whether several of the courses have this lesson; then a link must name the course.
     bool has_twice(std::int64_t lesson_id) const;
 };
 
-// The student's own courses, with one statement; without an account, without any, or without the `wanted` one, those
-// that anybody may see.
+// Reads the student's own courses with one statement. Falls back to the public courses if the person has no
+// account, no courses, or not the `wanted` course.
 async::task<visible_courses> find_visible_courses(tools& with, const turn& t, std::int64_t wanted = 0);
 
 } // namespace coursegate::telegram_bot
