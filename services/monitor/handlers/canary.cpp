@@ -13,7 +13,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::array pieces{"canary", // itself
+constexpr std::array pieces{"canary", // the canary itself
     "database", "broker", "stepik-sync", "stepik", "boomstream-grant", "boomstream", "web-gateway"};
 
 constexpr auto between_looks = 300ms;
@@ -31,7 +31,7 @@ async::task<void> canary::walk()
     auto tried = co_await try_once(settings_.between_videos);
     if (tried && !tried->piece.empty()) {
         co_await async::sleep_for(std::min<std::chrono::milliseconds>(10s, settings_.every));
-        tried = co_await try_once(0s); // with a video: who does not take that in hand is known
+        tried = co_await try_once(0s); // with a video, to see which daemon fails
     }
     if (!tried)
         tried = co_await outcome_of_others();
@@ -39,7 +39,8 @@ async::task<void> canary::walk()
         report(*tried);
 }
 
-// Another instance is on its way, or there is nothing to try: its courses have paused. What we knew before may be over.
+// For when no round began: another instance is running one, or the canary's courses are paused. The fault
+// that we last reported may be over.
 async::task<std::optional<canary::outcome>> canary::outcome_of_others()
 {
     outcome out;
@@ -51,7 +52,7 @@ async::task<std::optional<canary::outcome>> canary::outcome_of_others()
         }
         const auto last = find_last_round(tx);
         if (last && !last->piece.empty() && base::now() - last->ended_at < 3 * settings_.every)
-            return std::nullopt; // who found that tries again
+            return std::nullopt; // the instance that found the fault retries
         return out;
     };
     co_return co_await db_.transact(body);
@@ -132,7 +133,7 @@ async::task<canary::outcome> canary::wait_for(
     }
 }
 
-// As the student, who reads there whether the lesson is open.
+// Asks the site, as the student, whether the lesson is open.
 async::task<canary::outcome> canary::look_at_site(const round& r)
 {
     http::client_request asked;

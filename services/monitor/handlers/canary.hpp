@@ -1,5 +1,6 @@
-// The canary student: a reserved account for which, again and again, Stepik is asked, and whether Boomstream and the site answer. Now and
-// then a lesson's video opens to it there, and closes again. What breaks on the way is named.
+// The canary student is a reserved account. Each round requests its progress from Stepik and checks that
+// Boomstream and the site answer. Some rounds also open a lesson's video for it and close the video again. A
+// failed round names the broken component.
 #pragma once
 
 #include "coursegate/base/secret.hpp"
@@ -15,11 +16,11 @@ namespace coursegate::monitor {
 
 struct canary_settings
 {
-    std::string student; // e-mail; empty: there is none
+    std::string student; // e-mail; empty: no canary
     std::chrono::seconds every{120};
-    std::chrono::seconds between_videos{3600}; // in one course
+    std::chrono::seconds between_videos{3600}; // per course
     std::string gateway_url;
-    base::secret token; // this daemon's own, there
+    base::secret token; // this daemon's token at the gateway
 };
 
 // Lives on one executor.
@@ -28,22 +29,23 @@ class canary
 public:
     canary(db::pool& db, http::client& web, canary_settings s);
 
-    // One round, tried a second time where it fails: what breaks between two rounds is known within twice the interval and a minute.
+    // Runs one round and retries it once if it fails. A fault that begins between two rounds is detected
+    // within twice the interval plus a minute.
     async::task<void> walk();
 
 private:
     struct outcome
     {
-        std::string piece; // that broke; empty: none
+        std::string piece; // the broken component; empty: none
         std::string detail;
     };
     using look = progress (*)(db::transaction&, const round&);
 
-    // Nothing: there was nothing to try.
+    // Returns nullopt if there was nothing to try.
     async::task<std::optional<outcome>> try_once(std::chrono::seconds between_videos);
     async::task<std::optional<outcome>> outcome_of_others();
     async::task<outcome> go_all_the_way(const round& r);
-    // Until it is done. `daemon` does it, and asks `provider` for it.
+    // Polls `at` until the step is done or times out. `daemon` performs the step and calls `provider` for it.
     async::task<outcome> wait_for(const round& r, look at, const char* daemon, const char* provider);
     async::task<outcome> look_at_site(const round& r);
     std::chrono::milliseconds patience() const;
@@ -52,7 +54,7 @@ private:
     db::pool& db_;
     http::client& web_;
     const canary_settings settings_;
-    std::optional<round> cut_off_; // its end could not be written down
+    std::optional<round> cut_off_; // a round whose end could not be stored
     std::string known_piece_;
 };
 

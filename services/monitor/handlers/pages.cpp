@@ -37,7 +37,7 @@ std::string how_long(double seconds, const context& d, const site::page_words& s
         d.pages, say_it.seen_by);
 }
 
-// What works, and what doesn't since when.
+// The parts that work, and since when each of the others is broken.
 nlohmann::json parts_json(const part_history& h, const site::page_words& say_it)
 {
     nlohmann::json out{{"headline", say_it.text(say("Everything works"))}, {"is_broken", false},

@@ -10,13 +10,13 @@
 
 namespace coursegate::monitor {
 
-// All of it lives as long as the routes.
+// Everything referenced here must outlive the routes.
 struct context
 {
     db::pool& db;
     const site::pages& pages;
     const queue_watch& queues;
-    std::chrono::seconds target; // so long a video may take
+    std::chrono::seconds target; // how long a video may take to open
     bool has_canary = false;
 };
 std::vector<site::inner_route> monitor_pages(const context& d);

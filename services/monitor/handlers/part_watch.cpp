@@ -85,7 +85,7 @@ async::task<void> part_watch::follow()
             fault = e.what();
         }
         if (!fault.empty() && rows > 1) {
-            rows = 1; // one of them can't be read: which?
+            rows = 1; // find the unreadable event, one row at a time
             continue;
         }
         if (!fault.empty()) {
@@ -125,7 +125,7 @@ async::task<void> part_watch::measure()
         measured_.insert(p.course_id);
         before.erase(p.course_id);
     }
-    for (const auto course_id : before) // none has opened for a day
+    for (const auto course_id : before) // no video has opened for a day
         for (const auto* const quantile : {"0.5", "0.95", "0.99"})
             show(course_id, quantile, std::numeric_limits<double>::quiet_NaN());
 }

@@ -1,4 +1,4 @@
-// Judges what works for students, and how fast videos open: for /status and the metrics.
+// Evaluates what works for students and how fast videos open, for /status and the metrics.
 #pragma once
 
 #include "coursegate/db/pool.hpp"
@@ -17,9 +17,10 @@ class part_watch
 public:
     part_watch(db::pool& db, http::client& web, std::string gateway_url, std::chrono::seconds target);
 
-    // Broken is what was so at two looks in a row. Throws base::dependency_down where the database is away.
+    // A part counts as broken after two failed checks in a row. Throws base::dependency_down if the database
+    // is down.
     async::task<void> look();
-    // Reads what has happened since in the event log. An event that can't be counted stops nobody.
+    // Reads the new events in the event log. An event that can't be counted is skipped.
     async::task<void> follow();
     async::task<void> measure();
 
@@ -30,9 +31,9 @@ private:
     http::client& web_;
     const std::string gateway_url_;
     const std::chrono::seconds target_;
-    // All daemons are of one version by then.
+    // By then all daemons run the same version.
     const base::time_point notes_from_ = base::now() + std::chrono::minutes(5);
-    std::set<std::string> doubted_;   // broken at the last look
+    std::set<std::string> doubted_;   // broken at the last check
     std::set<std::int64_t> measured_; // courses
     std::optional<base::time_point> dark_since_;
 };

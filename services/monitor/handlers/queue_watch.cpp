@@ -9,9 +9,9 @@
 namespace coursegate::monitor {
 namespace {
 
-// While its nodes choose a leader, RabbitMQ says the same of a queue as if it were empty and nobody read it.
+// During a leader election, RabbitMQ reports a queue as empty and without readers.
 constexpr int looks_without_leader = 3; // two seconds apart
-// A look asks the broker seven questions for each queue.
+// A check costs seven requests to the broker per queue.
 constexpr std::chrono::seconds rest_while_nothing_is_missing{30};
 
 std::vector<watched_queue> depths(amqp::inspector& inside, const std::string& prefix)
@@ -55,7 +55,8 @@ void show_depth(const watched_queue& q)
             .set(static_cast<double>(q.lost));
 }
 
-// While messages wait, the daemon has its hands full of others, which no queue shows.
+// While messages wait in the queue, the readers hold their full prefetch of other messages, which no queue
+// shows.
 std::int64_t missing_of(const watched_queue& q)
 {
     const auto in_hand = q.ready > 0 ? q.most_in_hand : 0;
@@ -80,7 +81,7 @@ async::task<void> queue_watch::look()
             return depths(**inside, broker.prefix);
         }
         catch (...) {
-            inside->reset(); // the next look connects anew
+            inside->reset(); // the next check reconnects
             throw;
         }
     };

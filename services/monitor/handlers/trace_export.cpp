@@ -21,7 +21,7 @@ nlohmann::json attribute(const char* key, const nlohmann::json& value)
     return {{"key", key}, {"value", value}};
 }
 
-// One trace: ids come from the grant's, so that the same pass always has the same ones.
+// One trace. Its ids derive from the grant's id, so the same pass always gets the same ids.
 class trace
 {
 public:
@@ -57,7 +57,7 @@ private:
 
 nlohmann::json traces_json(const std::vector<finished_pass>& all)
 {
-    std::map<std::string, nlohmann::json> spans; // by the service whose leg it is
+    std::map<std::string, nlohmann::json> spans; // by the service that runs the stage
     for (const auto& p : all) {
         const trace t(p);
         const auto wanted = p.asked_at.value_or(p.confirmed_at);
@@ -115,7 +115,7 @@ async::task<bool> export_traces(db::pool& db, http::client& web, const collector
     const auto answered = co_await web.send(sent);
     const int status = answered.has_value() ? answered->status : 0;
     if (status == 0 || status == 429 || status >= 500)
-        co_return false; // it is away or busy: they are sent again
+        co_return false; // the collector is down or busy: send them again later
     if (status >= 300)
         log::warning(
             "the collector of traces does not take them", {{"status", status}, {"traces", all.size()}});

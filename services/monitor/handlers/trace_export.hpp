@@ -1,7 +1,8 @@
-// Passes as traces, for who has a collector of OpenTelemetry: one trace for each video that a pass has opened, with a span for each leg
-// of its way. OTLP over HTTP in JSON.
+// Exports passes as traces to an OpenTelemetry collector: one trace for each video that a pass has opened,
+// with a span for each stage. OTLP over HTTP in JSON.
 //
-// A crash after the collector has taken some, before that is written down: it gets them again, under the same ids.
+// After a crash between sending and storing that, the collector gets the same traces again, under the same
+// ids.
 #pragma once
 
 #include "coursegate/base/secret.hpp"
@@ -18,8 +19,8 @@ struct collector
     base::secret headers; // OTEL_EXPORTER_OTLP_HEADERS: name=value, comma separated, percent-encoded
 };
 
-// Up to a hundred that are finished and not older than an hour: what the collector was away for longer is not caught up. True: there
-// may be more.
+// Exports up to a hundred finished traces. Traces older than an hour are skipped, so a longer outage of the
+// collector loses some. True: there may be more.
 async::task<bool> export_traces(db::pool& db, http::client& web, const collector& to);
 
 } // namespace coursegate::monitor

@@ -28,7 +28,7 @@ constexpr db::statement count_arrivals{"monitor.count_arrivals", R"(
     join unnest($5::text[], $6::text[]) as q (queue, type) using (type) group by 1, 2
     on conflict (queue, hour) do update set came = a.came + excluded.came)"};
 
-// Whatever a course's first sweep finds may wait for long.
+// Skips backfill: what a course's first sweep finds may wait for long.
 constexpr db::statement await_work{"monitor.await_work",
     R"(
     insert into monitor.awaited (event_id, queue, type, came_at, course_id, lesson_id, stepik_user_id, request_id)
@@ -71,7 +71,7 @@ constexpr db::statement note_told{"monitor.note_told", R"(
 constexpr db::statement move_place{
     "monitor.move_in_log", "update monitor.place_in_log set xid = $1::xid8, seq = $2"};
 
-// Who hears what: a line for each queue and type of event.
+// The queues' bindings: one entry per queue and event type.
 struct hearing
 {
     std::vector<std::string> queues, types;

@@ -1,8 +1,8 @@
 // What monitor keeps of the event log: how many events came into which queue, whose work is awaited, and the videos that passes
 // have opened.
 //
-// The place in the log moves in the transaction that writes this down: after a crash the same events are read again, and
-// count once. Several instances take turns.
+// The cursor in the log advances in the transaction that stores these counts, so after a crash the same
+// events are read again and count once. Several instances take turns.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -17,7 +17,7 @@ namespace coursegate::monitor {
 struct opened_video
 {
     std::int64_t course_id = 0;
-    double seconds = 0; // from the pass, at the earliest it may have been
+    double seconds = 0; // from the earliest possible time of the pass
 };
 
 struct log_step
@@ -25,11 +25,12 @@ struct log_step
     std::vector<opened_video> opened;
     bool more = false;
 };
-// `notes_from`: inboxes count for events that came later. While daemons change versions some note what they have handled, and some don't.
+// `notes_from`: inbox rows are expected only for events after this time. During an upgrade, some daemons
+// record what they have handled and others don't.
 log_step follow_log(db::transaction& tx, base::time_point notes_from, int page_rows = 1000);
-// Whether `fault` is what an event itself has in it: with it follow_log() fails for ever.
+// Whether an event's own data caused `fault`, so that follow_log() would fail on it for ever.
 bool is_about_event(const std::exception& fault);
-// Leaves the next event out.
+// Skips the next event.
 void step_over_event(db::transaction& tx);
 
 } // namespace coursegate::monitor

@@ -1,4 +1,4 @@
-// monitor.videos for a collector of traces: those that it has not got yet.
+// The rows of monitor.videos that the trace collector has not received yet.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -18,9 +18,10 @@ struct finished_pass
     std::int64_t lesson_id = 0;
     base::time_point passed_before{}; // on Stepik, at the latest
     base::time_point seen_at{};
-    std::optional<base::time_point> asked_at{}; // Boomstream; nothing: it knew the student already
+    // The call to Boomstream; nullopt: the student was already a buyer.
+    std::optional<base::time_point> asked_at{};
     base::time_point confirmed_at{};
-    std::optional<base::time_point> told_at{}; // nothing: not within a minute
+    std::optional<base::time_point> told_at{}; // nullopt: not notified within a minute
 };
 
 std::vector<finished_pass> take_finished(db::transaction& tx, int most);

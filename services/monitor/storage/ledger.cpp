@@ -10,8 +10,8 @@
 namespace coursegate::monitor {
 namespace {
 
-// A pass is done when its lesson was decided on with it: the decision says no more that tasks are missing. There is nothing to decide
-// for who has no account here, or whose Stepik number somebody only wrote down.
+// A pass is done when its lesson's decision no longer says that tasks are missing. There is nothing to decide
+// for a student without an account here, or whose Stepik id is only a note by staff.
 constexpr db::statement delete_settled{"monitor.settle_awaited", R"(
     delete from monitor.awaited a where case a.queue
       when 'boomstream-grant.passes' then
@@ -30,7 +30,7 @@ constexpr db::statement delete_settled{"monitor.settle_awaited", R"(
       else exists (select from accounts.v_handled_messages h where h.slice = split_part(a.queue, '.', 1)
           and h.handler = a.queue and h.message_id = a.event_id::text) end)"};
 
-// So long a trace may take.
+// How long a trace may take to appear.
 #define IS_LATE "came_at < now() - interval '3 seconds'"
 
 constexpr db::statement note_parked{"monitor.note_parked", R"(
@@ -91,7 +91,7 @@ std::map<std::string, queue_count> count_queues(db::transaction& tx)
 void help_lost_passes(db::transaction& tx)
 {
     for (const auto& r : tx.exec(note_helped)) {
-        events::entitlement_changed e; // it says that a student is to be looked at, and nothing more
+        events::entitlement_changed e; // only triggers a reconciliation of the student
         e.user_id = db::get<base::uuid>(r, "user_id");
         e.course_id = db::get<std::int64_t>(r, "course_id");
         outbox::add(tx, "monitor", e);

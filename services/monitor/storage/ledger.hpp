@@ -1,5 +1,6 @@
-// Does anything get lost? What came into a queue is done, waits there, is a dead letter, or was dropped by a person. Whether it is
-// done is told by the inbox of who reads it, or by the trace that its work leaves, found by the event's own ids.
+// Detects lost events. Every event that entered a queue is done, still waits, is a dead letter, or was
+// dropped by a person. An event is done if its reader's inbox has it, or if the trace that its work leaves is
+// found by the event's ids.
 #pragma once
 
 #include "coursegate/amqp/topology.hpp"
@@ -11,22 +12,25 @@
 
 namespace coursegate::monitor {
 
-// Of the last 24 hours, but for `unsettled`.
+// Counts of the last 24 hours, except `unsettled`.
 struct queue_count
 {
     std::int64_t came = 0;
     std::int64_t dropped = 0;
-    std::int64_t unsettled = 0; // without a trace, and long enough for one
+    std::int64_t unsettled = 0; // no trace yet, although one is overdue
     std::int64_t parked = 0;    // dead letters
 };
 
-// Not the event log's own queue, and not work that daemons give themselves or each other: it is in no log.
+// False for the event log's own queue, and for work that daemons give themselves or each other, which no log
+// records.
 bool is_counted(const amqp::queue& q);
 
-// `dead`: how many dead letters each counted queue has. What was among them and is not any more, and not done a minute later, was dropped.
+// `dead`: how many dead letters each counted queue has. An event that is no longer a dead letter, and is not
+// done a minute later, counts as dropped.
 void settle_awaited(db::transaction& tx, const std::map<std::string, std::int64_t>& dead);
 std::map<std::string, queue_count> count_queues(db::transaction& tx);
-// Whose pass got lost is looked at again, once, after a minute and a half: the alarm has told somebody by then.
+// Has a student whose pass was lost reconciled again, once, after 90 s. By then the alarm has reached a
+// person.
 void help_lost_passes(db::transaction& tx);
 
 } // namespace coursegate::monitor

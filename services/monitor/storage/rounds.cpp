@@ -13,8 +13,8 @@ namespace {
 
 constexpr std::string_view canary_service = "monitor";
 
-// With a lesson where its course has not had one for so long, and whose video needs a buyer of its own: where the student is one already,
-// Boomstream would not be asked.
+// The round gets a lesson if its course has had none for $3 seconds. The lesson's video must need a new
+// buyer: if the student is already a buyer, Boomstream would not be called.
 constexpr db::statement insert_round{"monitor.begin_round", R"(
     insert into monitor.rounds (round_id, user_id, course_id, lesson_id)
     select $1, s.user_id, c.course_id, (select m.lesson_id from catalog.v_lesson_media m
@@ -34,7 +34,7 @@ constexpr db::statement insert_round{"monitor.begin_round", R"(
     order by (select max(r.began_at) from monitor.rounds r where r.course_id = c.course_id) nulls first, c.course_id limit 1
     returning user_id, course_id, lesson_id, (select stepik_user_id from accounts.v_students v where v.user_id = rounds.user_id))"};
 
-// Until a course has been read nobody is in it.
+// Until a course has been swept, no student is enrolled, so the canary does not count as missing.
 constexpr db::statement select_nobody{"monitor.is_canary_nobody", R"(
     select not exists (select from accounts.v_emails e join accounts.v_students s using (user_id)
       join learning.v_enrolments n on n.stepik_user_id = s.stepik_user_id and n.left_at is null
@@ -55,7 +55,7 @@ constexpr db::statement mark_ended{"monitor.end_round",
     "') as daemon_is_here,"                                                                                    \
     " exists (select from monitor.outbox where created_at < now() - interval '2 seconds') as is_unsent "
 
-// Who asks again too soon is told so, and knows no more than whoever asked before.
+// A request within the cooldown has no result of its own, so use the result of the previous request.
 constexpr db::statement select_reading{"monitor.reading_of_canary", "select" SIGNS_OF("stepik-sync") R"(,
     asked.request_id is not null as is_taken, coalesce(r.is_done, asked.finished_at is not null) as is_done,
     case when r.outcome = 'failed' then coalesce(r.detail, '') else '' end as problem
@@ -77,7 +77,7 @@ constexpr db::statement select_closing{"monitor.closing_of_canary", "select" SIG
 
 #undef TRIAL_OF_CANARY
 
-// boomstream-grant asks it something every minute when nobody else does.
+// boomstream-grant probes Boomstream every minute when it has no other calls.
 constexpr db::statement select_answering{
     "monitor.answering_of_boomstream", "select" SIGNS_OF("boomstream-grant") R"(,
     true as is_taken, coalesce(max(last_ok_at) > now() - interval '65 seconds', true) as is_done, '' as problem
