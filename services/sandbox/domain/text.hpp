@@ -1,4 +1,4 @@
-// Small things about texts and numbers in them.
+// Helpers for strings and the numbers in them.
 #pragma once
 
 #include <algorithm>

@@ -34,7 +34,7 @@ async::task<http::response> nothing_here()
     co_return http::response::error(404, "not_found", "nothing is played at this address");
 }
 
-// What is https://t.me/some_bot?start=… and https://t.me/$invoice elsewhere.
+// Maps the sandbox's equivalents of https://t.me/some_bot?start=… and https://t.me/$invoice to /phone.
 std::optional<std::string> address_on_phone(const world& w, const http::request& r)
 {
     const auto name = r.path.substr(1);
@@ -183,7 +183,7 @@ http::server_settings server_settings(const std::string& host, int port)
     out.handler_deadline = std::chrono::hours(1);
     out.metrics_name = "sandbox";
     out.access_log = false;
-    out.security_headers = false; // the services played do not send ours; the page sets its own
+    out.security_headers = false; // the real services don't send our headers; the page sets its own
     return out;
 }
 

@@ -13,7 +13,7 @@
 
 namespace coursegate::sandbox {
 
-// Everything named must outlive the routes.
+// The arguments must outlive the routes.
 std::vector<http::route> routes(world& w, stage& st, stepik_api& stepik, boomstream_api& boomstream,
     telegram_api& telegram, payment_notices& notices);
 

@@ -224,7 +224,8 @@ base::result<project::added> project::add_buyer(
         ++b.refreshed;
         if (r.access_expire)
             b.expires_at = end;
-        // A single subscription sells one video to one hash; asking with another one moves it there.
+        // A single subscription sells one video per hash; a request with another video moves the buyer to
+        // that video.
         if (s->kind == subscription_kind::single)
             b.media = r.media;
     }

@@ -30,7 +30,7 @@ struct medium
 {
     std::string code; // 8 characters [A-Za-z0-9]
     std::string title;
-    std::int64_t lesson = 0; // 0: of no lesson
+    std::int64_t lesson = 0; // 0: belongs to no lesson
     int seconds = 0;
     base::time_point created_at{};
 };
@@ -40,13 +40,13 @@ struct buyer
     std::string hash, email, name, media;
     base::time_point bought_at{};
     std::optional<base::time_point> expires_at, starts_at;
-    int recovery = 0; // activations left: one is spent by each new device
+    int recovery = 0; // activations left; each new device spends one
     std::vector<std::string> devices;
     bool live = true; // false: deleted; kept for the ledger
 
     // What was done to this (subscription, hash), for the ledger.
-    int created = 0;   // addbuyer made it, or made it again after a delete
-    int refreshed = 0; // addbuyer found it live
+    int created = 0;   // addbuyer calls that created or recreated the buyer
+    int refreshed = 0; // addbuyer calls that found the buyer live
     int updated = 0;   // updatebuyer
     int deleted = 0;
     int mails = 0; // notification=1
@@ -66,7 +66,7 @@ struct subscription
     std::string type = "password"; // subscription | password | collection
     std::optional<int> period_days;
     std::optional<base::time_point> expires_at, starts_at;
-    int activation = 20; // what a new buyer's `recovery` starts with
+    int activation = 20; // the initial `recovery` of a new buyer
     std::vector<std::string> media;
     std::deque<buyer> buyers; // in the order they were made, deleted ones included
     std::unordered_map<std::string, std::size_t> by_hash;
@@ -76,7 +76,7 @@ struct subscription
 struct buyer_request
 {
     std::string subscription, media, email, name;
-    std::string hash; // empty: Boomstream makes a 9-digit one
+    std::string hash; // empty: Boomstream generates a 9-digit hash
     std::optional<std::string> access_expire;
     std::optional<int> activation;
     bool notify = false;
@@ -86,7 +86,7 @@ enum class watch
 {
     plays,
     no_code,    // no id_recovery given
-    wrong_code, // no live buyer with it has this video
+    wrong_code, // no live buyer with that code has this video
     expired,
     not_started,
     no_activation, // a new device, and recovery is used up
@@ -107,19 +107,20 @@ public:
     const medium* find_medium(std::string_view code) const;
     const subscription* find_subscription(std::string_view code) const;
 
-    void add_medium(medium m); // replaces one with the same code
+    void add_medium(medium m); // replaces a medium with the same code
     subscription& add_subscription(subscription s);
     // unknown_subscription, unknown_media. Adding twice changes nothing.
     base::result<void> attach(std::string_view code, std::string_view media);
     base::result<void> detach(std::string_view code, std::string_view media);
     base::result<void> remove_subscription(std::string_view code); // unknown_subscription
 
-    // What becomes of a live buyer whose e-mail is sent with another hash: nobody knows what the real one does.
+    // What happens to a live buyer when its e-mail is sent with another hash. We don't know what the real
+    // Boomstream does.
     enum class same_email
     {
-        second,   // there are two
-        replaced, // it gets the new hash
-        kept,     // it keeps the old one, and the answer names that
+        second,   // a second buyer is added
+        replaced, // the buyer gets the new hash
+        kept,     // the buyer keeps the old hash, and the answer has that hash
     };
     struct added
     {
@@ -127,16 +128,16 @@ public:
         bool is_new = false;
     };
     // Idempotent by (subscription, hash): a live buyer is updated. Without a hash each call makes a buyer,
-    // unless `reuse_email` and one with this e-mail is live. Errors: unknown_subscription, unknown_media,
-    // bad_value.
+    // unless `reuse_email` is set and a buyer with this e-mail is live. Errors: unknown_subscription,
+    // unknown_media, bad_value.
     base::result<added> add_buyer(const buyer_request& r, base::time_point now, seeded_random& random,
         bool reuse_email, same_email rule = same_email::second);
     // Errors: unknown_subscription, unknown_buyer, bad_value.
     base::result<const buyer*> update_buyer(const buyer_request& r, base::time_point now);
     base::result<void> delete_buyer(std::string_view code, std::string_view hash, base::time_point now);
 
-    // May this code play this video? `device` is spent an activation for when it is new and `spend` is set;
-    // an empty one never is. Both spellings of a 9-digit code are understood.
+    // Whether this code may play this video. With `spend`, a new `device` costs one activation; an empty
+    // `device` never does. Accepts a 9-digit code with or without hyphens.
     watch try_watch(std::string_view media, std::string_view code, std::string_view device,
         base::time_point now, bool spend);
 
@@ -153,8 +154,9 @@ private:
 // "123-456-789" → "123456789"; other texts stay as they are.
 std::string without_hyphens(std::string_view code);
 
-// 8 characters for a number below 10^9: the letter and the number itself when that has 7 digits and `series`
-// is 0, else the letter in lower case and 7 digits of base 36 that also carry the series (one per project).
+// Makes an 8-character code for a number below 10^9. If the number has 7 digits and `series` is 0, the code
+// is the letter and the number. Otherwise it is the letter in lower case and 7 base-36 digits that also
+// encode the series (one per project).
 std::string make_code(char letter, std::int64_t number, int series);
 
 } // namespace coursegate::sandbox

@@ -1,7 +1,7 @@
-// Crypto Pay itself, as one holds it in memory: apps, their invoices, transfers and coins. Knows no HTTP and no JSON. Lives on one
-// executor; not thread safe.
+// An in-memory model of Crypto Pay: apps, their invoices, transfers and coins. Knows no HTTP and no JSON.
+// Lives on one executor; not thread safe.
 //
-// What an app does throws `refusal` with the API's name for it and then has changed nothing.
+// A refused operation throws `refusal` with the API's error name and changes nothing.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -24,13 +24,13 @@ class refusal : public std::runtime_error
 {
 public:
     refusal(int c, const std::string& name) : std::runtime_error(name), code(c) {}
-    int code; // HTTP status, too
+    int code; // also the HTTP status
 };
 
 struct rate
 {
     std::string_view code;
-    std::int64_t worth; // of 100, in cents
+    std::int64_t worth; // the value of 100 units, in US cents
 };
 std::span<const rate> assets();
 std::span<const rate> fiats();
@@ -41,7 +41,7 @@ struct app
     std::int64_t id = 0;
     std::string token; // "42:…"
     std::string name;
-    std::string notice_url; // set in the bot; empty: it hears of nothing
+    std::string notice_url; // set in Crypto Pay's bot; empty: no notices
     bool may_transfer = true;
     std::map<std::string, std::int64_t, std::less<>> coins; // parts of 10^-9
 };
@@ -49,13 +49,13 @@ struct app
 struct invoice_wish
 {
     bool is_fiat = false;
-    std::string currency;              // an asset, or a currency of states
+    std::string currency;              // an asset or a fiat currency
     std::int64_t amount = 0;           // parts of 10^-9
     std::vector<std::string> accepted; // assets, of a fiat invoice
     std::string description, hidden_message, payload, button, button_url;
     bool allows_comments = true, allows_anonymous = true;
     std::int64_t expires_in = 0; // seconds; 0: never
-    std::string pay_page;        // the invoice's hash follows
+    std::string pay_page;        // URL prefix; the invoice's hash is appended
 };
 
 struct invoice
@@ -68,7 +68,7 @@ struct invoice
     std::optional<base::time_point> expires_at, paid_at;
     std::string paid_asset;
     std::int64_t paid_amount = 0, fee = 0; // of paid_asset
-    std::int64_t payer = 0;                // their Telegram id
+    std::int64_t payer = 0;                // the payer's Telegram id
 };
 
 struct transfer
@@ -85,7 +85,7 @@ public:
     static constexpr auto first_token = "42:sandbox-crypto-pay-token-known-to-all";
 
     explicit crypto_pay_app(const base::clock& clock) : clock_(clock) {}
-    void reset(); // the first app, with 1,000 of each asset
+    void reset(); // leaves only the first app, with 1,000 of each asset
 
     app& add_app(std::string token, std::string name);
     std::map<std::int64_t, app> apps;
@@ -97,9 +97,9 @@ public:
 
     invoice& open(const app& a, invoice_wish wish);
     void remove(const app& a, std::int64_t id);
-    const transfer& send(app& from, transfer t); // id and time are given here
+    const transfer& send(app& from, transfer t); // assigns the id and the time
 
-    // False: nothing, it is paid or over.
+    // False: the invoice is already paid or expired, and nothing changes.
     bool pay(invoice& i, std::int64_t payer);
     void expire();
 

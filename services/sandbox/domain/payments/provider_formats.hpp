@@ -1,4 +1,5 @@
-// Money and times as YooKassa and Crypto Pay write them. Inside, money is a whole number of its smallest part.
+// Money and times as YooKassa and Crypto Pay write them. Internally, money is an integer count of its
+// smallest unit.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -14,7 +15,8 @@ namespace coursegate::sandbox {
 constexpr int rouble_digits = 2;
 constexpr int coin_digits = 9; // of every asset at Crypto Pay
 
-// "12.5" with at most `digits` behind the point. nullopt: anything else, or more than 10^17 parts.
+// Parses "12.5", with at most `digits` decimals. Returns nullopt for any other text, or for more than 10^17
+// units.
 inline std::optional<std::int64_t> parse_decimal(std::string_view text, int digits)
 {
     const auto point = text.find('.');
@@ -53,7 +55,7 @@ inline std::string to_short_decimal(std::int64_t parts, int digits)
     return out;
 }
 
-// a × b / c without running over, rounded down.
+// a × b / c without overflow, rounded down.
 constexpr std::int64_t in_proportion(std::int64_t a, std::int64_t b, std::int64_t c)
 {
     return a / c * b + a % c * b / c;

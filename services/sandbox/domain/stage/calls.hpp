@@ -1,4 +1,4 @@
-// Who called what and what they got: counters, the busiest second, and the latest calls in words.
+// The call log: counters by path and status, the peak load, and the latest calls.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -14,8 +14,8 @@
 
 namespace coursegate::sandbox {
 
-// "/api/lessons/1852228" → "/api/lessons/{id}": what counters and recent calls know a path by. A bot's token
-// never shows: "/bot{token}/sendMessage".
+// "/api/lessons/1852228" → "/api/lessons/{id}": the form of a path in counters and recent calls. It hides a
+// bot's token: "/bot{token}/sendMessage".
 std::string path_pattern(std::string_view path);
 
 struct call
@@ -23,9 +23,9 @@ struct call
     sandbox::target target = sandbox::target::stepik;
     std::string method;
     std::string path;    // pattern
-    std::string detail;  // what it was about, never with a key or a code in it
+    std::string detail;  // the call's subject; never contains a key or a code
     int status = 0;      // 0: no answer
-    std::string fault;   // the fault played, empty without
+    std::string fault;   // the injected fault; empty if none
     bool failed = false; // Boomstream: Status Failed
     base::time_point at{};
     std::int64_t micros = 0; // until the answer was handed over

@@ -111,8 +111,8 @@ fault_plan::decision fault_plan::decide(target t, std::string_view path, bool is
     for (auto& r : rules_) {
         if (r.target != t || is_of_notices(r.kind) != is_notice || !path.starts_with(r.path))
             continue;
-        // The die is thrown for every rule that applies, hit or not: the sequence then depends on the calls
-        // alone.
+        // Draw a random number for every rule that applies, hit or not, so that the sequence depends only on
+        // the calls.
         const bool hit = random_.share() < r.share;
         if (!hit || (r.kind != fault_kind::latency && out.fault))
             continue;

@@ -1,5 +1,5 @@
-// What goes wrong on purpose: a rule hits a share of the calls or the next so many, of one target, below a
-// path. Decisions come from a seeded generator, so a run can be repeated.
+// Fault injection. A rule applies to one target and path prefix, and hits a share of the calls or the next N
+// calls. Decisions come from a seeded generator, so a run can be repeated.
 #pragma once
 
 #include "domain/random.hpp"
@@ -28,7 +28,7 @@ std::optional<target> parse_target(std::string_view word);
 
 enum class fault_kind
 {
-    latency, // answers late, but as always
+    latency, // a normal answer, but late
     status_401,
     status_403,
     status_404,
@@ -42,13 +42,13 @@ enum class fault_kind
     truncated,        // done, the answer breaks off in the middle
     failed_200,       // Boomstream: HTTP 200 with Status Failed, nothing done
     empty_body,       // done, HTTP 200 with an empty body
-    // Of what YooKassa and Crypto Pay tell a shop:
-    notice_doubled,   // it comes twice, side by side
+    // Faults of the notices that YooKassa and Crypto Pay send to a shop:
+    notice_doubled,   // sent twice, concurrently
     notice_delayed,   // by `millis`
-    notice_lost,      // it never comes
-    notice_forged,    // somebody else sends one, too: of ten times the money, with a signature of another key
-    notice_truncated, // half of the body first, the whole only where that is not taken
-    notice_reordered, // it comes after the next one
+    notice_lost,      // never sent
+    notice_forged,    // a forged notice is also sent: ten times the amount, signed with another key
+    notice_truncated, // half of the body first; the whole body only if the half is refused
+    notice_reordered, // sent after the next notice
 };
 std::string_view to_string(fault_kind k);
 std::optional<fault_kind> parse_fault_kind(std::string_view word);
@@ -61,7 +61,7 @@ struct fault_rule
     sandbox::target target = sandbox::target::stepik;
     fault_kind kind = fault_kind::latency;
     double share = 1.0;                // of the calls it applies to
-    std::optional<std::int64_t> count; // so many hits, then the rule is gone; empty: no end
+    std::optional<std::int64_t> count; // hits left until the rule is removed; empty: no end
     std::string path; // prefix, "/api/ppv/addbuyer", for bots "/sendMessage"; empty: every call of the target
     std::optional<int> millis;  // of latency and delayed notices (default 1000), timeouts (default 15000)
     int retry_after = 1;        // seconds, of status_429
@@ -75,8 +75,8 @@ class fault_plan
 public:
     explicit fault_plan(std::uint64_t seed = 1) : random_(seed) {}
 
-    int add(fault_rule r);           // gives it an id
-    std::vector<fault_rule> clear(); // all there were, those that are used up as well: what bit how often
+    int add(fault_rule r);           // assigns and returns an id
+    std::vector<fault_rule> clear(); // returns all rules with their hits, including used-up rules
     bool remove(int id);
     void reseed(std::uint64_t seed) { random_ = seeded_random(seed); }
     const std::vector<fault_rule>& rules() const { return rules_; }
@@ -87,7 +87,7 @@ public:
         std::optional<fault_rule> fault; // the first other rule that hit
     };
     decision decide(target t, std::string_view path);
-    // What goes wrong with a notice of "payment.succeeded" and so on, which is the rules' path.
+    // The fault for a notice. `event` ("payment.succeeded" and so on) is matched against the rules' path.
     std::optional<fault_rule> decide_notice(target t, std::string_view event);
 
 private:

@@ -1,4 +1,4 @@
-// What shops were told of payments, and how they took it.
+// The payment notices sent to shops, and the shops' answers.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -14,7 +14,7 @@ struct told_notice
     target by = target::yookassa;
     std::string event;  // "payment.succeeded", "invoice_paid", "forged"
     std::string object; // id
-    std::string fault;  // what went wrong on purpose; empty: nothing
+    std::string fault;  // the injected fault; empty: none
     int tries = 0;
     int status = 0; // of the last answer; 0: none
 };

@@ -104,7 +104,7 @@ base::result<classroom*> world::add_course(const course_request& r)
         original.clone(r.id, nth * 10'000'000, original.learners_group + nth, r.same_lessons));
     if (!r.title.empty())
         room->course.title = r.title;
-    room->course.owner = original.owner + nth * 10; // an author of its own
+    room->course.owner = original.owner + nth * 10; // each course has its own author
     add_person(room->course.owner, "Автор", "Песочницы", "author" + std::to_string(nth) + "@example.org");
     applications_[r.client_id] = {r.client_id, r.client_secret, room->course.owner};
     room->project_key = r.project_key.empty() ? std::string(sample_key) : r.project_key;
@@ -163,7 +163,7 @@ base::result<gradebook::passed> world::pass_lesson(
     const auto staleness = std::chrono::milliseconds(settings.staleness_ms);
     auto out = c.grades.pass_lesson(user, lesson, at, staleness, tries);
     if (!out.has_value())
-        return out; // refused: then nothing happens in the other courses either
+        return out; // refused, so the other courses don't change either
     for (const auto& other : classrooms_)
         if (other.get() != &c && other->course.find_lesson(lesson) != nullptr &&
             other->grades.find(user) != nullptr)

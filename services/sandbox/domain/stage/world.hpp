@@ -1,5 +1,6 @@
 // Everything the sandbox holds in memory: accounts and applications at Stepik, courses with their grade
-// books, Boomstream projects, Telegram, what was paid, and what the control API set. Lives on one executor; not thread safe.
+// books, Boomstream projects, Telegram, payments, and the control API's settings. Lives on one executor; not
+// thread safe.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -110,7 +111,7 @@ public:
     };
     const enrolment& add_student(classroom& c, const student_request& r);
 
-    // A student passes in every course that has the step and lists the student; what is returned is for `c`.
+    // The student passes in every course that has the step and lists the student; the result is for `c`.
     base::result<gradebook::passed> pass_lesson(
         classroom& c, std::int64_t user, std::int64_t lesson, int tries);
     base::result<gradebook::passed> pass_step(classroom& c, std::int64_t user, std::int64_t step, int tries);
@@ -118,9 +119,10 @@ public:
     const application* find_application(std::string_view client_id) const;
     const std::map<std::string, application, std::less<>>& applications() const { return applications_; }
     std::string issue_token(std::int64_t account); // random; good for settings.token_seconds
-    // What a person agreed to: good once, for the same application and address, within a minute.
+    // Issues an authorization code. It is valid once, for the same application and address, within a minute.
     std::string issue_code(const application& a, std::int64_t account, std::string redirect_uri);
-    // Takes a code; nullopt when it is not good. Whatever it was given for, it is spent.
+    // Redeems a code; nullopt if it is not valid. The code is spent even if the application or address is
+    // wrong.
     std::optional<std::int64_t> take_code(
         std::string_view code, const application& a, std::string_view redirect_uri);
     // The account behind a token; nullopt when it is unknown or expired.
@@ -143,9 +145,9 @@ public:
 
     // Telegram ----------------------------------------------------------------------------------------------
     telegram::messenger messenger;
-    // Whoever has an account at Stepik has one there: this much higher.
+    // Every Stepik user has a Telegram account, whose id is the Stepik id plus this offset.
     static constexpr std::int64_t telegram_offset = 6'000'000'000;
-    // nullptr: nobody. A Stepik user's account is made when it is first asked for.
+    // nullptr if there is no such account. A Stepik user's account is created on first use.
     const telegram::account* find_telegram_account(std::int64_t id);
 
     // Payments ----------------------------------------------------------------------------------------------
@@ -153,7 +155,7 @@ public:
     sandbox::crypto_pay::crypto_pay_app crypto_pay;
     std::deque<std::shared_ptr<told_notice>> notices; // the oldest first
 
-    // Of the page; reset() leaves it.
+    // The state of the page's game day; reset() keeps it.
     struct
     {
         std::string told = "{}"; // JSON

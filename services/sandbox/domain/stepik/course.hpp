@@ -32,7 +32,7 @@ struct step
     int slot = -1;                // its bit in a student's row; -1: never appears in grades
     bool review = false;          // carries the three is_review_* fields
     bool giving_finished = false; // is_review_giving_finished is already true before it is passed
-    bool integer_zero = false;    // its score shows as 0, not 0.0, before it is passed
+    bool integer_zero = false;    // before it is passed, its score shows as 0, not 0.0
 
     bool is_theory() const { return block == "text" || block == "video"; }
 };
@@ -54,7 +54,7 @@ struct section
     std::vector<lesson> lessons; // by position of their unit
 };
 
-// Where the ids of things added while running come from: one for all courses, far above the recorded ids.
+// Ids for objects added at run time. All courses share one source, far above the recorded ids.
 class id_source
 {
 public:
@@ -81,7 +81,7 @@ public:
     std::string title;
 
     const std::vector<section>& sections() const { return sections_; }
-    int slots() const { return slots_; }       // slots ever given, also of steps that are gone
+    int slots() const { return slots_; }       // slots ever assigned, including those of removed steps
     int revision() const { return revision_; } // grows with every change of the structure
 
     const lesson* find_lesson(std::int64_t lesson_id) const;
@@ -99,10 +99,12 @@ public:
     // Errors: unknown_section, unknown_position. A lesson of `steps` choice steps; 0 steps: one text step.
     base::result<std::int64_t> add_lesson(
         id_source& ids, std::int64_t section_id, int position, std::string title, int steps);
-    // Position from 1 within the section, after the lesson was taken out. Errors: all three.
+    // Position from 1 within the section, after the lesson was taken out. Errors: unknown_section,
+    // unknown_lesson, unknown_position.
     base::result<void> move_lesson(std::int64_t lesson_id, std::int64_t section_id, int position);
-    // Later steps of the lesson move one position back. What `stays_in_grades` is listed in students' rows
-    // as before, as Stepik does until it counts them anew; removing it again takes it out of them, too.
+    // Later steps of the lesson move one position back. With `stays_in_grades`, students' rows still list the
+    // step, as Stepik's do until it recomputes them. Removing the step again without that flag takes it out
+    // of the rows too.
     base::result<void> remove_step(std::int64_t step_id, bool stays_in_grades);             // unknown_step
     base::result<void> remove_lesson(std::int64_t lesson_id, bool stays_in_grades = false); // unknown_lesson
 

@@ -40,7 +40,7 @@ private:
     std::vector<std::uint64_t> words_;
 };
 
-// A step that took more than one try, or was tried in vain.
+// A step that took more than one try, or has only failed tries.
 struct attempt
 {
     int slot = 0;
@@ -55,15 +55,15 @@ struct enrolment
     const sandbox::person* person = nullptr;
     std::int64_t klass = 0; // 0: in no class
     bool is_teacher = false;
-    bool has_left = false; // refunded, or left the course: no row anywhere until they come back
-    bool on_pages = true;  // false: no page of the grade book shows the row; asked for alone it is there
+    bool has_left = false; // refunded or left the course: has no row until they come back
+    bool on_pages = true;  // false: no page lists the row, but a query for the user finds it
     base::time_point joined_at{};
     std::optional<base::time_point> viewed_at; // empty: never opened the course, the row has no results
     slot_set passed;                           // what the student did
-    slot_set shown;                            // what the grades show of it
+    slot_set shown;                            // the passes that the grades show
     std::vector<attempt> attempts;             // by slot
-    int score = 0;                             // of what is shown
-    std::vector<std::size_t> unserved;         // passes no grades answer has carried yet: indices of passes()
+    int score = 0;                             // the score of `shown`
+    std::vector<std::size_t> unserved;         // indices of passes() that no grades answer has shown yet
 };
 
 } // namespace coursegate::sandbox

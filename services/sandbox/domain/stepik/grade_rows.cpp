@@ -78,7 +78,7 @@ void grade_rows::lay_out() const
     if (laid_out_ == course_.revision())
         return;
     blocks_.clear();
-    // Behind the steps that are there: each key stands in a row once.
+    // Leftovers get positions after the current steps, so that each key is unique in a row.
     std::map<std::int64_t, std::vector<step>> leftovers;
     for (const auto& one : course_.leftovers())
         leftovers[one.lesson_id].push_back(one.step);

@@ -36,7 +36,7 @@ private:
 
     const course& course_;
     mutable std::vector<block> blocks_; // in the order of the recorded row: section, lesson id, step id
-    mutable int laid_out_ = 0;          // revision of the course that blocks_ stands for
+    mutable int laid_out_ = 0;          // the course revision that blocks_ was built from
 };
 
 } // namespace coursegate::sandbox

@@ -34,8 +34,8 @@ public:
     }
 };
 
-constexpr std::int64_t first_row_id = 34'000'000;    // the recorded row has 33000001, its own
-constexpr std::int64_t first_member_id = 72'000'000; // likewise 71000001
+constexpr std::int64_t first_row_id = 34'000'000;    // the recorded row keeps its own id, 33000001
+constexpr std::int64_t first_member_id = 72'000'000; // the recorded member keeps 71000001
 
 base::error no_student(std::int64_t user)
 {
@@ -384,7 +384,8 @@ grade_page gradebook::select(const grade_query& q) const
             for (auto left = selected_.size(); left > 1; --left)
                 std::swap(selected_[left - 1], selected_[random.next() % left]);
         }
-        // Keys apply from the last to the first, each stable. Without one: by id, as rows were made.
+        // Stable sorts, from the last key to the first. Without a key, rows stay in creation order, which is
+        // by id.
         auto keys = split(q.order, ',');
         for (auto key = keys.rbegin(); key != keys.rend(); ++key) {
             const bool down = key->starts_with('-');

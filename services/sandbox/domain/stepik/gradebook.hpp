@@ -1,7 +1,7 @@
-// Who is enrolled in one course and what they passed.
+// A course's enrolments and the students' passes.
 //
-// The book keeps what a student did and what the grades show apart: with a staleness delay the second follows
-// later.
+// The book stores separately what a student did and what the grades show. With a staleness delay, the grades
+// follow later.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -35,7 +35,7 @@ struct pass_record
     std::int64_t lesson = 0;
     base::time_point passed_at{};
     base::time_point visible_at{};               // passed_at + staleness
-    std::optional<base::time_point> served_at{}; // the first grades answer that showed it left at
+    std::optional<base::time_point> served_at{}; // when the first grades answer that showed the pass was sent
 };
 
 struct grade_query
@@ -44,10 +44,10 @@ struct grade_query
     std::optional<bool> is_teacher;
     std::string search; // part of the name or e-mail, or a whole user id
     std::string order;  // "-score,-id": keys id, score, last_viewed; others are ignored
-    // Where no order is asked for: one of its own, as by a query that does not say how to sort. Pages that were
-    // cut from different orders show some rows twice and others never.
+    // If no order is requested, shuffles the rows with this seed, like a query without ORDER BY. Pages cut
+    // from different orders repeat some rows and miss others.
     std::optional<std::uint64_t> shuffled_by;
-    bool everybody = false; // also who is on no page
+    bool everybody = false; // also rows that are on no page
     int page = 1;
     int page_size = 20;
 };
@@ -73,13 +73,12 @@ public:
         std::optional<base::time_point> viewed_at;
         int passed_lessons = 0; // of the course's gradable lessons, in course order; not listed in passes()
     };
-    // The row that is there already when the person is enrolled; who had left comes back.
+    // Returns the existing row if the person is already enrolled; a person who had left comes back.
     enrolment& enrol(const person& p, const enrol_options& o);
 
     struct row_change
     {
-        std::optional<bool>
-            enrolled; // false: leaves, and keeps what they did; true: comes back, joining anew
+        std::optional<bool> enrolled; // false: leaves and keeps their progress; true: joins again
         std::optional<bool> is_teacher;
         std::optional<bool> on_pages;
     };
@@ -88,7 +87,7 @@ public:
     std::size_t enrolled() const;                                      // rows, teachers' included
 
     const std::vector<enrolment>& enrolments() const { return enrolments_; }
-    const enrolment* find(std::int64_t user) const; // also who has left
+    const enrolment* find(std::int64_t user) const; // also finds students who have left
     const std::deque<pass_record>& passes() const { return passes_; }
 
     // Adds the recorded row (course/recorded-row.tsv) to this course. Throws std::invalid_argument naming the
@@ -99,7 +98,7 @@ public:
     struct passed
     {
         int steps = 0;                     // newly passed
-        std::vector<std::int64_t> lessons; // that became whole by it
+        std::vector<std::int64_t> lessons; // the lessons that this call completed
     };
     // All gradable steps of the lesson. `tries`: the number of the successful try. Passing again changes
     // nothing. Errors: unknown_student, unknown_lesson, nothing_to_pass.
@@ -108,12 +107,14 @@ public:
     // Errors: unknown_student, unknown_step, nothing_to_pass.
     base::result<passed> pass_step(std::int64_t user, std::int64_t step_id, base::time_point now,
         base::duration staleness, int tries = 1);
-    // Only looks at the course: last_viewed moves, nothing else. unknown_student.
+    // The student only views the course: last_viewed changes, nothing else. Errors: unknown_student.
     base::result<void> view(std::int64_t user, base::time_point now);
-    // A wrong submission: its count grows. unknown_student, unknown_step, nothing_to_pass.
+    // A wrong submission: raises the step's count of submissions. Errors: unknown_student, unknown_step,
+    // nothing_to_pass.
     base::result<void> fail_step(std::int64_t user, std::int64_t step_id, base::time_point now);
 
-    // The grades catch up: with everything due by `now`, or with all of one row (course-grades/{id}/refresh).
+    // Makes delayed passes visible: all that are due by `now`, or all of one row
+    // (course-grades/{id}/refresh).
     void catch_up(base::time_point now);
     bool refresh(std::int64_t row_id, base::time_point now); // false: no such row
 
@@ -139,7 +140,7 @@ private:
         int worth = 0;
     };
 
-    base::result<std::size_t> row_of(std::int64_t user) const; // of somebody who has not left
+    base::result<std::size_t> row_of(std::int64_t user) const; // only for a student who has not left
     passed pass(std::size_t row, const std::vector<const step*>& steps, base::time_point now,
         base::duration staleness, int tries);
     void show(std::size_t row, int slot, int worth);
@@ -155,7 +156,7 @@ private:
     std::uint64_t changes_ = 0;
 
     mutable std::string
-        selected_for_; // the last filter and order, and what it selected: pages of one sweep share it
+        selected_for_; // cache key of selected_ (filter and order); the pages of one sweep share it
     mutable std::uint64_t selected_at_ = 0;
     mutable std::vector<std::size_t> selected_;
 };

@@ -1,4 +1,4 @@
-// What hangs below a message (inline buttons) or takes the place of the person's keyboard.
+// Inline buttons below a message, and reply keyboards that replace the person's keyboard.
 #pragma once
 
 #include <optional>
@@ -39,7 +39,7 @@ struct markup
     bool removes_keyboard = false;
 };
 
-// Throws refusal. Only an invoice has a button to pay, and then it is the first.
+// Throws refusal. Only an invoice may have a pay button, and that must be its first button.
 void check(const markup& m, bool in_private_chat, bool local_too, bool of_invoice = false);
 
 } // namespace coursegate::sandbox::telegram

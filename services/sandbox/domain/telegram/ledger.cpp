@@ -8,7 +8,7 @@ namespace coursegate::sandbox::telegram {
 
 namespace {
 
-// How many came within the last `window`, this one included.
+// The number of messages within the last `window`, including this one.
 int count(std::deque<base::time_point>& times, base::time_point at, base::duration window)
 {
     while (!times.empty() && times.front() + window <= at)

@@ -1,5 +1,5 @@
-// Everything bots did to people's chats, with its time: by it a test proves that nothing came twice, went
-// missing or went over the limits.
+// A timestamped log of everything that bots did in chats. Tests use it to prove that nothing was duplicated,
+// lost or over the limits.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -29,11 +29,11 @@ struct ledger_entry
     std::int32_t message = 0;
     std::string text;
     int retry_after = 0;   // of a refusal
-    bool is_hasty = false; // refused, and asked before the time it had been told
+    bool is_hasty = false; // refused, and sent before an earlier retry_after had passed
 };
 
-// The most messages sent or edited within any second of one bot, any second to one chat, any minute to one
-// group; how long a second and a minute are is the limits' time scale.
+// The peak counts of sent or edited messages: per bot in a second, per chat in a second, per group in a
+// minute. The limits' time scale sets the length of a second and a minute.
 struct busiest
 {
     int of_bot = 0, to_chat = 0, to_group = 0;

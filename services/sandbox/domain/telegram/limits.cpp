@@ -8,8 +8,8 @@ namespace coursegate::sandbox::telegram {
 
 double allowance::wait(base::time_point now, double per_second, double at_once)
 {
-    // Two clocks and a network lie between a bot that keeps to the limit and us: what comes a little too
-    // early is let through.
+    // Clock skew and the network can make a well-behaved bot look too fast, so allow messages that come a
+    // little early.
     constexpr double early = 0.25; // seconds
     const auto most = at_once + per_second * early;
     const auto passed = std::chrono::duration<double>(now - at_).count();

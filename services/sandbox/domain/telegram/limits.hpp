@@ -1,5 +1,5 @@
-// How much a bot may send: so many at once, then at a steady rate. Telegram's own numbers are unpublished and
-// move; these are the ones it names.
+// Rate limits for bots: a burst, then a steady rate. Telegram's real limits are unpublished and change; these
+// are the numbers that it documents.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -9,11 +9,11 @@
 
 namespace coursegate::sandbox::telegram {
 
-// An allowance that fills up again. Who asked too early is kept out until the time that was named.
+// A token bucket. A caller that asked too early is refused until the time that it was told.
 class allowance
 {
 public:
-    // Seconds until it may be taken from; 0: now.
+    // Seconds until a token is available; 0: now.
     double wait(base::time_point now, double per_second, double at_once);
     void take() { left_ -= 1; }
     void close(base::time_point until) { closed_until_ = until; }
@@ -27,11 +27,11 @@ private:
 
 struct limit_settings // 0: no limit
 {
-    int per_second = 0;       // of a bot, and as many at once
-    int chat_per_second = 0;  // to one chat …
-    int chat_at_once = 1;     // … after so many
-    int group_per_minute = 0; // to one group, and as many at once
-    int time_scale = 1;       // all of it so many times faster
+    int per_second = 0;       // per bot; also the burst size
+    int chat_per_second = 0;  // to one chat
+    int chat_at_once = 1;     // the burst size for one chat
+    int group_per_minute = 0; // to one group; also the burst size
+    int time_scale = 1;       // speed-up factor for all limits
 };
 
 class limits
@@ -40,7 +40,7 @@ public:
     struct verdict
     {
         int retry_after = 0;   // seconds; 0: go on
-        bool is_hasty = false; // asked again before the time it was told
+        bool is_hasty = false; // retried before its retry_after had passed
     };
     // One message from the bot to the chat.
     verdict ask(

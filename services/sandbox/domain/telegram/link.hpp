@@ -1,4 +1,4 @@
-// Addresses in buttons, menus and webhooks: what Telegram opens.
+// Checks which URLs Telegram accepts in buttons, menus and webhooks.
 #pragma once
 
 #include <string>
@@ -8,12 +8,13 @@ namespace coursegate::sandbox::telegram {
 
 struct link
 {
-    std::string scheme, host; // lower case; "http" where none is written
-    int port = 0;             // the scheme's where none is written
+    std::string scheme, host; // lower case; "http" if the URL has no scheme
+    int port = 0;             // the scheme's default if the URL has no port
 };
 
-// Both throw refusal. `what` begins the complaint: "inline keyboard button URL". With `local_too`, which
-// Telegram has not, an address may be of this machine or network, where hosts have no dot and no certificate.
+// Both throw refusal. `what` begins the error message: "inline keyboard button URL". `local_too`, which the
+// real Telegram lacks, allows addresses on this machine or network, whose hosts have no dot and no
+// certificate.
 link checked_link(std::string_view what, const std::string& url, bool local_too);
 void check_web_app(std::string_view what, const std::string& url, bool local_too); // opens in a frame
 

@@ -23,7 +23,7 @@ struct account
 
 struct file
 {
-    std::string id, unique_id; // the first is what a bot sends it by again
+    std::string id, unique_id; // a bot uses `id` to send the file again
     std::string name, type;    // "video.pdf", "application/pdf"
     std::string bytes;
     int width = 0, height = 0; // of a photo
@@ -36,7 +36,7 @@ struct contact
     std::int64_t user = 0;
 };
 
-// What a bot wants to have paid in Stars.
+// A bot's invoice in Stars.
 struct invoice
 {
     std::string slug; // its link is https://t.me/$<slug>
@@ -45,7 +45,7 @@ struct invoice
     std::int64_t stars = 0;
 };
 
-// An invoice that somebody has paid, or got the Stars back for.
+// A payment or refund of an invoice.
 struct receipt
 {
     std::shared_ptr<const telegram::invoice> of;
@@ -66,7 +66,7 @@ struct message
     std::optional<telegram::receipt> receipt;
     inline_keyboard buttons;
     std::int32_t reply_to = 0;
-    // What the chat itself tells
+    // Service messages
     std::int64_t new_member = 0;
     std::int64_t migrate_to = 0, migrate_from = 0;
 };

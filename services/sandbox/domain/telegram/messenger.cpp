@@ -11,12 +11,12 @@ namespace coursegate::sandbox::telegram {
 
 namespace {
 
-constexpr std::int64_t first_group = -5'000'000'001;          // below -2^31, so that 32 bits never do
-constexpr std::int64_t first_supergroup = -1'002'000'000'001; // "-100" before its number
+constexpr std::int64_t first_group = -5'000'000'001;          // below -2^31, so that it never fits in 32 bits
+constexpr std::int64_t first_supergroup = -1'002'000'000'001; // "-100" followed by the number
 constexpr std::chrono::hours message_lasts{24};               // in a bot's queue
-constexpr std::chrono::seconds press_lasts{150};              // likewise
+constexpr std::chrono::seconds press_lasts{150};              // in a bot's queue
 
-// "/start", "/start@this_bot"; a command for another bot is not for this one.
+// True for "/start" and "/start@this_bot"; false for a command addressed to another bot.
 bool is_command_for(const text& t, const account& bot)
 {
     if (!t.plain.starts_with('/'))
@@ -330,7 +330,7 @@ void messenger::changed(chat& c)
         on_change();
 }
 
-// Random, as an id of Telegram's is: a string that holds an int64.
+// A random int64 in a string, like Telegram's ids.
 std::string messenger::new_id()
 {
     std::uint64_t any = 0;

@@ -1,8 +1,8 @@
-// Telegram itself, as one holds it in memory: people, bots, chats and what is said in them. Knows no HTTP and
-// no JSON. Lives on one executor; not thread safe.
+// An in-memory model of Telegram: people, bots, chats and messages. Knows no HTTP and no JSON. Lives on one
+// executor; not thread safe.
 //
-// What a bot does throws `refusal` in Telegram's words and then has changed nothing. What a person does (the
-// control API) comes from a test or a page and is checked there.
+// A bot's refused operation throws `refusal` with Telegram's wording and changes nothing. A person's
+// operations come from a test or a page through the control API, which checks them.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -48,9 +48,9 @@ struct bot
 {
     std::int64_t id = 0;
     std::string token;
-    bool reads_groups = false; // every message of a group, not just what is meant for it
+    bool reads_groups = false; // gets every message of a group, not only those addressed to it
     std::int32_t last_message = 0;
-    std::optional<base::time_point> awake_since; // its first call, or the first since it closed
+    std::optional<base::time_point> awake_since; // its first call, or its first call after `close`
     base::time_point logged_out_until{};
 
     update_queue updates;
@@ -62,8 +62,8 @@ struct bot
     // by (scope, language) and by (field, language); a language may be empty
     std::map<std::pair<std::string, std::string>, std::vector<command>> commands;
     std::map<std::pair<std::string, std::string>, std::string> about;
-    std::map<std::int64_t, menu_button> menu_buttons; // by chat; 0: all others
-    std::int64_t changes = 0;                         // of these, for pages that show them
+    std::map<std::int64_t, menu_button> menu_buttons; // by chat; 0: the default
+    std::int64_t changes = 0; // counts profile changes, for pages that show the profile
 
     std::vector<star_transaction> stars; // the oldest first
     std::int64_t balance() const;
@@ -81,14 +81,14 @@ struct chat
     std::int64_t id = 0; // a person's own id in a private chat
     chat_kind kind = chat_kind::with_person;
     std::string title;
-    std::string instance; // what buttons pressed in it name it by
+    std::string instance; // the chat_instance of buttons pressed in this chat
     std::vector<message> messages;
-    std::int32_t last_message = 0; // of a group: a bot counts on through all its private chats
+    std::int32_t last_message = 0; // for groups; private chats share their bot's counter
     std::int64_t upgraded_to = 0;
     std::set<std::int64_t> people;
     std::map<std::int64_t, std::string> standing; // of each bot: "member", "kicked", "left"
 
-    // What the person sees besides
+    // What the person sees besides messages
     std::optional<reply_keyboard> keyboard;
     std::string action; // "typing" …
     base::time_point action_until{};
@@ -97,7 +97,7 @@ struct chat
     message* find(std::int32_t message_id);
 };
 
-// A button somebody pressed, and what the bot said to it.
+// A pressed button, and the bot's answer.
 struct press
 {
     std::string id;
@@ -108,12 +108,12 @@ struct press
     bool is_alert = false;
 };
 
-// Somebody pays an invoice: the bot is asked first.
+// A person's attempt to pay an invoice; the bot must confirm it first.
 struct checkout
 {
     enum class state
     {
-        asked, // and after ten seconds without an answer cancelled
+        asked, // cancelled after ten seconds without an answer
         paid,
         refused,
     };
@@ -129,19 +129,19 @@ struct checkout
 class messenger
 {
 public:
-    // Known to everybody, from the start.
+    // A bot that always exists, with a public token.
     static constexpr std::int64_t first_bot = 8'090'000'001;
     static constexpr std::string_view first_bot_token = "8090000001:sandbox-bot-token-known-to-everyone";
 
     messenger(const base::clock& clock, const sandbox::settings& settings);
     void reset();
 
-    // Told of a bot with something new in its queue, and that something looks different to people now.
+    // Callbacks: a bot's queue has a new update; something that people see has changed.
     std::function<void(const bot&)> on_update;
     std::function<void()> on_change;
 
     // Who is there ------------------------------------------------------------------------------------------
-    account& add_account(account a); // gives it an id where it has none, replaces one of the same id
+    account& add_account(account a); // assigns an id if it is 0; replaces an account with that id
     const account* find_account(std::int64_t id) const;
     const std::map<std::int64_t, account>& accounts() const { return accounts_; }
 
@@ -156,7 +156,7 @@ public:
     const std::map<std::int64_t, chat>& groups() const { return groups_; }
 
     // What people do ----------------------------------------------------------------------------------------
-    chat& chat_with(const account& person, const bot& b); // made when they have never spoken
+    chat& chat_with(const account& person, const bot& b); // creates the chat if needed
     const message& say(chat& in, const account& person, std::string words, std::int32_t reply_to = 0);
     const message& share_contact(chat& in, const account& person);
     const press& press_button(chat& in, const account& person, const message& under, const std::string& data);
@@ -192,11 +192,11 @@ public:
     void profile_changed(bot& b);
 
     // Stars: messenger_for_stars.cpp
-    std::shared_ptr<const telegram::invoice> keep_invoice(bot& b, telegram::invoice i); // gives it its link
+    std::shared_ptr<const telegram::invoice> keep_invoice(bot& b, telegram::invoice i); // assigns its link
     void answer_checkout(bot& b, const std::string& id, bool is_agreed, std::string error);
     void refund(bot& b, std::int64_t person, const std::string& charge);
 
-    std::shared_ptr<const telegram::file> keep_file(telegram::file f); // gives it its ids
+    std::shared_ptr<const telegram::file> keep_file(telegram::file f); // assigns its ids
     std::shared_ptr<const telegram::file> find_file(const std::string& id) const;
 
     const press* last_press(std::int64_t person, std::int64_t bot) const;

@@ -163,7 +163,7 @@ void messenger::profile_changed(bot& b)
 
 std::shared_ptr<const file> messenger::keep_file(telegram::file f)
 {
-    // The same picture to thousands of people is kept once.
+    // A picture sent to thousands of people is stored once.
     f.unique_id = base::to_hex(base::sha256(f.name + '\n' + f.bytes)).substr(0, 20);
     f.id = "SBX" + f.unique_id;
     auto& kept = files_[f.id];

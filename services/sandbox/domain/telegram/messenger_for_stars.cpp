@@ -59,7 +59,7 @@ const checkout& messenger::pay(const account& person, const std::shared_ptr<cons
     return c;
 }
 
-// Who agrees too late hears it, and nothing is paid.
+// A late answer is refused, and nothing is paid.
 void messenger::answer_checkout(bot& b, const std::string& id, bool is_agreed, std::string error)
 {
     const auto at = checkouts_.find(id);
@@ -93,7 +93,7 @@ void messenger::refund(bot& b, std::int64_t person, const std::string& charge)
     write_receipt(b, person, std::move(back));
 }
 
-// Into the bot's account, and into the chat, where the bot reads it, too.
+// Records the receipt in the bot's transactions and in the chat, from where the bot gets it as an update.
 void messenger::write_receipt(bot& b, std::int64_t person, telegram::receipt r)
 {
     b.stars.push_back({r, person, now()});

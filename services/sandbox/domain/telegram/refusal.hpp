@@ -1,5 +1,5 @@
-// What the Bot API says instead of a result. The rules throw it, one place answers it: whatever a bot did
-// wrong changes nothing.
+// An error of the Bot API. The domain throws it and one place turns it into a response. A refused call
+// changes nothing.
 #pragma once
 
 #include <cstdint>

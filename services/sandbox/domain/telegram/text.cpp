@@ -92,7 +92,7 @@ private:
     {
         std::string name;
         std::string argument, format;
-        std::size_t entity = 0; // where its place is kept, so that outer ones come first
+        std::size_t entity = 0; // index of its reserved entity, so that outer entities come first
         std::size_t from = 0;   // in bytes
     };
 
@@ -113,7 +113,7 @@ private:
         return in_.substr(from, at_ - from);
     }
 
-    // "&lt;", "&#1078;", "&#x416;": false leaves everything as it is, as unknown names ("&nbsp;") stay.
+    // Decodes "&lt;", "&#1078;" or "&#x416;". Returns false and changes nothing for unknown names ("&nbsp;").
     bool decode(std::string& out)
     {
         auto end = at_ + 1;
@@ -267,7 +267,7 @@ private:
         }
         if (t.name == "code" && !open_.empty() && open_.back().name == "pre")
             e.about = t.argument;
-        // <pre><code class="language-x">…</code></pre> is one thing, and nothing else is formatted inside.
+        // <pre><code class="language-x">…</code></pre> is one entity, and nothing else is formatted inside.
         if (t.name == "pre")
             for (auto i = t.entity + 1; i < out_.entities.size(); ++i) {
                 auto& inner = out_.entities[i];
@@ -283,7 +283,7 @@ private:
     std::vector<tag> open_;
 };
 
-// The end of what begins at `from` and Telegram marks by itself, with its type; `from` when there is nothing.
+// The end and type of the entity that Telegram detects at `from`; the end is `from` if there is none.
 std::pair<std::size_t, std::string_view> found_at(std::string_view t, std::size_t from)
 {
     const auto word_end = [&](std::size_t at) {
@@ -330,7 +330,7 @@ void add_found(text& t)
             e.type = type;
             e.offset = units_of(std::string_view(plain).substr(0, at));
             e.length = units_of(std::string_view(plain).substr(at, end - at));
-            // What the author has marked as code or as a link stays that.
+            // Text that the author marked as code or as a link gets no detected entity.
             const bool is_taken = std::ranges::any_of(t.entities, [&](const entity& other) {
                 static constexpr std::array whole{"code", "pre", "text_link", "text_mention"};
                 return std::ranges::find(whole, other.type) != whole.end() &&

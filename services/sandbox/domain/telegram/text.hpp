@@ -1,5 +1,5 @@
-// Text with its formatting, as messages have it: parse mode HTML with Telegram's own complaints, and what
-// Telegram marks by itself. Lengths and offsets of formatting count UTF-16 units, limits count code points.
+// A message's text with its formatting: parse mode HTML with Telegram's error messages, and the entities that
+// Telegram detects itself. Entity lengths and offsets count UTF-16 units; limits count code points.
 #pragma once
 
 #include <cstddef>
@@ -35,11 +35,11 @@ std::optional<text_size> measure(std::string_view utf8); // nullopt: not UTF-8
 // Throws refusal: can't parse entities. `html` is UTF-8.
 text parse_html(std::string_view html);
 
-// Without white space around it, and with the commands, mentions, hashtags, addresses and links that Telegram
-// finds. Throws refusal when an entity is not within the text.
+// Trims the text and adds the commands, mentions, hashtags, addresses and links that Telegram detects. Throws
+// refusal if an entity lies outside the text.
 text finished(text t);
 
-// As Telegram keeps it; throws a refusal where it is empty or too long.
+// The text as Telegram stores it. Throws refusal if it is empty or too long.
 text ready_to_send(text t, bool is_caption);
 
 } // namespace coursegate::sandbox::telegram

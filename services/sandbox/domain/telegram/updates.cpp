@@ -9,8 +9,8 @@ namespace coursegate::sandbox::telegram {
 
 namespace {
 
-// Not from the seeded generator: a bot that keeps what it has seen must not meet the same ids again after the
-// sandbox's next start.
+// Not from the seeded generator: a bot that remembers update ids must not get the same ids after the sandbox
+// restarts.
 std::int32_t first_id()
 {
     std::uint32_t any = 0;

@@ -1,4 +1,4 @@
-// What a bot has not yet heard of: its queue of updates, as getUpdates and webhooks take from it.
+// A bot's queue of undelivered updates, which getUpdates and webhooks consume.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -16,12 +16,12 @@ struct pressed_button
 {
     std::string id;
     std::int64_t from = 0;
-    message under; // as it was
+    message under; // as it was when the button was pressed
     std::string data;
     std::string chat_instance;
 };
 
-// How the bot stands in a chat: "member", "kicked" (blocked, in a private chat), "left".
+// The bot's status in a chat: "member", "kicked" (blocked, in a private chat), "left".
 struct changed_standing
 {
     std::int64_t chat = 0, from = 0;
@@ -29,7 +29,7 @@ struct changed_standing
     std::string was, is;
 };
 
-// Somebody wants to pay, and the bot has to agree.
+// A person wants to pay, and the bot must confirm.
 struct asked_checkout
 {
     std::string id;
@@ -44,7 +44,8 @@ struct update
     base::time_point expires_at{};
 
     std::string_view type() const; // "message", "callback_query", "my_chat_member", "pre_checkout_query"
-    // Webhooks deliver one at a time of a lane: a chat's messages, a person's presses or payments, a chat's standings.
+    // A webhook gets one update per lane at a time. A lane is a chat's messages, a person's presses, a
+    // person's payments, or a chat's status changes.
     std::pair<int, std::int64_t> lane() const;
 };
 
@@ -52,14 +53,14 @@ class update_queue
 {
 public:
     static constexpr std::size_t most = 100'000;
-    static constexpr std::chrono::days idle{7}; // then ids begin somewhere else
+    static constexpr std::chrono::days idle{7}; // after this, ids restart at a random value
 
-    // Beyond `most` it is lost without a word, as at Telegram.
+    // Silently drops the update if the queue has `most` updates, as Telegram does.
     void push(update u, base::time_point now);
 
-    // What getUpdates does with its offset: everything below it is confirmed; a negative one keeps only so
-    // many of the newest; one far off in future or past does nothing. Returns the offset to go on with while
-    // waiting: a negative one counts once.
+    // Applies the offset of getUpdates: all updates below it are confirmed. A negative offset keeps only that
+    // many of the newest updates, and an offset far in the future or past does nothing. Returns the offset to
+    // use while waiting, because a negative offset applies only once.
     std::int32_t settle(std::int32_t offset, base::time_point now);
 
     void drop(std::int32_t id) { waiting_.erase(id); }
@@ -73,7 +74,7 @@ private:
     base::time_point pushed_at_{}, next_expiry_ = base::time_point::max();
 };
 
-// What the server remembers of a bot's calls of getUpdates, to slow down one that crashes in a loop.
+// What the server remembers of a bot's calls of getUpdates, to slow down a bot that crashes in a loop.
 struct polling
 {
     std::int32_t offset = 0;
@@ -81,7 +82,7 @@ struct polling
     base::time_point conflict_at{}; // until then a conflict is answered late
     std::int64_t call = 0;          // number of the last call
     std::int64_t waiting = 0;       // the call that waits; 0: none
-    // The words for the one that waited before.
+    // The error text for the call that was waiting before.
     std::string sent_away_by =
         "terminated by other getUpdates request; make sure that only one bot instance is running";
 

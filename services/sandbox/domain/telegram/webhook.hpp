@@ -1,5 +1,5 @@
-// When which update goes out to a bot's webhook: lanes side by side, in each one update at a time; a failed
-// one is sent again at once, then after 2, 4, 8 … seconds, and holds up its lane.
+// Schedules updates for a bot's webhook. Lanes run in parallel, each with one update at a time. A failed
+// update is retried at once, then after 2, 4, 8 … seconds, and blocks its lane.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -19,10 +19,10 @@ struct webhook
 {
     std::string url, secret, ip;
     int max_connections = 40;
-    std::optional<base::time_point> last_error_at, gone_since; // "gone": HTTP 410 from there on
+    std::optional<base::time_point> last_error_at, gone_since; // gone_since: HTTP 410 since then
     std::string last_error;
 
-    // An answer from the webhook. True: it has said 410 for 23 hours, and is given up.
+    // Records the webhook's answer. True: the webhook has answered 410 for 23 hours and is given up.
     bool is_given_up(int status, base::time_point now);
 };
 
@@ -35,12 +35,12 @@ public:
     void add(std::int32_t update, lane_key lane, moment now);
     std::int32_t last_added() const { return last_added_; }
 
-    // The next one that is due, under way from then on; nullopt: none.
+    // Returns the next due update and marks it as in flight; nullopt if none is due.
     std::optional<std::int32_t> take(moment now);
     std::optional<moment> next_due() const;
 
-    void done(std::int32_t update, moment now); // delivered, or no longer to be
-    // How long until it is sent again. `retry_after` seconds where the webhook said so.
+    void done(std::int32_t update, moment now); // delivered or dropped
+    // Returns the delay until the retry: `retry_after` seconds if the webhook asked for that.
     std::chrono::milliseconds failed(std::int32_t update, moment now, int retry_after, int time_scale);
 
 private:

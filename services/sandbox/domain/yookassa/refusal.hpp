@@ -1,4 +1,4 @@
-// What YooKassa's API says instead of a result. Whatever a shop did wrong changes nothing.
+// An error of YooKassa's API. A refused call changes nothing.
 #pragma once
 
 #include <stdexcept>

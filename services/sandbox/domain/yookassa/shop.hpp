@@ -1,7 +1,7 @@
-// YooKassa itself, as one holds it in memory: shops, their payments and refunds, and the keys of their calls. Knows no HTTP and no
-// JSON. Lives on one executor; not thread safe.
+// An in-memory model of YooKassa: shops, their payments and refunds, and the idempotency keys of their calls.
+// Knows no HTTP and no JSON. Lives on one executor; not thread safe.
 //
-// What a shop does throws `refusal` in YooKassa's words and then has changed nothing.
+// A shop's refused operation throws `refusal` with YooKassa's wording and changes nothing.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -22,7 +22,7 @@ struct shop
 {
     std::string id;
     std::string secret_key;
-    std::string notice_url; // set in the cabinet; empty: it hears of nothing
+    std::string notice_url; // set in YooKassa's dashboard; empty: no notices
     bool sends_receipts = true;
 };
 
@@ -41,7 +41,7 @@ struct payment_wish
     bool is_captured = false; // at once, when the buyer pays
     std::string confirmation = "redirect";
     std::string return_url;
-    std::string pay_url; // of the page where the buyer pays; the payment's id follows
+    std::string pay_url; // URL prefix of the payment page; the payment's id is appended
     std::string description;
     std::map<std::string, std::string> metadata;
     std::string customer; // e-mail or phone of the receipt
@@ -53,7 +53,7 @@ struct payment
     std::string id, shop;
     payment_wish wish;
     yookassa::state state = yookassa::state::pending;
-    std::int64_t amount = 0; // less than was wished where only a part was captured
+    std::int64_t amount = 0; // less than requested after a partial capture
     std::int64_t refunded = 0;
     base::time_point created_at{};
     base::time_point expires_at{}; // while it is pending or waits for capture
@@ -73,7 +73,7 @@ struct refund
     std::string cancel_reason;
 };
 
-// What was answered to a call with a key.
+// The stored answer to a call with an idempotency key.
 struct remembered_call
 {
     std::string asked;
@@ -89,7 +89,7 @@ public:
     static constexpr auto first_key = "test_sandbox-shop-key";
 
     yookassa_shop(const base::clock& clock, const settings& s) : clock_(clock), settings_(s) {}
-    void reset(); // the first shop, and nothing paid
+    void reset(); // leaves only the first shop, without payments
 
     std::map<std::string, shop, std::less<>> shops;
     const std::deque<payment>& payments() const { return payments_; } // the oldest first
@@ -99,15 +99,15 @@ public:
 
     payment& open(const shop& s, payment_wish wish);
     void capture(payment& p, std::int64_t amount);
-    void cancel(payment& p); // by the shop, what waits for capture
+    void cancel(payment& p); // the shop cancels a payment that waits for capture
     refund& give_back(
         payment& p, std::int64_t amount, std::string description, bool has_receipt, std::string by);
 
-    // What the buyer and time do. False: nothing, the payment has its end already.
+    // Changes caused by the buyer or by time. False: the payment has already ended, and nothing changes.
     bool pay(payment& p);
     bool refuse(payment& p, std::string by, std::string reason);
-    void settle(refund& r, std::string refused_for); // a pending one; empty: the money went back
-    void expire();                                   // whatever nobody paid or captured in time
+    void settle(refund& r, std::string refused_for); // a pending refund; empty `refused_for`: success
+    void expire(); // cancels payments that were not paid or captured in time
 
     remembered_call* find_call(const std::string& shop, const std::string& key); // of the last 24 hours
     void remember(const std::string& shop, const std::string& key, remembered_call c);
@@ -124,7 +124,7 @@ private:
     std::deque<refund> refunds_;
     std::map<std::string, std::size_t, std::less<>> payment_places_, refund_places_;
     std::map<std::pair<std::string, std::string>, remembered_call> calls_;
-    std::size_t first_open_ = 0; // before it all payments have their end
+    std::size_t first_open_ = 0; // all payments before this index have ended
 };
 
 } // namespace coursegate::sandbox::yookassa

@@ -53,7 +53,7 @@ struct boomstream_api::impl
                 json{{"version", "1.1"}, {"description", "Changes in ppv/listBuyers"}},
                 json{{"version", "1.2"}, {"description", "Changes in ppv/listMedia, ppv/addMedia"}},
             });
-            // With the key in it when that was in the query, as the real one does.
+            // Includes the key if it was in the query, as the real API does.
             body["RequestURI"] = p.request_uri;
         }
         if (w.settings.numbers == "strings")
@@ -152,7 +152,7 @@ struct boomstream_api::impl
     {
         const auto& s = wanted(of, p);
         auto item = described_subscription(s);
-        return json{{"Items", json{{"Item", std::move(item)}}}}; // this one shape is recorded
+        return json{{"Items", json{{"Item", std::move(item)}}}}; // only this shape was recorded
     }
 
     json list(project& of, const parameters&, response_notes&)
@@ -249,7 +249,7 @@ struct boomstream_api::impl
 
     json update(project& of, const parameters& p, response_notes&)
     {
-        subscription s = wanted(of, p); // without its buyers: add_subscription keeps those that are there
+        subscription s = wanted(of, p); // add_subscription keeps the existing buyers
         read_subscription(s, p);
         of.add_subscription(std::move(s));
         return json{{"Message", "Subscription updated"}};

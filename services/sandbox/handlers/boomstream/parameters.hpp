@@ -23,9 +23,9 @@ struct parameters
     bool wants_json = false;
     std::string version = "1.0";
     std::string request_uri;
-    std::string site; // where the pictures stand
+    std::string site; // the base URL of the pictures
 
-    std::string text(const std::string& name) const; // the first of a name; empty: none
+    std::string text(const std::string& name) const; // the first value; empty: none
     std::optional<std::string> optional(const std::string& name) const;
     std::vector<std::string> list(const std::string& name) const;
     // Both throw failure.

@@ -21,7 +21,7 @@ screening screen(world& w, const std::string& code, const http::request& r, bool
     auto* const of = w.project_with_medium(code);
     if (of == nullptr)
         return {};
-    // The real player knows devices by its own cookie; here browser and address stand for one.
+    // The real player identifies devices by a cookie; here user agent and address identify a device.
     const auto device =
         r.headers.get("X-Device").value_or(r.headers.get("User-Agent").value_or("") + "|" + r.remote_address);
     return {of->find_medium(code),
@@ -48,7 +48,7 @@ http::response page(int status, const std::string& title, const std::string& con
                     std::string(state) + "\" data-code=\"" + html_escaped(code) + "\" data-seconds=\"" +
                     std::to_string(seconds) + "\" data-seek=\"" + seek + "\"><main><h1>" +
                     html_escaped(title) + "</h1>" + content + "</main></body></html>\n");
-    out.headers.set("Content-Security-Policy", "default-src 'self'"); // and may be framed by anybody
+    out.headers.set("Content-Security-Policy", "default-src 'self'"); // any site may frame the player
     out.headers.set("Cache-Control", "no-store");
     return out;
 }

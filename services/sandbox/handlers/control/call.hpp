@@ -1,4 +1,4 @@
-// What all calls of the control API have in common: JSON out, and complaints that name the field.
+// Shared parts of the control API: JSON responses, and errors that name the field.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -23,21 +23,21 @@ http::response answer(const nlohmann::ordered_json& body, int status = 200);
 nlohmann::ordered_json time_or_null(std::optional<base::time_point> t);
 std::optional<std::int64_t> query_number(const http::request& r, const std::string& name);
 
-// Something the call names that does not exist: 404.
+// The call names something that does not exist: 404.
 class not_there : public bad_field
 {
 public:
     using bad_field::bad_field;
 };
 
-// Something the call asks for that contradicts what is there: 409.
+// The call conflicts with the current state: 409.
 class conflict : public bad_field
 {
 public:
     using bad_field::bad_field;
 };
 
-// What `call` returns, or what it threw of these: {"error","message","field"}.
+// Returns the response of `call`, or turns the exceptions above into {"error","message","field"}.
 http::response complained(const std::function<http::response()>& call);
 
 struct control_route
@@ -48,13 +48,13 @@ struct control_route
 };
 std::vector<http::route> control_routes(world& w, const std::vector<control_route>& all);
 
-// Which course a call is about: 247644 where none is named. Throws not_there.
+// The course that a call names; 247644 by default. Throws not_there.
 classroom& classroom_of(world& w, std::optional<std::int64_t> course);
 classroom& classroom_of(world& w, fields& f);
 classroom& classroom_of(world& w, const http::request& r);
 project& project_of(const world& w, const classroom& c);
 
-// Throws what the world's refusal means for the caller.
+// Throws the exception that corresponds to an error of the world.
 [[noreturn]] void refuse(const std::string& field, const base::error& e);
 
 nlohmann::ordered_json printed(const pass_record& p);

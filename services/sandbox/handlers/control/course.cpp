@@ -1,4 +1,4 @@
-// Courses: what is in them, and how an author changes them. Also the start of everything anew.
+// Courses: their content, and an author's changes to them. Also the reset of the whole sandbox.
 #include "domain/text.hpp"
 #include "handlers/control/call.hpp"
 #include "handlers/control/routes.hpp"

@@ -1,5 +1,5 @@
-// Reading the JSON body of a control call: every fault names the field, and a field nobody knows is a fault
-// too, so that a misspelt knob does not look as if it had been turned.
+// Reads the JSON body of a control call. Every error names the field. An unknown field is an error too, so
+// that a misspelt setting is not silently ignored.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -44,7 +44,7 @@ public:
     std::int64_t required_integer(const std::string& name, std::int64_t least, std::int64_t most);
     std::string required_text(const std::string& name);
 
-    void finish() const; // a field that was never asked for is a fault
+    void finish() const; // throws if the body has a field that was never read
 
 private:
     const nlohmann::json* get(const std::string& name);

@@ -1,5 +1,5 @@
-// The game day of the page. Whoever runs the system (deploy/demo) breaks things in it, tells here how it goes, and hears here that
-// somebody has asked for one. Where nobody tells anything, the page has no button.
+// The page's game day. The program that runs the system (deploy/demo) injects faults, reports its progress
+// here, and learns here that a person has requested a game day. Without such reports, the page has no button.
 #include "handlers/control/call.hpp"
 #include "handlers/control/routes.hpp"
 

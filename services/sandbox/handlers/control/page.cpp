@@ -1,5 +1,5 @@
-// The pages where one plays a student or a buyer: static files, embedded; everything they show and do goes through the
-// control API.
+// The pages on which a person plays a student or a buyer: static files, embedded; everything they show and do
+// goes through the control API.
 #include "handlers/control/routes.hpp"
 
 #include "embedded.hpp"
@@ -41,7 +41,7 @@ std::vector<http::route> page_routes()
                                http::response::text(200, std::string(embedded(f.name)), f.content_type);
                            answer.headers.set("Cache-Control", "no-cache");
                            answer.headers.set("X-Content-Type-Options", "nosniff");
-                           // The phone opens Mini Apps in a frame, and those are elsewhere.
+                           // The phone opens Mini Apps in a frame, and those have other origins.
                            answer.headers.set("Content-Security-Policy",
                                "default-src 'self'; frame-src http: https:; frame-ancestors 'none'");
                            co_return answer;

@@ -50,7 +50,7 @@ http::response pass_many(world& w, const http::request& r)
     for (const auto user : users)
         for (const auto lesson_id : lessons)
             asked.emplace_back(user, lesson_id);
-    // Nothing is passed when one of them can't be.
+    // Check all passes first, so that none is applied if one is invalid.
     for (const auto& [user, lesson_id] : asked) {
         if (const auto* const e = c.grades.find(user); e == nullptr || e->has_left)
             throw not_there("user", "not enrolled in this course: user " + std::to_string(user));
@@ -107,7 +107,7 @@ http::response passes(world& w, const http::request& r)
     return answer(json{{"passes", out}});
 }
 
-// Every whole lesson of every student, however it came about.
+// Every completed lesson of every student, however it was passed.
 http::response progress(world& w, const http::request& r)
 {
     const auto& c = classroom_of(w, r);

@@ -1,4 +1,5 @@
-// What was paid and returned, by whom and for what; what a buyer, a bank or a forger does; where shops hear of it.
+// Payments and refunds with their details; the actions of a buyer, a bank or a forger; the shops' notice
+// URLs.
 #include "domain/payments/provider_formats.hpp"
 #include "domain/yookassa/refusal.hpp"
 #include "handlers/control/call.hpp"
@@ -12,7 +13,7 @@ using json = nlohmann::ordered_json;
 
 namespace {
 
-// One of the two; the other is nullptr.
+// Exactly one member is set; the other is nullptr.
 struct any_payment
 {
     yookassa::payment* at_yookassa = nullptr;
@@ -111,7 +112,7 @@ http::response notices_told(world& w, const http::request&)
     return answer(json{{"notices", out}});
 }
 
-// False: it was paid, or is over. `twice`: and its shop hears of it again.
+// False: the payment is already paid or over. `twice`: the shop gets the notice twice.
 bool pay(world& w, const std::string& id, std::int64_t payer, bool twice)
 {
     const auto p = find_any(w, id);
@@ -160,7 +161,7 @@ http::response refuse_payment(world& w, const http::request& r)
     return answer(ledger_line(w, p));
 }
 
-// As the shop's owner does it by hand.
+// A refund that the shop's owner makes by hand.
 http::response refund_in_cabinet(world& w, const http::request& r)
 {
     fields f(r.body);
@@ -229,7 +230,7 @@ std::string read_address(fields& f, const std::string& was)
     return out;
 }
 
-// Makes it, or changes what is named.
+// Creates the shop, or changes the given fields.
 http::response set_yookassa_shop(world& w, const http::request& r)
 {
     fields f(r.body);

@@ -15,11 +15,11 @@ namespace {
 
 using std::chrono::steady_clock;
 
-constexpr auto* changes_key = "phones";       // what pages that show a chat wait for
+constexpr auto* changes_key = "phones";       // the key on which pages that show a chat wait
 constexpr std::int64_t longest_wait = 25'000; // ms
 constexpr std::size_t shown_messages = 200;
 
-// The narrowest list that there is, in the person's language before any.
+// The commands of the narrowest scope that has any, preferring the person's language.
 json commands_of(const telegram::bot& b, const telegram::account& who)
 {
     auto out = json::array();
@@ -82,7 +82,8 @@ http::response show_chat(world& w, const http::request& r)
     return out;
 }
 
-// With `after`, the `changes` of an answer before, it waits until there are more, for `wait` ms at most.
+// A long poll: if `after` is the `changes` of an earlier answer, waits for a further change, at most `wait`
+// ms.
 async::task<http::response> watch_chat(world& w, waits& waiting, const http::request& r)
 {
     const auto seen = r.query.get("after");

@@ -1,4 +1,4 @@
-// What happened: calls, and what they left behind.
+// The record of calls and their effects.
 #include "domain/boomstream/moscow_time.hpp"
 #include "handlers/control/call.hpp"
 #include "handlers/control/routes.hpp"

@@ -12,7 +12,7 @@
 
 namespace coursegate::sandbox {
 
-// All that is named must outlive the routes. Each file of this room has its own.
+// The arguments must outlive the routes. Each file in this folder provides its own routes.
 std::vector<http::route> course_routes(world& w);
 std::vector<http::route> student_routes(world& w);
 std::vector<http::route> pass_routes(world& w);
@@ -23,9 +23,9 @@ std::vector<http::route> record_routes(world& w);
 std::vector<http::route> subscription_routes(world& w);
 std::vector<http::route> telegram_routes(world& w);
 std::vector<http::route> star_routes(world& w);
-// Takes the place by which `w.messenger` tells of changes.
+// Sets w.messenger.on_change.
 std::vector<http::route> phone_routes(world& w, waits& waiting);
 std::vector<http::route> payment_routes(world& w, payment_notices& notices);
-std::vector<http::route> page_routes(); // the page at /, /phone, and where one pays
+std::vector<http::route> page_routes(); // the page at /, /phone, and the payment pages
 
 } // namespace coursegate::sandbox

@@ -1,4 +1,4 @@
-// People pay the invoices of bots in Telegram's Stars, of which everybody has enough.
+// People pay bots' invoices in Telegram's Stars; every person has enough Stars.
 #include "handlers/control/routes.hpp"
 #include "handlers/control/telegram_call.hpp"
 
@@ -23,7 +23,7 @@ http::response show_invoice(world& w, const http::request& r)
         {"description", i->description}, {"payload", i->payload}, {"stars", i->stars}});
 }
 
-// "asked" until the bot has answered. Ten seconds later it is too late, and an app says so.
+// The state is "asked" until the bot answers. After ten seconds an answer is too late, which the app shows.
 json checkout_line(const telegram::checkout& c)
 {
     static constexpr const char* states[]{"asked", "paid", "refused"};

@@ -11,7 +11,8 @@ using json = nlohmann::ordered_json;
 
 namespace {
 
-// Telegram's complaint about something a person does: a test asked for what no app would send.
+// Turns Telegram's refusal of a person's action into a 400: the test asked for something that no app would
+// send.
 [[noreturn]] void refuse(const std::string& field, const telegram::refusal& why)
 {
     throw bad_field(field, why.what());
@@ -118,7 +119,7 @@ http::response say(world& w, const http::request& r)
     }
 }
 
-// Thousands at once, each to the bot; nobody writes when one of them can't.
+// Thousands of people write to the bot at once. If one of them can't, none does.
 http::response say_many(world& w, const http::request& r)
 {
     fields f(r.body);
@@ -132,7 +133,7 @@ http::response say_many(world& w, const http::request& r)
         for (const auto id : users)
             w.messenger.say(w.messenger.chat_with(person_of(w, id), with), person_of(w, id), text);
     }
-    catch (const telegram::refusal& why) { // of the text, so at the first
+    catch (const telegram::refusal& why) { // about the text, so thrown at the first message
         refuse("text", why);
     }
     return answer(json{{"sent", users.size()}}, 201);
@@ -148,7 +149,7 @@ http::response share_contact(world& w, const http::request& r)
     return answer(json{{"chat", in.id}, {"message_id", w.messenger.share_contact(in, who).id}}, 201);
 }
 
-// A button by its place, or any `data`: a forged one is what a bot has to bear.
+// Presses a button by its position, or sends any `data`, because a bot must cope with forged data.
 http::response press(world& w, const http::request& r)
 {
     fields f(r.body);

@@ -1,4 +1,5 @@
-// Whom and what a call below /control/telegram/ means. All throw not_there, conflict or bad_field.
+// Resolve the person, bot and chat that a call below /control/telegram/ names. All throw not_there, conflict
+// or bad_field.
 #pragma once
 
 #include "handlers/control/call.hpp"

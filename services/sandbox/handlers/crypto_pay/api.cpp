@@ -13,7 +13,7 @@
 namespace coursegate::sandbox {
 
 using json = nlohmann::ordered_json;
-using crypto_pay_arguments = telegram_arguments; // both are as loose
+using crypto_pay_arguments = telegram_arguments; // both APIs parse equally loosely
 
 namespace {
 
@@ -33,7 +33,7 @@ http::response crypto_pay_refused(int status, const std::string& name)
     return crypto_pay_answer(status, json{{"ok", false}, {"error", {{"code", status}, {"name", name}}}});
 }
 
-// "USDT,TON". A list in JSON breaks the real one, too.
+// Reads "USDT,TON". A JSON list gives a 500, as in the real API.
 std::vector<std::string> read_list(const crypto_pay_arguments& a, const std::string& name)
 {
     std::vector<std::string> out;
@@ -114,7 +114,7 @@ json create_invoice(world& w, crypto_pay::app& by, const http::request& r, const
     return printed(w.crypto_pay.open(by, std::move(out)));
 }
 
-// So many of them, the newest first; beyond both ends it breaks as the real one does.
+// Returns `count` objects, newest first. An invalid count or offset fails as in the real API.
 template <typename Objects, typename Wanted>
 json newest_of(const Objects& all, const crypto_pay_arguments& a, const Wanted& is_wanted)
 {
@@ -144,7 +144,7 @@ json get_invoices(world& w, crypto_pay::app& by, const http::request&, const cry
     return newest_of(w.crypto_pay.invoices(), a, [&](const crypto_pay::invoice& i) {
         return i.app == by.id && is_among(ids, std::to_string(i.id)) &&
                (status.empty() || i.status == status) && is_among(assets, i.wish.currency) &&
-               is_among(fiats, i.wish.currency); // no code is both
+               is_among(fiats, i.wish.currency); // no code is both an asset and a fiat currency
     });
 }
 
@@ -218,7 +218,7 @@ try {
 catch (const crypto_pay::refusal& why) {
     return crypto_pay_refused(why.code, why.what());
 }
-catch (const telegram::refusal&) { // arguments that are none
+catch (const telegram::refusal&) { // the arguments can't be parsed
     return crypto_pay_refused(400, "BAD_REQUEST");
 }
 

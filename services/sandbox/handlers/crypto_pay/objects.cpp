@@ -13,7 +13,7 @@ std::string coins(std::int64_t parts)
     return to_short_decimal(parts, coin_digits);
 }
 
-// What one of the asset was worth, in dollars.
+// The value of one unit of the asset, in dollars.
 std::string dollars_for(const std::string& asset)
 {
     return to_short_decimal(crypto_pay::worth_of(crypto_pay::assets(), asset).value_or(0), 4);

@@ -19,13 +19,14 @@ namespace {
 
 constexpr std::chrono::hours yookassa_patience{24};
 constexpr std::chrono::milliseconds longest_pause{60'000};
-constexpr std::chrono::milliseconds until_next_one{1'000}; // that a reordered notice waits for
+// How long a reordered notice waits for the next notice.
+constexpr std::chrono::milliseconds until_next_one{1'000};
 
 http::client_settings notice_client()
 {
     http::client_settings out;
     out.connections_per_host = 100;
-    out.circuit_after = std::numeric_limits<int>::max(); // a shop that is away hears of it later
+    out.circuit_after = std::numeric_limits<int>::max(); // the notices have their own retries
     return out;
 }
 
@@ -92,7 +93,7 @@ struct payment_notices::impl : std::enable_shared_from_this<payment_notices::imp
         return out;
     }
 
-    // `forged` goes out beside it where that fault is on.
+    // `forged` makes the additional notice for the fault notice_forged.
     void tell(
         const std::shared_ptr<told_notice>& about, const letter& l, const std::function<letter()>& forged)
     {
@@ -154,7 +155,7 @@ struct payment_notices::impl : std::enable_shared_from_this<payment_notices::imp
 
     bool is_given_up(const told_notice& n)
     {
-        if (w.notices.empty()) // all began anew
+        if (w.notices.empty()) // the sandbox was reset
             return true;
         return n.by == target::crypto_pay ? n.tries >= w.settings.crypto_pay_notice_tries
                                           : w.now() >= n.at + yookassa_patience;

@@ -1,6 +1,7 @@
-// Tells shops of payments as YooKassa and Crypto Pay do: again until that is answered with 200, and with the faults that were asked for.
+// Sends payment notices to shops as YooKassa and Crypto Pay do: retries until the answer is 200, and injects
+// the requested faults.
 //
-// A crash loses what was not told yet, as everything here. A shop has the providers' lists for that.
+// A crash loses unsent notices, like all state here. A shop recovers from that with the providers' lists.
 #pragma once
 
 #include "coursegate/async/component.hpp"
@@ -13,7 +14,7 @@
 
 namespace coursegate::sandbox {
 
-// Lives on one executor; `w` and `waiting` must outlive it. Takes the places by which `w` tells of payments.
+// Lives on one executor; `w` and `waiting` must outlive it. Sets the payment callbacks of `w`.
 class payment_notices final : public async::component
 {
 public:
@@ -25,11 +26,11 @@ public:
     async::task<void> stop() override;
     async::health check() const override { return {}; }
 
-    // Says that this is paid, whatever it is: from somebody who wishes that it were.
+    // Sends a forged notice that the payment is paid, whatever its real state.
     void forge(const yookassa::payment& p);
     void forge(const crypto_pay::invoice& i);
 
-    // A buyer's bank takes its time. The sandbox's end forgets it.
+    // Runs `what` after `wait`, to play a slow bank. It is dropped if the sandbox stops first.
     void later(std::chrono::milliseconds wait, std::function<void()> what);
 
 private:

@@ -13,7 +13,7 @@ namespace {
 
 using colour = std::array<double, 3>; // 0 to 255
 
-// Of the same lightness all around.
+// A colour at `turn` on the colour wheel; the lightness is the same for all hues.
 colour hue(double turn, double lightness)
 {
     colour out{};

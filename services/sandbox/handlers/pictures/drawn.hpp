@@ -1,5 +1,5 @@
-// The pictures that Boomstream and Stepik would have of videos and courses: each another one, drawn here from a number, so that
-// nothing has to be downloaded or kept.
+// The posters and covers that Boomstream and Stepik would have. Each is drawn from a seed, so they all differ
+// and nothing has to be downloaded or stored.
 #pragma once
 
 #include "coursegate/http/server.hpp"
@@ -9,10 +9,10 @@
 
 namespace coursegate::sandbox {
 
-// A window with lines of code before a coloured ground, as JPEG.
+// A window with lines of code on a coloured background, as JPEG.
 std::string drawn_picture(std::uint64_t seed, int width, int height);
 
-// What stands at `address` of the server that has been asked: https://cdn…/ at the real ones.
+// The URL of `path` on the server that received the request. The real services use https://cdn…/ instead.
 std::string address_here(const http::request& r, const std::string& path);
 
 } // namespace coursegate::sandbox

@@ -1,4 +1,4 @@
-// What pages have around them that people see at the services played: who they are there, what they copy.
+// The frame around the played services' pages, on which people choose who they are or copy their keys.
 #pragma once
 
 #include "coursegate/http/message.hpp"

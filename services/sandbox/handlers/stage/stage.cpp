@@ -90,7 +90,7 @@ std::string_view method_path(std::string_view path)
     return slash == std::string_view::npos ? path : path.substr(slash);
 }
 
-// What each service says with an HTTP status of its own.
+// Each service's error response for an HTTP status.
 http::response refusal(target t, int status, int retry_after)
 {
     if (t == target::boomstream) {
@@ -136,7 +136,7 @@ struct stage::impl : std::enable_shared_from_this<stage::impl>
 {
     explicit impl(world& w) : the_world(w) {}
 
-    // The body goes out bit by bit.
+    // Streams the body in small pieces.
     void slow_down(http::response& r, std::size_t bytes_per_second)
     {
         static constexpr std::chrono::milliseconds beat{50};
@@ -187,12 +187,12 @@ async::task<http::response> stage::play(target t, http::request& r, handler a)
 
 namespace {
 
-// Makes of an answer what the fault leaves of it.
+// Applies the fault to the response.
 void spoil(target t, const fault_rule& f, http::response& out, response_notes& about)
 {
     switch (f.kind) {
     case fault_kind::latency:
-        break; // decide() adds latency up apart
+        break; // decide() sums latency separately
     case fault_kind::status_401:
         out = refusal(t, 401, 0);
         break;
@@ -227,7 +227,7 @@ void spoil(target t, const fault_rule& f, http::response& out, response_notes& a
     case fault_kind::empty_body:
         out = json_text(200, "");
         break;
-    case fault_kind::notice_doubled: // of notices, which pass elsewhere
+    case fault_kind::notice_doubled: // notice faults are applied elsewhere
     case fault_kind::notice_delayed:
     case fault_kind::notice_lost:
     case fault_kind::notice_forged:
@@ -241,7 +241,7 @@ void spoil(target t, const fault_rule& f, http::response& out, response_notes& a
 
 async::task<http::response> stage::play_slowly(target t, http::request& r, slow_handler a)
 {
-    const auto self = impl_; // the server may end calls after we are gone
+    const auto self = impl_; // the server may finish calls after the stage is destroyed
     auto& w = self->the_world;
     const auto arrived = std::chrono::steady_clock::now();
 
@@ -252,11 +252,11 @@ async::task<http::response> stage::play_slowly(target t, http::request& r, slow_
     entry.at = w.now();
     const auto limit = t == target::stepik       ? w.settings.stepik_per_second
                        : t == target::boomstream ? w.settings.boomstream_per_second
-                                                 : 0; // a bot's limits are Telegram's own; others have none
+                                                 : 0; // Telegram has its own limits; the others have none
     const bool within_limit = w.calls.begin(t, entry.at, limit);
 
     fault_plan::decision
-        decided; // of a call above the limit: none, so that a counted fault waits for the next
+        decided; // stays empty above the limit, so that a counted fault waits for the next call
     if (within_limit)
         decided = w.faults.decide(t, t == target::telegram ? method_path(r.path) : r.path);
     auto& fault = decided.fault;

@@ -1,4 +1,4 @@
-// Where every call to one of the played services passes: latency, the faults asked for, counters. The
+// Every call to a played service passes through the stage, which adds latency, injects faults and counts. The
 // handlers behind it only answer.
 #pragma once
 
@@ -19,7 +19,7 @@ struct response_notes
 {
     std::string detail;          // for "recent calls"; never a key or a code
     bool failed = false;         // Boomstream: Status Failed
-    gradebook* grades = nullptr; // whose passes `served` are
+    gradebook* grades = nullptr; // the grade book that `served` refers to
     std::vector<std::size_t> served;
 };
 
@@ -38,9 +38,10 @@ public:
     using handler = std::function<http::response(response_notes&)>;
     using slow_handler = std::function<async::task<http::response>(response_notes&)>;
 
-    // The effect of a call happens in `a`, in one go: a fault is either wholly before or wholly after it.
+    // `a` applies the call's effect atomically, so a fault comes wholly before or wholly after it.
     async::task<http::response> play(target t, http::request& r, handler a);
-    // The same for an answer that may wait, as a long poll does; by waiting(), which stop() ends.
+    // The same for a handler that may wait, such as a long poll. It must wait through waiting(), which stop()
+    // ends.
     async::task<http::response> play_slowly(target t, http::request& r, slow_handler a);
 
     waits& waiting() const;

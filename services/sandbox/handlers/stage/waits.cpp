@@ -51,7 +51,7 @@ async::task<waits::outcome> waits::wait(std::chrono::milliseconds longest, std::
     const auto executor = co_await asio::this_coro::executor;
     impl::waiter mine(self->all, std::move(key), executor, longest);
     const auto [ec] = co_await mine.timer.async_wait(asio::as_tuple(asio::use_awaitable));
-    static_cast<void>(ec); // how it ended is in `mine`
+    static_cast<void>(ec); // the outcome is in `mine`
     co_return mine.outcome;
 }
 

@@ -1,4 +1,4 @@
-// Calls that are kept waiting on purpose: slow answers, long polls, a page that wants to hear of changes.
+// Calls that are kept waiting on purpose: slow answers, long polls, a page that waits for changes.
 #pragma once
 
 #include "coursegate/async/task.hpp"
@@ -15,9 +15,9 @@ class waits
 public:
     enum class outcome
     {
-        passed,  // the time
-        rung,    // somebody rang for the key
-        stopped, // the sandbox ends: answer at once, or not at all
+        passed,  // the timeout expired
+        rung,    // ring() was called with the key
+        stopped, // the sandbox is stopping: answer at once, or not at all
     };
 
     waits();
@@ -25,14 +25,14 @@ public:
 
     async::task<outcome> wait(std::chrono::milliseconds longest, std::string key);
     async::task<outcome> wait(std::chrono::milliseconds longest) { return wait(longest, std::string()); }
-    void ring(const std::string& key); // wakes everybody who waits with this key
+    void ring(const std::string& key); // wakes all waits with this key
 
     void start();
-    void stop(); // ends all waits, and each new one at once
+    void stop(); // ends all waits; later waits end at once
 
 private:
     struct impl;
-    std::shared_ptr<impl> impl_; // a wait may outlive us
+    std::shared_ptr<impl> impl_; // a wait may outlive this object
 };
 
 } // namespace coursegate::sandbox

@@ -84,7 +84,7 @@ struct stepik_api::impl
         std::vector<std::int64_t> all;
         const auto of = number(r, "lesson");
         if (!of)
-            return not_permitted(); // the steps of all Stepik are not to be had
+            return not_permitted(); // listing all steps of Stepik is not allowed
         for (const auto& room : w.classrooms())
             if (const auto* const l = room->course.find_lesson(*of);
                 l != nullptr && objects.may_see(*room, *l, c) && all.empty())
@@ -202,7 +202,7 @@ struct stepik_api::impl
         return json_response(200, body);
     }
 
-    // One's own, and nobody else's.
+    // Only the caller's own address.
     http::response email_addresses(const http::request& r, const caller& c) const
     {
         const auto* const p = c.account == 0 ? nullptr : w.find_person(c.account);
@@ -254,7 +254,8 @@ struct stepik_api::impl
         if (selected.rows.empty() && p->page > 1 && w.settings.strict_pages)
             return detail(404, "Invalid page.");
         auto body = list_head("course-grades", p->page, selected.has_next, selected.has_previous);
-        // A row of the sample course with results has 61 KB at most; a body that grows would be copied.
+        // A row of the sample course with results has 61 KB at most; reserve that, because a growing body
+        // would be copied.
         body.reserve(
             body.size() + selected.rows.size() * static_cast<std::size_t>(room->course.slots() * 118 + 1024));
         bool first = true;

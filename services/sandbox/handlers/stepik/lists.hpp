@@ -21,7 +21,7 @@ struct requested_page
 };
 std::optional<requested_page> page_of(const http::request& r, const settings& s); // nullopt: "Invalid page."
 
-// The beginning of a list; "]}" ends it.
+// The beginning of a list; the caller ends it with "]}".
 std::string list_head(const std::string& name, int page, bool has_next, bool has_previous);
 
 using object_printer = std::function<std::optional<nlohmann::ordered_json>(std::int64_t id)>;

@@ -74,7 +74,7 @@ http::response authorize_at_stepik(world& w, const http::request& r, response_no
     if (r.method != "POST")
         return sign_in_page(w, asked);
     auto to = back + (back.find('?') == std::string::npos ? "?" : "&");
-    const auto allowed = asked.get("allow"); // a button with somebody's id, or the one beside the field
+    const auto allowed = asked.get("allow"); // a person's button, or the button beside the id field
     auto person = to_integer(asked.get("user").value_or(""));
     if (!person && allowed)
         person = to_integer(*allowed);
@@ -86,7 +86,7 @@ http::response authorize_at_stepik(world& w, const http::request& r, response_no
     if (const auto state = asked.get("state"))
         to += "&state=" + base::percent_encode(*state);
     auto out = http::response::redirect(to, 302);
-    if (is_known) // the sandbox's pages go on with the same person
+    if (is_known) // the sandbox's pages continue as the same person
         out.headers.set("Set-Cookie", "student=" + std::to_string(*person) + "; Path=/; SameSite=Lax");
     return out;
 }

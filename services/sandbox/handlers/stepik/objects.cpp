@@ -120,7 +120,7 @@ std::optional<json> stepik_objects::course(std::int64_t id, const caller& c) con
         out["actions"]["view_grade_book"]["enabled"] = w_.settings.grade_book_enabled;
         out["actions"]["view_grade_book_page"]["enabled"] = w_.settings.grade_book_enabled;
         out["progress"] = "78-" + text;
-        // Each course has its groups at ten thousands of one another: learners, testers, moderators, …
+        // A course's group ids are 10,000 apart: learners, testers, moderators, …
         std::int64_t offset = 0;
         for (const auto* group : {"learners_group", "testers_group", "moderators_group", "assistants_group",
                  "teachers_group", "admins_group"})

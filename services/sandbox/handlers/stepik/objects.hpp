@@ -15,8 +15,8 @@ namespace coursegate::sandbox {
 
 struct caller
 {
-    std::int64_t account = 0; // 0: nobody
-    std::string site{};       // where the pictures stand
+    std::int64_t account = 0; // 0: anonymous
+    std::string site{};       // the base URL of the pictures
 };
 
 // "2025-07-01T09:00:00Z" or with three digits of fraction.
@@ -30,7 +30,8 @@ public:
 
     explicit stepik_objects(world& w);
 
-    // nullopt: a token that is unknown or expired. No token at all is a stranger, who may see what is public.
+    // Returns nullopt for an unknown or expired token. A request without a token is anonymous and may see
+    // what is public.
     std::optional<caller> who(const http::request& r) const;
     bool is_staff(const caller& c, const sandbox::course& of) const;
     bool may_see_grades(const caller& c, const sandbox::course& of) const;

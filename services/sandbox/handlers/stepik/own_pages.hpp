@@ -1,4 +1,4 @@
-// Pages of Stepik that people see themselves: who they are, and what an author copies from there.
+// Stepik's pages for people: the sign-in page, and the page from which an author copies keys.
 #pragma once
 
 #include "domain/stage/world.hpp"
@@ -7,7 +7,8 @@
 
 namespace coursegate::sandbox {
 
-// Real people are signed in at Stepik; here they choose who they are. `asked` is what the application wants to know.
+// Real people are signed in at Stepik; here they choose who they are. `asked` holds the application's
+// authorization request.
 http::response sign_in_page(const world& w, const http::query& asked);
 
 // /oauth2/applications/: each course's application with its secret, and the API key of its Boomstream project.

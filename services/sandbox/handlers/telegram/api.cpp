@@ -83,7 +83,7 @@ struct telegram_api::impl
 
     // Updates -----------------------------------------------------------------------------------------------
 
-    // Without a list it stays as it was; an empty one means the usual types.
+    // Without a list, the allowed types stay as they were; an empty list means the default types.
     void note_allowed(bot& b, const arguments& a)
     {
         auto types = read_update_types(a.text("allowed_updates"));
@@ -91,7 +91,7 @@ struct telegram_api::impl
             b.allowed = types->empty() ? std::nullopt : std::move(types);
     }
 
-    // Refusals in a row come late, so that two instances of a bot do not fight at full speed.
+    // Repeated conflicts are answered late, so that two instances of a bot do not fight at full speed.
     async::task<http::response> conflict(std::int64_t id, std::string why)
     {
         constexpr std::chrono::milliseconds late{3000};
@@ -136,10 +136,10 @@ struct telegram_api::impl
                 send_away(*b, telegram::polling().sent_away_by);
             b->polling.waiting = mine;
             auto how = co_await waiting.wait(left, key_of(*b));
-            if (how == waits::outcome::rung) // what comes at the same moment comes along
+            if (how == waits::outcome::rung) // let simultaneous updates join the answer
                 how = co_await waiting.wait(std::chrono::milliseconds(2));
 
-            b = m.find_bot(id); // all may have been reset
+            b = m.find_bot(id); // the sandbox may have been reset
             if (how == waits::outcome::stopped || b == nullptr) {
                 const refusal restart(500, "Internal Server Error: restart");
                 co_return failed(restart);
@@ -161,7 +161,7 @@ struct telegram_api::impl
         return http::response::text(200, body + "]}", "application/json");
     }
 
-    // Whoever waits for updates gets a conflict.
+    // Ends a waiting getUpdates call with a conflict.
     void send_away(bot& b, std::string why)
     {
         if (b.polling.waiting == 0)
@@ -276,7 +276,7 @@ struct telegram_api::impl
         return *b;
     }
 
-    // What a webhook asks for in its answer. Nobody hears how it went.
+    // Runs the method in a webhook's response. The result is not reported to the bot.
     void run_reply(bot& b, const std::string& body)
     try {
         const auto a = arguments::of_json(body);
@@ -315,7 +315,7 @@ bool telegram_api::is_for_bots(const http::request& r)
 
 async::task<http::response> telegram_api::call(const http::request& r, response_notes& about)
 {
-    std::optional<refusal> refused; // a handler of exceptions can't wait
+    std::optional<refusal> refused; // a catch block can't co_await
     try {
         const auto [token, path_method] = parts_of(r.path);
         auto& b = impl_->bot_of(token);

@@ -1,5 +1,5 @@
-// api.telegram.org: /bot<token>/<method>. What a method does stands in profile.cpp, message.cpp and stars.cpp; getUpdates
-// and webhooks are here.
+// api.telegram.org: /bot<token>/<method>. The methods are in profile.cpp, message.cpp and stars.cpp;
+// getUpdates and webhooks are here.
 //
 // Every answer is {"ok":true,"result":…} or {"ok":false,"error_code":…,"description":…} with that HTTP
 // status.
@@ -14,8 +14,7 @@
 
 namespace coursegate::sandbox {
 
-// Lives on one executor; everything named must outlive it. It takes the places by which `w.messenger` and
-// `webhooks` call back.
+// Lives on one executor; the arguments must outlive it. Sets the callbacks of `w.messenger` and `webhooks`.
 class telegram_api
 {
 public:

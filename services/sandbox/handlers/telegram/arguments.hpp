@@ -1,5 +1,5 @@
 // The arguments of a bot's call, however it sent them: in the query, as a form, as JSON, as multipart with
-// files. The rules are as loose as Telegram's, whose libraries write each in its own way.
+// files. The rules are as loose as Telegram's, because each client library writes arguments differently.
 #pragma once
 
 #include "coursegate/http/server.hpp"
@@ -16,7 +16,7 @@ namespace coursegate::sandbox {
 class telegram_arguments
 {
 public:
-    // Throws telegram::refusal: JSON that is none, text that is not UTF-8.
+    // Throws telegram::refusal for invalid JSON or invalid UTF-8.
     static telegram_arguments of(const http::request& r);
     static telegram_arguments of_json(const std::string& body);
 
@@ -27,24 +27,25 @@ public:
 
     bool has(const std::string& name) const { return texts_.contains(name) || objects_.contains(name); }
     std::string text(const std::string& name) const; // an object or a list: its JSON. Empty when left out
-    nlohmann::json object(const std::string& name) const; // null: left out; discarded: no JSON
+    nlohmann::json object(const std::string& name) const; // null: absent; discarded: invalid JSON
     bool flag(const std::string& name) const;             // "true", "yes", "1"
-    // What is no number is 0, what is out of range comes to its end: as Telegram does it.
+    // A value that is not a number reads as 0, and a value out of range is clamped, as Telegram does.
     std::int64_t integer(
         const std::string& name, std::int64_t when_absent, std::int64_t least, std::int64_t most) const;
-    // The server that was asked, "http://127.0.0.1:8090". Empty: it is a call in a webhook's answer.
+    // The server that was asked, "http://127.0.0.1:8090". Empty for a call in a webhook's response.
     const std::string& asked_at() const { return asked_at_; }
-    // Sent in the field itself, or in the one it names by "attach://name". nullptr: no upload.
+    // The file sent in the field itself, or in the field that it names with "attach://name". nullptr: no
+    // upload.
     const upload* file(const std::string& name) const;
 
 private:
     void add_json(const std::string& body);
     void add_multipart(std::string_view content_type, std::string_view body);
-    void add(std::string name, std::string value); // the first of a name counts
+    void add(std::string name, std::string value); // the first value of a name counts
 
     std::string asked_at_;
     std::map<std::string, std::string> texts_;
-    std::map<std::string, nlohmann::json> objects_; // and lists, of a call that is JSON as a whole
+    std::map<std::string, nlohmann::json> objects_; // objects and lists of a call with a JSON body
     std::map<std::string, upload> files_;
 };
 

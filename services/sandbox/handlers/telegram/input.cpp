@@ -20,7 +20,7 @@ namespace {
 
 constexpr std::size_t longest_input = 1U << 15U; // bytes, before formatting is taken out
 
-// A complaint about a field, before it is known inside of what the field stands.
+// An error in a field; the caller adds which object the field belongs to.
 struct fault
 {
     std::string why;
@@ -157,7 +157,7 @@ telegram::key read_key(const json& o)
     return out;
 }
 
-// Rows of buttons; `what` they are goes before the complaint about one.
+// Reads rows of buttons. `what` names the kind of button in error messages.
 template <class Read>
 auto read_rows(const json& o, const char* name, const std::string& what, Read read)
 {
@@ -237,7 +237,7 @@ try {
     keyboard.persistent = flag(o, "is_persistent");
     keyboard.placeholder = optional_text(o, "input_field_placeholder");
     for (const auto* name : {"selective", "force_reply"})
-        static_cast<void>(flag(o, name)); // checked; a person's app shows them, nothing here does
+        static_cast<void>(flag(o, name)); // only validated; the sandbox does not show them
     if (!keyboard.rows.empty()) {
         out.keyboard = std::move(keyboard);
         out.buttons.clear();
@@ -374,7 +374,7 @@ reply_target read_reply(const telegram_arguments& a)
 try {
     reply_target out;
     constexpr std::int64_t most = 0x7FFFFFFF;
-    if (!a.has("reply_parameters")) { // as it was sent before
+    if (!a.has("reply_parameters")) { // the older form of the arguments
         out.message = static_cast<std::int32_t>(a.integer("reply_to_message_id", 0, 0, most));
         out.may_be_gone = a.flag("allow_sending_without_reply");
         return out;

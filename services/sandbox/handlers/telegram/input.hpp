@@ -1,5 +1,6 @@
-// The objects inside of a bot's call, which arrive as JSON: keyboards, formatting, commands. Everything
-// throws telegram::refusal in Telegram's words. What the sandbox does not play is refused in its own.
+// The objects inside of a bot's call, which arrive as JSON: keyboards, formatting, commands. All functions
+// throw telegram::refusal with Telegram's wording, or with the sandbox's own wording for features that it
+// does not play.
 #pragma once
 
 #include "domain/telegram/messenger.hpp"
@@ -12,7 +13,7 @@
 namespace coursegate::sandbox {
 
 telegram::markup read_markup(const telegram_arguments& a);
-// The field `name` by parse_mode or by the entities in the field `entities`.
+// Reads the field `name`, formatted by parse_mode or by the entities in the field `entities`.
 telegram::text read_text(
     const telegram_arguments& a, const std::string& name, const std::string& entities, bool local_too);
 std::vector<telegram::command> read_commands(const std::string& json);

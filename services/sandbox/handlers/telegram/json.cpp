@@ -185,7 +185,7 @@ json telegram_json::buttons(const telegram::inline_keyboard& rows)
             else if (b.action == "copy_text")
                 one["copy_text"] = {{"text", b.value}};
             else
-                // A signed link is a link to others.
+                // A login_url button is shown as a plain url button.
                 one[b.action == "login_url" ? "url" : b.action] = b.value;
             line.push_back(std::move(one));
         }

@@ -1,4 +1,4 @@
-// What a bot is told, in the Bot API's JSON.
+// Renders the objects that a bot receives, in the Bot API's JSON.
 #pragma once
 
 #include "domain/telegram/messenger.hpp"

@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::size_t most_to_choose_from = 60;
 
-// A link where the real one has a button in a frame, and a window that opens from it.
+// Renders a link. The real widget has a button in a frame, which opens a window.
 constexpr auto script = R"(const { src, dataset } = document.currentScript;
 const link = document.createElement('a');
 link.textContent = 'Log in with Telegram';
@@ -19,7 +19,7 @@ link.href = `${new URL(src).origin}/login-widget?` + new URLSearchParams({ bot: 
 document.currentScript.after(link);
 )";
 
-// Each link is signed for its person; whoever follows it has agreed.
+// Each link is signed for its person, and following it counts as consent.
 http::response show_people(world& w, const http::request& r)
 {
     const telegram::bot* to = nullptr;

@@ -68,7 +68,7 @@ json send_file(world& w, bot& b, const arguments& a, const std::string& field)
         if (given.empty())
             throw bad_request("there is no " + field + " in the request");
         if (given.find("://") != std::string::npos)
-            throw bad_request("failed to get HTTP URL content"); // it reaches nowhere
+            throw bad_request("failed to get HTTP URL content"); // the sandbox downloads nothing
         d.file = w.messenger.find_file(given);
         if (!d.file)
             throw bad_request(

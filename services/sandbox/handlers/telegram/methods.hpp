@@ -1,4 +1,4 @@
-// What a bot can ask for, by the method's name in lower case. Gifts and all the others are not there yet.
+// The Bot API's methods, by name in lower case. Gifts and the other methods are not implemented.
 #pragma once
 
 #include "domain/stage/world.hpp"
@@ -20,7 +20,7 @@ const bot_methods& profile_methods();
 const bot_methods& message_methods();
 const bot_methods& star_methods();
 
-// Sends a message with what stands in the call beside `d`: the chat, buttons, the message that it answers.
+// Sends `d` with the call's remaining arguments: the chat, the buttons, and the message that it replies to.
 nlohmann::ordered_json send_draft(
     world& w, telegram::bot& b, const telegram_arguments& a, telegram::messenger::draft d);
 

@@ -1,4 +1,4 @@
-// A bot's own affairs: who it is, its commands, names and menu buttons.
+// A bot's profile: identity, commands, names and menu buttons.
 #include "handlers/telegram/methods.hpp"
 
 #include "domain/telegram/refusal.hpp"
@@ -62,7 +62,7 @@ json delete_commands(world& w, bot& b, const arguments& a)
     return noted(w, b);
 }
 
-// Name and descriptions: a field each, with a length of its own.
+// Name and descriptions: each is one field with its own length limit.
 template <int longest>
 json set_about(world& w, bot& b, const arguments& a, const std::string& field)
 {
@@ -130,7 +130,7 @@ json get_menu_button(world& w, bot& b, const arguments& a)
         known == b.menu_buttons.end() ? telegram::menu_button() : known->second);
 }
 
-// To go on at a server of one's own: this one is closed to the bot for a while.
+// A bot logs out to move to its own server; this server then refuses it for a while.
 json log_out(world& w, bot& b, const arguments&)
 {
     b.updates.clear();

@@ -18,7 +18,8 @@ namespace {
 using fields = std::map<std::string, std::string>;
 using key = std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)>;
 
-// The same at every start, and no secret: whoever checks against the sandbox writes its public half down.
+// The same at every start, and not secret: programs that verify the sandbox's signatures store its public
+// key.
 const key& signing_key()
 {
     static const auto seed = base::sha256("the sandbox's Ed25519 key");

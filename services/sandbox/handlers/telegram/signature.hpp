@@ -8,8 +8,8 @@
 
 namespace coursegate::sandbox {
 
-// initData of a launch, as it stands in the address: signed with the bot's token (`hash`) and for third
-// parties with the sandbox's own Ed25519 key (`signature`). `start_param` may be empty.
+// initData of a launch, as it appears in the URL: signed with the bot's token (`hash`) and for third parties
+// with the sandbox's own Ed25519 key (`signature`). `start_param` may be empty.
 std::string signed_init_data(const telegram::account& person, const telegram::bot& b,
     const std::string& start_param, base::time_point now);
 
@@ -17,6 +17,6 @@ std::string signed_init_data(const telegram::account& person, const telegram::bo
 std::string signed_login_url(
     const std::string& url, const telegram::account& person, const telegram::bot& b, base::time_point now);
 
-std::string signature_public_key(); // 32 bytes in hex: what Telegram publishes of its own
+std::string signature_public_key(); // 32 bytes in hex, like the key that Telegram publishes
 
 } // namespace coursegate::sandbox

@@ -47,7 +47,7 @@ std::shared_ptr<const telegram::invoice> read_invoice(world& w, bot& b, const ar
 
 json create_link(world& w, bot& b, const arguments& a)
 {
-    return a.asked_at() + "/$" + read_invoice(w, b, a)->slug; // https://t.me/$… elsewhere
+    return a.asked_at() + "/$" + read_invoice(w, b, a)->slug; // the real link is https://t.me/$…
 }
 
 json send_invoice(world& w, bot& b, const arguments& a)

@@ -13,7 +13,7 @@ using std::chrono::steady_clock;
 
 namespace {
 
-constexpr std::chrono::seconds patience{60}; // with a webhook that says nothing
+constexpr std::chrono::seconds patience{60}; // timeout for a webhook that does not answer
 
 std::string key_of(std::int64_t bot)
 {
@@ -24,7 +24,7 @@ http::client_settings client_settings()
 {
     http::client_settings out;
     out.connections_per_host = 100;
-    out.circuit_after = std::numeric_limits<int>::max(); // the plan knows when to try again
+    out.circuit_after = std::numeric_limits<int>::max(); // delivery_plan schedules the retries
     return out;
 }
 
@@ -36,7 +36,7 @@ struct telegram_webhooks::impl : std::enable_shared_from_this<telegram_webhooks:
         : w(the_world), waiting(the_waits), owner(o), client(ex, client_settings()), running(ex)
     {}
 
-    // What goes to one webhook, until it is changed.
+    // The deliveries to one webhook, until the webhook changes.
     struct run
     {
         telegram::delivery_plan plan;
@@ -81,7 +81,7 @@ struct telegram_webhooks::impl : std::enable_shared_from_this<telegram_webhooks:
             if (const auto due = mine->plan.next_due())
                 until_next = std::chrono::ceil<std::chrono::milliseconds>(*due - now);
             if (mine->under_way >= b->webhook->max_connections)
-                until_next = std::chrono::hours(1); // until one of them is back
+                until_next = std::chrono::hours(1); // until a delivery finishes
             const auto how = co_await waiting.wait(until_next, key_of(id));
             if (how == waits::outcome::stopped)
                 co_return;
@@ -134,7 +134,7 @@ struct telegram_webhooks::impl : std::enable_shared_from_this<telegram_webhooks:
         const auto asked = answer ? answer->retry_after() : std::nullopt;
         const auto seconds = asked ? std::chrono::ceil<std::chrono::seconds>(*asked).count() : 0;
         const auto wait = mine->plan.failed(number, steady_clock::now(), static_cast<int>(seconds), scale);
-        // What would be too old by then is not sent again.
+        // Drop an update that would expire before its retry.
         const auto update = b->updates.waiting().find(number);
         if (update != b->updates.waiting().end() && update->second.expires_at < w.now() + wait)
             b->updates.drop(number);

@@ -1,6 +1,6 @@
 // Sends updates to the webhooks of bots that have one.
 //
-// A crash loses all of it, as everything here; a bot that sees its updates again is what webhooks promise.
+// A crash loses all deliveries, like all state here. Webhooks may deliver an update more than once.
 #pragma once
 
 #include "coursegate/async/component.hpp"
@@ -25,9 +25,9 @@ public:
     async::task<void> stop() override;
     async::health check() const override { return {}; }
 
-    // The bot's webhook was set, changed or taken away: what was under way for the one before is forgotten.
+    // The bot's webhook was set, changed or removed: abandons the deliveries to the old webhook.
     void changed(const telegram::bot& b);
-    void wake(const telegram::bot& b); // something new is in its queue
+    void wake(const telegram::bot& b); // the bot's queue has a new update
 
     // A webhook may answer with a call of its own ({"method":"sendMessage",…}).
     std::function<void(telegram::bot&, const std::string& body)> on_reply;

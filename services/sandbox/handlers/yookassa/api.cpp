@@ -48,7 +48,7 @@ const yookassa::shop& signed_in(const world& w, const http::request& r)
     return known->second;
 }
 
-// Another shop's is as unknown as none at all.
+// Another shop's payment is reported as not found.
 yookassa::payment& payment_at(world& w, const yookassa::shop& s, const std::string& id)
 {
     auto* const p = w.yookassa.find_payment(id);
@@ -57,8 +57,8 @@ yookassa::payment& payment_at(world& w, const yookassa::shop& s, const std::stri
     return *p;
 }
 
-// What was asked for with this key is done once: the same data get the first answer, whatever has happened since. A refusal uses its
-// key up, too.
+// Makes a call idempotent by its key: the same data get the first answer, whatever has happened since. A
+// refusal also uses up its key.
 http::response done_once(world& w, const yookassa::shop& s, const http::request& r,
     const std::function<json(const nlohmann::json&)>& act)
 {
@@ -197,7 +197,7 @@ json refund_payment(world& w, const yookassa::shop& s, const nlohmann::json& bod
     auto& p = payment_at(w, s, id->get<std::string>());
     const auto amount = read_amount(body, "amount");
     const auto why = body.find("description");
-    // Of the whole it writes the receipt itself, after that of the payment.
+    // For a full refund, YooKassa derives the receipt from the payment's receipt.
     const bool has_receipt =
         amount == p.amount && !body.contains("receipt") ? p.wish.has_receipt : check_receipt(body, s, amount);
     return printed(w.yookassa.give_back(p, amount,

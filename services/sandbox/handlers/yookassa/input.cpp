@@ -64,7 +64,7 @@ void check_code(
         throw invalid(inside + name, "A number from 1 to " + std::to_string(most) + " is expected");
 }
 
-// The price of one times how many there are, in kopecks.
+// Returns price × quantity, in kopecks.
 std::int64_t check_item(const json& item, const std::string& inside)
 {
     if (!item.is_object())

@@ -11,12 +11,13 @@
 namespace coursegate::sandbox {
 
 // All of them throw yookassa::refusal.
-nlohmann::json read_object(const std::string& body); // an empty one is {}
+nlohmann::json read_object(const std::string& body); // an empty body is {}
 std::int64_t read_amount(const nlohmann::json& in, const std::string& name, const std::string& inside = {});
 yookassa::payment_wish read_payment(const nlohmann::json& body, const yookassa::shop& s);
 
-// By the rules of 54-FZ: somebody who gets it, each item with its tax, and together the amount. True: there was one; without one
-// it is a fault where the shop's receipts come from YooKassa.
+// Checks a receipt by the rules of 54-FZ: it has a recipient, each item has its tax, and the items sum to the
+// amount. Returns whether there was a receipt. A missing receipt is an error if YooKassa sends the shop's
+// receipts.
 bool check_receipt(const nlohmann::json& body, const yookassa::shop& s, std::int64_t amount);
 
 } // namespace coursegate::sandbox

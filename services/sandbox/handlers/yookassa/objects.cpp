@@ -30,7 +30,7 @@ json card_of(const yookassa::payment& p)
                      {"card_type", "MasterCard"}, {"issuer_country", "US"}}}};
 }
 
-// What is with the tax office by then.
+// The receipt's registration status at the tax office.
 std::string registration_of(state s)
 {
     return s == state::succeeded ? "succeeded" : s == state::canceled ? "canceled" : "pending";
