@@ -4,7 +4,7 @@ find_library(boost_locale libboost_locale.a REQUIRED)
 find_library(cctz cctz REQUIRED)
 find_program(msgcat msgcat REQUIRED)
 find_program(msgfmt msgfmt REQUIRED)
-coursegate_lib(texts PUBLIC coursegate_base PRIVATE ${boost_locale} ${cctz})
+coursegate_lib(texts PUBLIC coursegate_base PRIVATE ${boost_locale} ${cctz} nlohmann_json::nlohmann_json)
 
 # What several say stands here, what one service alone says in its own po/. A catalogue that msgfmt finds fault with does not build.
 get_filename_component(root ${CMAKE_CURRENT_SOURCE_DIR}/../.. ABSOLUTE)

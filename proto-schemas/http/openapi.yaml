@@ -3208,15 +3208,17 @@ paths:
                       properties:
                         kind:
                           type: string
-                          enum: [stepik, boomstream, subscription_gone, refused, devices, foreign_buyers, buyers_missing, codes_shared]
                           description: |
-                            stepik: results can't be read; boomstream: it refuses the key; subscription_gone: a subscription of
+                            Each daemon declares its own kinds, so expect others than these. For operators, without a course:
+                            letters, payments, backup, backup_proof. In a course: stepik_away: Stepik does not answer;
+                            sweeps_late: the daemon that reads Stepik is behind;
+                            stepik: keys or rights keep results from being read; boomstream: it refuses the key; subscription_gone: a subscription of
                             the course is unknown there; refused: grants that wait for a person, see `/v1/failures`; devices: a
                             student has used up theirs, see `/v1/devices`; foreign_buyers: see
                             `/v1/courses/{course_id}/foreign-buyers`; buyers_missing: Boomstream has lost more than one comparison
                             repairs; codes_shared: students of several authors keep a code that all of these know, because
                             Boomstream did not take another one.
-                        course_id: {$ref: '#/components/schemas/StepikId'}
+                        course_id: {type: integer, format: int64, minimum: 1, nullable: true, description: 'Null: the whole installation.'}
                         sentence: {type: string, description: For people.}
                         detail: {type: string, description: In the words of Stepik or Boomstream; may be empty.}
                         people: {type: integer, minimum: 0, description: Whom it keeps waiting; 0 where that is not known.}

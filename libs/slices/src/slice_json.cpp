@@ -61,6 +61,10 @@ constexpr form icon_form{"M4 5h16v14H4z",
     [](std::string_view text) { return consists_of(text, "MmLlHhVvCcSsQqTtAaZz0123456789.- "); }};
 constexpr form scope_form{"courses", is_name};
 constexpr form title_form{"Webhooks", [](std::string_view text) { return !text.empty(); }};
+constexpr form reader_form{"author",
+    [](std::string_view text) { return text == "author" || text == "support" || text == "operator"; }};
+constexpr form page_form{
+    "/admin/courses/{course}", [](std::string_view text) { return text.starts_with('/'); }};
 
 std::string_view schema_of(std::string_view relation)
 {
@@ -149,6 +153,23 @@ api_scope read_scope(const members& m)
     return out;
 }
 
+fault_kind read_fault_kind(const members& m)
+{
+    m.are_among(
+        {"kind", "for", "says", "says_of_student", "extent", "advice", "page", "link", "runbook", "command"});
+    const auto optional = [&m](const char* name) { return m.has(name) ? m.text(name, title_form) : ""; };
+    fault_kind out{m.text("kind", name_form), m.texts("for", reader_form), m.texts("says", title_form),
+        optional("says_of_student"), m.texts("extent", title_form), m.text("advice", title_form),
+        m.text("page", page_form), m.text("link", title_form), optional("runbook"), optional("command")};
+    if (out.readers.empty())
+        m.wrong("for", "must name one reader at least");
+    if (out.says.empty() || out.says.size() > 2)
+        m.wrong("says", "must be one text, or its singular and its plural");
+    if (out.runbook.empty() == has(out.readers, "operator"))
+        m.wrong("runbook", "is there for each kind that operators read, and for no other");
+    return out;
+}
+
 sealed_column read_box(const members& m, const slice& owner)
 {
     m.are_among({"column", "row", "sealed_as"});
@@ -229,7 +250,8 @@ slice read_slice(const std::string& file, const std::string& folder, std::string
         wrong(file, "it is not JSON");
     const members m(file, "", json);
     m.are_among({"service", "schemas", "reads", "append_only", "publishes", "works", "queues", "routes",
-        "navigation", "scopes", "entitles", "reserves", "goods", "personal_data", "boxes", "redrives"});
+        "navigation", "scopes", "entitles", "reserves", "goods", "personal_data", "faults", "fault_kinds",
+        "boxes", "redrives"});
     slice out;
     out.service = m.text("service", service_form);
     if (out.service != folder)
@@ -261,6 +283,8 @@ slice read_slice(const std::string& file, const std::string& folder, std::string
     if (!out.personal_data.empty() && !hears(out, whoever_leaves))
         m.wrong("personal_data",
             fmt::format("wants a queue that hears '{}': who leaves is forgotten at once", whoever_leaves));
+    out.faults = read_own_view(m, "faults", out);
+    m.each("fault_kinds", [&](const members& k) { out.fault_kinds.push_back(read_fault_kind(k)); });
     out.boxes = common_boxes(out.schemas.front());
     m.each("boxes", [&](const members& b) { out.boxes.push_back(read_box(b, out)); });
     out.redrives = m.flag("redrives");
@@ -280,6 +304,8 @@ void join(std::vector<slice>& all)
             known.take(s, "schema", schema);
         for (const auto& scope : s.scopes)
             known.take(s, "scope", scope.name);
+        for (const auto& kind : s.fault_kinds)
+            known.take(s, "fault kind", kind.name);
         for (const auto& r : s.routes)
             known.take(s, "route", r.method + " " + r.path);
         check_paths(s, all);

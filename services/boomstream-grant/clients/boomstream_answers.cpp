@@ -5,6 +5,7 @@
 
 #include "coursegate/base/text.hpp"
 #include "coursegate/base/words.hpp"
+#include "coursegate/texts/catalogue.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -76,7 +77,7 @@ std::string speakable(std::string text, const unspeakable& secrets)
         text += cut;
     }
     if (text.empty())
-        text = "refused without a reason";
+        text = texts::say("refused without a reason");
     return text;
 }
 
@@ -152,7 +153,8 @@ answer<std::optional<base::time_point>> end_of(const json* value)
     const bool readable = says_nothing || value->is_string() || value->is_number();
     const auto parsed = parse_moscow(text_of(value));
     if (!readable || !parsed.has_value())
-        return refuse(outcome::unknown, "Boomstream answered with an end of access that can't be read");
+        return refuse(outcome::unknown,
+            std::string(texts::say("Boomstream answered with an end of access that can't be read")));
     return *parsed;
 }
 
@@ -166,15 +168,18 @@ answer<document> parse(std::string_view body)
 {
     const auto start = body.find_first_not_of(" \t\r\n\xEF\xBB\xBF");
     if (start == std::string_view::npos)
-        return refuse(outcome::unknown, "Boomstream sent an empty answer");
+        return refuse(outcome::unknown, std::string(texts::say("Boomstream sent an empty answer")));
     if (body[start] == '<')
-        return refuse(outcome::unknown, "Boomstream sent a page (HTML or XML) instead of JSON");
+        return refuse(outcome::unknown,
+            std::string(texts::say("Boomstream sent a page (HTML or XML) instead of JSON")));
     document out;
     out.content = json::parse(body.substr(start), nullptr, false);
     if (out.content.is_discarded())
-        return refuse(outcome::unknown, "Boomstream sent JSON that is cut or broken");
+        return refuse(
+            outcome::unknown, std::string(texts::say("Boomstream sent JSON that is cut or broken")));
     if (!out.content.is_object())
-        return refuse(outcome::unknown, "Boomstream sent something that is no answer");
+        return refuse(
+            outcome::unknown, std::string(texts::say("Boomstream sent something that is no answer")));
     return out;
 }
 
@@ -188,7 +193,8 @@ answer<bool> status_of(const json& doc, const unspeakable& secrets)
     if (same_word(word, "Success"))
         return true;
     if (!same_word(word, "Failed"))
-        return refuse(outcome::unknown, "Boomstream answered with an unknown Status");
+        return refuse(
+            outcome::unknown, std::string(texts::say("Boomstream answered with an unknown Status")));
     auto message = text_of(member(doc, "Message"));
     const auto code = is_about_the_key(message) ? outcome::misconfigured : outcome::rejected;
     const bool needs_person = needs_a_person(message);
@@ -202,7 +208,7 @@ answer<document> accepted(const raw& r, const unspeakable& secrets)
 {
     const auto http = "HTTP " + std::to_string(r.status);
     if (r.status == 429)
-        return refuse(outcome::busy, "too many requests", r.retry_after);
+        return refuse(outcome::busy, std::string(texts::say("too many requests")), r.retry_after);
     if (r.status == 408 || r.status >= 500 || r.status < 200)
         return refuse(outcome::unknown, http); // a gateway's 502 says nothing about what happened behind it
 
@@ -274,7 +280,8 @@ answer<granted> read_grant(const raw& r, const unspeakable& secrets)
     const auto* hash = find_deep(doc, "Hash");
     const bool same = hash && base::equal_in_constant_time(hash_of(hash), plain_hash(secrets.hash.expose()));
     if (hash && !same)
-        return refuse(outcome::other_code, "Boomstream answered with another code than the one sent");
+        return refuse(outcome::other_code,
+            std::string(texts::say("Boomstream answered with another code than the one sent")));
     if (!success && !same)
         return refuse(outcome::unknown, "Boomstream's answer has neither a Status nor the code");
     const auto end = end_of(find_deep(doc, "AccessExpirationDate"));

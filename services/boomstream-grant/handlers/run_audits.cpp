@@ -156,7 +156,7 @@ async::task<void> workers::audit(audit_start a)
                 }
                 continue;
             }
-            end.failed = "The list of subscription " + subscription + " could not be read: " + why.message;
+            end.failed = subscription + ": " + why.message;
             break;
         }
         auto work = [&](db::transaction& tx) {

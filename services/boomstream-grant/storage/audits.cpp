@@ -4,6 +4,7 @@
 #include "coursegate/events/audit_completed.hpp"
 #include "coursegate/log/log.hpp"
 #include "coursegate/outbox/outbox.hpp"
+#include "coursegate/texts/catalogue.hpp"
 #include "storage/activations.hpp"
 #include "storage/dirty_students.hpp"
 #include "storage/foreign_buyers.hpp"
@@ -168,7 +169,7 @@ std::optional<audit_start> take_audit(
             [&](const course_row& c) { return c.course_id == out.request.course_id; });
         std::string problem;
         if (course == courses.end())
-            problem = "The course is not connected here.";
+            problem = texts::say("The course is not connected here.");
         else
             (void)open_key(keys, *course, problem);
         if (!problem.empty()) {

@@ -2,6 +2,7 @@
 
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/log/log.hpp"
+#include "coursegate/texts/phrase.hpp"
 #include "storage/sealed.hpp"
 
 #include <algorithm>
@@ -20,14 +21,14 @@ constexpr db::statement note_good{"access.note_good_courses", R"(
       changed_at = case when h.ok then h.changed_at else now() end)"};
 
 constexpr db::statement note_bad{"access.note_bad_courses", R"(
-    insert into provider_health as h (course_id, ok, problem, next_probe_at)
-    select id, false, problem, now() + interval '1 second'
-    from unnest($1::bigint[], $2::text[]) as t (id, problem) order by id
-    on conflict (course_id) do update set ok = false, problem = excluded.problem,
+    insert into provider_health as h (course_id, ok, problem, reasons, next_probe_at)
+    select id, false, problem, reasons::jsonb, now() + interval '1 second'
+    from unnest($1::bigint[], $2::text[], $3::text[]) as t (id, problem, reasons) order by id
+    on conflict (course_id) do update set ok = false, problem = excluded.problem, reasons = excluded.reasons,
       next_probe_at = case when h.ok then excluded.next_probe_at else h.next_probe_at end,
       probes = case when h.ok then 0 else h.probes end,
       changed_at = case when h.ok then now() else h.changed_at end
-    where (h.ok, h.problem) is distinct from (false, excluded.problem))"};
+    where (h.ok, h.reasons) is distinct from (false, excluded.reasons))"};
 
 constexpr db::statement make_rows{"access.make_health_rows",
     "insert into provider_health (course_id) select id from unnest($1::bigint[]) "
@@ -57,24 +58,34 @@ constexpr db::statement count_unfinished{"access.count_unfinished", R"(
 constexpr db::statement select_pause{
     "access.are_writes_paused", "select exists (select from accounts.v_boomstream_pause) as paused"};
 
+void note_problems(db::transaction& tx, const std::map<std::int64_t, texts::phrase>& by_course)
+{
+    std::vector<std::int64_t> ids;
+    std::vector<std::string> sentences, reasons;
+    for (const auto& [id, problem] : by_course) {
+        ids.push_back(id);
+        sentences.push_back(in_english(problem));
+        reasons.push_back(texts::to_json({problem}));
+    }
+    if (!ids.empty())
+        tx.exec(note_bad, ids, sentences, reasons);
+}
+
 } // namespace
 
 void note_health(
     db::transaction& tx, const std::set<std::int64_t>& good, const std::map<std::int64_t, std::string>& bad)
 {
     std::set<std::int64_t> fine = good;
-    if (!bad.empty()) {
-        std::vector<std::int64_t> ids;
-        std::vector<std::string> problems;
-        for (const auto& [id, words] : bad) {
-            fine.erase(id);
-            ids.push_back(id);
-            problems.push_back("Boomstream refuses the course's key (" + words +
-                               "). Videos wait until it works; it is tried again by itself.");
-            log::warning("Boomstream refuses a course's key", {{"course_id", id}, {"answer", words}});
-        }
-        tx.exec(note_bad, ids, problems);
+    std::map<std::int64_t, texts::phrase> problems;
+    for (const auto& [id, words] : bad) {
+        fine.erase(id);
+        problems[id] = {texts::say("Boomstream refuses the course's key ({answer}). Videos wait until "
+                                   "it works; it is tried again by itself."),
+            {{"answer", words}}};
+        log::warning("Boomstream refuses a course's key", {{"course_id", id}, {"answer", words}});
     }
+    note_problems(tx, problems);
     if (!fine.empty()) {
         const std::vector<std::int64_t> ids(fine.begin(), fine.end());
         tx.exec(note_good, ids);
@@ -83,20 +94,17 @@ void note_health(
 
 void check_keys(db::transaction& tx, const base::keyring& keys, const std::vector<course_row>& courses)
 {
-    std::vector<std::int64_t> all, bad;
-    std::vector<std::string> problems;
+    std::vector<std::int64_t> all;
+    std::map<std::int64_t, texts::phrase> problems;
     for (const auto& c : courses) {
         all.push_back(c.course_id);
         std::string problem;
-        if (c.connected && open_key(keys, c, problem).empty()) {
-            bad.push_back(c.course_id);
-            problems.push_back(std::move(problem));
-        }
+        if (c.connected && open_key(keys, c, problem).empty())
+            problems[c.course_id] = texts::phrase(problem);
     }
     if (!all.empty())
         tx.exec(make_rows, all);
-    if (!bad.empty())
-        tx.exec(note_bad, bad, problems);
+    note_problems(tx, problems);
 }
 
 void probe_at_once(db::transaction& tx, std::int64_t course_id)

@@ -1,6 +1,7 @@
 #include "storage/sealed.hpp"
 
 #include "coursegate/log/log.hpp"
+#include "coursegate/texts/catalogue.hpp"
 
 #include <mutex>
 #include <set>
@@ -29,7 +30,7 @@ void keep_out_of_logs(const std::string& box, const base::secret& key)
 base::secret open_key(const base::keyring& keys, const course_row& course, std::string& problem)
 {
     if (course.api_key_box.empty()) {
-        problem = "No Boomstream key is set for this course.";
+        problem = texts::say("No Boomstream key is set for this course.");
         return {};
     }
     const auto row = std::to_string(course.course_id);
@@ -38,8 +39,8 @@ base::secret open_key(const base::keyring& keys, const course_row& course, std::
         keep_out_of_logs(course.api_key_box, *key);
         return std::move(*key);
     }
-    problem =
-        "The course's Boomstream key can't be read (it was sealed with another SECRET_KEY); set it again.";
+    problem = texts::say(
+        "The course's Boomstream key can't be read (it was sealed with another SECRET_KEY); set it again.");
     return {};
 }
 

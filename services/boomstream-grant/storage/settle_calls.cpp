@@ -1,4 +1,5 @@
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/texts/catalogue.hpp"
 #include "domain/grants.hpp"
 #include "storage/moved_codes.hpp"
 #include "storage/provider_health.hpp"
@@ -183,7 +184,8 @@ settling settle_calls(
     if (s.out.unknown)
         tx.exec(mark_unknown, unknown.ids, unknown.numbers, unknown_reasons);
     end_without_effect(tx, s, without_effect);
-    stop_moves(tx, stopped, "Boomstream answered with another code than the one sent.");
+    stop_moves(
+        tx, stopped, std::string(texts::say("Boomstream answered with another code than the one sent.")));
     put_off_moves(tx, put_off);
 
     for (const auto& [id, words] : bad) {

@@ -1,6 +1,7 @@
 #include "storage/unknown_calls.hpp"
 
 #include "coursegate/log/log.hpp"
+#include "coursegate/texts/catalogue.hpp"
 #include "domain/moscow_time.hpp"
 #include "storage/activations.hpp"
 #include "storage/moved_codes.hpp"
@@ -197,7 +198,8 @@ settling settle_unknown(db::transaction& tx, const std::vector<read_back>& all)
     settlement s(tx, users, called, granted);
     if (some_moved)
         note_moved(tx);
-    stop_moves(tx, stopped, "Boomstream said that it took the new code, and does not have it.");
+    stop_moves(tx, stopped,
+        std::string(texts::say("Boomstream said that it took the new code, and does not have it.")));
     s.bury(buried);
     s.extend(extended, extended_to, extended_ends);
     s.renew(extended, extended_devices);

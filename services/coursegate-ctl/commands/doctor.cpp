@@ -119,10 +119,6 @@ void look_at_database(examination& x, db::session& owner)
         x.wrong("its clock and this machine's differ", "timedatectl", "clockwrong");
     for (const auto& one : server.locks)
         x.wrong(one, "runuser -u postgres -- psql -c 'select pg_terminate_backend(PID)'", "databaselocked");
-    for (const auto& one : server.letters)
-        x.wrong(one, "SMTP_URL in the settings, then a restart", "lettersfail");
-    for (const auto& one : server.payments)
-        x.wrong(one, "its seller enters the key anew at Sales", "paymentsunsettled");
 }
 
 void look_at_broker(examination& x, const amqp::settings& broker)
@@ -237,26 +233,8 @@ void look_at_daemons(examination& x)
 
 void look_at_backups(examination& x, db::session& owner)
 {
-    const auto state = read_backup_state(owner);
-    if (!state.is_set_up && !x.is_tried_out())
+    if (!has_backups(owner) && !x.is_tried_out())
         x.wrong("there is none", "coursegate-ctl backup setup /var/lib/pgbackrest", "backupold");
-    for (const auto& fault : state.faults)
-        x.wrong(fault, "coursegate-ctl backup", "backupold");
-}
-
-// Who gives no answer says nothing of the keys either.
-void look_at_keys(examination& x, std::int64_t course_id, std::string problem, const std::string& course_page)
-{
-    while (problem.ends_with('.'))
-        problem.pop_back();
-    const auto says = [&](const char* what) { return problem.find(what) != problem.npos; };
-    const auto fault = fmt::format("{}: {}", course_id, problem);
-    if (says("not given a usable answer"))
-        x.wrong(fault, "nothing; it is tried again", "providercircuitopen");
-    else if (says("has not reported since") || says("progress of all students"))
-        x.wrong(fault, "systemctl restart coursegate@stepik-sync", "sweepslate");
-    else
-        x.wrong(fault, course_page, "coursekeys");
 }
 
 void look_at_work(examination& x, db::session& owner)
@@ -274,12 +252,11 @@ void look_at_work(examination& x, db::session& owner)
             x.wrong(
                 fmt::format("an event of {} has waited {:.0f} s for the broker", o.schema, o.oldest_seconds),
                 "systemctl status rabbitmq-server", "outboxold");
-    for (const auto& c : state.courses) {
-        const auto page = fmt::format("{}/admin/courses/{}", x.all["APP_URL"], c.course_id);
-        if (!c.stepik_ok && !c.stepik_problems.empty())
-            look_at_keys(x, c.course_id, c.stepik_problems.front(), page);
-        if (!c.provider_ok && !c.provider_problem.empty())
-            look_at_keys(x, c.course_id, c.provider_problem, page);
+    for (const auto& f : state.faults) {
+        auto what = line_of(f);
+        what.erase(what.find_last_not_of('.') + 1);
+        x.found.push_back({f.kind->runbook == "backupold" ? "backup" : "work", what,
+            f.kind->command.empty() ? x.all["APP_URL"] + f.page() : f.kind->command, f.kind->runbook});
     }
 }
 

@@ -21,9 +21,11 @@ namespace {
 nlohmann::json to_json(const system_state& s)
 {
     nlohmann::json out{{"grants", nlohmann::json::array()}, {"outboxes", nlohmann::json::array()},
-        {"courses", nlohmann::json::array()}};
+        {"courses", nlohmann::json::array()}, {"faults", nlohmann::json::array()}};
     out["writes_paused"] = s.writes_paused;
     out["broken"] = s.broken;
+    for (const auto& f : s.faults)
+        out["faults"].push_back({{"kind", f.kind->name}, {"what", line_of(f)}});
     for (const auto& g : s.grants)
         out["grants"].push_back({{"course_id", g.course_id}, {"state", g.state}, {"count", g.count}});
     for (const auto& o : s.outboxes)
@@ -60,13 +62,12 @@ void print(const nlohmann::json& s)
         fmt::print("  stepik      {}, last good sweep {}, page {} of {}\n",
             c["stepik_ok"].get<bool>() ? "ok" : "NOT OK", c.value("last_good_sweep_at", "never"),
             c["pages_done"].get<int>(), c["pages_expected"].get<int>());
-        for (const auto& problem : c["problems"])
+        for (const auto& problem :
+            c["stepik_ok"].get<bool>() ? c["problems"] : nlohmann::json::array()) // else a fault says it
             fmt::print("              {}\n", problem.get<std::string>());
         fmt::print("  boomstream  {}, waiting: {} fresh, {} backfill\n",
             c["provider_ok"].get<bool>() ? "ok" : "not seen working yet", c["waiting_fresh"].get<int>(),
             c["waiting_backfill"].get<int>());
-        if (const auto problem = c["provider_problem"].get<std::string>(); !problem.empty())
-            fmt::print("              {}\n", problem);
         for (const auto& g : s["grants"])
             if (g["course_id"] == c["course_id"])
                 fmt::print("  grants      {:<10} {}\n", g["state"].get<std::string>(),
@@ -86,6 +87,8 @@ void print(const nlohmann::json& s)
             old.get<std::int64_t>());
     if (const auto away = s["broker"].get<std::string>(); !away.empty())
         fmt::print("NOT OK: the broker can't be looked at: {}\n", away);
+    for (const auto& f : s["faults"])
+        fmt::print("NOT OK: {}\n", f["what"].get<std::string>());
     for (const auto& part : s["broken"])
         fmt::print("NOT OK: {}\n", part.get<std::string>());
     for (const auto& name : s["missing"])
@@ -97,15 +100,6 @@ void print(const nlohmann::json& s)
     for (const auto& m : s["missed"])
         fmt::print("    NOT OK: {} × {}, which {} should have got\n", m["count"].get<int>(),
             m["event"].get<std::string>(), m["queues"].get<std::string>());
-}
-
-// Where nothing is said against a course, it has only not been read yet.
-bool is_well(const system_state& s)
-{
-    return s.broken.empty() && std::none_of(s.courses.begin(), s.courses.end(), [](const course_state& c) {
-        return (!c.stepik_ok && !c.stepik_problems.empty()) ||
-               (!c.provider_ok && !c.provider_problem.empty());
-    });
 }
 
 // True: nothing is wrong there. Throws base::dependency_down.
@@ -162,7 +156,7 @@ int run_status(runtime::environment& env, const std::vector<std::string>& words)
         state[list] = nlohmann::json::array();
     state["unheard"] = 0;
     state["broker"] = "";
-    bool ok = is_well(found);
+    bool ok = found.broken.empty() && found.faults.empty();
     try {
         ok = look_at_broker(state, broker) && ok;
     }

@@ -2,9 +2,6 @@
 
 #include "coursegate/base/clock.hpp"
 #include "coursegate/db/transaction.hpp"
-#include "coursegate/slices/slices.hpp"
-
-#include <fmt/format.h>
 
 namespace coursegate::ctl {
 namespace {
@@ -22,15 +19,7 @@ constexpr db::statement read_locks{"ctl.read_locks", R"(
       and not exists (select from pg_locks o where o.pid = h.pid and not o.granted)
     group by h.pid, h.application_name)"};
 
-constexpr db::statement read_payment_trouble{"ctl.read_payment_trouble", R"(
-    select a.provider || ' of ' || s.name || ': ' || a.trouble as trouble
-    from billing.provider_accounts a join billing.sellers s using (seller_id) where a.is_on and a.trouble <> '' order by 1)"};
-
-constexpr db::statement read_backups{"ctl.read_backups", R"(
-    select case what when 'backup' then 'the last one' else 'the last proof that one can be restored' end || case when problem <> ''
-        then ' failed: ' || problem else ' is ' || round(extract(epoch from now() - succeeded_at) / 3600) || ' hours old' end as fault,
-      problem <> '' or succeeded_at < now() - interval '26 hours' as is_fault
-    from accounts.backups)"};
+constexpr db::statement find_backups{"ctl.find_backups", "select from accounts.backups"};
 
 // A table of this session's, which takes some pages of the disk that all tables lie on.
 constexpr auto take_room =
@@ -61,34 +50,13 @@ server_state read_server_state(db::session& owner)
         out.clock_ahead = db::get<double>(row, "clock") - here.count();
         for (const auto& one : tx.exec(read_locks))
             out.locks.push_back(db::get<std::string>(one, "fault"));
-        for (const auto& slice : slices::all()) {
-            // schema names come from our own slice.json, never from outside
-            const auto& schema = slice.schemas.front();
-            const auto name = "ctl.letters_of_" + schema;
-            const auto sql = "select count(*)::int as waiting, coalesce(max(problem), '') as problem from " +
-                             schema + ".mail_queue where state = 'waiting' and problem <> ''";
-            const auto waiting = tx.exec(db::statement{name, sql})[0];
-            if (const auto n = db::get<int>(waiting, "waiting"); n > 0)
-                out.letters.push_back(fmt::format(
-                    "{}: {} letters wait, {}", schema, n, db::get<std::string>(waiting, "problem")));
-        }
-        for (const auto& one : tx.exec(read_payment_trouble))
-            out.payments.push_back(db::get<std::string>(one, "trouble"));
         return out;
     });
 }
 
-backup_state read_backup_state(db::session& owner)
+bool has_backups(db::session& owner)
 {
-    return owner.transact([](db::transaction& tx) {
-        backup_state out;
-        for (const auto& one : tx.exec(read_backups)) {
-            out.is_set_up = true;
-            if (db::get_optional<bool>(one, "is_fault").value_or(false))
-                out.faults.push_back(db::get<std::string>(one, "fault"));
-        }
-        return out;
-    });
+    return owner.transact([](db::transaction& tx) { return !tx.exec(find_backups).empty(); });
 }
 
 } // namespace coursegate::ctl

@@ -31,6 +31,13 @@ constexpr db::statement read_outages{"ctl.read_outages",
 
 } // namespace
 
+std::string line_of(const faults::fault& f)
+{
+    auto sentences = f.explanation();
+    sentences.insert(sentences.begin(), f.sentence());
+    return (f.course_id ? std::to_string(*f.course_id) + ": " : "") + in_english(sentences);
+}
+
 system_state read_system_state(db::session& owner)
 {
     return owner.transact([&](db::transaction& tx) {
@@ -59,6 +66,7 @@ system_state read_system_state(db::session& owner)
             c.provider_problem = db::get<std::string>(row, "problem");
             out.courses.push_back(std::move(c));
         }
+        out.faults = faults::read_by_course(tx, {.operators = true});
         for (const auto& row : tx.exec(read_outages))
             out.broken.push_back(db::get<std::string>(row, "part") + " since " +
                                  base::to_iso8601(db::get<base::time_point>(row, "began_at")));

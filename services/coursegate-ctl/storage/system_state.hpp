@@ -3,6 +3,7 @@
 
 #include "coursegate/base/clock.hpp"
 #include "coursegate/db/pool.hpp"
+#include "coursegate/faults/faults.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -46,9 +47,13 @@ struct system_state
     std::vector<grant_count> grants;
     std::vector<outbox_state> outboxes;
     std::vector<course_state> courses;
+    std::vector<faults::fault> faults; // those that operators read, one for each course and kind
     std::vector<std::string>
         broken; // "videos since 2026-01-02T03:04:05Z": what monitor has seen not working for people
 };
+
+// "247644: Boomstream refuses to open videos. …", in English.
+std::string line_of(const faults::fault& f);
 
 // Throws db::unavailable.
 system_state read_system_state(db::session& owner);

@@ -1,5 +1,6 @@
 #include "handlers/part_watch.hpp"
 
+#include "coursegate/faults/faults.hpp"
 #include "coursegate/log/log.hpp"
 #include "coursegate/metrics/metrics.hpp"
 #include "storage/event_log.hpp"
@@ -21,6 +22,17 @@ void show_parts(const std::set<std::string>& broken)
             .set(broken.contains(std::string(part)) ? 0 : 1);
 }
 
+void show_faults(const std::vector<faults::fault>& all)
+{
+    for (const auto& kind : faults::kinds()) {
+        std::int64_t count = 0;
+        for (const auto& f : all)
+            count += f.kind == &kind ? f.rows : 0;
+        metrics::get_gauge("coursegate_faults", "Faults that the slices declare now", {{"kind", kind.name}})
+            .set(static_cast<double>(count));
+    }
+}
+
 } // namespace
 
 part_watch::part_watch(db::pool& db, http::client& web, std::string gateway_url, std::chrono::seconds target)
@@ -35,6 +47,7 @@ async::task<void> part_watch::look()
     const bool has_site = co_await site_answers();
     std::set<std::string> known;
     auto body = [&](db::transaction& tx) {
+        show_faults(faults::read_by_course(tx, faults::everybody));
         auto broken = find_broken(tx, target_);
         if (!has_site)
             broken.insert("site");

@@ -6,25 +6,12 @@ namespace coursegate::stepik_sync {
 
 namespace {
 
+using texts::phrase;
+using texts::say;
+
 // A call that failed once and then worked is no news; three in a row are.
 constexpr int failures_worth_telling = 3;
-
-std::string clock_text(base::time_point t)
-{
-    const std::string iso = base::to_iso8601(t); // 2026-01-02T03:04:05.678901Z
-    return iso.substr(0, 10) + " " + iso.substr(11, 5) + " UTC";
-}
-
-std::string minutes_text(std::chrono::seconds s)
-{
-    const auto minutes = std::max<std::int64_t>(1, std::chrono::ceil<std::chrono::minutes>(s).count());
-    return std::to_string(minutes) + (minutes == 1 ? " minute" : " minutes");
-}
-
-std::string count_text(std::size_t n, const char* one, const char* many)
-{
-    return std::to_string(n) + " " + (n == 1 ? one : many);
-}
+constexpr std::size_t most_steps_named = 5;
 
 } // namespace
 
@@ -67,53 +54,34 @@ namespace {
 
 void add_problems_of_access(const connection_facts& f, std::vector<problem>& out)
 {
-    switch (f.token) {
-    case token_state::unreadable_key:
+    if (f.token == token_state::unreadable_key)
         out.push_back({"unreadable_key",
-            "The stored secret of the Stepik application can't be opened with this installation's key: enter "
-            "the "
-            "application's secret again in the course's settings.",
-            true});
-        break;
-    case token_state::wrong_secret:
+            {say("The stored secret of the Stepik application can't be opened with this installation's key: "
+                 "enter the application's secret again in the course's settings.")}});
+    if (f.token == token_state::wrong_secret)
         out.push_back({"wrong_secret",
-            "Stepik does not accept the application's id or secret: look them up at "
-            "stepik.org/oauth2/applications "
-            "(client type “confidential”, grant type “client credentials”) and enter both again in the "
-            "course's "
-            "settings.",
-            true});
-        break;
-    case token_state::refused:
+            {say("Stepik does not accept the application's id or secret: look them up at "
+                 "stepik.org/oauth2/applications (client type “confidential”, grant type “client "
+                 "credentials”) and enter both again in the course's settings.")}});
+    if (f.token == token_state::refused)
         out.push_back({"token_refused",
-            "Stepik issued an access token and then refused it: open the application at "
-            "stepik.org/oauth2/applications and check that it still exists, or make a new one and enter its "
-            "id and "
-            "secret.",
-            true});
-        break;
-    case token_state::ok:
-    case token_state::unknown:
-        break;
-    }
-
+            {say("Stepik issued an access token and then refused it: open the application at "
+                 "stepik.org/oauth2/applications and check that it still exists, or make a new one and "
+                 "enter its id and secret.")}});
     if (!f.course_found)
         out.push_back({"course_not_found",
-            "Stepik does not know this course, or does not show it to the application's owner: check the "
-            "course's "
-            "number (it stands in its address, stepik.org/course/<number>).",
-            true});
+            {say("Stepik does not know this course, or does not show it to the application's owner: check "
+                 "the course's number (it stands in its address, stepik.org/course/<number>).")}});
     if (f.can_view_grades == false)
         out.push_back({"grade_book_not_visible",
-            "The owner of the Stepik application may not see this course's grade book: create the "
-            "application from "
-            "the account of the course's author, or make its owner a teacher or assistant of the course.",
-            true});
+            {say("The owner of the Stepik application may not see this course's grade book: create the "
+                 "application from the account of the course's author, or make its owner a teacher or "
+                 "assistant of the course.")}});
     if (f.has_learners_group == false)
         out.push_back({"learners_not_visible",
-            "Stepik does not show the list of this course's learners to the owner of the Stepik application, "
-            "so "
-            "students can't be found by e-mail: make the owner a member of the course's staff.",
+            {say("Stepik does not show the list of this course's learners to the owner of the Stepik "
+                 "application, so students can't be found by e-mail: make the owner a member of the "
+                 "course's staff.")},
             false});
 }
 
@@ -121,72 +89,81 @@ void add_problems_of_reading(const connection_facts& f, base::time_point now, st
 {
     if (f.failed_calls >= failures_worth_telling)
         out.push_back({"stepik_unreachable",
-            "Stepik has not given a usable answer" +
-                (f.failing_since ? " since " + clock_text(*f.failing_since) : std::string{}) +
-                (f.last_error.empty() ? std::string{} : " (" + f.last_error + ")") +
-                ": it is asked again by itself, and nothing is lost meanwhile.",
-            true});
+            {say("Stepik has not given a usable answer since {when} ({error}): it is asked again by "
+                 "itself, and nothing is lost meanwhile."),
+                {{"error", f.last_error.empty() ? "?" : f.last_error}},
+                {{"when", f.failing_since.value_or(now)}}}});
     if (f.rate_limited_until && *f.rate_limited_until > now)
         out.push_back({"rate_limited",
-            "Stepik asked for fewer requests: reading goes on at " + clock_text(*f.rate_limited_until) + ".",
+            {say("Stepik asked for fewer requests: reading goes on at {when}."), {},
+                {{"when", *f.rate_limited_until}}},
             false});
-
     if (f.last_structure_at && f.lessons == 0)
         out.push_back({"structure_empty",
-            "Stepik shows no lessons in this course: check that the course has lessons and that the owner of "
-            "the "
-            "Stepik application may see them.",
-            true});
+            {say("Stepik shows no lessons in this course: check that the course has lessons and that the "
+                 "owner of the Stepik application may see them.")}});
 
     // Three intervals, or what a big course needs if that is longer: a sweep that runs and gets on is no
     // fault.
     const auto patience = 3 * f.sweep_every + std::chrono::minutes(1);
     const auto since = f.last_good_sweep_at.value_or(f.connected_at);
-    if (!f.sweep_running && now - since > patience)
-        out.push_back({"sweep_too_old",
-            f.last_good_sweep_at
-                ? "The progress of all students was last read at " + clock_text(*f.last_good_sweep_at) +
-                      ", although it should be read every " + minutes_text(f.sweep_every) + "."
-                : "The progress of all students has not been read yet, although the course was connected "
-                  "at " +
-                      clock_text(f.connected_at) + ".",
-            true});
+    if (f.sweep_running || now - since <= patience)
+        return;
+    phrase late{say(
+        "The progress of all students has not been read yet, although the course was connected at {when}.")};
+    if (f.last_good_sweep_at)
+        late = {
+            say("The progress of all students was last read at {when}, although it should be read every {n} minute."),
+            say("The progress of all students was last read at {when}, although it should be read every {n} minutes."),
+            std::max<std::int64_t>(1, std::chrono::ceil<std::chrono::minutes>(f.sweep_every).count())};
+    late.times = {{"when", since}};
+    out.push_back({"sweep_too_old", late});
+}
+
+phrase sentence_of(const std::vector<absent_step>& steps)
+{
+    phrase out{
+        say("{n} task of the course is in no student's grades, and lessons do not wait for it: {list}."),
+        say("{n} tasks of the course are in no student's grades, and lessons do not wait for them: {list}."),
+        std::ssize(steps)};
+    for (std::size_t i = 0; i < std::min(steps.size(), most_steps_named); ++i)
+        out.list.push_back({say("lesson “{lesson}”, step {step}"),
+            {{"lesson", steps[i].lesson}, {"step", std::to_string(steps[i].position)}}});
+    if (steps.size() > most_steps_named)
+        out.list.push_back({say("and {n} more"), {{"n", std::to_string(steps.size() - most_steps_named)}}});
+    return out;
 }
 
 void add_problems_of_content(const connection_facts& f, std::vector<problem>& out)
 {
     if (f.doubted_absences > 0)
         out.push_back({"students_missing",
-            "Stepik's grade book no longer shows " +
-                count_text(static_cast<std::size_t>(f.doubted_absences), "student", "students") +
-                " of this course, while the course itself still counts its learners: nobody is taken for "
-                "having left, and nobody's progress is lost. Check on Stepik that the owner of the "
-                "application is still an author or a teacher of the course.",
-            true});
+            {say("Stepik's grade book no longer shows {n} student of this course, while the course itself "
+                 "still counts its learners: nobody is taken for having left, and nobody's progress is lost. "
+                 "Check on Stepik that the owner of the application is still an author or a teacher of the "
+                 "course."),
+                say("Stepik's grade book no longer shows {n} students of this course, while the course "
+                    "itself still counts its learners: nobody is taken for having left, and nobody's "
+                    "progress is lost. Check on Stepik that the owner of the application is still an author "
+                    "or a teacher of the course."),
+                f.doubted_absences}});
     if (f.unreadable_lessons > 0)
         out.push_back({"lessons_not_visible",
-            "Stepik does not show the steps of " +
-                count_text(static_cast<std::size_t>(f.unreadable_lessons), "lesson", "lessons") +
-                " to the owner of the Stepik application: whether they have tasks is not known.",
+            {say("Stepik does not show the steps of {n} lesson to the owner of the Stepik application: "
+                 "whether it has tasks is not known."),
+                say("Stepik does not show the steps of {n} lessons to the owner of the Stepik application: "
+                    "whether they have tasks is not known."),
+                f.unreadable_lessons},
             false});
-    if (!f.absent_steps.empty()) {
-        std::string names;
-        const std::size_t shown = std::min<std::size_t>(f.absent_steps.size(), 5);
-        for (std::size_t i = 0; i < shown; ++i)
-            names += (i == 0 ? "" : "; ") + f.absent_steps[i];
-        if (shown < f.absent_steps.size())
-            names += "; and " + std::to_string(f.absent_steps.size() - shown) + " more";
-        out.push_back({"steps_without_grades",
-            count_text(f.absent_steps.size(), "task of the course is", "tasks of the course are") +
-                " in no student's grades, and lessons do not wait for " +
-                (f.absent_steps.size() == 1 ? "it" : "them") + ": " + names + ".",
-            false});
-    }
+    if (!f.absent_steps.empty())
+        out.push_back({"steps_without_grades", sentence_of(f.absent_steps), false});
     if (f.skipped_rows > 0)
         out.push_back({"rows_skipped",
-            count_text(static_cast<std::size_t>(f.skipped_rows), "row", "rows") +
-                " of Stepik's grade book could not be understood in the last reading; the other students are "
-                "up to date.",
+            {say("{n} row of Stepik's grade book could not be understood in the last reading; the other "
+                 "students are up to date."),
+                say("{n} rows of Stepik's grade book could not be understood in the last reading; the other "
+                    "students are up to date."),
+                f.skipped_rows},
             false});
 }
 
@@ -194,11 +171,11 @@ void add_problems_of_content(const connection_facts& f, std::vector<problem>& ou
 
 std::vector<problem> problems(const connection_facts& f, base::time_point now)
 {
-    std::vector<problem> out;
     if (f.is_paused)
         return {{"paused",
-            "The course is paused: progress is not read until it is resumed in the course's settings.",
+            {say("The course is paused: progress is not read until it is resumed in the course's settings.")},
             false}};
+    std::vector<problem> out;
     add_problems_of_access(f, out);
     add_problems_of_reading(f, now, out);
     add_problems_of_content(f, out);

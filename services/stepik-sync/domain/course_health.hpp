@@ -2,6 +2,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/texts/phrase.hpp"
 
 #include <chrono>
 #include <optional>
@@ -22,6 +23,12 @@ enum class token_state
 std::string_view to_string(token_state s);
 token_state token_state_from(std::string_view word); // unknown for another word
 
+struct absent_step
+{
+    std::string lesson; // its title
+    int position = 0;
+};
+
 struct connection_facts
 {
     bool is_paused = false; // by the author: nothing is read, and that is no fault
@@ -41,15 +48,15 @@ struct connection_facts
     int lessons = 0; // in the course, as last read
     int unreadable_lessons = 0;
     int skipped_rows = 0;                  // of the last good sweep
-    std::vector<std::string> absent_steps; // "lesson “…”, step 3": in the structure, in no student's grades
+    std::vector<absent_step> absent_steps; // in the structure, in no student's grades
     int doubted_absences = 0;              // students whom the grade book lost all at once
 };
 
 struct problem
 {
-    std::string name;     // "wrong_secret": for metrics
-    std::string sentence; // for the author
-    bool blocking = true; // progress can't be read; otherwise only worth knowing
+    std::string name;       // "wrong_secret": for metrics
+    texts::phrase sentence; // for the author
+    bool blocking = true;   // progress can't be read; otherwise only worth knowing
 };
 
 // Most important first; empty when all is well.

@@ -125,8 +125,8 @@ void connection_watch::tell(const course_verdict& v)
     };
     for (const auto& p : v.problems)
         if (!was_there(p.name))
-            log::warning(
-                p.sentence, {{"course_id", v.course_id}, {"problem", p.name}, {"blocking", p.blocking}});
+            log::warning(in_english(p.sentence),
+                {{"course_id", v.course_id}, {"problem", p.name}, {"blocking", p.blocking}});
     for (const auto& name : v.before)
         if (std::none_of(
                 v.problems.begin(), v.problems.end(), [&](const problem& p) { return p.name == name; }))

@@ -8,8 +8,7 @@ namespace coursegate::stepik_sync {
 
 BOOST_DESCRIBE_STRUCT(connection_facts, (),
     (course_found, can_view_grades, has_learners_group, failed_calls, failing_since, rate_limited_until,
-        last_error, connected_at, sweep_running, lessons, unreadable_lessons, skipped_rows, absent_steps,
-        doubted_absences))
+        last_error, connected_at, sweep_running, lessons, unreadable_lessons, skipped_rows, doubted_absences))
 
 namespace {
 
@@ -46,24 +45,25 @@ constexpr db::statement read_facts{"learning.health_facts", R"(
       c.good_sweep_ended_at, c.structure_read_at, c.unreadable_lessons, c.skipped_rows, c.doubted_absences,
       (select count(*) from stepik_lessons l where l.course_id = c.course_id and l.vanished_at is null)::int
       as lessons,
-      case when c.absent_steps = '{}' then '{}'::text[] else array(
-      select format('lesson “%s”, step %s', l.title, s.position)
-      from stepik_steps s join stepik_lessons l using (course_id, lesson_id)
-      where s.course_id = c.course_id and s.step_id = any (c.absent_steps) and s.vanished_at is null
-      order by l.title, s.position) end as absent_steps,
+      coalesce(absent.lessons, '{}') as absent_lessons, coalesce(absent.positions, '{}') as absent_positions,
       exists (select from sweeps w where w.course_id = c.course_id and w.finished_at is null
         and w.last_progress_at > now() - interval '5 minutes') as sweep_running,
       coalesce(h.problem_names, '{}') as problem_names, coalesce(h.problems, '{}') as problems,
       coalesce(h.ok, false) as ok, coalesce(h.checked_at < now() - interval '30 seconds', true) as due,
       now() as db_now
     from courses c join catalog.v_courses v using (course_id) left join course_health h using (course_id)
+    cross join lateral (select array_agg(l.title order by l.title, s.position) as lessons,
+        array_agg(s.position::bigint order by l.title, s.position) as positions
+      from stepik_steps s join stepik_lessons l using (course_id, lesson_id)
+      where c.absent_steps <> '{}' and s.course_id = c.course_id and s.step_id = any (c.absent_steps)
+        and s.vanished_at is null) absent
     where $1::bigint is null or c.course_id = $1)"};
 
 constexpr db::statement store_verdict{"learning.store_health", R"(
-    insert into course_health as h (course_id, ok, problems, problem_names, checked_at)
-    values ($1::bigint, $2::boolean, $3::text[], $4::text[], now())
+    insert into course_health as h (course_id, ok, problems, problem_names, reasons, checked_at)
+    values ($1::bigint, $2::boolean, $3::text[], $4::text[], $5::jsonb, now())
     on conflict (course_id) do update set ok = excluded.ok, problems = excluded.problems,
-      problem_names = excluded.problem_names, checked_at = now())"};
+      problem_names = excluded.problem_names, reasons = excluded.reasons, checked_at = now())"};
 
 connection_facts facts_of(const pqxx::row& row, std::chrono::seconds otherwise)
 {
@@ -74,6 +74,9 @@ connection_facts facts_of(const pqxx::row& row, std::chrono::seconds otherwise)
     f.token = token_state_from(db::get<std::string>(row, "token_state"));
     f.last_good_sweep_at = db::get_optional<base::time_point>(row, "good_sweep_ended_at");
     f.last_structure_at = db::get_optional<base::time_point>(row, "structure_read_at");
+    const auto positions = db::get<std::vector<std::int64_t>>(row, "absent_positions");
+    for (const auto& lesson : db::get<std::vector<std::string>>(row, "absent_lessons"))
+        f.absent_steps.push_back({lesson, static_cast<int>(positions.at(f.absent_steps.size()))});
     return f;
 }
 
@@ -92,9 +95,11 @@ std::vector<course_verdict> judge(
 
         std::vector<std::string> names;
         std::vector<std::string> sentences;
+        std::vector<texts::phrase> reasons;
         for (const auto& p : verdict.problems) {
             names.push_back(p.name);
-            sentences.push_back(p.sentence);
+            sentences.push_back(in_english(p.sentence));
+            reasons.push_back(p.sentence);
         }
         const bool ok = std::none_of(
             verdict.problems.begin(), verdict.problems.end(), [](const problem& p) { return p.blocking; });
@@ -102,7 +107,7 @@ std::vector<course_verdict> judge(
         const bool differs = verdict.changed || ok != db::get<bool>(row, "ok") ||
                              sentences != db::get<std::vector<std::string>>(row, "problems");
         if (differs || db::get<bool>(row, "due"))
-            tx.exec(store_verdict, verdict.course_id, ok, sentences, names);
+            tx.exec(store_verdict, verdict.course_id, ok, sentences, names, to_json(reasons));
         out.push_back(std::move(verdict));
     }
     return out;

@@ -72,7 +72,10 @@ TEST_CASE("each thing that can be wrong has its sentence")
         {"steps_without_grades",
             "1 task of the course is in no student's grades, and lessons do not wait for it: "
             "lesson “Loops”, step 3.",
-            false, [](auto& f) { f.absent_steps = {"lesson “Loops”, step 3"}; }},
+            false,
+            [](auto& f) {
+                f.absent_steps = {{"Loops", 3}};
+            }},
         {"rows_skipped", "3 rows", false, [](auto& f) { f.skipped_rows = 3; }},
         {"students_missing", "no longer shows 30 students", true, [](auto& f) { f.doubted_absences = 30; }},
     };
@@ -83,8 +86,8 @@ TEST_CASE("each thing that can be wrong has its sentence")
         const auto found = problems(f, noon);
         REQUIRE(found.size() == 1);
         CHECK(found[0].name == c.name);
-        CHECK_THAT(found[0].sentence, Catch::Contains(c.says));
-        CHECK(found[0].sentence.back() == '.');
+        CHECK_THAT(in_english(found[0].sentence), Catch::Contains(c.says));
+        CHECK(in_english(found[0].sentence).back() == '.');
         CHECK(found[0].blocking == c.blocking);
     }
 }
@@ -130,10 +133,11 @@ TEST_CASE("many absent steps are counted, not all listed")
 {
     auto f = healthy();
     for (int i = 1; i <= 8; ++i)
-        f.absent_steps.push_back("lesson “Loops”, step " + std::to_string(i));
+        f.absent_steps.push_back({"Loops", i});
     const auto found = problems(f, noon);
     REQUIRE(found.size() == 1);
-    CHECK_THAT(found[0].sentence, Catch::Contains("8 tasks") && Catch::Contains("step 5; and 3 more."));
+    CHECK_THAT(
+        in_english(found[0].sentence), Catch::Contains("8 tasks") && Catch::Contains("step 5; and 3 more."));
 }
 
 TEST_CASE("token states survive the database")

@@ -4,78 +4,41 @@
 
 namespace coursegate::telegram_bot {
 
-BOOST_DESCRIBE_STRUCT(incident, (), (course_id, kind, detail, affected, began_at, well_since, told))
+BOOST_DESCRIBE_STRUCT(incident, (), (incident_id, course_id, kind, began_at, well_since, told))
 
 namespace {
 
-// What is broken now. A paused course is nobody's worry.
-#define FAULTS                                                                                               \
-    "with faults as materialized ("                                                                          \
-    " select h.course_id, 'stepik' as kind, array_to_string(h.problems, ' ') as detail, h.students::bigint " \
-    "as affected"                                                                                            \
-    "   from learning.v_course_health h join catalog.v_course_heads c using (course_id)"                     \
-    "  where not h.ok and c.state = 'connected'"                                                             \
-    " UNION ALL"                                                                                             \
-    " select h.course_id, 'boomstream', coalesce(h.problem, ''), h.waiting_fresh + h.waiting_backfill"       \
-    "   from access.v_provider_health h join catalog.v_course_heads c using (course_id)"                     \
-    "  where not h.ok and c.state = 'connected'"                                                             \
-    " UNION ALL"                                                                                             \
-    " select g.course_id, 'grants', coalesce(mode() within group (order by g.provider_reason), ''),"         \
-    "        count(DISTINCT g.user_id)"                                                                      \
-    "   from access.v_grants g join catalog.v_course_heads c using (course_id)"                              \
-    "  where g.state = 'failed' and g.next_try_at is null and c.state = 'connected' group by g.course_id"    \
-    " UNION ALL"                                                                                             \
-    " select d.course_id, 'devices', '', count(DISTINCT d.user_id)"                                          \
-    "   from access.v_used_up d join catalog.v_course_heads c using (course_id)"                             \
-    "  where not d.renew and c.state = 'connected' group by d.course_id"                                     \
-    " UNION ALL"                                                                                             \
-    " select f.course_id, case f.kind when 'subscription_gone' then 'subscription' else 'buyers' end,"       \
-    "        string_agg(f.subscription_code, ', ' order by f.subscription_code), sum(greatest(f.buyers, 1))" \
-    "   from access.v_findings f join catalog.v_course_heads c using (course_id)"                            \
-    "  where f.kind in ('subscription_gone', 'foreign_buyers') and c.state = 'connected' group by 1, 2)"
-
-constexpr db::statement note_broken{"telegram.note_faults", FAULTS R"(
+// `detail` and `affected` only tell whether the message has to change.
+constexpr db::statement note_broken{"telegram.note_faults", R"(
     insert into telegram.incidents as i (course_id, kind, detail, affected)
-    select course_id, kind, detail, affected from faults
+    select * from unnest($1::bigint[], $2::text[], $3::text[], $4::bigint[])
     on conflict (course_id, kind) where ended_at is null
       do update set detail = excluded.detail, affected = excluded.affected, well_since = null
     where (i.detail, i.affected) is distinct from (excluded.detail, excluded.affected)
       or i.well_since is not null)"};
 
-constexpr db::statement note_well{"telegram.note_what_works_again", FAULTS
-    " update telegram.incidents i set well_since = now() where i.ended_at is null and i.well_since is null"
-    " and not exists (select 1 from faults f where f.course_id = i.course_id and f.kind = i.kind)"};
+constexpr db::statement note_well{"telegram.note_what_works_again", R"(
+    update telegram.incidents set well_since = now() where ended_at is null and well_since is null
+      and (course_id, kind) not in (select * from unnest($1::bigint[], $2::text[])))"};
 
 constexpr db::statement forget_untold{"telegram.forget_short_faults",
     "delete from telegram.incidents where ended_at is null and told_at is null and well_since is not null"};
 
-#define INCIDENT_COLUMNS                                                                                     \
-    " i.incident_id, i.course_id, coalesce((select c.title from catalog.v_course_heads c"                    \
-    " where c.course_id = i.course_id), '') as title, i.kind, i.detail, i.affected, i.began_at,"             \
-    " coalesce(i.well_since, now()) as well_since, i.told"
-
-#define NOTE_TOLD " told = i.told + 1, told_at = now(), told_detail = i.detail, told_affected = i.affected"
-
 constexpr db::statement tell_new{"telegram.incidents_to_tell", R"(
-    update telegram.incidents i set)" NOTE_TOLD R"(
-    where i.ended_at is null and i.told_at is null and i.well_since is null
-      and i.began_at <= now() - interval '1 minute' returning)" INCIDENT_COLUMNS};
+    update telegram.incidents set told = told + 1, told_at = now(), told_detail = detail, told_affected = affected
+    where ended_at is null and told_at is null and well_since is null and began_at <= now() - interval '1 minute'
+    returning incident_id, course_id, kind, began_at, now() as well_since, told)"};
 
 constexpr db::statement tell_changed{"telegram.incidents_that_changed", R"(
-    update telegram.incidents i set)" NOTE_TOLD R"(
-    where i.ended_at is null and i.told_at <= now() - interval '1 minute' and i.well_since is null
-      and (i.detail, i.affected) is distinct from (i.told_detail, i.told_affected)
-    returning)" INCIDENT_COLUMNS};
+    update telegram.incidents set told = told + 1, told_at = now(), told_detail = detail, told_affected = affected
+    where ended_at is null and told_at <= now() - interval '1 minute' and well_since is null
+      and (detail, affected) is distinct from (told_detail, told_affected)
+    returning incident_id, course_id, kind, began_at, now() as well_since, told)"};
 
 constexpr db::statement tell_ended{"telegram.incidents_that_ended", R"(
-    update telegram.incidents i set ended_at = now(), told = i.told + 1
-    where i.ended_at is null and i.told_at is not null and i.well_since <= now() - interval '2 minutes'
-    returning)" INCIDENT_COLUMNS};
-
-constexpr db::statement select_open{"telegram.open_incidents", R"(
-    select)" INCIDENT_COLUMNS R"( from telegram.incidents i where i.ended_at is null and i.told_at is not null
-      and i.kind <> 'grants' and ($1::bigint[] is null or i.course_id = any ($1)) order by i.began_at
-    limit 8)"};
+    update telegram.incidents set ended_at = now(), told = told + 1
+    where ended_at is null and told_at is not null and well_since <= now() - interval '2 minutes'
+    returning incident_id, course_id, kind, began_at, well_since, told)"};
 
 constexpr db::statement select_staff{"telegram.staff_of_course", R"(
     select distinct c.bot, c.chat_id, n.locale, n.time_zone from accounts.v_roles r
@@ -105,20 +68,6 @@ constexpr db::statement make_answer{"telegram.answer_in_thread", R"(
     from telegram.messages f where m.bot = $1 and m.key = $2 and m.state = 'waiting'
       and f.bot = $1 and f.key = $3 and f.message_id is not null)"};
 
-std::vector<incident> read(const pqxx::result& rows)
-{
-    std::vector<incident> out;
-    for (const auto& r : rows) {
-        auto i = db::read<incident>(r);
-        i.id = db::get<std::int64_t>(r, "incident_id");
-        i.course_title = db::get<std::string>(r, "title");
-        if (i.course_title.empty())
-            i.course_title = std::to_string(i.course_id);
-        out.push_back(std::move(i));
-    }
-    return out;
-}
-
 std::vector<listening_chat> read_chats(const pqxx::result& rows)
 {
     std::vector<listening_chat> out;
@@ -135,31 +84,34 @@ std::vector<listening_chat> read_chats(const pqxx::result& rows)
 
 } // namespace
 
-void note_faults(db::transaction& tx)
+void note_faults(db::transaction& tx, const std::vector<faults::fault>& now)
 {
-    tx.exec(note_broken);
-    tx.exec(note_well);
+    std::vector<std::int64_t> courses, people;
+    std::vector<std::string> kinds, details;
+    for (const auto& f : now) {
+        courses.push_back(f.course_id.value_or(0));
+        kinds.push_back(f.kind->name);
+        details.push_back(std::to_string(f.n) + " " + in_english(f.explanation()));
+        people.push_back(f.people);
+    }
+    tx.exec(note_broken, courses, kinds, details, people);
+    tx.exec(note_well, courses, kinds);
     tx.exec(forget_untold);
 }
 
 std::vector<incident> incidents_to_tell(db::transaction& tx)
 {
-    return read(tx.exec(tell_new));
+    return db::read_all<incident>(tx.exec(tell_new));
 }
 
 std::vector<incident> incidents_that_changed(db::transaction& tx)
 {
-    return read(tx.exec(tell_changed));
+    return db::read_all<incident>(tx.exec(tell_changed));
 }
 
 std::vector<incident> incidents_that_ended(db::transaction& tx)
 {
-    return read(tx.exec(tell_ended));
-}
-
-std::vector<incident> incidents_now(db::transaction& tx, const std::optional<std::vector<std::int64_t>>& only)
-{
-    return read(tx.exec(select_open, only));
+    return db::read_all<incident>(tx.exec(tell_ended));
 }
 
 std::vector<listening_chat> staff_of_course(db::transaction& tx, std::int64_t course_id)

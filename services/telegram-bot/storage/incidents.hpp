@@ -8,6 +8,7 @@
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
+#include "coursegate/faults/faults.hpp"
 #include "coursegate/texts/voice.hpp"
 
 #include <cstdint>
@@ -19,31 +20,21 @@ namespace coursegate::telegram_bot {
 
 struct incident
 {
-    std::int64_t id = 0;
-    std::int64_t course_id = 0;
-    std::string course_title;
-    // stepik: results can't be read; boomstream: it refuses; grants: some need a person; devices: students have used up
-    // theirs; subscription: Boomstream does not know it any more; buyers: some were made elsewhere
-    std::string kind;
-    std::string detail;        // in the words of the daemon that noticed, or of Boomstream
-    std::int64_t affected = 0; // boomstream: videos that wait; subscription: how many; else people
+    std::int64_t incident_id = 0;
+    std::int64_t course_id = 0; // 0: the whole installation
+    std::string kind;           // of its fault
     base::time_point began_at{};
     base::time_point well_since{}; // of one that is over
     int told = 0;                  // how often, with this time
 };
 
-// Compares what is broken now with what is written down.
-void note_faults(db::transaction& tx);
+// Compares the faults of this moment, one for each course and kind, with the open incidents.
+void note_faults(db::transaction& tx, const std::vector<faults::fault>& now);
 
 // Each is given out once, and noted as told in the caller's transaction.
 std::vector<incident> incidents_to_tell(db::transaction& tx);      // new ones
 std::vector<incident> incidents_that_changed(db::transaction& tx); // at most once a minute each
 std::vector<incident> incidents_that_ended(db::transaction& tx);
-
-// Those that were told and are not over, but for videos that wait for a person: these have a list of their
-// own. `only`: of these courses.
-std::vector<incident> incidents_now(
-    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& only);
 
 struct listening_chat
 {
@@ -51,7 +42,7 @@ struct listening_chat
     std::int64_t chat_id = 0;
     texts::listener speaks;
 };
-// The course's authors, ops and admins, as far as they talk with a bot and want notices in Telegram: one
+// The course's authors (course 0 has none), ops and admins, as far as they talk with a bot and want notices in Telegram: one
 // entry for each bot they talk with.
 std::vector<listening_chat> staff_of_course(db::transaction& tx, std::int64_t course_id);
 // Its authors whom no chat reaches: they hear by mail.

@@ -65,7 +65,7 @@ TEST_CASE("a course that breaks is told once to those who run it, and once that 
         const auto stuck = co_await w.press(11, "staff_incident");
         CHECK(stuck.replies.at(0).edits == 0);
         CHECK(staff_world::text_of(stuck).find("Boomstream refuses") != std::string::npos);
-        CHECK(staff_world::text_of(stuck).find("Nothing is stuck") == std::string::npos);
+        CHECK(staff_world::text_of(stuck).find("Nothing is broken") == std::string::npos);
 
         // More wait: the same message says so, at most once a minute.
         w.sql("update access.grants set user_id = gen_random_uuid(), state = 'confirmed' where grant_id in"

@@ -51,10 +51,11 @@ constexpr db::statement select_by_hand{"access.decisions_by_hand", R"(
     left join accounts.users w on 'user/' || w.id = coalesce(d.closed_by, d.granted_by)
     where d.user_id = $1 and d.reason in ('closed_by_hand', 'granted_by_hand'))"};
 
-constexpr db::statement select_provider_health{"access.provider_health",
-    "select course_id, ok, problem, last_ok_at, circuit, rate_per_second, waiting_fresh, waiting_backfill,"
-    "   coalesce(e.waiting, 0) as ends_to_follow"
-    " from access.v_provider_health left join access.v_ends_to_follow e using (course_id) where $1::bigint is null or course_id = $1"};
+constexpr db::statement select_provider_health{"access.provider_health", R"(
+    select course_id, ok, coalesce(reasons, to_jsonb(array_remove(array[problem], null))) as problems, last_ok_at,
+      circuit, rate_per_second, waiting_fresh, waiting_backfill, coalesce(e.waiting, 0) as ends_to_follow
+    from access.v_provider_health left join access.v_ends_to_follow e using (course_id)
+    where $1::bigint is null or course_id = $1)"};
 
 constexpr db::statement select_request{
     "access.request", "select state, detail, at from access.v_requests where request_id = $1"};
@@ -109,7 +110,7 @@ provider_health read_provider_health(const pqxx::row& r)
 {
     provider_health out;
     out.ok = db::get<bool>(r, "ok");
-    out.problem = db::get_optional<std::string>(r, "problem");
+    out.problems = texts::phrases_from_json(db::get<std::string>(r, "problems"));
     out.last_ok_at = db::get_optional<base::time_point>(r, "last_ok_at");
     out.circuit = db::get_optional<std::string>(r, "circuit").value_or("");
     out.rate_per_second = db::get_optional<double>(r, "rate_per_second").value_or(0);

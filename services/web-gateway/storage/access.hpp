@@ -6,6 +6,7 @@
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/courses/trail.hpp"
 #include "coursegate/db/pool.hpp"
+#include "coursegate/texts/phrase.hpp"
 
 #include <map>
 #include <optional>
@@ -66,7 +67,7 @@ std::map<std::pair<std::int64_t, std::int64_t>, decision_by_hand> decisions_by_h
 struct provider_health
 {
     bool ok = true;
-    std::optional<std::string> problem{};
+    std::vector<texts::phrase> problems{}; // one, or none
     std::optional<base::time_point> last_ok_at{};
     std::string circuit;
     double rate_per_second = 0;

@@ -26,7 +26,8 @@ constexpr db::statement select_missing_steps{"learning.missing_steps", R"(
     order by s.position nulls last, m.step_id)"};
 
 constexpr db::statement select_health{"learning.course_health", R"(
-    select course_id, ok, problems, token_state, can_view_grades, has_learners_group, last_good_sweep_at,
+    select course_id, ok, coalesce(reasons, to_jsonb(problems), '[]') as problems, token_state,
+      can_view_grades, has_learners_group, last_good_sweep_at,
       last_structure_at, last_error, checked_at, students, pages_done, pages_expected
     from learning.v_course_health where $1::bigint is null or course_id = $1)"};
 
@@ -34,8 +35,7 @@ course_health read_health(const pqxx::row& r)
 {
     course_health out;
     out.ok = db::get<bool>(r, "ok");
-    out.problems =
-        db::get_optional<std::vector<std::string>>(r, "problems").value_or(std::vector<std::string>());
+    out.problems = texts::phrases_from_json(db::get<std::string>(r, "problems"));
     out.token_state = db::get_optional<std::string>(r, "token_state").value_or("");
     out.can_view_grades = db::get_optional<bool>(r, "can_view_grades").value_or(false);
     out.has_learners_group = db::get_optional<bool>(r, "has_learners_group").value_or(false);

@@ -7,6 +7,7 @@
 #include "coursegate/courses/estimate.hpp"
 #include "coursegate/courses/trail.hpp"
 #include "coursegate/db/pool.hpp"
+#include "coursegate/texts/phrase.hpp"
 
 #include <map>
 #include <optional>
@@ -27,7 +28,7 @@ std::optional<trail_progress> progress_of(
 struct course_health
 {
     bool ok = true;
-    std::vector<std::string> problems;
+    std::vector<texts::phrase> problems;
     std::string token_state;
     bool can_view_grades = false;
     bool has_learners_group = false;

@@ -39,7 +39,8 @@ create table fixture.v_lesson_state (course_id bigint, stepik_user_id bigint, le
     seen_at timestamptz, backfill boolean);
 create table fixture.v_course_health (course_id bigint, ok boolean, problems text[], token_state text,
     can_view_grades boolean, has_learners_group boolean, last_good_sweep_at timestamptz, last_structure_at timestamptz,
-    last_error text, checked_at timestamptz, students int, pages_done int, pages_expected int);
+    last_error text, checked_at timestamptz, students int, pages_done int, pages_expected int,
+    reasons jsonb, problem_names text[]);
 create table fixture.v_sync_requests (request_id uuid, course_id bigint, stepik_user_id bigint, requested_at timestamptz,
     finished_at timestamptz, outcome text, detail text);
 create table fixture.v_email_lookups (user_id uuid, course_id bigint, looked_up_at timestamptz, outcome text,
@@ -57,7 +58,7 @@ create table fixture.v_goods (slice text, item_id uuid, course_id bigint, title 
 create table fixture.v_lesson_decision (user_id uuid, course_id bigint, lesson_id bigint, open boolean, reason text,
     detail text, decided_at timestamptz, closed_by text, close_reason text, granted_by text, grant_reason text);
 create table fixture.v_provider_health (course_id bigint, ok boolean, problem text, last_ok_at timestamptz, circuit text,
-    rate_per_second double precision, waiting_fresh int, waiting_backfill int);
+    rate_per_second double precision, waiting_fresh int, waiting_backfill int, reasons jsonb);
 create table fixture.v_ends_to_follow (course_id bigint, waiting int);
 create table fixture.v_audits (request_id uuid, course_id bigint, dry_run boolean, state text, missing int, extra int,
     wrong_end int, repaired int, started_at timestamptz, finished_at timestamptz, findings jsonb,
@@ -84,6 +85,19 @@ create function fixture.note_reading() returns trigger language plpgsql as
     'BEGIN UPDATE fixture.v_course_health SET last_structure_at = clock_timestamp(); RETURN NULL; END';
 create trigger reading after insert or update or delete on fixture.v_structure execute function fixture.note_reading();
 create trigger reading after insert or update or delete on fixture.v_steps execute function fixture.note_reading();
+)";
+
+// The real views of faults read the played views, so they are made anew behind those.
+constexpr const char* keep_views_of_faults = R"(
+create table fixture.kept_views as select name, pg_get_viewdef(name::regclass) as definition, nth
+from unnest('{learning.v_faults,access.v_faults,accounts.v_faults,catalog.v_open_faults}'::text[]) with ordinality as v (name, nth);
+)";
+constexpr const char* restore_views_of_faults = R"(
+do $$ declare v record; begin
+    for v in select * from fixture.kept_views order by nth loop
+        execute format('create view %s as %s', v.name, v.definition);
+    end loop;
+end $$;
 )";
 
 db::settings limited(db::settings s)
@@ -197,8 +211,11 @@ struct running_gateway::impl
     void play_other_slices()
     {
         std::string script = published_by_others;
+        script += keep_views_of_faults;
         const auto& slice = slices::find("web-gateway");
-        for (const auto& view : slice.reads) {
+        auto played = slice.reads;
+        played.push_back("access.v_findings"); // access.v_faults reads it
+        for (const auto& view : played) {
             const auto schema = view.substr(0, view.find('.'));
             const auto name = view.substr(view.find('.') + 1);
             script += "create schema if not exists " + schema + "; drop view if exists " + view +
@@ -206,7 +223,8 @@ struct running_gateway::impl
                       "grant usage on schema " + schema + " to " + slice.role() + "; grant select on " +
                       view + " to " + slice.role() + ";";
         }
-        database.sql(script);
+        database.sql(
+            script + restore_views_of_faults + "grant select on catalog.v_open_faults to " + slice.role());
     }
 
     async::task<reply> ask(

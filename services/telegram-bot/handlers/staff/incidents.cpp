@@ -6,6 +6,7 @@
 #include "storage/wanted_notices.hpp"
 
 #include "coursegate/db/lease.hpp"
+#include "coursegate/site/course_titles.hpp"
 
 #include <algorithm>
 #include <set>
@@ -16,108 +17,60 @@ namespace {
 using texts::say;
 
 constexpr std::chrono::seconds leads_for{40}; // another instance takes over after two missed runs
+constexpr std::size_t most_lines = 8;
+constexpr const char* installation = "Coursegate"; // the title of a fault without a course
 
 std::string key_of(const incident& i, const listening_chat& c)
 {
-    return "incident/" + std::to_string(i.id) + "/" + std::to_string(c.chat_id);
+    return "incident/" + std::to_string(i.incident_id) + "/" + std::to_string(c.chat_id);
 }
 
-// A text of the catalogue. With {n} in it, it has a form for one and for many.
-std::string_view broken(const std::string& kind)
+std::string title_of(const faults::fault& f)
 {
-    if (kind == "stepik")
-        return say("Results can't be read from Stepik: new passes open no videos.");
-    if (kind == "boomstream")
-        return say("Boomstream refuses to open videos.");
-    if (kind == "devices")
-        return say("Boomstream lets students watch on no new device: they have used up theirs.");
-    if (kind == "subscription")
-        return say(
-            "Boomstream does not know a subscription of the course any more: its videos open to nobody "
-            "new.");
-    if (kind == "buyers")
-        return say("At Boomstream there is {n} buyer that was not made here.");
-    return say("Some videos open only after somebody has looked at them.");
+    return f.course_id ? f.course_title : installation;
 }
 
-std::string what_broke(const texts::voice& v, const incident& i)
+// The incident is open and not well, so its fault is among those of this transaction.
+const faults::fault& fault_of(const incident& i, const std::vector<faults::fault>& now)
 {
-    if (i.kind == "buyers")
-        return v.plural(
-            broken(i.kind), say("At Boomstream there are {n} buyers that were not made here."), i.affected);
-    return v.text(broken(i.kind));
-}
-
-std::string page_of(const incident& i)
-{
-    return i.kind == "stepik" || i.kind == "boomstream" ? "/admin/courses/" + std::to_string(i.course_id)
-                                                        : "/admin/trouble";
+    return *std::find_if(now.begin(), now.end(),
+        [&](const auto& f) { return f.course_id.value_or(0) == i.course_id && f.kind->name == i.kind; });
 }
 
 // For authors without Telegram. The page says what to do.
-void tell_by_mail(db::transaction& tx, const incident& i)
+void tell_by_mail(db::transaction& tx, const incident& i, const faults::fault& f)
 {
     for (const auto& author : authors_without_chat(tx, i.course_id)) {
-        events::notice_wanted n(author, "incident/" + std::to_string(i.id), say("“{course}” needs your help"),
-            broken(i.kind), {{"course", i.course_title}, {"n", std::to_string(i.affected)}});
-        n.leads_to(page_of(i), say("Admin area"));
+        events::notice_wanted n(author, "incident/" + std::to_string(i.incident_id),
+            say("“{course}” needs your help"), f.sentence().text,
+            {{"course", f.course_title}, {"n", std::to_string(f.n)}});
+        n.leads_to(f.page(), say("Admin area"));
         n.course_id = i.course_id;
         note_wanted(tx, n);
     }
 }
 
-std::string who_is_affected(const texts::voice& v, const incident& i)
-{
-    if (i.kind == "stepik" || i.kind == "devices")
-        return v.plural(say("It concerns {n} student."), say("It concerns {n} students."), i.affected);
-    if (i.kind == "boomstream")
-        return v.plural(say("{n} video waits for it."), say("{n} videos wait for it."), i.affected);
-    if (i.kind == "subscription" || i.kind == "buyers") // what broke says it
-        return {};
-    return v.plural(say("{n} person waits"), say("{n} people wait"), i.affected) + ".";
-}
-
-std::string what_to_do(const texts::voice& v, const incident& i)
-{
-    if (i.kind == "stepik")
-        return v.text(
-            say("Look at the course's keys and at its rights on Stepik. What was passed meanwhile opens by "
-                "itself once it can be read."));
-    if (i.kind == "boomstream")
-        return v.text(
-            say("Look at the course's Boomstream key and at the account there. What waits opens by itself "
-                "once it works."));
-    if (i.kind == "devices")
-        return v.text(say("Open “Trouble” in the admin area and press “Give new devices”."));
-    if (i.kind == "subscription")
-        return v.text(say("Make it anew at Boomstream, or give the lessons other videos in the admin area."));
-    if (i.kind == "buyers")
-        return v.text(say(
-            "Decide in the admin area, under “Trouble”, whether to take them over. Until then they are left alone."));
-    return v.text(say("Remove the cause, then press “Try again” under “What is stuck”."));
-}
-
-message incident_message(tools& with, const texts::voice& v, const incident& i)
+message incident_message(tools& with, const texts::voice& v, const incident& i, const faults::fault& f)
 {
     message out;
-    out.html = "🚨 <b>" + shown(i.course_title, 120) + "</b>\n" + what_broke(v, i) + "\n" +
+    out.html = "🚨 <b>" + shown(title_of(f), 120) + "</b>\n" + said(v, f.sentence()) + "\n" +
                v.text(say("Since {when}."), {{"when", v.moment(i.began_at)}});
-    if (const auto who = who_is_affected(v, i); !who.empty())
-        out.html += " " + who;
-    if (!i.detail.empty())
-        out.html += "\n\n<i>" + shown(i.detail, 600) + "</i>";
-    out.html += "\n\n" + what_to_do(v, i);
-    out.rows.push_back({press("⚠️ " + v.text(say("What is stuck")), "staff_incident")});
+    if (const auto extent = said(v, f.extent()); !extent.empty())
+        out.html += " " + extent;
+    if (const auto why = said(v, f.explanation()); !why.empty())
+        out.html += "\n\n<i>" + shown(why, 600) + "</i>";
+    out.html += "\n\n" + v.text(f.kind->advice);
+    out.rows.push_back({press("⚠️ " + v.text(say("Trouble")), "staff_incident")});
     if (!with.site.empty())
-        out.rows.back().push_back(link_to(v.text(say("Admin area")), with.site + page_of(i)));
+        out.rows.back().push_back(link_to(v.text(say("Admin area")), with.site + f.page()));
     return out;
 }
 
-message end_message(const texts::voice& v, const incident& i)
+message end_message(const texts::voice& v, const incident& i, const std::string& title)
 {
     const std::chrono::duration<double> lasted = i.well_since - i.began_at;
     message out;
-    out.html = "✅ <b>" + shown(i.course_title, 120) + "</b>\n" +
+    out.html = "✅ <b>" + shown(title, 120) + "</b>\n" +
                v.text(say("That is over. It lasted {time}."), {{"time", short_time(v, lasted.count())}});
     return out;
 }
@@ -150,29 +103,38 @@ std::vector<listening_chat> once_each(
 
 void tell_staff(db::transaction& tx, tools& with)
 {
-    note_faults(tx);
+    const auto now = faults::read_by_course(tx, faults::everybody);
+    note_faults(tx, now);
     std::vector<new_message> all;
     for (const auto& i : incidents_to_tell(tx)) {
-        tell_by_mail(tx, i);
-        for (const auto& c : once_each(with.bots, i.course_id, staff_of_course(tx, i.course_id))) {
+        const auto& f = fault_of(i, now);
+        const bool is_for_authors = faults::is_read_by(*f.kind, "author");
+        if (is_for_authors)
+            tell_by_mail(tx, i, f);
+        const auto staff = staff_of_course(tx, is_for_authors ? i.course_id : 0);
+        for (const auto& c : once_each(with.bots, i.course_id, staff)) {
             const texts::voice v(with.texts, c.speaks);
-            all.push_back(to_chat(c, key_of(i, c), incident_message(with, v, i)));
-            remember_chat(tx, i.id, c);
+            all.push_back(to_chat(c, key_of(i, c), incident_message(with, v, i, f)));
+            remember_chat(tx, i.incident_id, c);
         }
     }
     for (const auto& i : incidents_that_changed(tx))
-        for (const auto& c : chats_of_incident(tx, i.id)) {
+        for (const auto& c : chats_of_incident(tx, i.incident_id)) {
             const texts::voice v(with.texts, c.speaks);
-            auto change =
-                to_chat(c, key_of(i, c) + "/" + std::to_string(i.told), incident_message(with, v, i));
+            auto change = to_chat(c, key_of(i, c) + "/" + std::to_string(i.told),
+                incident_message(with, v, i, fault_of(i, now)));
             change.edits_key = key_of(i, c);
             all.push_back(std::move(change));
         }
     std::vector<std::pair<listening_chat, incident>> ended;
     for (const auto& i : incidents_that_ended(tx))
-        for (const auto& c : chats_of_incident(tx, i.id)) {
+        for (const auto& c : chats_of_incident(tx, i.incident_id)) {
             const texts::voice v(with.texts, c.speaks);
-            all.push_back(to_chat(c, key_of(i, c) + "/end", end_message(v, i)));
+            const auto title =
+                i.course_id == 0
+                    ? installation
+                    : site::title_in(site::course_titles(tx, std::vector{i.course_id}), i.course_id);
+            all.push_back(to_chat(c, key_of(i, c) + "/end", end_message(v, i, title)));
             ended.emplace_back(c, i);
         }
     if (!all.empty())
@@ -183,13 +145,16 @@ void tell_staff(db::transaction& tx, tools& with)
 
 } // namespace
 
-std::string open_incidents(const texts::voice& v, const std::vector<incident>& all)
+std::string fault_lines(const texts::voice& v, std::vector<faults::fault> all)
 {
+    std::erase_if(all, [](const auto& f) { return f.kind->name == "refused"; });
+    const bool has_more = all.size() > most_lines;
+    all.resize(std::min(all.size(), most_lines));
     std::string out;
-    for (const auto& i : all)
-        out += "🚨 <b>" + shown(i.course_title, 80) + "</b>: " + what_broke(v, i) + " " +
-               v.text(say("Since {when}."), {{"when", v.moment(i.began_at)}}) + "\n";
-    return out;
+    for (const auto& f : all)
+        out += "🚨 <b>" + shown(title_of(f), 80) + "</b>: " + said(v, f.sentence()) +
+               (f.since ? " " + v.text(say("Since {when}."), {{"when", v.moment(*f.since)}}) : "") + "\n";
+    return has_more ? out + v.text(say("There is more; the site shows all of it.")) + "\n" : out;
 }
 
 async::task<void> watch_incidents(tools& with)

@@ -14,7 +14,7 @@ namespace coursegate::telegram_bot {
 // transaction; a crash before its commit leaves everything to the next run.
 async::task<void> watch_incidents(tools& with);
 
-// A line for each.
-std::string open_incidents(const texts::voice& say_it, const std::vector<incident>& all);
+// A line of HTML for each of the first faults. Refused videos are left out: the screens list those by cause.
+std::string fault_lines(const texts::voice& say_it, std::vector<faults::fault> all);
 
 } // namespace coursegate::telegram_bot

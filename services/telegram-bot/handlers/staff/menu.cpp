@@ -72,7 +72,7 @@ std::string trouble(const texts::voice& v, const std::vector<failure_group>& fai
     for (const auto& f : failures)
         (f.for_person ? for_person : by_itself) += f.videos;
     if (for_person + by_itself == 0)
-        return "✅ " + v.text(say("Nothing is stuck."));
+        return "✅ " + v.text(say("Nothing is broken."));
     std::string out;
     if (for_person > 0)
         out += "⚠️ " + v.plural(say("{n} video waits for a person."),
@@ -111,8 +111,8 @@ async::task<response> show_today(tools& with, const turn& t, const callback_word
     const auto failures = co_await gateway.failures();
     const auto& v = t.voice;
     const auto rights = rights_in(t);
-    auto read = [&](db::transaction& tx) { return incidents_now(tx, rights.seen_courses()); };
-    const auto broken = open_incidents(v, co_await with.db.read_once(read));
+    auto read = [&](db::transaction& tx) { return faults::read_by_course(tx, faults::readers_with(rights)); };
+    const auto broken = fault_lines(v, co_await with.db.read_once(read));
 
     message m;
     m.html = "<b>" + v.text(say("Today")) + "</b>\n";
@@ -122,7 +122,7 @@ async::task<response> show_today(tools& with, const turn& t, const callback_word
     if (failures && (broken.empty() || !failures->empty()))
         m.html += trouble(v, *failures);
     m.rows.push_back({press("👤 " + v.text(say("Find a student")), "staff_find"),
-        press("⚠️ " + v.text(say("What is stuck")), "staff_trouble")});
+        press("⚠️ " + v.text(say("Trouble")), "staff_trouble")});
     if (rights.changes_any())
         m.rows.push_back({press("📣 " + v.text(say("Write to students")), "cast_new"),
             press("🗂 " + v.text(say("Last broadcasts")), "cast_list")});

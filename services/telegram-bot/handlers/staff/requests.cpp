@@ -126,7 +126,7 @@ async::task<message> retry(
     message m;
     m.html = "👌 " + t.voice.plural(
                         say("{n} lesson is ordered again."), say("{n} lessons are ordered again."), *retried);
-    m.rows.push_back({press(t.voice.text(say("What is stuck")), "staff_trouble")});
+    m.rows.push_back({press(t.voice.text(say("Trouble")), "staff_trouble")});
     co_return m;
 }
 
@@ -139,7 +139,7 @@ async::task<message> redrive_queue(
         co_return refused(t.voice, done.refusal);
     message m;
     m.html = "👌 " + t.voice.text(say("They are back. What fails again is put aside again."));
-    m.rows.push_back({press(t.voice.text(say("What is stuck")), "staff_trouble")});
+    m.rows.push_back({press(t.voice.text(say("Trouble")), "staff_trouble")});
     co_return m;
 }
 

@@ -71,10 +71,10 @@ async::task<response> show_trouble(tools& with, const turn& t, const callback_wo
         is_broker_away = true;
     }
     std::vector<site::course_title> courses;
-    std::vector<incident> broken;
+    std::string broken;
     auto read = [&](db::transaction& tx) {
         courses = site::course_titles(tx, rights.seen_courses());
-        broken = incidents_now(tx, rights.seen_courses());
+        broken = fault_lines(t.voice, faults::read_by_course(tx, faults::readers_with(rights)));
     };
     co_await with.db.snapshot(read);
     const auto& v = t.voice;
@@ -82,9 +82,9 @@ async::task<response> show_trouble(tools& with, const turn& t, const callback_wo
         co_return response::in_place(t, refused(v, failures.refusal));
 
     message m;
-    m.html = "<b>" + v.text(say("What is stuck")) + "</b>";
+    m.html = "<b>" + v.text(say("Trouble")) + "</b>";
     if (!broken.empty())
-        m.html += "\n" + open_incidents(v, broken);
+        m.html += "\n" + broken;
     for (std::size_t i = 0; i < std::min(failures->size(), most_causes); ++i) {
         const auto& f = (*failures)[i];
         const auto nth = std::to_string(i + 1);
@@ -97,7 +97,7 @@ async::task<response> show_trouble(tools& with, const turn& t, const callback_wo
         m.html +=
             "\n\n" + v.text(say("The message broker can't be reached: what is parked there is not shown."));
     else if (failures->empty() && broken.empty())
-        m.html += "\n\n✅ " + v.text(say("Nothing is stuck."));
+        m.html += "\n\n✅ " + v.text(say("Nothing is broken."));
     if (failures->size() > most_causes)
         m.html += "\n\n" + v.text(say("There is more; the site shows all of it."));
 

@@ -75,7 +75,9 @@ nlohmann::json json_of(const std::optional<course_health>& h)
         return out;
     }
     out["ok"] = h->ok;
-    out["problems"] = h->problems;
+    out["problems"] = nlohmann::json::array();
+    for (const auto& p : h->problems)
+        out["problems"].push_back(in_english(p));
     out["token_state"] = h->token_state;
     out["can_view_grades"] = h->can_view_grades;
     out["has_learners_group"] = h->has_learners_group;
@@ -100,7 +102,8 @@ nlohmann::json json_of(const std::optional<provider_health>& h, const course& c)
         return out;
     }
     out["ok"] = h->ok && c.has_boomstream_key;
-    out["problem"] = c.has_boomstream_key ? json_of(h->problem) : nlohmann::json(no_key);
+    const auto problem = h->problems.empty() ? nlohmann::json() : nlohmann::json(in_english(h->problems));
+    out["problem"] = c.has_boomstream_key ? problem : nlohmann::json(no_key);
     out["last_ok_at"] = json_of(h->last_ok_at);
     out["circuit"] = h->circuit;
     out["rate_per_second"] = h->rate_per_second;

@@ -103,14 +103,14 @@ nlohmann::json freshness(const page_words& words, const pages& site, const cours
     return out;
 }
 
-nlohmann::json problems(const course_view& v)
+nlohmann::json problems(const page_words& words, const course_view& v)
 {
     auto out = nlohmann::json::array();
     if (v.reading)
         for (const auto& p : v.reading->problems)
-            out.push_back("Stepik: " + p);
+            out.push_back("Stepik: " + said(words, p));
     if (v.provider && !v.provider->ok)
-        out.push_back("Boomstream: " + v.provider->problem.value_or("?"));
+        out.push_back("Boomstream: " + said(words, v.provider->problems));
     return out;
 }
 
@@ -269,7 +269,7 @@ async::task<http::response> admin_course_page(gateway& g, http::request& request
     }
     if (v.leavers > 0)
         data["left"] = {{"sentence", sentence_of_leavers(words, v.leavers)}, {"path", path_of_leavers(id)}};
-    data["problems"] = problems(v);
+    data["problems"] = problems(words, v);
     data["fresh"] = freshness(words, g.pages, v);
     add_structure(data, words, v);
     if (!v.steps.empty() && rights_of(who).changes(id))

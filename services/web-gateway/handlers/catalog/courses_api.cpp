@@ -224,7 +224,7 @@ async::task<http::response> sweep_route(gateway& g, call& c)
     out["students"] = now.students;
     out["pages_done"] = now.pages_done;
     out["pages_expected"] = now.pages_expected;
-    out["problems"] = now.problems;
+    out["problems"] = json_of(std::optional(now))["problems"];
     co_return http::response::json(200, out);
 }
 

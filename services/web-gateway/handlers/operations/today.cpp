@@ -4,9 +4,10 @@
 #include "handlers/boundary/staff.hpp"
 #include "handlers/catalog/first_steps.hpp"
 #include "handlers/event_log/feed_stream.hpp"
-#include "handlers/operations/needs.hpp"
+#include "handlers/operations/fault_words.hpp"
 #include "storage/accounts/sessions.hpp"
 #include "storage/event_log/feed.hpp"
+#include "storage/learning.hpp"
 #include "storage/operations/today.hpp"
 #include "storage/people/people_list.hpp"
 
@@ -32,7 +33,9 @@ constexpr std::chrono::seconds just_now{8};
 
 struct morning
 {
-    known_trouble trouble;
+    std::vector<course> courses; // those that the reader sees
+    std::map<std::int64_t, course_health> reading;
+    std::vector<named_fault> faults;
     day_so_far today;
     stuck_students stuck;
     std::vector<latest_pass> passes;
@@ -42,9 +45,12 @@ struct morning
 morning read_morning(db::transaction& tx, const visitor& who, const std::vector<base::time_point>& days)
 {
     morning out;
-    out.trouble = read_trouble(tx, rights_of(who), static_cast<int>(needs_shown) + 1);
+    const auto may = rights_of(who);
+    out.courses = courses_seen_by(tx, may);
+    out.reading = health_of_courses(tx);
+    out.faults = faults_for(tx, may, static_cast<int>(needs_shown) + 1);
     std::vector<std::int64_t> courses;
-    for (const auto& c : out.trouble.courses)
+    for (const auto& c : out.courses)
         courses.push_back(c.id);
     out.today = read_today(tx, courses, days);
     out.stuck = find_stuck(tx, courses, stuck_shown);
@@ -56,7 +62,7 @@ morning read_morning(db::transaction& tx, const visitor& who, const std::vector<
 // "Today 14 students studied, 9 passed a lesson, 1 is stuck"
 std::string headline(const page_words& words, const morning& m)
 {
-    if (m.trouble.courses.empty())
+    if (m.courses.empty())
         return words.text(say("Connect a course"));
     auto what = m.today.studied > 0
                     ? words.plural(say("{n} student studied"), say("{n} students studied"), m.today.studied)
@@ -83,13 +89,13 @@ nlohmann::json needs_json(const page_words& words, const morning& m)
         one["way"] = words.text(say("Help"));
         out.push_back(std::move(one));
     }
-    for (const auto& n : needs_in(words, m.trouble)) {
+    for (const auto& f : m.faults) {
         nlohmann::json one;
-        one["sentence"] = n.sentence;
+        one["sentence"] = sentence_of(words, f);
         one["facts"] =
-            n.since ? words.text(say("Since {when}."), {{"when", words.moment(*n.since)}}) : std::string();
-        one["path"] = n.way.empty() ? std::string("/admin/trouble") : n.page;
-        one["way"] = words.text(n.way.empty() ? say("Help") : n.way);
+            f.since ? words.text(say("Since {when}."), {{"when", words.moment(*f.since)}}) : std::string();
+        one["path"] = f.page();
+        one["way"] = words.text(f.kind->link);
         out.push_back(std::move(one));
     }
     return out;
@@ -189,22 +195,22 @@ async::task<http::response> today_page(gateway& g, http::request& request, const
     nlohmann::json data;
     data["headline"] = headline(words, m);
     const auto may = rights_of(who);
-    auto waiting = may.own; // the author's courses that are not connected yet
-    for (const auto& c : m.trouble.courses)
+    auto waiting = may.own; // an author's that are not connected yet
+    for (const auto& c : m.courses)
         waiting.erase(c.id);
     data["waiting"] = nlohmann::json::array();
     for (const auto id : waiting)
         data["waiting"].push_back({{"course_id", id}});
-    data["runs"] = !m.trouble.courses.empty();
-    data["starts"] = m.trouble.courses.empty() && waiting.empty();
+    data["runs"] = !m.courses.empty();
+    data["starts"] = m.courses.empty() && waiting.empty();
     for (const auto& s : m.steps) {
-        const auto c = std::find_if(m.trouble.courses.begin(), m.trouble.courses.end(),
-            [&](const course& one) { return one.id == s.course_id; });
-        const auto reading = m.trouble.reading.find(s.course_id);
+        const auto c = std::find_if(
+            m.courses.begin(), m.courses.end(), [&](const course& one) { return one.id == s.course_id; });
+        const auto reading = m.reading.find(s.course_id);
         if (!may.changes(s.course_id))
             continue;
-        data["first_steps"] = first_steps_json(words, g, *c, s,
-            reading == m.trouble.reading.end() ? std::nullopt : std::optional(reading->second));
+        data["first_steps"] = first_steps_json(
+            words, g, *c, s, reading == m.reading.end() ? std::nullopt : std::optional(reading->second));
         if (!data["first_steps"].is_null()) {
             data["first_steps"]["is_named"] = true;
             break; // show one course's checklist at a time

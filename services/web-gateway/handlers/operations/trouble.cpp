@@ -1,9 +1,10 @@
 #include "handlers/operations/trouble.hpp"
 
+#include "domain/user.hpp"
 #include "handlers/boundary/shapes.hpp"
 #include "handlers/boundary/staff.hpp"
 #include "handlers/operations/dead_letters.hpp"
-#include "handlers/operations/needs.hpp"
+#include "handlers/operations/fault_words.hpp"
 #include "handlers/operations/write_pause.hpp"
 #include "storage/access.hpp"
 #include "storage/catalog/catalog.hpp"
@@ -30,7 +31,6 @@ namespace {
 
 constexpr std::string_view section = "/admin/trouble";
 constexpr int most_shown = 200;
-constexpr int most_listed = 5000;
 constexpr int most_retried = 500; // grants of one press of the button
 
 std::string next_try(const page_words& words, bool for_person, const std::optional<base::time_point>& at)
@@ -45,7 +45,8 @@ std::string next_try(const page_words& words, bool for_person, const std::option
 std::string result_of(const page_words& words, const audit_state& a)
 {
     if (a.state == "failed")
-        return words.text(say("It failed: {why}"), {{"why", a.detail.value_or("?")}});
+        return words.text(
+            say("It failed: {why}"), {{"why", said(words, texts::phrase(a.detail.value_or("?")))}});
     if (!a.finished_at)
         return words.text(a.started_at ? say("It is running.") : say("It waits for its turn."));
     if (a.missing + a.extra + a.wrong_end == 0)
@@ -76,7 +77,7 @@ std::string_view done_words(const std::string& done)
 
 std::string shown_reason(const page_words& words, const std::string& reason)
 {
-    return reason.empty() ? words.text(say("no reason is known")) : reason;
+    return reason.empty() ? words.text(say("no reason is known")) : said(words, texts::phrase(reason));
 }
 
 bool is_for_person(const std::string& word)
@@ -106,10 +107,17 @@ std::vector<requested_again> request_again(db::transaction& tx, const actor& by,
     return out;
 }
 
+// Where the grants of one cause are listed and asked for again.
+std::string path_of_cause(const failure_cause& c)
+{
+    return "/admin/trouble/failures?course=" + std::to_string(c.course_id) +
+           "&for=" + (c.for_person ? "person" : "itself") + "&reason=" + base::percent_encode(c.reason);
+}
+
 nlohmann::json group_json(const page_words& words, const failure_group& f)
 {
     nlohmann::json one;
-    one["path"] = path_of(f.cause);
+    one["path"] = path_of_cause(f.cause);
     one["course_title"] = f.course_title.empty() ? std::to_string(f.cause.course_id) : f.course_title;
     one["reason"] = shown_reason(words, f.cause.reason);
     one["grants"] = words.plural(say("{n} video"), say("{n} videos"), f.grants);
@@ -119,47 +127,53 @@ nlohmann::json group_json(const page_words& words, const failure_group& f)
     return one;
 }
 
-nlohmann::json need_json(const page_words& words, const need& n, const staff_rights& may)
+nlohmann::json fault_json(const page_words& words, const named_fault& f, const staff_rights& may)
 {
     nlohmann::json one;
-    one["sentence"] = n.sentence;
-    one["course_title"] = n.course_title;
-    one["detail"] = n.detail;
-    one["people"] = n.people > 0 && !n.user_id
-                        ? words.plural(say("{n} person waits"), say("{n} people wait"), n.people)
-                        : std::string();
+    one["sentence"] = sentence_of(words, f);
+    one["course_title"] = f.course_id ? f.course_title : "Coursegate";
+    one["advice"] = f.course_id ? "" : words.text(f.kind->advice); // in a course the button does it
+    one["detail"] = said(words, f.explanation());
+    one["people"] = f.user_id ? std::string() : said(words, f.extent());
     one["since"] =
-        n.since ? words.text(say("Since {when}."), {{"when", words.moment(*n.since)}}) : std::string();
-    one["path"] = n.page;
-    if (!n.way.empty())
-        one["way"] = words.text(n.way);
-    if (n.user_id) {
-        one["student"] = name_or_email("", n.email);
-        if (may.repairs_in(n.course_id))
-            one["gives_devices"] = {{"user_id", base::to_string(*n.user_id)}, {"course_id", n.course_id}};
-    }
+        f.since ? words.text(say("Since {when}."), {{"when", words.moment(*f.since)}}) : std::string();
+    one["path"] = path_of(f);
+    if (!f.user_id)
+        one["way"] = words.text(f.kind->link);
+    else
+        one["student"] = name_or_email("", f.email);
+    if (f.kind->name == "devices" && may.repairs_in(*f.course_id))
+        one["gives_devices"] = {{"user_id", base::to_string(*f.user_id)}, {"course_id", *f.course_id}};
     return one;
 }
 
-nlohmann::json course_json(const page_words& words, const known_trouble& f,
-    const std::map<std::int64_t, std::vector<audit_state>>& all_audits, const course& c,
-    const staff_rights& may)
+// What the trouble page shows, as one snapshot saw it.
+struct trouble_view
+{
+    std::vector<course> courses; // those that the reader sees
+    std::vector<named_fault> faults;
+    std::vector<failure_group> failures;
+    std::map<std::int64_t, std::vector<audit_state>> audits;
+};
+
+nlohmann::json course_json(
+    const page_words& words, const trouble_view& v, const course& c, const staff_rights& may)
 {
     nlohmann::json one;
     one["course_id"] = c.id;
     one["course_title"] = c.name();
     one["problems"] = nlohmann::json::array();
-    const auto reading = f.reading.find(c.id);
-    if (reading != f.reading.end() && !reading->second.ok)
-        for (const auto& p : reading->second.problems)
-            one["problems"].push_back("Stepik: " + p);
-    const auto provider = f.provider.find(c.id);
-    if (provider != f.provider.end() && !provider->second.ok)
-        one["problems"].push_back("Boomstream: " + provider->second.problem.value_or("?"));
+    for (const auto& f : v.faults) {
+        if (f.course_id != c.id || !faults::is_read_by(*f.kind, "operator")) // only those stop a whole course
+            continue;
+        const auto why = said(words, f.explanation());
+        const std::string side = f.kind->name == "boomstream" ? "Boomstream: " : "Stepik: ";
+        one["problems"].push_back(why.empty() ? said(words, f.sentence()) : side + why);
+    }
     one["well"] = one["problems"].empty();
     one["audits"] = nlohmann::json::array();
-    const auto audits = all_audits.find(c.id);
-    if (audits != all_audits.end())
+    const auto audits = v.audits.find(c.id);
+    if (audits != v.audits.end())
         for (const auto& a : audits->second) {
             one["audits"].push_back(
                 {{"kind", words.text(a.dry_run ? say("compared") : say("compared and repaired"))},
@@ -175,19 +189,18 @@ nlohmann::json course_json(const page_words& words, const known_trouble& f,
 async::task<http::response> trouble_page(gateway& g, http::request& request, const visitor& who)
 {
     const auto may = rights_of(who);
-    known_trouble found;
-    std::map<std::int64_t, std::vector<audit_state>> audits;
+    trouble_view found;
     nlohmann::json data;
     const page_words words(g.pages, who);
     auto body = [&](db::transaction& tx) {
-        found = read_trouble(tx, may, most_shown);
-        audits = last_audits(tx, may.seen_courses());
+        found = {courses_seen_by(tx, may), faults_for(tx, may, most_shown),
+            failures_by_cause(tx, may.seen_courses(), 0, most_shown), last_audits(tx, may.seen_courses())};
         data["writes"] = write_pause_json(tx, words, may);
     };
     co_await g.db.snapshot(body);
     data["needs"] = nlohmann::json::array();
-    for (const auto& n : needs_in(words, found))
-        data["needs"].push_back(need_json(words, n, may));
+    for (const auto& f : found.faults)
+        data["needs"].push_back(fault_json(words, f, may));
     data["nothing_needed"] = data["needs"].empty();
     data["failures"] = nlohmann::json::array();
     for (const auto& f : found.failures)
@@ -196,7 +209,7 @@ async::task<http::response> trouble_page(gateway& g, http::request& request, con
     data["some_retried"] = !data["failures"].empty();
     data["courses"] = nlohmann::json::array();
     for (const auto& c : found.courses)
-        data["courses"].push_back(course_json(words, found, audits, c, may));
+        data["courses"].push_back(course_json(words, found, c, may));
     if (const auto done = request.query.get("done"))
         data["done"] = words.text(done_words(*done));
 
@@ -304,19 +317,18 @@ async::task<http::response> list_trouble_route(gateway& g, call& c)
     const auto limit = query.limit(50, 500);
     const auto wished_language = query.language();
     query.finish();
-    auto body = [&](db::transaction& tx) { return read_trouble(tx, c.staff.rights, most_listed); };
-    const auto found = co_await g.db.snapshot(body);
-    const texts::voice say_it(g.pages.words(), {language_of_answer(c.request, wished_language, "en")});
-    auto all = needs_in(say_it, found);
+    auto body = [&](db::transaction& tx) { return faults_for(tx, c.staff.rights, skip + limit + 1); };
+    auto all = co_await g.db.snapshot(body);
     all.erase(all.begin(), all.begin() + std::min<std::ptrdiff_t>(skip, std::ssize(all)));
-    all.resize(std::min<std::size_t>(all.size(), static_cast<std::size_t>(limit) + 1));
-    const auto shape = [](const need& n) -> nlohmann::json {
-        return {{"kind", n.kind}, {"course_id", n.course_id}, {"sentence", n.sentence}, {"detail", n.detail},
-            {"people", n.people}, {"since", json_of(n.since)},
-            {"user_id", n.user_id ? nlohmann::json(base::to_string(*n.user_id)) : nlohmann::json()},
-            {"email", n.user_id ? nlohmann::json(n.email) : nlohmann::json()}, {"page", n.page}};
+    const texts::voice say_it(g.pages.words(), {language_of_answer(c.request, wished_language, "en")});
+    const auto shape = [&](const named_fault& f) -> nlohmann::json {
+        return {{"kind", f.kind->name}, {"course_id", json_of(f.course_id)},
+            {"sentence", sentence_of(say_it, f)}, {"detail", said(say_it, f.explanation())},
+            {"people", f.people}, {"since", json_of(f.since)},
+            {"user_id", f.user_id ? nlohmann::json(base::to_string(*f.user_id)) : nlohmann::json()},
+            {"email", f.user_id ? nlohmann::json(f.email) : nlohmann::json()}, {"page", path_of(f)}};
     };
-    const auto cursor = [&](const need&) { return std::to_string(skip + limit); };
+    const auto cursor = [&](const named_fault&) { return std::to_string(skip + limit); };
     co_return http::response::json(200, list_answer("trouble", std::move(all), limit, shape, cursor));
 }
 

@@ -70,24 +70,17 @@ void find_lesson(const std::vector<lesson>& structure, std::int64_t lesson_id, t
         }
 }
 
-trail_health health_of(const course_health& h)
+trail_health health_of(const texts::voice& v, bool ok, const std::vector<texts::phrase>& problems)
 {
     trail_health out;
-    out.ok = h.ok;
-    out.problems = h.problems;
+    out.ok = ok;
+    for (const auto& p : problems)
+        out.problems.push_back(said(v, p));
     return out;
 }
 
-trail_health health_of(const provider_health& h)
-{
-    trail_health out;
-    out.ok = h.ok;
-    if (h.problem)
-        out.problems.push_back(*h.problem);
-    return out;
-}
-
-void read_facts(db::transaction& tx, trail& t)
+// `to_staff` words the problems of the course's connections.
+void read_facts(db::transaction& tx, const texts::voice& to_staff, trail& t)
 {
     const auto world = read_media_world(tx, t.course);
     require_structure(tx, world, t.course, "course");
@@ -108,15 +101,15 @@ void read_facts(db::transaction& tx, trail& t)
     }
     judge_lesson(tx, t);
     if (const auto h = health_of_course(tx, t.course.id))
-        t.reading = health_of(*h);
+        t.reading = health_of(to_staff, h->ok, h->problems);
     if (const auto h = provider_health_of(tx, t.course.id))
-        t.provider = health_of(*h);
+        t.provider = health_of(to_staff, h->ok, h->problems);
     if (const auto pause = find_write_pause(tx)) {
         t.provider = t.provider ? t.provider : trail_health();
         t.provider->is_paused = true;
-        t.provider->problems.push_back("All writes to Boomstream are paused since " +
-                                       base::to_iso8601(pause->since) + " by " + pause->by + ": " +
-                                       pause->reason);
+        t.provider->problems.push_back(to_staff.text(
+            texts::say("All changes at Boomstream have been paused since {when}, by {who}: {why}"),
+            {{"when", to_staff.moment(pause->since)}, {"who", pause->by}, {"why", pause->reason}}));
     }
     t.events =
         events_about(tx, t.course.id, t.lesson.id, t.student.stepik_user_id, t.student.user_id, most_events);
@@ -243,7 +236,7 @@ async::task<http::response> why_route(gateway& g, call& c)
         else
             t.student.stepik_user_id = stepik_user_id;
         t.course = course_of(tx, c.staff.rights, course_id, lesson_id);
-        read_facts(tx, t);
+        read_facts(tx, texts::voice(g.pages.words(), {wished_language.value_or("en")}), t);
         return t;
     };
     const auto t = co_await g.db.snapshot(body);

@@ -86,7 +86,7 @@ void require_structure(
     const auto health = health_of_course(tx, c.id);
     auto sentence = std::string("The lessons of this course have not been read from Stepik yet. ");
     if (health && !health->ok && !health->problems.empty())
-        sentence += "What stands in the way: " + health->problems.front();
+        sentence += "What stands in the way: " + in_english(health->problems.front());
     else
         sentence += "That usually takes less than a minute after connecting it: try again then.";
     throw refused(refusal::conflict, slug::structure_unknown, sentence, field);

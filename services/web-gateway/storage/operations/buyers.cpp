@@ -4,29 +4,16 @@
 
 namespace coursegate::web_gateway {
 
-BOOST_DESCRIBE_STRUCT(used_up_devices, (), (user_id, email, name, course_id, since))
-BOOST_DESCRIBE_STRUCT(finding, (), (kind, course_id, subscription_code, buyers, detail, since))
 BOOST_DESCRIBE_STRUCT(
     foreign_buyer, (), (email, subscription_code, lesson_titles, lessons, ends_at, user_id, name))
 
 namespace {
-
-constexpr db::statement select_used_up{"access.students_without_devices", R"(
-    select d.user_id, d.course_id, min(d.used_up_at) as since, bool_and(d.renew) as renew,
-      coalesce(u.email, '') as email, concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name
-    from access.v_used_up d left join accounts.users u on u.id = d.user_id
-    where $1::bigint[] is null or d.course_id = any ($1)
-    group by d.user_id, d.course_id, u.email, u.first_name, u.last_name order by since, d.user_id limit $2)"};
 
 constexpr db::statement look_up_part{"access.lacks_devices", R"(
     select exists (select from access.v_used_up d join catalog.lesson_media m on m.course_id = d.course_id
         join catalog.courses c on c.course_id = m.course_id
       where d.user_id = $1 and d.course_id = $2 and m.lesson_id = $3 and m.part = $4
         and d.subscription_code = coalesce(m.subscription_code, c.default_subscription)) as lacks)"};
-
-constexpr db::statement select_findings{"access.findings", R"(
-    select kind, course_id, subscription_code, buyers, detail, since from access.v_findings
-    where $1::bigint[] is null or course_id = any ($1) order by course_id, kind, subscription_code)"};
 
 #define FOREIGN_BUYERS                                                                                       \
     " from access.v_foreign_buyers f left join accounts.users u on lower(u.email) = lower(f.email)"          \
@@ -55,27 +42,10 @@ constexpr db::statement count_foreign{"access.count_foreign_buyers", R"(
 
 } // namespace
 
-std::vector<used_up_devices> students_without_devices(
-    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& courses, int most)
-{
-    std::vector<used_up_devices> out;
-    for (const auto& r : tx.exec(select_used_up, courses, most)) {
-        auto d = db::read<used_up_devices>(r);
-        d.is_renewed = db::get<bool>(r, "renew");
-        out.push_back(std::move(d));
-    }
-    return out;
-}
-
 bool lacks_devices(
     db::transaction& tx, const base::uuid& user_id, std::int64_t course_id, std::int64_t lesson_id, int part)
 {
     return db::get<bool>(tx.exec(look_up_part, user_id, course_id, lesson_id, part)[0], "lacks");
-}
-
-std::vector<finding> findings_in(db::transaction& tx, const std::optional<std::vector<std::int64_t>>& courses)
-{
-    return db::read_all<finding>(tx.exec(select_findings, courses));
 }
 
 std::vector<foreign_buyer> foreign_buyers_of(db::transaction& tx, const student_scope& scope,

@@ -1,5 +1,4 @@
-// Cases at Boomstream that need a person: students whose devices are used up, foreign buyers, and other
-// findings that boomstream-grant can't repair by itself.
+// Students at Boomstream, where somebody has to look: whose devices are used up, and buyers that nobody made here.
 #pragma once
 
 #include "storage/student_scope.hpp"
@@ -15,33 +14,9 @@
 
 namespace coursegate::web_gateway {
 
-// Boomstream lets this student watch on no further device.
-struct used_up_devices
-{
-    base::uuid user_id{};
-    std::string email;
-    std::string name;
-    std::int64_t course_id = 0;
-    base::time_point since{};
-    bool is_renewed = false; // new devices were requested
-};
-// For the given courses (nothing: all), the longest waiting first.
-std::vector<used_up_devices> students_without_devices(
-    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& courses, int most);
+// Whether Boomstream lets this student watch that video on no further device.
 bool lacks_devices(
     db::transaction& tx, const base::uuid& user_id, std::int64_t course_id, std::int64_t lesson_id, int part);
-
-struct finding
-{
-    std::string kind; // subscription_gone, buyers_missing, foreign_buyers, codes_shared
-    std::int64_t course_id = 0;
-    std::string subscription_code; // for subscription_gone
-    int buyers = 0;                // for the other kinds
-    std::string detail;
-    base::time_point since{};
-};
-std::vector<finding> findings_in(
-    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& courses);
 
 // A buyer that somebody made at Boomstream by hand or by another system.
 struct foreign_buyer

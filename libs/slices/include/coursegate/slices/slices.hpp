@@ -7,6 +7,7 @@
 
 #include "coursegate/amqp/topology.hpp"
 #include "coursegate/db/migrations.hpp"
+#include "coursegate/slices/faults.hpp"
 #include "coursegate/slices/routes.hpp"
 
 #include <string>
@@ -36,12 +37,14 @@ struct slice
     std::vector<amqp::queue> queues; // with the binding "*" already expanded: see all()
     std::vector<route> routes;       // the routes it serves behind web-gateway
     std::vector<navigation_entry> navigation;
-    std::vector<api_scope> scopes;         // the scopes that an API key may have for those routes
-    std::string entitles;                  // its view that says who has a right to which course; empty: none
-    std::string reserves;                  // its view of courses that need an entitlement; empty: none
-    std::string goods;                     // its view with what can be sold beside lessons; empty: nothing
-    std::string personal_data;             // its view with what it keeps about people; empty: nothing
-    std::vector<sealed_column> boxes;      // all its sealed columns, including the built-in tables'
+    std::vector<api_scope> scopes; // that a key to the JSON API may have for them
+    std::string entitles;          // its view that says who has a right to which course; empty: none
+    std::string reserves;          // its view with courses that open to nobody else; empty: none
+    std::string goods;             // its view with what can be sold beside lessons; empty: nothing
+    std::string personal_data;     // its view with what it keeps about people; empty: nothing
+    std::string faults;            // its view with what is broken now; empty: none
+    std::vector<fault_kind> fault_kinds;
+    std::vector<sealed_column> boxes;      // all of its tables', those that every slice has among them
     bool redrives = false;                 // it may read any service's dead letters, to show and redrive them
     std::vector<db::migration> migrations; // the migrations of its schemas, in order
 

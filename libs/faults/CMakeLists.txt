@@ -1,0 +1,1 @@
+coursegate_lib(faults PUBLIC coursegate_base coursegate_db coursegate_slices coursegate_texts)

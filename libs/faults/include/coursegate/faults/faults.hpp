@@ -1,0 +1,63 @@
+// What is broken now, as the slices declare it. The site, the bot, coursegate-ctl and the metric all read faults
+// here, so they agree. README.md tells how a slice declares a fault.
+#pragma once
+
+#include "coursegate/base/clock.hpp"
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+#include "coursegate/slices/faults.hpp"
+#include "coursegate/texts/phrase.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::faults {
+
+// Whose faults are wanted. A fault is included when any of these roles reads it.
+struct readers
+{
+    bool operators = false;
+    bool support = false;
+    std::optional<std::vector<std::int64_t>> authors_of{std::in_place}; // courses; nullopt: all courses
+};
+inline const readers everybody{true, true, std::nullopt};
+
+// The roles of a member of staff (site::staff_rights). Operators and admins stand in for every author.
+template <class Rights>
+readers readers_with(const Rights& may)
+{
+    return may.repairs ? everybody : readers{false, may.sees_all, {{may.own.begin(), may.own.end()}}};
+}
+
+struct fault
+{
+    const slices::fault_kind* kind = nullptr; // never null in what is read
+    std::optional<std::int64_t> course_id{};  // nullopt: the whole installation
+    std::string course_title;                 // empty without a course
+    std::optional<base::uuid> user_id{};      // where one student is concerned
+    std::optional<base::time_point> since{};
+    std::int64_t n = 0;      // videos, buyers or letters, as the kind's texts count them
+    std::int64_t people = 0; // 0: unknown
+    std::string detail;      // the provider's own words
+    std::vector<texts::phrase> reasons;
+    std::int64_t rows = 1; // of the view, which this fault stands for
+
+    texts::phrase sentence() const;                 // what is broken
+    texts::phrase extent() const;                   // how many are concerned; may have no text
+    std::vector<texts::phrase> explanation() const; // `reasons`, then `detail`
+    std::string page() const;                       // the path on the site where help is
+};
+
+// The first `most` faults: by the order of kinds(), then the oldest first. A paused course has no faults.
+// Throws as db::transaction::exec does.
+std::vector<fault> read(db::transaction& tx, const readers& who, int most);
+// The same with one fault for each course and kind: numbers are summed, and details are joined.
+std::vector<fault> read_by_course(db::transaction& tx, const readers& who);
+
+// Those of all slices of this build. Kinds that a later version has added to the view are not read.
+const std::vector<slices::fault_kind>& kinds();
+bool is_read_by(const slices::fault_kind& kind, std::string_view role);
+
+} // namespace coursegate::faults

@@ -1,0 +1,118 @@
+#include "coursegate/faults/faults.hpp"
+
+#include "coursegate/base/encoding.hpp"
+#include "coursegate/db/rows.hpp"
+#include "coursegate/slices/slices.hpp"
+
+#include <algorithm>
+
+namespace coursegate::faults {
+
+BOOST_DESCRIBE_STRUCT(fault, (), (course_id, course_title, user_id, since, n, people, detail, rows))
+
+namespace {
+
+// $1: all kinds, in their order; $2: the kinds read in every course; $3: those read in the courses $4 (null: all).
+constexpr db::statement select_faults{"faults.read", R"(
+    select array_position($1::text[], kind) as nth, course_id, course_title, user_id, since, n, people, detail, reasons,
+      1 as rows
+    from catalog.v_open_faults
+    where kind = any ($2::text[]) or kind = any ($3::text[]) and ($4::bigint[] is null or course_id = any ($4))
+    order by 1, since, course_id, user_id, detail limit $5)"};
+
+constexpr db::statement select_by_course{"faults.read_by_course", R"(
+    select array_position($1::text[], kind) as nth, course_id, course_title, null::uuid as user_id, min(since) as since,
+      sum(n)::bigint as n, sum(people)::bigint as people, count(*) as rows,
+      coalesce(string_agg(distinct nullif(detail, ''), '; '), '') as detail,
+      jsonb_path_query_array(jsonb_agg(distinct reasons), '$[*][*]') as reasons
+    from catalog.v_open_faults
+    where kind = any ($2::text[]) or kind = any ($3::text[]) and ($4::bigint[] is null or course_id = any ($4))
+    group by kind, course_id, course_title order by 1, since, course_id)"};
+
+template <class... More>
+std::vector<fault> select(
+    db::transaction& tx, const db::statement& statement, const readers& who, More... more)
+{
+    std::vector<std::string> all, everywhere, of_authors;
+    for (const auto& k : kinds()) {
+        all.push_back(k.name);
+        if ((who.operators && is_read_by(k, "operator")) || (who.support && is_read_by(k, "support")))
+            everywhere.push_back(k.name);
+        if (is_read_by(k, "author"))
+            of_authors.push_back(k.name);
+    }
+    std::vector<fault> out;
+    for (const auto& row : tx.exec(statement, all, everywhere, of_authors, who.authors_of, more...)) {
+        auto& f = out.emplace_back(db::read<fault>(row));
+        f.kind = &kinds().at(static_cast<std::size_t>(db::get<int>(row, "nth") - 1));
+        f.reasons = texts::phrases_from_json(db::get<std::string>(row, "reasons"));
+    }
+    return out;
+}
+
+texts::phrase counted(const std::vector<std::string>& forms, std::int64_t n)
+{
+    return forms.size() > 1 ? texts::phrase(forms.front(), forms.back(), n) : texts::phrase(forms.front());
+}
+
+} // namespace
+
+texts::phrase fault::sentence() const
+{
+    return counted(kind->says, n);
+}
+
+texts::phrase fault::extent() const
+{
+    const auto count = people > 0 ? people : n;
+    return kind->extent.empty() || count == 0 ? texts::phrase() : counted(kind->extent, count);
+}
+
+std::vector<texts::phrase> fault::explanation() const
+{
+    auto out = reasons;
+    if (!detail.empty())
+        out.emplace_back(detail);
+    return out;
+}
+
+std::string fault::page() const
+{
+    auto out = kind->page;
+    if (const auto at = out.find("{course}"); at != out.npos)
+        out.replace(at, 8, std::to_string(course_id.value_or(0)));
+    if (const auto at = out.find("{detail}"); at != out.npos)
+        return rows > 1 ? "/admin/trouble" : out.replace(at, 8, base::percent_encode(detail)); // lists each
+    return out;
+}
+
+std::vector<fault> read(db::transaction& tx, const readers& who, int most)
+{
+    return select(tx, select_faults, who, most);
+}
+
+std::vector<fault> read_by_course(db::transaction& tx, const readers& who)
+{
+    return select(tx, select_by_course, who);
+}
+
+const std::vector<slices::fault_kind>& kinds()
+{
+    static const auto all = [] {
+        std::vector<slices::fault_kind> out;
+        for (const auto& s : slices::all())
+            out.insert(out.end(), s.fault_kinds.begin(), s.fault_kinds.end());
+        // What stops a whole course is told before what concerns some of its students.
+        std::stable_partition(
+            out.begin(), out.end(), [](const auto& k) { return is_read_by(k, "operator"); });
+        return out;
+    }();
+    return all;
+}
+
+bool is_read_by(const slices::fault_kind& kind, std::string_view role)
+{
+    return std::find(kind.readers.begin(), kind.readers.end(), role) != kind.readers.end();
+}
+
+} // namespace coursegate::faults

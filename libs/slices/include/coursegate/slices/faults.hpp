@@ -1,0 +1,32 @@
+// The kinds of faults that slices declare, and the view that joins their faults. libs/faults reads both; its
+// README has the columns and the members.
+#pragma once
+
+#include <string>
+#include <vector>
+
+namespace coursegate::db {
+class session;
+}
+
+namespace coursegate::slices {
+
+// One member of `fault_kinds`. Texts are texts of the catalogue; a list has one text, or the singular and the plural.
+struct fault_kind
+{
+    std::string name;
+    std::vector<std::string> readers; // "author", "support", "operator"
+    std::vector<std::string> says;    // what is broken; {n}
+    std::string says_of_student; // in place of `says` where one student is concerned; {student}; may be empty
+    std::vector<std::string> extent; // how many are concerned; {n}; may be empty
+    std::string advice;              // what the reader does about it
+    std::string page;                // of the site; {course}, {detail}
+    std::string link;                // the label of the link to `page`
+    std::string runbook;             // the anchor in docs/runbook.md; only for operators
+    std::string command;             // that mends it; empty: `page` does
+};
+
+// Makes accounts.v_faults the sum of the views that slices name as `faults`, as join_entitlements does it.
+void join_faults(db::session& owner);
+
+} // namespace coursegate::slices

@@ -1,0 +1,51 @@
+// A text of the catalogue with its values, before anybody knows the reader's language. One daemon stores a
+// phrase, and another daemon says it.
+#pragma once
+
+#include "coursegate/texts/voice.hpp"
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace coursegate::texts {
+
+struct phrase
+{
+    using named_values = std::map<std::string, std::string>;
+    using named_times = std::map<std::string, base::time_point>;
+
+    phrase() = default;
+    phrase(std::string_view msgid, named_values with = {}, named_times at = {})
+        : text(msgid), values(std::move(with)), times(std::move(at))
+    {}
+    phrase(std::string_view singular, std::string_view plural, std::int64_t count)
+        : text(singular), many(plural), n(count)
+    {}
+
+    std::string text;
+    std::string many; // the English plural of `text`, chosen by `n`; empty: the text has one form
+    std::int64_t n = 0;
+    named_values values;
+    named_times times;        // said in the reader's time zone
+    std::vector<phrase> list; // fills {list}, with "; " between the items
+};
+
+// A text that the catalogue lacks, such as a provider's own words, is returned as it is.
+std::string said(const voice& v, const phrase& p);
+std::string said(const voice& v, const std::vector<phrase>& sentences); // with spaces between them
+
+// For logs, programs and the command line. Times are absolute: "2026-01-02 11:58 UTC".
+std::string in_english(const phrase& p);
+std::string in_english(const std::vector<phrase>& sentences);
+
+// A JSON array of objects with the members of `phrase`; times are ISO 8601. A string in the array is a phrase
+// without values. SQL may write the same: tests/lint/texts finds what stands behind `'text', ` and `'many', `.
+std::string to_json(const std::vector<phrase>& phrases);
+// Throws std::exception where `json` has another shape.
+std::vector<phrase> phrases_from_json(std::string_view json);
+
+} // namespace coursegate::texts

@@ -1,0 +1,104 @@
+#include "coursegate/texts/phrase.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <functional>
+
+namespace coursegate::texts {
+namespace {
+
+using time_writer = std::function<std::string(base::time_point)>;
+
+std::string join(
+    const voice& v, const time_writer& time, const std::vector<phrase>& all, std::string_view between);
+
+std::string fill_in(const voice& v, const time_writer& time, const phrase& p)
+{
+    values with(p.values.begin(), p.values.end());
+    for (const auto& [name, at] : p.times)
+        with.emplace_back(name, time(at));
+    if (!p.list.empty())
+        with.emplace_back("list", join(v, time, p.list, "; "));
+    if (!p.many.empty())
+        return v.plural(p.text, p.many, p.n, with);
+    const bool quotes_braces = with.empty() && p.text.find('{') != p.text.npos; // they are no places
+    return p.text.empty() || quotes_braces ? p.text : v.text(p.text, with);
+}
+
+std::string join(
+    const voice& v, const time_writer& time, const std::vector<phrase>& all, std::string_view between)
+{
+    std::string out;
+    for (const auto& p : all)
+        out.append(out.empty() ? "" : between).append(fill_in(v, time, p));
+    return out;
+}
+
+nlohmann::json json_of(const std::vector<phrase>& phrases)
+{
+    auto out = nlohmann::json::array();
+    for (const auto& p : phrases) {
+        auto& one = out.emplace_back(nlohmann::json{
+            {"text", p.text}, {"many", p.many}, {"n", p.n}, {"values", p.values}, {"list", json_of(p.list)}});
+        for (const auto& [name, at] : p.times)
+            one["times"][name] = base::to_iso8601(at);
+    }
+    return out;
+}
+
+std::vector<phrase> phrases_in(const nlohmann::json& array)
+{
+    std::vector<phrase> out;
+    for (const auto& item : array) {
+        const auto one = item.is_string() ? nlohmann::json{{"text", item}} : item;
+        auto& p = out.emplace_back();
+        p.text = one.at("text").get<std::string>();
+        p.many = one.value("many", "");
+        p.n = one.value("n", p.n);
+        p.values = one.value("values", p.values);
+        for (const auto& [name, at] : one.value("times", phrase::named_values()))
+            p.times[name] = base::parse_iso8601(at).value();
+        p.list = phrases_in(one.value("list", nlohmann::json::array()));
+    }
+    return out;
+}
+
+} // namespace
+
+std::string said(const voice& v, const phrase& p)
+{
+    return said(v, std::vector{p});
+}
+
+std::string said(const voice& v, const std::vector<phrase>& sentences)
+{
+    return join(
+        v, [&v](base::time_point at) { return v.moment(at); }, sentences, " ");
+}
+
+std::string in_english(const phrase& p)
+{
+    return in_english(std::vector{p});
+}
+
+std::string in_english(const std::vector<phrase>& sentences)
+{
+    static const catalogue all;
+    const auto time = [](base::time_point at) {
+        const auto iso = base::to_iso8601(at); // 2026-01-02T03:04:05.678901Z
+        return iso.substr(0, 10) + " " + iso.substr(11, 5) + " UTC";
+    };
+    return join(voice(all, {"en"}), time, sentences, " ");
+}
+
+std::string to_json(const std::vector<phrase>& phrases)
+{
+    return json_of(phrases).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
+std::vector<phrase> phrases_from_json(std::string_view json)
+{
+    return phrases_in(nlohmann::json::parse(json));
+}
+
+} // namespace coursegate::texts
