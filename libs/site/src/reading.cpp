@@ -152,6 +152,12 @@ std::optional<std::int64_t> body_reader::optional_integer(const char* name)
     return as_integer(*value, name);
 }
 
+std::optional<int> body_reader::optional_integer(const char* name, int least, int most)
+{
+    const auto value = optional_integer(name);
+    return value ? std::optional<int>(checked_range(*value, path(name), least, most)) : std::nullopt;
+}
+
 std::optional<std::optional<std::int64_t>> body_reader::nullable_integer(const char* name)
 {
     const auto* value = find(name);
@@ -280,10 +286,16 @@ std::string query_reader::required_text(const char* name)
     return std::move(*value);
 }
 
+std::optional<std::int64_t> query_reader::number(const char* name)
+{
+    constexpr auto most = std::numeric_limits<std::int64_t>::max();
+    const auto value = text(name);
+    return value ? std::optional(checked_number(*value, name, 1, most)) : std::nullopt;
+}
+
 std::optional<std::int64_t> query_reader::id(const char* name)
 {
-    const auto value = text(name);
-    return value ? std::optional(checked_stepik_id(*value, name)) : std::nullopt;
+    return text(name, checked_stepik_id);
 }
 
 std::int64_t query_reader::required_id(const char* name)
@@ -321,8 +333,7 @@ int query_reader::skipped()
 
 std::optional<std::string> query_reader::language()
 {
-    const auto value = text("lang");
-    return value ? std::optional(checked_locale(*value, "lang")) : std::nullopt;
+    return text("lang", checked_locale);
 }
 
 void query_reader::finish() const

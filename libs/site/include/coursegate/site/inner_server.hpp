@@ -44,6 +44,14 @@ struct inner_route
     inner_use use;
 };
 
+// For handlers that take what they work with first: `const auto by = with_context(d);`, then `by(handler)` is the use that
+// calls handler(d, request, who). `d` outlives the routes.
+template <class Context>
+auto with_context(const Context& d)
+{
+    return [&d](auto* handler) -> inner_use { return std::bind_front(handler, std::cref(d)); };
+}
+
 struct inner_settings
 {
     std::string host;

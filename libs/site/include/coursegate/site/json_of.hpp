@@ -1,24 +1,63 @@
-// An optional value as JSON for API responses: null when it is empty.
+// Values as the answers of an API have them.
+//
+//     BOOST_DESCRIBE_STRUCT(guest, (), (guest_id, email, until))
+//     json_of(guests); // [{"guest_id": "018f…", "email": "ann@example.org", "until": null}]
+//
+// The description that db/rows.hpp reads by serves here, too, when it stands in a header. Every member that it names is
+// then public. A row with private columns keeps its description beside its statement, and its answer is written by hand.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/uuid.hpp"
 
+#include <boost/describe/class.hpp>
+#include <boost/describe/members.hpp>
+#include <boost/mp11/algorithm.hpp>
 #include <nlohmann/json.hpp>
 
-#include <optional>
+#include <string>
 #include <type_traits>
+#include <vector>
 
 namespace coursegate::site {
 
+// A uuid and an enum become their to_string(), a time ISO 8601, a duration a number in the unit of its type, an optional null
+// or its value, a vector a list, a described struct an object. All else is as nlohmann::json writes it.
+//
+// A struct whose answer has more or other members gets a json_of() of its own, which may begin with site::json_of(). Declare
+// it in the struct's namespace, not in an unnamed one: only there do optionals, vectors and structs that hold it find it.
 template <class T>
-nlohmann::json json_of(const std::optional<T>& v)
+nlohmann::json json_of(const T& v)
 {
-    if (!v)
-        return nullptr;
-    if constexpr (std::is_same_v<T, base::time_point>)
-        return base::to_iso8601(*v);
+    if constexpr (std::is_same_v<T, base::uuid> || std::is_enum_v<T>)
+        return std::string(to_string(v));
+    else if constexpr (std::is_same_v<T, base::time_point>)
+        return base::to_iso8601(v);
+    else if constexpr (requires { typename T::period; })
+        return v.count();
+    else if constexpr (requires { v.has_value(); })
+        return v ? json_of(*v) : nlohmann::json();
+    else if constexpr (boost::mp11::mp_similar<T, std::vector<int>>::value) {
+        auto out = nlohmann::json::array();
+        for (const auto& one : v)
+            out.push_back(json_of(one));
+        return out;
+    }
+    else if constexpr (boost::describe::has_describe_members<T>::value) {
+        auto out = nlohmann::json::object();
+        boost::mp11::mp_for_each<boost::describe::describe_members<T, boost::describe::mod_public>>(
+            [&](auto member) { out[member.name] = json_of(v.*member.pointer); });
+        return out;
+    }
     else
-        return *v;
+        return v;
+}
+
+// Null for an empty text, 0 and the nil uuid: where a struct says "none" without an optional.
+template <class T>
+nlohmann::json json_or_null(const T& v)
+{
+    return v == T{} ? nlohmann::json() : json_of(v);
 }
 
 } // namespace coursegate::site

@@ -28,10 +28,18 @@ public:
 
     std::string text(const char* name);
     std::optional<std::string> optional_text(const char* name);
+    // What `check` (input.hpp) makes of it: optional_text("until", checked_time).
+    template <class T>
+    std::optional<T> optional_text(const char* name, T (*check)(std::string_view, const std::string&))
+    {
+        const auto given = optional_text(name);
+        return given ? std::optional(check(*given, path(name))) : std::nullopt;
+    }
     std::optional<std::optional<std::string>> nullable_text(const char* name);
     // For a Stepik id, the address of its page is accepted, too.
     std::int64_t integer(const char* name);
     std::optional<std::int64_t> optional_integer(const char* name);
+    std::optional<int> optional_integer(const char* name, int least, int most);
     std::optional<std::optional<std::int64_t>> nullable_integer(const char* name);
     bool flag(const char* name);
     std::optional<bool> optional_flag(const char* name);
@@ -74,8 +82,16 @@ public:
     explicit query_reader(const http::request& request) : query_(request.query) {}
 
     std::optional<std::string> text(const char* name);
+    // What `check` (input.hpp) makes of it: text("since", checked_time).
+    template <class T>
+    std::optional<T> text(const char* name, T (*check)(std::string_view, const std::string&))
+    {
+        const auto given = text(name);
+        return given ? std::optional(check(*given, name)) : std::nullopt;
+    }
     std::string required_text(const char* name);
-    std::optional<std::int64_t> id(const char* name); // above 0, or the address of a Stepik page
+    std::optional<std::int64_t> number(const char* name); // above 0
+    std::optional<std::int64_t> id(const char* name);     // above 0, or the address of a page of Stepik's
     std::int64_t required_id(const char* name);
     int limit(int otherwise, int most); // `limit`
     std::optional<base::uuid> cursor(); // `cursor`: opaque to clients, the last row's id

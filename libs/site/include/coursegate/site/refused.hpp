@@ -86,4 +86,9 @@ inline refused invalid(std::string field, input::sentence wrong)
     return out;
 }
 
+inline refused not_found(std::string message, std::string field = {})
+{
+    return refused(refusal::not_found, slug::not_found, std::move(message), std::move(field));
+}
+
 } // namespace coursegate::site
