@@ -1,10 +1,7 @@
-// Start here: the routes that people and programs reach through web-gateway, one line for each route of
-// slice.json.
+// Start here: what people and programs reach through web-gateway, all routes of slice.json.
 #pragma once
 
 #include "handlers/context.hpp"
-
-#include "coursegate/site/inner_server.hpp"
 
 #include <vector>
 

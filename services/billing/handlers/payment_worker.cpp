@@ -161,8 +161,7 @@ async::task<void> payment_worker::save(site::actor by, account_wish w)
 {
     auto* there = partner(w.provider);
     if (!there)
-        throw site::refused(site::refusal::not_found, site::slug::not_found,
-            "There is no such provider of payments.", "provider");
+        throw site::not_found("There is no such provider of payments.", "provider");
     tried_account t;
     t.is_on = w.is_on;
     t.waits = there->waits();

@@ -21,8 +21,7 @@ async::task<http::response> take_notice(const context& d, http::request& request
     const auto account = co_await d.db.transact(look_up);
     const auto* by = d.money.find(name);
     if (!account || !by)
-        throw site::refused(
-            site::refusal::not_found, site::slug::not_found, "Nobody is told of payments here.");
+        throw site::not_found("Nobody is told of payments here.");
     const received_notice received{request.headers, request.body, request.remote_address};
     const auto hint = by->read_notice(*account, received);
     if (!hint) {

@@ -14,9 +14,6 @@
 
 namespace coursegate::billing {
 
-BOOST_DESCRIBE_STRUCT(
-    promo_code, (), (code_id, seller_id, code, product_id, most_uses, most_per_person, until, taken, is_on))
-
 namespace {
 
 using texts::say;
@@ -125,8 +122,7 @@ void save_code(db::transaction& tx, const site::actor& by, const promo_code& wis
     if (!found.empty())
         before = read_code(found[0]);
     if (before && before->seller_id != wish.seller_id)
-        throw site::refused(
-            site::refusal::not_found, site::slug::not_found, "There is no such code.", "code_id");
+        throw site::not_found("There is no such code.", "code_id");
     auto typed = wish;
     typed.taken = before ? before->taken : 0;
     const auto c = checked_code(tx, std::move(typed));

@@ -159,8 +159,7 @@ void settle_difference(
 {
     const auto found = tx.exec(lock_difference, difference_id);
     if (found.empty())
-        throw site::refused(site::refusal::not_found, site::slug::not_found,
-            "There is no such difference, or somebody has settled it.", "id");
+        throw site::not_found("There is no such difference, or somebody has settled it.", "id");
     const auto d = read_difference(found[0]);
     if (std::find(d.remedies.begin(), d.remedies.end(), how) == d.remedies.end())
         throw site::refused(

@@ -74,8 +74,7 @@ dispute open_dispute(db::transaction& tx, const site::actor& by, const base::uui
     using texts::say;
     const auto found = tx.exec(select_disputed, payment_id);
     if (found.empty())
-        throw site::refused(
-            site::refusal::not_found, site::slug::not_found, "There is no such payment.", "id");
+        throw site::not_found("There is no such payment.", "id");
     const auto o = locked_order(tx, db::get<base::uuid>(found[0], "order_id"));
     const auto left = read_money(tx.exec(select_disputed, payment_id)[0], "left_of_it", "currency").value();
     if (amount.parts <= 0 || amount.parts > left.parts || amount.currency != left.currency)
@@ -91,8 +90,7 @@ void close_dispute(db::transaction& tx, const site::actor& by, const base::uuid&
 {
     const auto found = tx.exec(select_dispute, dispute_id);
     if (found.empty())
-        throw site::refused(
-            site::refusal::not_found, site::slug::not_found, "There is no such dispute.", "id");
+        throw site::not_found("There is no such dispute.", "id");
     const auto d = read_dispute(found[0]);
     const auto o = locked_order(tx, db::get<base::uuid>(found[0], "order_id"));
     const auto [from, to] = change_by(how);

@@ -150,8 +150,7 @@ void confirm_by_hand(
 {
     const auto found = tx.exec(select_payment, payment_id);
     if (found.empty())
-        throw site::refused(
-            site::refusal::not_found, site::slug::not_found, "There is no such payment.", "id");
+        throw site::not_found("There is no such payment.", "id");
     const auto p = read_payment(found[0]);
     if (arrived.parts <= 0 || arrived.currency != p.amount.currency)
         throw wrong("amount", say("Write down how much has arrived."));

@@ -198,8 +198,7 @@ order give(db::transaction& tx, const site::actor& by, const order_wish& wish)
     tx.exec(lock_buyer, w.user_id);
     const auto offer = read_offer(tx, w);
     if (offer.is_empty)
-        throw site::refused(site::refusal::not_found, site::slug::not_found,
-            "There is no such product, or nothing in it.", "product");
+        throw site::not_found("There is no such product, or nothing in it.", "product");
     if (offer.has_ended)
         throw site::invalid("product", "Its time is over.");
     if (offer.is_owned)

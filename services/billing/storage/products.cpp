@@ -16,8 +16,6 @@
 
 namespace coursegate::billing {
 
-BOOST_DESCRIBE_STRUCT(product, (), (product_id, seller_id, title, about, until, state))
-
 namespace {
 
 using texts::say;
@@ -266,8 +264,7 @@ void save_product(db::transaction& tx, const site::actor& by, const product& wis
     tx.exec(lock_product, wish.product_id);
     const auto before = find_product(tx, wish.product_id);
     if (before && before->seller_id != wish.seller_id)
-        throw site::refused(
-            site::refusal::not_found, site::slug::not_found, "There is no such product.", "product_id");
+        throw site::not_found("There is no such product.", "product_id");
     const auto p = checked_product(tx, wish);
     tx.exec(upsert_product, p.product_id, p.seller_id, p.title, p.about, to_string(p.term),
         p.days == 0 ? std::nullopt : std::optional(p.days), p.until, p.state);

@@ -8,6 +8,8 @@
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/principal.hpp"
 
+#include <boost/describe/class.hpp>
+
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -52,6 +54,8 @@ struct product
 
     bool opens_lessons() const; // false: the product has only other daemons' goods
 };
+// Its columns, and members of the API's answer.
+BOOST_DESCRIBE_STRUCT(product, (), (product_id, seller_id, title, about, until, state))
 
 std::vector<product> products_of(db::transaction& tx, const base::uuid& seller_id); // the newest first
 std::optional<product> find_product(db::transaction& tx, const base::uuid& product_id);
@@ -79,6 +83,10 @@ struct promo_code
     int taken = 0;
     bool is_on = true;
 };
+// Its columns, and members of the API's answer.
+BOOST_DESCRIBE_STRUCT(
+    promo_code, (), (code_id, seller_id, code, product_id, most_uses, most_per_person, until, taken, is_on))
+
 std::vector<promo_code> codes_of(db::transaction& tx, const base::uuid& seller_id); // the newest first
 std::optional<promo_code> find_code(db::transaction& tx, const base::uuid& seller_id, std::string_view typed);
 // Inserts or updates the code by its id, and leaves `taken` unchanged. Throws `refused`: naming "code",

@@ -136,8 +136,7 @@ void switch_account(db::transaction& tx, const site::actor& by, const base::uuid
 {
     const auto found = tx.exec(update_is_on, account_id, on);
     if (found.empty())
-        throw site::refused(
-            site::refusal::not_found, site::slug::not_found, "There is no such account.", "id");
+        throw site::not_found("There is no such account.", "id");
     const auto target = account_target(
         tx, db::get<base::uuid>(found[0], "seller_id"), db::get<std::string>(found[0], "provider"));
     site::write_audit(tx, service, by, "payment_account.switch", target, nullptr, {{"is_on", on}});

@@ -130,8 +130,7 @@ held_refund stuck_one(db::transaction& tx, const base::uuid& refund_id)
 {
     const auto found = tx.exec(lock_refund, refund_id);
     if (found.empty())
-        throw site::refused(
-            site::refusal::not_found, site::slug::not_found, "There is no such refund.", "id");
+        throw site::not_found("There is no such refund.", "id");
     held_refund out{read_refund(found[0]),
         {db::get<base::uuid>(found[0], "order_id"), db::get<base::uuid>(found[0], "seller_id")},
         db::get<std::int64_t>(found[0], "number")};

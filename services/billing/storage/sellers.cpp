@@ -119,8 +119,7 @@ seller seller_to_see(db::transaction& tx, const site::staff_rights& may, const b
 {
     auto found = find_seller(tx, seller_id);
     if (!found || !sees_seller(may, *found))
-        throw site::refused(
-            site::refusal::not_found, site::slug::not_found, "There is no such seller.", "seller");
+        throw site::not_found("There is no such seller.", "seller");
     return std::move(*found);
 }
 
@@ -170,8 +169,7 @@ void set_for_buyers(db::transaction& tx, const site::actor& by, const site::staf
     site::must_change(may, course_id);
     const auto found = tx.exec(select_seller_of_course, course_id);
     if (found.empty())
-        throw site::refused(
-            site::refusal::not_found, site::slug::not_found, "Nobody sells this course.", "course");
+        throw site::not_found("Nobody sells this course.", "course");
     const auto before = seller_to_run(tx, may, db::get<base::uuid>(found[0], "seller_id"));
     const auto changed = tx.exec(update_for_buyers, course_id, yes, free_lessons);
     if (changed.empty())

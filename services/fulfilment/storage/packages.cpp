@@ -11,9 +11,6 @@
 
 namespace coursegate::fulfilment {
 
-BOOST_DESCRIBE_STRUCT(package, (),
-    (package_id, course_id, title, about, category, units_a_day, features, ranges, takes_file, most_tries))
-
 namespace {
 
 constexpr db::statement select_packages{"fulfilment.packages",

@@ -7,10 +7,16 @@
 #include "coursegate/site/principal.hpp"
 #include "coursegate/site/staff.hpp"
 
+#include <boost/describe/class.hpp>
+
 #include <optional>
 #include <vector>
 
 namespace coursegate::fulfilment {
+
+// A package's columns, and members of the API's answer.
+BOOST_DESCRIBE_STRUCT(package, (),
+    (package_id, course_id, title, about, category, units_a_day, features, ranges, takes_file, most_tries))
 
 inline constexpr std::string_view service = "fulfilment"; // as events and the audit log name it
 

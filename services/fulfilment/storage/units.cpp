@@ -76,8 +76,7 @@ std::vector<purchase> purchases(
 
 site::refused not_theirs()
 {
-    return site::refused(
-        site::refusal::not_found, site::slug::not_found, "You have no such package.", "package_id");
+    return site::not_found("You have no such package.", "package_id");
 }
 
 void tell_of_unit(db::transaction& tx, const site::actor& by, const task& t)

@@ -11,9 +11,6 @@
 
 namespace coursegate::fulfilment {
 
-BOOST_DESCRIBE_STRUCT(
-    worker_score, (), (worker_id, name, has, leased, done, failed, last_seen_at, silent_since))
-
 namespace {
 
 using texts::say;

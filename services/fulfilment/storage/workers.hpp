@@ -6,6 +6,8 @@
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/staff.hpp"
 
+#include <boost/describe/class.hpp>
+
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -28,7 +30,11 @@ struct worker_score
     base::time_point last_seen_at{};
     std::optional<base::time_point> silent_since{}; // a lease expired, and no call came for two lease periods
 };
-// Covers the work from `since` on in the courses that the staff member sees; the busiest worker first.
+// Its columns, and members of the API's answer.
+BOOST_DESCRIBE_STRUCT(
+    worker_score, (), (worker_id, name, has, leased, done, failed, last_seen_at, silent_since))
+
+// Of work in the courses that they see, since then; the busiest first.
 std::vector<worker_score> scoreboard(
     db::transaction& tx, const site::staff_rights& may, base::time_point since);
 

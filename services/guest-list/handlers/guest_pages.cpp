@@ -4,6 +4,7 @@
 
 #include "coursegate/site/course_titles.hpp"
 #include "coursegate/site/days.hpp"
+#include "coursegate/site/fields.hpp"
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_words.hpp"
@@ -23,6 +24,7 @@ struct typed_invitation
 {
     std::string course, email, until;
 };
+BOOST_DESCRIBE_STRUCT(typed_invitation, (), (course, email, until))
 
 async::task<http::response> show(
     db::pool& db, const site::pages& pages, const visitor& who, typed_invitation typed, std::string error)
@@ -36,14 +38,12 @@ async::task<http::response> show(
     const auto found = co_await db.transact(body);
 
     const site::page_words say_it(pages, who);
-    nlohmann::json data{{"error", error}, {"email", typed.email}, {"until", typed.until},
-        {"none", found.empty()}, {"no_course", known.empty()},
+    nlohmann::json data{{"error", error}, {"none", found.empty()}, {"no_course", known.empty()},
         {"form_first", found.empty() || !error.empty()}};
-    data["courses"] = nlohmann::json::array();
+    data.update(site::json_of(typed));
     for (const auto& c : known)
         data["courses"].push_back({{"id", c.course_id}, {"title", c.title},
             {"chosen", typed.course == std::to_string(c.course_id)}});
-    data["guests"] = nlohmann::json::array();
     for (const auto& g : found)
         data["guests"].push_back({{"email", g.email}, {"path", path + ("/" + base::to_string(g.guest_id))},
             {"course_title", site::title_in(known, g.course_id)}, {"waits", !g.has_account},
@@ -70,19 +70,18 @@ async::task<http::response> invite_form(
     db::pool& db, const site::pages& pages, http::request& request, const visitor& who)
 {
     auto f = site::sent_form(request);
-    const typed_invitation typed{f.text("course"), f.text("email"), f.text_or("until", "")};
+    const auto typed = site::read_fields<typed_invitation>(f, {"until"});
     f.finish();
-    auto work = [&]() -> async::task<void> {
+    const auto by = who.acting(request);
+    auto body = [&](db::transaction& tx) {
         invitation i;
         i.course_id = site::checked_stepik_id(typed.course, "course");
         i.email = site::checked_email(typed.email, "email");
         i.until = end_of(typed.until, who);
         must_change(who, i.course_id);
-        const auto by = who.acting(request);
-        auto body = [&](db::transaction& tx) { invite(tx, by, i); };
-        co_await db.transact(body);
+        invite(tx, by, i);
     };
-    const auto error = co_await fault_in(pages, who, work());
+    const auto error = co_await fault_in(pages, who, db.transact(body));
     if (!error.empty())
         co_return co_await show(db, pages, who, typed, error);
     co_return http::response::redirect(path);

@@ -15,21 +15,11 @@ namespace {
 using site::json_of;
 using site::visitor;
 
-nlohmann::json json_of(const guest& g)
-{
-    return {{"guest_id", base::to_string(g.guest_id)}, {"course_id", g.course_id}, {"email", g.email},
-        {"has_account", g.has_account}, {"until", json_of(g.until)},
-        {"invited_at", base::to_iso8601(g.invited_at)}};
-}
-
 async::task<http::response> list_route(db::pool& db, const visitor& who)
 {
     auto body = [&](db::transaction& tx) { return guests(tx, rights_of(who)); };
     const auto found = co_await db.transact(body);
-    auto rows = nlohmann::json::array();
-    for (const auto& g : found)
-        rows.push_back(json_of(g));
-    co_return http::response::json(200, {{"guests", rows}});
+    co_return http::response::json(200, {{"guests", json_of(found)}});
 }
 
 async::task<http::response> invite_route(
@@ -39,8 +29,7 @@ async::task<http::response> invite_route(
     invitation i;
     i.course_id = site::checked_id(body.integer("course_id"), "course_id");
     i.email = site::checked_email(body.text("email"), "email");
-    if (const auto until = body.optional_text("until"))
-        i.until = site::checked_time(*until, "until");
+    i.until = body.optional_text("until", site::checked_time);
     body.finish();
     site::must_change(rights_of(who), i.course_id, "course_id");
     const auto by = who.acting(request);
@@ -55,9 +44,7 @@ async::task<http::response> remove_route(
     const auto by = who.acting(request);
     auto work = [&](db::transaction& tx) {
         remove_guest(tx, by, rights_of(who), id);
-        site::kept_response out;
-        out.status = 204;
-        return out;
+        return site::kept_response{204, ""};
     };
     co_return co_await site::write(db, keys, request, by, work);
 }

@@ -13,8 +13,6 @@
 
 namespace coursegate::guest_list {
 
-BOOST_DESCRIBE_STRUCT(guest, (), (guest_id, course_id, email, has_account, until, invited_at))
-
 namespace {
 
 constexpr std::string_view service = "guest-list";
@@ -82,7 +80,7 @@ std::string target_of(const guest& g)
 // and no database login may change it.
 nlohmann::json account_of(const std::optional<base::uuid>& user_id)
 {
-    return {{"user_id", user_id ? nlohmann::json(base::to_string(*user_id)) : nullptr}};
+    return {{"user_id", site::json_of(user_id)}};
 }
 
 void tell(
@@ -145,7 +143,7 @@ void remove_guest(
 {
     const auto found = tx.exec(select_guest, guest_id);
     if (found.empty() || !may.sees(db::get<std::int64_t>(found[0], "course_id")))
-        throw site::refused(site::refusal::not_found, site::slug::not_found, "There is no such guest.", "id");
+        throw site::not_found("There is no such guest.", "id");
     const auto g = db::read<guest>(found[0]);
     site::must_change(may, g.course_id);
     tx.exec(delete_guest, guest_id);
@@ -170,8 +168,7 @@ void decline(
 {
     const auto gone = tx.exec(delete_own, guest_id, user_id);
     if (gone.empty())
-        throw site::refused(
-            site::refusal::not_found, site::slug::not_found, "There is no such invitation.", "id");
+        throw site::not_found("There is no such invitation.", "id");
     const auto g = db::read<guest>(gone[0]);
     site::write_audit(tx, service, by, "guest.decline", target_of(g), account_of(user_id), nullptr);
     tell(tx, user_id, g.course_id, site::cause_of(by));

@@ -12,6 +12,8 @@
 #include "coursegate/site/principal.hpp"
 #include "coursegate/site/staff.hpp"
 
+#include <boost/describe/class.hpp>
+
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -28,6 +30,8 @@ struct guest
     std::optional<base::time_point> until{}; // nothing: without end
     base::time_point invited_at{};
 };
+// Its columns, and members of the API's answer.
+BOOST_DESCRIBE_STRUCT(guest, (), (guest_id, course_id, email, has_account, until, invited_at))
 
 // A time within the guest's last day. Access ends at `until`, which is the following midnight if the author
 // named a day.

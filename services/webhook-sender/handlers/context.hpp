@@ -3,8 +3,11 @@
 
 #include "coursegate/base/keyring.hpp"
 #include "coursegate/db/pool.hpp"
+#include "coursegate/site/inner_server.hpp"
 #include "coursegate/site/pages.hpp"
 #include "coursegate/site/visitor.hpp"
+
+#include <vector>
 
 namespace coursegate::webhook_sender {
 
@@ -17,5 +20,9 @@ struct context
     const site::pages& pages;
     bool private_too = false; // WEBHOOK_PRIVATE_ADDRESSES
 };
+
+// The tables of routes, a file for each.
+std::vector<site::inner_route> webhook_pages(const context& d);
+std::vector<site::inner_route> webhooks_api(const context& d); // openapi.yaml
 
 } // namespace coursegate::webhook_sender

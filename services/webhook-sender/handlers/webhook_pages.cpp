@@ -1,5 +1,6 @@
-#include "handlers/webhook_pages.hpp"
-
+// Webhooks in the admin area, for authors and admins: where events go to, what became of each, and all that
+// can be done about it.
+#include "handlers/context.hpp"
 #include "storage/deliveries.hpp"
 #include "storage/webhooks.hpp"
 
@@ -7,6 +8,7 @@
 #include "coursegate/site/course_titles.hpp"
 #include "coursegate/site/days.hpp"
 #include "coursegate/site/input.hpp"
+#include "coursegate/site/list_answer.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_words.hpp"
 #include "coursegate/site/reading.hpp"
@@ -66,12 +68,10 @@ nlohmann::json form_data(const page_words& words, const staff_rights& may,
 {
     nlohmann::json out;
     out["url"] = now.url;
-    out["courses"] = nlohmann::json::array();
     for (const auto& c : courses)
         if (may.changes(c.course_id))
             out["courses"].push_back(
                 {{"value", c.course_id}, {"text", c.title}, {"chosen", now.course_id == c.course_id}});
-    out["types"] = nlohmann::json::array();
     for (const auto type : webhook_types)
         out["types"].push_back({{"type", type}, {"text", words.text(events::title_of(type))},
             {"ticked", now.types.contains(std::string(type))}});
@@ -104,7 +104,6 @@ async::task<http::response> show_list(
     const auto found = co_await d.db.snapshot(body);
     const page_words words(d.pages, who);
     auto data = form_data(words, rights_of(who), courses, typed);
-    data["webhooks"] = nlohmann::json::array();
     for (const auto& w : found) {
         data["webhooks"].push_back({{"path", path_of(w.webhook_id)}, {"address", w.settings.url},
             {"course_title", course_of(words, courses, w)}, {"state_word", words.text(word_of(w.state))},
@@ -202,9 +201,7 @@ async::task<http::response> show_one(const context& d, http::request& request, c
         return deliveries_of(tx, id, state, before, rows_of_page + 1);
     };
     auto found = co_await d.db.snapshot(body);
-    const bool more = found.size() > static_cast<std::size_t>(rows_of_page);
-    if (more)
-        found.pop_back();
+    const bool more = drop_extra_row(found, rows_of_page);
 
     const page_words words(d.pages, who);
     auto data = form_data(words, rights_of(who), courses, typed ? *typed : w.settings);
@@ -220,13 +217,11 @@ async::task<http::response> show_one(const context& d, http::request& request, c
     if (w.old_secret_until)
         data["old_secret"] = words.text(
             say("The secret before it signs, too, until {day}."), {{"day", words.day(*w.old_secret_until)}});
-    data["filters"] = nlohmann::json::array();
     for (const auto& [value, name] :
         std::to_array<std::pair<std::string, std::string_view>>({{"", say("All")},
             {"waiting", say("waiting")}, {"delivered", say("delivered")}, {"given_up", say("given up")}}))
         data["filters"].push_back({{"path", path_of(id) + (value.empty() ? "" : "?state=" + value)},
             {"text", words.text(name)}, {"chosen", state.value_or("") == value}});
-    data["rows"] = nlohmann::json::array();
     for (const auto& one : found)
         data["rows"].push_back(row(words, w, one));
     data["none"] = found.empty();
@@ -246,8 +241,6 @@ http::response back_to(const base::uuid& id, const std::string& done)
     return http::response::redirect(path_of(id) + "?done=" + done);
 }
 
-} // namespace
-
 async::task<http::response> webhooks_page(const context& d, http::request& request, const visitor& who)
 {
     must_be_allowed(who);
@@ -259,8 +252,9 @@ async::task<http::response> webhooks_page(const context& d, http::request& reque
     co_return co_await show_list(d, who, usual, done, "");
 }
 
-// The webhook, its audit row and the encrypted response are stored in one transaction. A crash before COMMIT
-// leaves none of them; after COMMIT, a resent form shows the same secret.
+// The secret is on the page that answers, and nowhere else.
+// The webhook, its audit row and the sealed answer are one transaction. A crash before COMMIT leaves none;
+// after it the form sent again shows the same secret.
 async::task<http::response> create_webhook_form(const context& d, http::request& request, const visitor& who)
 {
     must_be_allowed(who);
@@ -269,21 +263,18 @@ async::task<http::response> create_webhook_form(const context& d, http::request&
     const auto typed = typed_in(f);
     f.finish();
     kept_response made;
-    auto work = [&]() -> async::task<void> {
-        new_webhook wish;
-        wish.webhook_id = base::new_uuid();
+    new_webhook wish;
+    wish.webhook_id = base::new_uuid();
+    wish.secret = new_webhook_secret();
+    const auto by = who.acting(request);
+    auto body = [&](db::transaction& tx) {
         wish.settings = checked(d, typed);
-        wish.secret = new_webhook_secret();
-        const auto by = who.acting(request);
-        auto body = [&](db::transaction& tx) {
-            return once(tx, d.keys, call, [&] {
-                create_webhook(tx, d.keys, by, who, wish);
-                return secret_response(wish.webhook_id, wish.secret);
-            });
-        };
-        made = co_await d.db.transact(body);
+        made = once(tx, d.keys, call, [&] {
+            create_webhook(tx, d.keys, by, who, wish);
+            return secret_response(wish.webhook_id, wish.secret);
+        });
     };
-    const auto error = co_await fault_in(d.pages, who, work());
+    const auto error = co_await fault_in(d.pages, who, d.db.transact(body));
     if (!error.empty())
         co_return co_await show_list(d, who, typed, "", error);
     co_return show_secret(d, who, made);
@@ -303,17 +294,12 @@ async::task<http::response> change_webhook_form(const context& d, http::request&
     auto f = sent_form(request);
     const auto typed = typed_in(f);
     f.finish();
-    auto work = [&]() -> async::task<void> {
+    const auto by = who.acting(request);
+    auto body = [&](db::transaction& tx) {
         const auto wish = checked(d, typed);
-        webhook_changes changes;
-        changes.url = wish.url;
-        changes.types = wish.types;
-        changes.course_id = wish.course_id;
-        const auto by = who.acting(request);
-        auto body = [&](db::transaction& tx) { change_webhook(tx, by, who, id, changes); };
-        co_await d.db.transact(body);
+        change_webhook(tx, by, who, id, {.url = wish.url, .types = wish.types, .course_id = wish.course_id});
     };
-    const auto error = co_await fault_in(d.pages, who, work());
+    const auto error = co_await fault_in(d.pages, who, d.db.transact(body));
     if (!error.empty())
         co_return co_await show_one(d, request, who, typed, error);
     co_return back_to(id, "saved");
@@ -329,16 +315,15 @@ async::task<http::response> webhook_command_form(const context& d, http::request
     const auto what = f.text("what");
     f.finish();
     const auto by = who.acting(request);
-    const auto me = who;
     webhook_changes changes;
     changes.state = what == "pause" ? "paused" : "active";
     auto body = [&](db::transaction& tx) {
         if (what == "delete")
-            delete_webhook(tx, by, me, id);
+            delete_webhook(tx, by, who, id);
         else if (what == "test")
-            send_test_event(tx, by, webhook_named(tx, me, id));
+            send_test_event(tx, by, webhook_named(tx, who, id));
         else if (what == "pause" || what == "resume")
-            change_webhook(tx, by, me, id, changes);
+            change_webhook(tx, by, who, id, changes);
         else
             throw invalid("what", "This is pause, resume, test or delete.");
     };
@@ -391,6 +376,22 @@ async::task<http::response> resend_form(const context& d, http::request& request
     };
     co_await d.db.transact(body);
     co_return back_to(id, "resent");
+}
+
+} // namespace
+
+std::vector<site::inner_route> webhook_pages(const context& d)
+{
+    const auto by = site::with_context(d);
+    return {
+        {"GET", "/admin/webhooks", by(webhooks_page)},
+        {"POST", "/admin/webhooks", by(create_webhook_form)},
+        {"GET", "/admin/webhooks/{id}", by(webhook_page)},
+        {"POST", "/admin/webhooks/{id}", by(change_webhook_form)},
+        {"POST", "/admin/webhooks/{id}/orders", by(webhook_command_form)},
+        {"POST", "/admin/webhooks/{id}/secret", by(webhook_secret_form)},
+        {"POST", "/admin/webhooks/{id}/resend", by(resend_form)},
+    };
 }
 
 } // namespace coursegate::webhook_sender

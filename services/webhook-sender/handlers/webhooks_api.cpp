@@ -1,6 +1,6 @@
-#include "handlers/webhooks_api.hpp"
-
+// Webhooks, for programs: by a key, or the admin token.
 #include "domain/refused.hpp"
+#include "handlers/context.hpp"
 #include "storage/deliveries.hpp"
 #include "storage/webhooks.hpp"
 
@@ -10,10 +10,27 @@
 #include "coursegate/site/list_answer.hpp"
 #include "coursegate/site/reading.hpp"
 
-#include <algorithm>
-#include <limits>
-
 namespace coursegate::webhook_sender {
+
+using site::json_of;
+
+nlohmann::json json_of(const webhook& w)
+{
+    auto out = site::json_of(w);
+    out.update({{"url", w.settings.url}, {"types", w.settings.types},
+        {"course_id", json_of(w.settings.course_id)}, {"owner", json_or_null(w.owner)}});
+    return out;
+}
+
+nlohmann::json json_of(const webhook_delivery& d)
+{
+    return {{"event_id", json_of(d.event_id)}, {"type", d.type}, {"event", nlohmann::json::parse(d.body)},
+        {"state", d.state}, {"tries", d.tries}, {"created_at", json_of(d.created_at)},
+        {"tried_at", json_of(d.tried_at)}, {"next_try_at", json_of(d.next_try_at)},
+        {"status", json_of(d.status)}, {"answer", d.answer}, {"problem", d.problem},
+        {"took_ms", json_of(d.took_ms)}};
+}
+
 namespace {
 
 std::set<std::string> types_in(const std::vector<std::string>& list)
@@ -28,18 +45,7 @@ std::string checked_state(std::string state)
     return state;
 }
 
-using site::json_of;
-
-nlohmann::json json_of(const webhook& w)
-{
-    return {{"webhook_id", base::to_string(w.webhook_id)}, {"url", w.settings.url},
-        {"types", w.settings.types}, {"course_id", json_of(w.settings.course_id)},
-        {"owner", w.owner.empty() ? nlohmann::json() : nlohmann::json(w.owner)}, {"state", w.state},
-        {"off_because", json_of(w.off_because)}, {"failing_since", json_of(w.failing_since)},
-        {"old_secret_until", json_of(w.old_secret_until)}, {"created_at", base::to_iso8601(w.created_at)}};
-}
-
-// Only this one response contains the secret.
+// The secret is in this one answer and nowhere else.
 nlohmann::json with_secret(const webhook& w, const base::secret& secret)
 {
     auto out = json_of(w);
@@ -47,21 +53,10 @@ nlohmann::json with_secret(const webhook& w, const base::secret& secret)
     return out;
 }
 
-nlohmann::json json_of(const webhook_delivery& d)
-{
-    return {{"event_id", base::to_string(d.event_id)}, {"type", d.type},
-        {"event", nlohmann::json::parse(d.body)}, {"state", d.state}, {"tries", d.tries},
-        {"created_at", base::to_iso8601(d.created_at)}, {"tried_at", json_of(d.tried_at)},
-        {"next_try_at", json_of(d.next_try_at)}, {"status", json_of(d.status)}, {"answer", d.answer},
-        {"problem", d.problem}, {"took_ms", json_of(d.took_ms)}};
-}
-
 base::uuid id_in(const http::request& request)
 {
     return path_uuid(request, "webhook_id");
 }
-
-} // namespace
 
 async::task<http::response> create_webhook_route(const context& d, http::request& request, const visitor& who)
 {
@@ -91,9 +86,7 @@ async::task<http::response> list_webhooks_route(const context& d, http::request&
     query.finish();
     auto body = [&](db::transaction& tx) { return webhooks_of(tx, who, after, limit + 1); };
     const auto found = co_await d.db.transact(body);
-    const auto shape = [](const webhook& w) { return json_of(w); };
-    const auto cursor = [](const webhook& w) { return cursor_after(w.webhook_id); };
-    co_return http::response::json(200, list_answer("webhooks", found, limit, shape, cursor));
+    co_return http::response::json(200, list_answer("webhooks", found, limit, &webhook::webhook_id));
 }
 
 async::task<http::response> get_webhook_route(const context& d, http::request& request, const visitor& who)
@@ -133,9 +126,7 @@ async::task<http::response> delete_webhook_route(const context& d, http::request
     const auto by = who.acting(request);
     auto work = [&](db::transaction& tx) {
         delete_webhook(tx, by, who, id);
-        kept_response out;
-        out.status = 204;
-        return out;
+        return kept_response{204, ""};
     };
     co_return co_await write(d.db, d.keys, request, by, work);
 }
@@ -174,9 +165,7 @@ async::task<http::response> list_deliveries_route(
     const auto state = query.text("state");
     if (state && *state != "waiting" && *state != "delivered" && *state != "given_up")
         throw invalid("state", "The state is one of waiting, delivered, given_up.");
-    std::optional<std::int64_t> before;
-    if (const auto cursor = query.text("cursor"))
-        before = checked_number(*cursor, "cursor", 1, std::numeric_limits<std::int64_t>::max());
+    const auto before = query.number("cursor");
     const auto limit = query.limit(50, 500);
     query.finish();
 
@@ -185,9 +174,8 @@ async::task<http::response> list_deliveries_route(
         return deliveries_of(tx, id, state, before, limit + 1);
     };
     const auto found = co_await d.db.snapshot(body);
-    const auto shape = [](const webhook_delivery& one) { return json_of(one); };
-    const auto cursor = [](const webhook_delivery& one) { return std::to_string(one.delivery_id); };
-    co_return http::response::json(200, list_answer("deliveries", found, limit, shape, cursor));
+    co_return http::response::json(
+        200, list_answer("deliveries", found, limit, &webhook_delivery::delivery_id));
 }
 
 async::task<http::response> resend_route(const context& d, http::request& request, const visitor& who)
@@ -213,6 +201,24 @@ async::task<http::response> resend_route(const context& d, http::request& reques
         return json_response(202, {{"events", events}});
     };
     co_return co_await write(d.db, d.keys, request, by, work);
+}
+
+} // namespace
+
+std::vector<site::inner_route> webhooks_api(const context& d)
+{
+    const auto by = site::with_context(d);
+    return {
+        {"GET", "/v1/webhooks", by(list_webhooks_route)},
+        {"POST", "/v1/webhooks", by(create_webhook_route)},
+        {"GET", "/v1/webhooks/{webhook_id}", by(get_webhook_route)},
+        {"PATCH", "/v1/webhooks/{webhook_id}", by(change_webhook_route)},
+        {"DELETE", "/v1/webhooks/{webhook_id}", by(delete_webhook_route)},
+        {"POST", "/v1/webhooks/{webhook_id}/secret", by(replace_webhook_secret_route)},
+        {"POST", "/v1/webhooks/{webhook_id}/test", by(test_webhook_route)},
+        {"GET", "/v1/webhooks/{webhook_id}/deliveries", by(list_deliveries_route)},
+        {"POST", "/v1/webhooks/{webhook_id}/resend", by(resend_route)},
+    };
 }
 
 } // namespace coursegate::webhook_sender

@@ -13,9 +13,6 @@
 
 namespace coursegate::webhook_sender {
 
-BOOST_DESCRIBE_STRUCT(
-    webhook, (), (webhook_id, owner, state, off_because, failing_since, old_secret_until, created_at))
-
 namespace {
 
 // Serializes the checks of the limits, so that the second of two concurrent calls counts the first call's

@@ -12,6 +12,8 @@
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/visitor.hpp"
 
+#include <boost/describe/class.hpp>
+
 #include <optional>
 #include <string>
 #include <string_view>
@@ -36,6 +38,9 @@ struct webhook
     std::optional<base::time_point> old_secret_until{};
     base::time_point created_at{};
 };
+// Its columns, and members of the API's answer.
+BOOST_DESCRIBE_STRUCT(
+    webhook, (), (webhook_id, owner, state, off_because, failing_since, old_secret_until, created_at))
 
 struct new_webhook
 {

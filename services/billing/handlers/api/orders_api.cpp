@@ -12,34 +12,37 @@
 
 #include <algorithm>
 #include <array>
-#include <limits>
 
 namespace coursegate::billing {
-namespace {
 
 nlohmann::json json_of(const payment& p)
 {
-    return {{"payment_id", base::to_string(p.payment_id)}, {"provider", p.provider},
-        {"amount", billing::json_of(p.amount)}, {"state", std::string(to_string(p.state))},
-        {"created_at", base::to_iso8601(p.created_at)}, {"succeeded_at", billing::json_of(p.succeeded_at)}};
+    return {{"payment_id", json_of(p.payment_id)}, {"provider", p.provider}, {"amount", json_of(p.amount)},
+        {"state", json_of(p.state)}, {"created_at", json_of(p.created_at)},
+        {"succeeded_at", json_of(p.succeeded_at)}};
 }
 
 nlohmann::json json_of(const refund& r)
 {
-    return {{"refund_id", base::to_string(r.refund_id)}, {"payment_id", base::to_string(r.payment_id)},
-        {"amount", billing::json_of(r.amount)}, {"state", std::string(to_string(r.state))},
-        {"reason", r.reason}, {"decided_at", base::to_iso8601(r.decided_at)},
-        {"returned_at", billing::json_of(r.returned_at)}};
+    return {{"refund_id", json_of(r.refund_id)}, {"payment_id", json_of(r.payment_id)},
+        {"amount", json_of(r.amount)}, {"state", json_of(r.state)}, {"reason", r.reason},
+        {"decided_at", json_of(r.decided_at)}, {"returned_at", json_of(r.returned_at)}};
 }
+
+nlohmann::json json_of(const shown_entry& e)
+{
+    return {{"entry_id", e.entry_id}, {"booking", e.booking}, {"account", e.account},
+        {"provider", json_or_null(e.provider)}, {"amount", json_of(e.amount)},
+        {"order_id", json_of(e.order_id)}, {"at", json_of(e.at)}};
+}
+
+namespace {
 
 nlohmann::json order_with_money(db::transaction& tx, const order& o)
 {
-    auto out = billing::json_of(o);
-    out["payments"] = out["refunds"] = nlohmann::json::array();
-    for (const auto& p : payments_of(tx, o.order_id))
-        out["payments"].push_back(json_of(p));
-    for (const auto& r : refunds_of(tx, o.order_id))
-        out["refunds"].push_back(json_of(r));
+    auto out = json_of(o);
+    out["payments"] = json_of(payments_of(tx, o.order_id));
+    out["refunds"] = json_of(refunds_of(tx, o.order_id));
     return out;
 }
 
@@ -47,18 +50,9 @@ order order_seen(db::transaction& tx, const visitor& who, const base::uuid& orde
 {
     auto found = find_order(tx, order_id);
     if (!found)
-        throw site::refused(
-            site::refusal::not_found, site::slug::not_found, "There is no such order.", "order_id");
+        throw site::not_found("There is no such order.", "order_id");
     seller_to_see(tx, site::rights_of(who), found->seller_id);
     return std::move(*found);
-}
-
-std::optional<std::int64_t> number_before(site::query_reader& query)
-{
-    const auto cursor = query.text("cursor");
-    if (!cursor)
-        return std::nullopt;
-    return site::checked_number(*cursor, "cursor", 1, std::numeric_limits<std::int64_t>::max());
 }
 
 } // namespace
@@ -75,7 +69,7 @@ async::task<http::response> list_orders_route(const context& d, http::request& r
             throw site::invalid("state", "The state is one of open, paid, expired, cancelled, refunded.");
         s.state = parse_order_state(*state);
     }
-    s.below = number_before(query).value_or(0);
+    s.below = query.number("cursor").value_or(0);
     const auto limit = query.limit(50, 500);
     query.finish();
     s.most = limit + 1;
@@ -84,9 +78,7 @@ async::task<http::response> list_orders_route(const context& d, http::request& r
         return search_orders(tx, s);
     };
     const auto found = co_await d.db.snapshot(body);
-    const auto shape = [](const order& o) { return billing::json_of(o); };
-    const auto cursor = [](const order& o) { return std::to_string(o.number); };
-    co_return http::response::json(200, site::list_answer("orders", found, limit, shape, cursor));
+    co_return http::response::json(200, site::list_answer("orders", found, limit, &order::number));
 }
 
 async::task<http::response> get_order_route(const context& d, http::request& request, const visitor& who)
@@ -110,8 +102,7 @@ async::task<http::response> give_route(const context& d, http::request& request,
     auto work = [&](db::transaction& tx) {
         const auto p = find_product(tx, gift.product_id);
         if (!p)
-            throw site::refused(
-                site::refusal::not_found, site::slug::not_found, "There is no such product.", "product_id");
+            throw site::not_found("There is no such product.", "product_id");
         seller_to_run(tx, site::rights_of(who), p->seller_id);
         return site::json_response(201, order_with_money(tx, give(tx, by, gift)));
     };
@@ -150,11 +141,9 @@ async::task<http::response> list_ledger_route(const context& d, http::request& r
     site::query_reader query(request);
     const auto asked = query.text("seller_id");
     entry_filter f;
-    if (const auto from = query.text("from"))
-        f.from = site::checked_time(*from, "from");
-    if (const auto to = query.text("to"))
-        f.to = site::checked_time(*to, "to");
-    const auto below = number_before(query);
+    f.from = query.text("from", site::checked_time).value_or(f.from);
+    f.to = query.text("to", site::checked_time).value_or(f.to);
+    const auto below = query.number("cursor");
     const auto limit = query.limit(100, 500);
     query.finish();
     auto body = [&](db::transaction& tx) {
@@ -162,14 +151,7 @@ async::task<http::response> list_ledger_route(const context& d, http::request& r
         return entries(tx, f, below, limit + 1);
     };
     const auto found = co_await d.db.snapshot(body);
-    const auto shape = [](const shown_entry& e) {
-        return nlohmann::json{{"entry_id", e.entry_id}, {"booking", e.booking}, {"account", e.account},
-            {"provider", e.provider.empty() ? nlohmann::json() : nlohmann::json(e.provider)},
-            {"amount", billing::json_of(e.amount)}, {"order_id", base::to_string(e.order_id)},
-            {"at", base::to_iso8601(e.at)}};
-    };
-    const auto cursor = [](const shown_entry& e) { return std::to_string(e.entry_id); };
-    co_return http::response::json(200, site::list_answer("entries", found, limit, shape, cursor));
+    co_return http::response::json(200, site::list_answer("entries", found, limit, &shown_entry::entry_id));
 }
 
 } // namespace coursegate::billing

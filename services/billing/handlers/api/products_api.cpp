@@ -29,10 +29,8 @@ product product_in(site::body_reader& body)
     if (!t)
         throw site::invalid("term", "The term is one of forever, days, until, month, year.");
     out.term = *t;
-    out.days =
-        static_cast<int>(site::checked_range(body.optional_integer("days").value_or(0), "days", 0, 3650));
-    if (const auto until = body.optional_text("until"))
-        out.until = site::checked_time(*until, "until");
+    out.days = body.optional_integer("days", 0, 3650).value_or(0);
+    out.until = body.optional_text("until", site::checked_time);
     out.state = body.optional_text("state").value_or("draft");
     if (out.state != "draft" && out.state != "on_sale" && out.state != "withdrawn")
         throw site::invalid("state", "The state is one of draft, on_sale, withdrawn.");
@@ -41,8 +39,7 @@ product product_in(site::body_reader& body)
         c.course_id = one.integer("course_id");
         c.module_id = one.optional_integer("module_id").value_or(0);
         c.lesson_id = one.optional_integer("lesson_id").value_or(0);
-        if (const auto item = one.optional_text("item_id"))
-            c.item_id = site::checked_uuid(*item, one.path("item_id"));
+        c.item_id = one.optional_text("item_id", site::checked_uuid).value_or(base::uuid{});
         one.finish();
         out.contents.push_back(c);
     }
@@ -57,23 +54,18 @@ promo_code code_in(site::body_reader& body)
 {
     promo_code out;
     out.code = body.text("code");
-    out.percent = static_cast<int>(
-        site::checked_range(body.optional_integer("percent").value_or(0), "percent", 0, 100));
+    out.percent = body.optional_integer("percent", 0, 100).value_or(0);
     if (auto less = body.optional_object("less")) {
         out.less = money_in(*less);
         less->finish();
         if (out.percent != 0)
             throw site::invalid("less", "A code takes off a percentage or an amount, not both.");
     }
-    if (const auto id = body.optional_text("product_id"))
-        out.product_id = site::checked_uuid(*id, "product_id");
-    constexpr std::int64_t many = 1'000'000'000;
-    if (const auto most = body.optional_integer("most_uses"))
-        out.most_uses = static_cast<int>(site::checked_range(*most, "most_uses", 1, many));
-    out.most_per_person = static_cast<int>(site::checked_range(
-        body.optional_integer("most_per_person").value_or(1), "most_per_person", 1, many));
-    if (const auto until = body.optional_text("until"))
-        out.until = site::checked_time(*until, "until");
+    out.product_id = body.optional_text("product_id", site::checked_uuid);
+    constexpr int many = 1'000'000'000;
+    out.most_uses = body.optional_integer("most_uses", 1, many);
+    out.most_per_person = body.optional_integer("most_per_person", 1, many).value_or(1);
+    out.until = body.optional_text("until", site::checked_time);
     out.is_on = body.optional_flag("is_on").value_or(true);
     return out;
 }
@@ -85,10 +77,7 @@ async::task<http::response> list_sellers_route(const context& d, http::request& 
     site::query_reader(request).finish();
     auto body = [&](db::transaction& tx) { return sellers(tx, site::rights_of(who)); };
     const auto found = co_await d.db.read_once(body);
-    auto rows = nlohmann::json::array();
-    for (const auto& s : found)
-        rows.push_back(json_of(s));
-    co_return http::response::json(200, {{"sellers", rows}});
+    co_return http::response::json(200, {{"sellers", json_of(found)}});
 }
 
 async::task<http::response> list_products_route(const context& d, http::request& request, const visitor& who)
@@ -96,10 +85,7 @@ async::task<http::response> list_products_route(const context& d, http::request&
     const auto asked = seller_in(request);
     auto body = [&](db::transaction& tx) { return products_of(tx, seller_asked(tx, who, asked).seller_id); };
     const auto found = co_await d.db.snapshot(body);
-    auto rows = nlohmann::json::array();
-    for (const auto& p : found)
-        rows.push_back(json_of(p));
-    co_return http::response::json(200, {{"products", rows}});
+    co_return http::response::json(200, {{"products", json_of(found)}});
 }
 
 async::task<http::response> put_product_route(const context& d, http::request& request, const visitor& who)
@@ -126,10 +112,7 @@ async::task<http::response> list_codes_route(const context& d, http::request& re
     const auto asked = seller_in(request);
     auto body = [&](db::transaction& tx) { return codes_of(tx, seller_asked(tx, who, asked).seller_id); };
     const auto found = co_await d.db.snapshot(body);
-    auto rows = nlohmann::json::array();
-    for (const auto& c : found)
-        rows.push_back(json_of(c));
-    co_return http::response::json(200, {{"codes", rows}});
+    co_return http::response::json(200, {{"codes", json_of(found)}});
 }
 
 async::task<http::response> put_code_route(const context& d, http::request& request, const visitor& who)

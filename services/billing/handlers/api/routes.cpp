@@ -6,9 +6,7 @@ namespace coursegate::billing {
 
 std::vector<site::inner_route> billing_api(const context& d)
 {
-    const auto by = [&d](auto* route) {
-        return [&d, route](http::request& request, const visitor& who) { return route(d, request, who); };
-    };
+    const auto by = site::with_context(d);
     return {
         {"GET", "/v1/sellers", by(list_sellers_route)},
         {"GET", "/v1/products", by(list_products_route)},

@@ -4,66 +4,37 @@
 #include "coursegate/site/refused.hpp"
 
 namespace coursegate::billing {
-namespace {
-
-nlohmann::json id_or_null(std::int64_t id)
-{
-    return id == 0 ? nlohmann::json() : nlohmann::json(id);
-}
-
-} // namespace
 
 nlohmann::json json_of(const money& m)
 {
-    return {{"currency", std::string(to_string(m.currency))}, {"amount", decimal_of(m)}};
-}
-
-nlohmann::json json_of(const seller& s)
-{
-    nlohmann::json out{{"seller_id", base::to_string(s.seller_id)}, {"name", s.name}, {"contact", s.contact}};
-    out["courses"] = nlohmann::json::array();
-    for (const auto& c : s.courses)
-        out["courses"].push_back({{"course_id", c.course_id}, {"title", c.title},
-            {"for_buyers_since", json_of(c.for_buyers_since)}, {"free_lessons", c.free_lessons}});
-    return out;
+    return {{"currency", json_of(m.currency)}, {"amount", decimal_of(m)}};
 }
 
 nlohmann::json json_of(const product& p)
 {
-    nlohmann::json out{{"product_id", base::to_string(p.product_id)},
-        {"seller_id", base::to_string(p.seller_id)}, {"title", p.title}, {"about", p.about},
-        {"term", std::string(to_string(p.term))}, {"days", id_or_null(p.days)}, {"until", json_of(p.until)},
-        {"state", p.state}};
-    out["contents"] = out["prices"] = nlohmann::json::array();
+    auto out = site::json_of(p);
+    out.update({{"term", json_of(p.term)}, {"days", json_or_null(p.days)}, {"prices", json_of(p.prices)}});
+    out["contents"] = nlohmann::json::array();
     for (const auto& c : p.contents)
-        out["contents"].push_back({{"course_id", c.course_id}, {"module_id", id_or_null(c.module_id)},
-            {"lesson_id", id_or_null(c.lesson_id)},
-            {"item_id", c.item_id.is_nil() ? nlohmann::json() : nlohmann::json(base::to_string(c.item_id))}});
-    for (const auto& m : p.prices)
-        out["prices"].push_back(json_of(m));
+        out["contents"].push_back({{"course_id", c.course_id}, {"module_id", json_or_null(c.module_id)},
+            {"lesson_id", json_or_null(c.lesson_id)}, {"item_id", json_or_null(c.item_id)}});
     return out;
 }
 
 nlohmann::json json_of(const promo_code& c)
 {
-    return {{"code_id", base::to_string(c.code_id)}, {"seller_id", base::to_string(c.seller_id)},
-        {"code", c.code}, {"percent", id_or_null(c.percent)},
-        {"less", c.less ? json_of(*c.less) : nlohmann::json()},
-        {"product_id", c.product_id ? nlohmann::json(base::to_string(*c.product_id)) : nlohmann::json()},
-        {"most_uses", c.most_uses ? nlohmann::json(*c.most_uses) : nlohmann::json()},
-        {"most_per_person", c.most_per_person}, {"until", json_of(c.until)}, {"taken", c.taken},
-        {"is_on", c.is_on}};
+    auto out = site::json_of(c);
+    out.update({{"percent", json_or_null(c.percent)}, {"less", json_of(c.less)}});
+    return out;
 }
 
 nlohmann::json json_of(const order& o)
 {
-    return {{"order_id", base::to_string(o.order_id)}, {"number", o.number},
-        {"seller_id", base::to_string(o.seller_id)}, {"product_id", base::to_string(o.product_id)},
-        {"user_id", base::to_string(o.user_id)}, {"email", o.email}, {"title", o.title},
-        {"total", json_of(o.total)}, {"code", o.code.empty() ? nlohmann::json() : nlohmann::json(o.code)},
-        {"state", std::string(to_string(o.state))}, {"is_given", o.is_given},
-        {"created_at", base::to_iso8601(o.created_at)}, {"paid_at", json_of(o.paid_at)},
-        {"ends_at", json_of(o.ends_at)}};
+    return {{"order_id", json_of(o.order_id)}, {"number", o.number}, {"seller_id", json_of(o.seller_id)},
+        {"product_id", json_of(o.product_id)}, {"user_id", json_of(o.user_id)}, {"email", o.email},
+        {"title", o.title}, {"total", json_of(o.total)}, {"code", json_or_null(o.code)},
+        {"state", json_of(o.state)}, {"is_given", o.is_given}, {"created_at", json_of(o.created_at)},
+        {"paid_at", json_of(o.paid_at)}, {"ends_at", json_of(o.ends_at)}};
 }
 
 money money_in(site::body_reader& body)

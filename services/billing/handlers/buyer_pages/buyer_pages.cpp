@@ -8,10 +8,7 @@ namespace coursegate::billing {
 
 std::vector<site::inner_route> buyer_pages(const context& d)
 {
-    using page = async::task<http::response> (*)(const context&, http::request&, const visitor&);
-    const auto by = [&d](page p) {
-        return [&d, p](http::request& request, const visitor& who) { return p(d, request, who); };
-    };
+    const auto by = site::with_context(d);
     return {
         {"GET", "/shop", by(shop_page)},
         {"GET", "/shop/{product}", by(product_page)},

@@ -256,7 +256,6 @@ nlohmann::json purchase_data(const site::page_words& words, const purchase_view&
     const bool can_pay = stage == purchase_stage::to_choose || stage == purchase_stage::refused ||
                          stage == purchase_stage::too_little;
     auto ways = can_pay || can_change ? buttons_to_pay(words, v) : nlohmann::json::array();
-    data["first"] = nlohmann::json::array();
     if (!ways.empty()) {
         if (can_pay)
             data["first"].push_back(ways.front());
@@ -279,7 +278,6 @@ nlohmann::json purchase_data(const site::page_words& words, const purchase_view&
         data["ends"] = words.day(*v.order.ends_at);
     if (v.order.paid_at && !v.order.is_given)
         data["paid_on"] = words.day(*v.order.paid_at);
-    data["returns"] = nlohmann::json::array();
     if (!tells_refund(v))
         for (const auto& r : v.refunds)
             data["returns"].push_back({{"sentence", said_return(words, r, v)},
@@ -331,7 +329,7 @@ order own_order(db::transaction& tx, const visitor& who, const base::uuid& order
 {
     auto found = find_order(tx, order_id);
     if (!found || found->user_id != who.user_id)
-        throw site::refused(site::refusal::not_found, site::slug::not_found, "There is no such purchase.");
+        throw site::not_found("There is no such purchase.");
     return std::move(*found);
 }
 

@@ -111,7 +111,7 @@ product_view read_product_view(
 {
     auto found = find_product(tx, product_id);
     if (!found || (found->state != "on_sale" && !sees_drafts(who, *found)))
-        throw site::refused(site::refusal::not_found, site::slug::not_found, "There is no such product.");
+        throw site::not_found("There is no such product.");
     product_view out;
     out.what = std::move(*found);
     out.parts = parts_of(tx, {product_id});
@@ -177,7 +177,6 @@ nlohmann::json product_data(const context& d, const site::page_words& words, con
         data["ends"] = words.day(*v.goes_on_from);
     data["goods"] = ways_to_goods(v.parts);
     data["cover"] = v.parts.empty() ? std::string() : v.parts.front().cover;
-    data["modules"] = nlohmann::json::array();
     for (const auto& m : v.modules) {
         auto lessons = nlohmann::json::array();
         for (const auto& l : m.lessons)
@@ -190,7 +189,6 @@ nlohmann::json product_data(const context& d, const site::page_words& words, con
     data["contact"] = v.sold_by ? v.sold_by->contact : std::string();
 
     auto ways = ways_for_page(words, v.ways);
-    data["first"] = nlohmann::json::array();
     if (!ways.empty()) {
         data["first"].push_back(ways.front());
         ways.erase(ways.begin());

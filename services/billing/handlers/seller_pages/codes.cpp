@@ -4,6 +4,7 @@
 #include "storage/products.hpp"
 
 #include "coursegate/site/days.hpp"
+#include "coursegate/site/fields.hpp"
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/reading.hpp"
@@ -24,19 +25,7 @@ struct typed_code
 {
     std::string code, less = "10", in = "percent", product, most_uses, most_per_person = "1", until;
 };
-
-typed_code sent_code(site::form& f)
-{
-    typed_code out;
-    out.code = f.text("code");
-    out.less = f.text("less");
-    out.in = f.text("in");
-    out.product = f.text("product");
-    out.most_uses = f.text("most_uses");
-    out.most_per_person = f.text("most_per_person");
-    out.until = f.text("until");
-    return out;
-}
+BOOST_DESCRIBE_STRUCT(typed_code, (), (code, less, in, product, most_uses, most_per_person, until))
 
 typed_code typed_again(const promo_code& c, const site::reader& seen_by)
 {
@@ -119,10 +108,8 @@ async::task<http::response> show_codes(const context& d, const visitor& who, std
         typed = *sent;
     else if (changed != found.end())
         typed = typed_again(*changed, words.seen_by);
-    auto data = with_tabs(
-        {{"none", found.empty()}, {"code", typed.code}, {"less", typed.less}, {"most_uses", typed.most_uses},
-            {"most_per_person", typed.most_per_person}, {"until", typed.until}},
-        words, shops, "/codes");
+    auto data = with_tabs(site::json_of(typed), words, shops, "/codes");
+    data["none"] = found.empty();
     if (fault.field == "percent" || fault.field == "less.amount")
         fault.field = "less";
     else if (fault.field == "product_id")
@@ -134,16 +121,13 @@ async::task<http::response> show_codes(const context& d, const visitor& who, std
                          !typed.until.empty() || !typed.product.empty();
     data["action"] =
         std::string(sales_path) + "/codes/" + base::to_string(changes.value_or(base::new_uuid()));
-    data["units"] = nlohmann::json::array();
     data["units"].push_back({{"value", "percent"}, {"text", "%"}, {"chosen", typed.in == "percent"}});
     for (const auto c : all_currencies)
         data["units"].push_back({{"value", std::string(to_string(c))}, {"text", words.currency_name(c)},
             {"chosen", typed.in == to_string(c)}});
-    data["products"] = nlohmann::json::array();
     for (const auto& p : products)
         if (const auto id = base::to_string(p.product_id); p.state != "withdrawn" || id == typed.product)
             data["products"].push_back({{"value", id}, {"text", p.title}, {"chosen", id == typed.product}});
-    data["codes"] = nlohmann::json::array();
     for (const auto& c : found) {
         const auto id = base::to_string(c.code_id);
         const auto only =
@@ -168,9 +152,7 @@ async::task<http::response> codes_page(const context& d, http::request& request,
 {
     site::query_reader query(request);
     const auto asked = query.text("seller");
-    std::optional<base::uuid> changes;
-    if (const auto id = query.text("change"))
-        changes = site::checked_uuid(*id, "change");
+    const auto changes = query.text("change", site::checked_uuid);
     query.finish();
     const site::fault nothing;
     co_return co_await show_codes(d, who, asked, changes, std::nullopt, nothing);
@@ -182,26 +164,23 @@ async::task<http::response> save_code_form(const context& d, http::request& requ
     const auto id = site::path_uuid(request, "id");
     auto f = site::sent_form(request);
     const auto seller = f.text("seller");
-    const auto typed = sent_code(f);
+    const auto typed = site::read_fields<typed_code>(f);
     f.finish();
     const auto by = who.acting(request);
     const auto seen_by = site::reader_of(who);
     std::string path;
-    auto work = [&]() -> async::task<void> {
-        auto body = [&](db::transaction& tx) {
-            const auto shops = shops_of(tx, who, seller);
-            promo_code c;
-            for (const auto& known : codes_of(tx, shops.now().seller_id))
-                if (known.code_id == id)
-                    c = known;
-            c.code_id = id;
-            c.seller_id = shops.now().seller_id;
-            save_code(tx, by, understood_code(std::move(c), typed, seen_by));
-            return shops.path("/codes");
-        };
-        path = co_await d.db.transact(body);
+    auto body = [&](db::transaction& tx) {
+        const auto shops = shops_of(tx, who, seller);
+        promo_code c;
+        for (const auto& known : codes_of(tx, shops.now().seller_id))
+            if (known.code_id == id)
+                c = known;
+        c.code_id = id;
+        c.seller_id = shops.now().seller_id;
+        save_code(tx, by, understood_code(std::move(c), typed, seen_by));
+        path = shops.path("/codes");
     };
-    const auto fault = co_await site::find_fault(d.pages, who, work());
+    const auto fault = co_await site::find_fault(d.pages, who, d.db.transact(body));
     if (!fault.empty())
         co_return co_await show_codes(d, who, seller, id, typed, fault);
     co_return http::response::redirect(path);

@@ -5,6 +5,7 @@
 #include "coursegate/site/csv_answer.hpp"
 #include "coursegate/site/days.hpp"
 #include "coursegate/site/input.hpp"
+#include "coursegate/site/list_answer.hpp"
 #include "coursegate/site/reading.hpp"
 
 #include <nlohmann/json.hpp>
@@ -118,15 +119,13 @@ async::task<http::response> ledger_entries(const context& d, http::request& requ
     auto body = [&](db::transaction& tx) {
         shops = shops_of(tx, who, wish.seller);
         if (shops.none())
-            throw site::refused(site::refusal::not_found, site::slug::not_found, "There is no such seller.");
+            throw site::not_found("There is no such seller.");
         wish.filter.seller_id = shops.now().seller_id;
         totals = sums(tx, wish.filter);
         return entries(tx, wish.filter, wish.below, entries_of_page + 1);
     };
     auto rows = co_await d.db.snapshot(body);
-    const bool more = rows.size() > static_cast<std::size_t>(entries_of_page);
-    if (more)
-        rows.pop_back();
+    const bool more = site::drop_extra_row(rows, entries_of_page);
 
     const auto& account = wish.filter.account;
     nlohmann::json data{{"path", shops.path("")}, {"none", rows.empty()}, {"is_all", account.empty()},
@@ -134,10 +133,8 @@ async::task<http::response> ledger_entries(const context& d, http::request& requ
     for (const auto& [key, name] : account_names)
         if (key == account)
             data["account"] = words.text(name);
-    data["totals"] = nlohmann::json::array();
     for (const auto& m : totals)
         data["totals"].push_back(words.sum(seen_from(m, account)));
-    data["rows"] = nlohmann::json::array();
     for (const auto& r : rows) {
         nlohmann::json one{{"when", words.moment(r.at)}, {"when_exactly", base::to_iso8601(r.at)},
             {"what", booking_name(words, r.booking)}, {"number", r.order_number},
@@ -162,7 +159,7 @@ async::task<http::response> ledger_csv(const context& d, http::request& request,
     auto body = [&](db::transaction& tx) { return shops_of(tx, who, wish->seller); };
     const auto shops = co_await d.db.read_once(body);
     if (shops.none())
-        throw site::refused(site::refusal::not_found, site::slug::not_found, "There is no such seller.");
+        throw site::not_found("There is no such seller.");
     wish->filter.seller_id = shops.now().seller_id;
     wish->filter.account = "provider";
 

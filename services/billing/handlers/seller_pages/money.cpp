@@ -85,7 +85,6 @@ async::task<http::response> money_page(const context& d, http::request& request,
     nlohmann::json data{{"none", accounts.empty()}, {"any_differences", !differences.empty()}};
     data = with_tabs(std::move(data), words, shops, "/money");
     std::optional<base::time_point> compared_at;
-    data["providers"] = nlohmann::json::array();
     for (const auto& p : d.money.all()) {
         const auto found = std::ranges::find(accounts, p->name(), &seller_account::provider);
         const auto* a = found == accounts.end() ? nullptr : &*found;
@@ -100,7 +99,6 @@ async::task<http::response> money_page(const context& d, http::request& request,
     }
     if (compared_at)
         data["compared"] = words.ago(*compared_at);
-    data["differences"] = nlohmann::json::array();
     for (const auto& x : differences) {
         nlohmann::json one{{"sentence", said_difference(words, x)}, {"when", words.moment(x.found_at)},
             {"path", std::string(sales_path) + "/differences/" + base::to_string(x.difference_id)}};

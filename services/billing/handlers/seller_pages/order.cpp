@@ -144,7 +144,7 @@ order order_to_run(db::transaction& tx, const visitor& who, const base::uuid& or
 {
     auto found = find_order(tx, order_id);
     if (!found)
-        throw site::refused(site::refusal::not_found, site::slug::not_found, "There is no such order.", "id");
+        throw site::not_found("There is no such order.", "id");
     seller_to_run(tx, site::rights_of(who), found->seller_id);
     return std::move(*found);
 }

@@ -56,7 +56,7 @@ bool is_among(const std::vector<T>& all, base::uuid T::*id, const base::uuid& on
 void must_be_of_order(bool is_there)
 {
     if (!is_there)
-        throw site::refused(site::refusal::not_found, site::slug::not_found, "This is not of this order.");
+        throw site::not_found("This is not of this order.");
 }
 
 } // namespace

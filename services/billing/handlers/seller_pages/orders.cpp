@@ -7,6 +7,7 @@
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/input.hpp"
+#include "coursegate/site/list_answer.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/reading.hpp"
 
@@ -61,9 +62,7 @@ async::task<http::response> show_orders(const context& d, const visitor& who, or
     auto found = co_await d.db.snapshot(body);
     if (shops.none())
         co_return http::response::redirect(std::string(sales_path));
-    const bool more = found.size() > static_cast<std::size_t>(orders_of_page);
-    if (more)
-        found.pop_back();
+    const bool more = site::drop_extra_row(found, orders_of_page);
 
     const shop_words words(d.pages, who);
     auto data = with_tabs({{"none", found.empty()}, {"words", wish.text}, {"state", wish.state},
@@ -73,12 +72,10 @@ async::task<http::response> show_orders(const context& d, const visitor& who, or
     data["is_search"] = !wish.text.empty() || !wish.state.empty();
     const auto seller = "?seller=" + data["seller"].get<std::string>();
     const auto text = wish.text.empty() ? std::string() : "&q=" + base::percent_encode(wish.text);
-    data["chips"] = nlohmann::json::array();
     for (const auto& [key, name] : order_chips)
         data["chips"].push_back({{"name", words.text(name)}, {"chosen", key == wish.state},
             {"path", std::string(sales_path) + "/orders" + seller + text +
                          (key.empty() ? "" : "&state=" + std::string(key))}});
-    data["orders"] = nlohmann::json::array();
     for (const auto& o : found)
         data["orders"].push_back(
             {{"number", o.number}, {"path", path_of_order(o.order_id)}, {"title", o.title},
@@ -89,7 +86,6 @@ async::task<http::response> show_orders(const context& d, const visitor& who, or
         data["older"] = std::string(sales_path) + "/orders" + seller + text +
                         (wish.state.empty() ? "" : "&state=" + wish.state) +
                         "&before=" + std::to_string(found.back().number);
-    data["products"] = nlohmann::json::array();
     for (const auto& p : products)
         if (!p.contents.empty())
             data["products"].push_back({{"value", base::to_string(p.product_id)}, {"text", p.title},
@@ -126,22 +122,19 @@ async::task<http::response> give_form(const context& d, http::request& request, 
     const auto order_id = site::checked_uuid(f.text("once"), "once");
     f.finish();
     const auto by = who.acting(request);
-    auto work = [&]() -> async::task<void> {
+    auto body = [&](db::transaction& tx) {
         const auto email = site::checked_email(typed.given_to, "email");
-        auto body = [&](db::transaction& tx) {
-            const auto shops = shops_of(tx, who, typed.seller);
-            order_wish gift;
-            gift.order_id = order_id;
-            gift.product_id = site::checked_uuid(typed.given, "product");
-            const auto p = find_product(tx, gift.product_id);
-            if (!p || p->seller_id != shops.now().seller_id)
-                throw wrong("product", say("There is no such product."));
-            gift.email = email;
-            give(tx, by, gift);
-        };
-        co_await d.db.transact(body);
+        const auto shops = shops_of(tx, who, typed.seller);
+        order_wish gift;
+        gift.order_id = order_id;
+        gift.product_id = site::checked_uuid(typed.given, "product");
+        const auto p = find_product(tx, gift.product_id);
+        if (!p || p->seller_id != shops.now().seller_id)
+            throw wrong("product", say("There is no such product."));
+        gift.email = email;
+        give(tx, by, gift);
     };
-    typed.fault = co_await site::find_fault(d.pages, who, work());
+    typed.fault = co_await site::find_fault(d.pages, who, d.db.transact(body));
     if (!typed.fault.empty())
         co_return co_await show_orders(d, who, typed);
     co_return http::response::redirect(path_of_order(order_id));

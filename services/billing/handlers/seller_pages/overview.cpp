@@ -190,13 +190,11 @@ struct overview_writer : shop_words
         if (o.month.orders > 0)
             data["average"] = sum_of(o.month.sold / o.month.orders);
         data["orders"] = plural(say("{n} paid order"), say("{n} paid orders"), o.month.orders);
-        data["products"] = nlohmann::json::array();
         for (const auto& p : o.month.products)
             data["products"].push_back({{"title", p.title},
                 {"orders", plural(say("{n} paid order"), say("{n} paid orders"), p.orders)},
                 {"total", sum_of(p.earned)},
                 {"path", entries_path("sales", span + "&product=" + base::to_string(p.product_id))}});
-        data["providers"] = nlohmann::json::array();
         for (const auto& p : o.month.providers)
             data["providers"].push_back({{"name", provider(p.provider)}, {"total", sum_of(p.arrived)},
                 {"path", entries_path("provider", span + "&provider=" + p.provider)}});
@@ -246,7 +244,6 @@ async::task<http::response> show_overview(
     data["any_needs"] = !data["needs"].empty();
     data["has_sold"] = o.month.orders > 0 || o.month.earned != 0;
     data["adds_up"] = o.unowned.empty();
-    data["currencies"] = nlohmann::json::array();
     data["several"] = o.currencies.size() > 1;
     for (const auto c : o.currencies)
         data["currencies"].push_back({{"name", std::string(to_string(c))}, {"chosen", c == o.in},
@@ -259,7 +256,6 @@ async::task<http::response> show_overview(
     data["shop"] = d.site_url + "/shop";
     data["seller_name"] = o.shops.now().name;
     data["contact"] = o.shops.now().contact;
-    data["courses"] = nlohmann::json::array();
     for (const auto& c : o.courses_left)
         data["courses"].push_back({{"course_id", c.course_id}, {"course_title", c.title}});
     data["has_courses"] = !o.courses_left.empty();

@@ -6,6 +6,7 @@
 #include "storage/products.hpp"
 
 #include "coursegate/site/days.hpp"
+#include "coursegate/site/fields.hpp"
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/reading.hpp"
@@ -40,6 +41,7 @@ struct typed_product
     std::map<currency, std::string> prices{};
     std::set<std::string> opens{}; // "247644.0.17": course, module, lesson; "247644.0.0.<item>"
 };
+BOOST_DESCRIBE_STRUCT(typed_product, (), (title, about, term, days, until))
 
 std::string key_of(const content& c)
 {
@@ -63,12 +65,7 @@ content content_named(std::string_view key)
 
 typed_product sent_product(site::form& f)
 {
-    typed_product out;
-    out.title = f.text("title");
-    out.about = f.text("about");
-    out.term = f.text("term");
-    out.days = f.text_or("days", "");
-    out.until = f.text_or("until", "");
+    auto out = site::read_fields<typed_product>(f, {"days", "until"});
     for (const auto c : all_currencies)
         if (auto price = f.text_or(("price-" + std::string(to_string(c))).c_str(), ""); !price.empty())
             out.prices[c] = std::move(price);
@@ -126,8 +123,7 @@ product product_to_change(db::transaction& tx, const visitor& who, const base::u
 {
     auto found = find_product(tx, product_id);
     if (!found)
-        throw site::refused(
-            site::refusal::not_found, site::slug::not_found, "There is no such product.", "id");
+        throw site::not_found("There is no such product.", "id");
     seller_to_run(tx, site::rights_of(who), found->seller_id);
     return std::move(*found);
 }
@@ -191,7 +187,7 @@ async::task<http::response> show_form(const context& d, const visitor& who, std:
         }
         out.shops = shops_of(tx, who, seller);
         if (out.shops.none())
-            throw site::refused(site::refusal::not_found, site::slug::not_found, "There is no such product.");
+            throw site::not_found("There is no such product.");
         std::vector<std::int64_t> courses;
         for (const auto& c : out.shops.now().courses) {
             courses.push_back(c.course_id);
@@ -214,22 +210,20 @@ async::task<http::response> show_form(const context& d, const visitor& who, std:
     }
 
     nlohmann::json data{{"action", path_of_offer(product_id)}, {"products_path", f.shops.path("/products")},
-        {"seller", base::to_string(f.shops.now().seller_id)}, {"title", typed.title}, {"about", typed.about},
-        {"days", typed.days}, {"until", typed.until}};
+        {"seller", base::to_string(f.shops.now().seller_id)}};
+    data.update(site::json_of(typed));
     point_out(data, fault, {"title", "contents", "prices", "days", "until", "about"});
     data["heading"] = f.saved ? f.saved->title : words.text(say("A new product"));
     if (f.saved) {
         data["saved"] = card_of(words, *f.saved, f.parts, who);
         data["saved"]["is_on_sale"] = f.saved->state == "on_sale";
     }
-    data["terms"] = nlohmann::json::array();
     for (const auto& [t, name] : term_names)
         data["terms"].push_back({{"value", std::string(to_string(t))}, {"text", words.text(name)},
             {"chosen", typed.term == to_string(t)}});
     // Shows the currencies that have a price or, if none has, the usual currency of the reader's language.
     // The other currencies are collapsed.
     const auto usual = words.language() == "uk" ? currency::uah : currency::rub;
-    data["prices"] = data["other_prices"] = nlohmann::json::array();
     for (const auto c : all_currencies) {
         const auto price = typed.prices.find(c);
         const bool is_there = price != typed.prices.end();
@@ -271,16 +265,13 @@ async::task<http::response> save_product_form(const context& d, http::request& r
     f.finish();
     const auto by = who.acting(request);
     const auto seen_by = site::reader_of(who);
-    auto work = [&]() -> async::task<void> {
-        auto body = [&](db::transaction& tx) {
-            auto p = find_product(tx, id).value_or(product{});
-            p.product_id = id;
-            p.seller_id = shops_of(tx, who, seller).now().seller_id;
-            save_product(tx, by, understood_product(std::move(p), typed, seen_by));
-        };
-        co_await d.db.transact(body);
+    auto body = [&](db::transaction& tx) {
+        auto p = find_product(tx, id).value_or(product{});
+        p.product_id = id;
+        p.seller_id = shops_of(tx, who, seller).now().seller_id;
+        save_product(tx, by, understood_product(std::move(p), typed, seen_by));
     };
-    const auto fault = co_await site::find_fault(d.pages, who, work());
+    const auto fault = co_await site::find_fault(d.pages, who, d.db.transact(body));
     if (!fault.empty())
         co_return co_await show_form(d, who, seller, id, typed, fault);
     co_return http::response::redirect(path_of_offer(id));
@@ -296,15 +287,12 @@ async::task<http::response> product_state_form(const context& d, http::request& 
     if (state != "on_sale" && state != "withdrawn")
         throw site::invalid("state", "The state is one of on_sale, withdrawn.");
     const auto by = who.acting(request);
-    auto work = [&]() -> async::task<void> {
-        auto body = [&](db::transaction& tx) {
-            auto p = product_to_change(tx, who, id);
-            p.state = state;
-            save_product(tx, by, p);
-        };
-        co_await d.db.transact(body);
+    auto body = [&](db::transaction& tx) {
+        auto p = product_to_change(tx, who, id);
+        p.state = state;
+        save_product(tx, by, p);
     };
-    const auto fault = co_await site::find_fault(d.pages, who, work());
+    const auto fault = co_await site::find_fault(d.pages, who, d.db.transact(body));
     if (!fault.empty())
         co_return co_await show_form(d, who, std::nullopt, id, std::nullopt, fault);
     co_return http::response::redirect(path_of_offer(id));

@@ -78,7 +78,6 @@ async::task<http::response> products_page(const context& d, http::request& reque
     const shop_words words(d.pages, who);
     auto data = with_tabs(
         {{"none", found.empty()}, {"new_path", shops.path("/new-product")}}, words, shops, "/products");
-    data["products"] = data["withdrawn"] = nlohmann::json::array();
     for (const auto& p : found) {
         std::vector<shown_part> own;
         for (const auto& part : parts)
@@ -93,7 +92,6 @@ async::task<http::response> products_page(const context& d, http::request& reque
     data["any_withdrawn"] = !data["withdrawn"].empty();
     data["any_for_everybody"] = !std::ranges::all_of(
         shops.now().courses, [](const auto& c) { return c.for_buyers_since.has_value(); });
-    data["courses"] = nlohmann::json::array();
     for (const auto& c : shops.now().courses) {
         nlohmann::json one{{"course_title", c.title}, {"is_for_buyers", c.for_buyers_since.has_value()},
             {"path", std::string(sales_path) + "/courses/" + std::to_string(c.course_id)}};

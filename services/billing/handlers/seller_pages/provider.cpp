@@ -80,8 +80,7 @@ async::task<http::response> show_provider(const context& d, const visitor& who, 
     auto body = [&](db::transaction& tx) {
         shops = shops_of(tx, who, asked);
         if (p == nullptr || shops.none())
-            throw site::refused(
-                site::refusal::not_found, site::slug::not_found, "There is no such provider.");
+            throw site::not_found("There is no such provider.");
         const auto all = accounts_of(tx, shops.now().seller_id);
         const auto found = std::ranges::find(all, name, &seller_account::provider);
         return found == all.end() ? std::nullopt : std::optional(*found);
@@ -104,7 +103,6 @@ async::task<http::response> show_provider(const context& d, const visitor& who, 
     }
     data["works"] = a && a->is_on && a->trouble.empty() && fault.empty();
     point_out(data, fault, {"shop_id", "details", "secret", "currencies"});
-    data["written"] = data["choices"] = nlohmann::json::array();
     for (const auto& s : form.settings) {
         const std::string key(s.name);
         std::string value =
@@ -120,7 +118,6 @@ async::task<http::response> show_provider(const context& d, const visitor& who, 
                                                                                     : std::string(text)}});
         data[s.one_of.empty() ? "written" : "choices"].push_back(std::move(one));
     }
-    data["currencies"] = nlohmann::json::array();
     for (const auto c : all_currencies) {
         const std::string key(to_string(c));
         const bool is_ticked = sent ? std::ranges::find(sent->currencies, key) != sent->currencies.end()

@@ -5,9 +5,7 @@ namespace coursegate::billing {
 
 std::vector<site::inner_route> seller_pages(const context& d)
 {
-    const auto by = [&d](sales_page* page) {
-        return [&d, page](http::request& request, const visitor& who) { return page(d, request, who); };
-    };
+    const auto by = site::with_context(d);
     return {
         {"GET", "/admin/sales", by(sales_overview)},
         {"POST", "/admin/sales", by(start_selling)},

@@ -86,8 +86,7 @@ run_shops shops_of(db::transaction& tx, const visitor& who, const std::optional<
         const auto id = site::checked_uuid(*asked, "seller");
         const auto found = std::ranges::find(out.all, id, &seller::seller_id);
         if (found == out.all.end())
-            throw site::refused(
-                site::refusal::not_found, site::slug::not_found, "There is no such seller.", "seller");
+            throw site::not_found("There is no such seller.", "seller");
         out.at = static_cast<std::size_t>(found - out.all.begin());
     }
     return out;
@@ -96,11 +95,9 @@ run_shops shops_of(db::transaction& tx, const visitor& who, const std::optional<
 nlohmann::json with_tabs(
     nlohmann::json data, const shop_words& words, const run_shops& shops, std::string_view page)
 {
-    data["tabs"] = nlohmann::json::array();
     for (const auto& [path, name] : sales_tabs)
         data["tabs"].push_back(
             {{"path", shops.path(path)}, {"name", words.text(name)}, {"chosen", path == page}});
-    data["shops"] = nlohmann::json::array();
     auto other = shops;
     for (other.at = 0; shops.all.size() > 1 && other.at < shops.all.size(); ++other.at)
         data["shops"].push_back(
@@ -132,9 +129,7 @@ async::task<void> change_once(
     auto body = [&](db::transaction& tx) {
         auto work = [&] {
             change(tx);
-            site::kept_response out;
-            out.status = 204;
-            return out;
+            return site::kept_response{204, ""};
         };
         site::once(tx, d.keys, call, work);
     };

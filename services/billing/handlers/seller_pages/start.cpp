@@ -42,7 +42,6 @@ async::task<http::response> first_visit(
     nlohmann::json data{{"seller_name", wish.name}, {"contact", wish.contact}, {"none", courses.empty()},
         {"once", base::to_string(base::new_uuid())}};
     point_out(data, fault, {"name", "contact", "courses"});
-    data["courses"] = nlohmann::json::array();
     for (const auto& c : courses)
         data["courses"].push_back({{"course_id", c.course_id}, {"course_title", c.title},
             {"ticked", !typed || std::ranges::find(wish.courses, c.course_id) != wish.courses.end()}});
@@ -76,15 +75,12 @@ async::task<http::response> change_shop(const context& d, http::request& request
     f.finish();
     const auto by = who.acting(request);
     std::string path;
-    auto work = [&]() -> async::task<void> {
-        auto body = [&](db::transaction& tx) {
-            const auto shops = shops_of(tx, who, asked);
-            change_seller(tx, by, site::rights_of(who), shops.now().seller_id, wish);
-            return shops.path("");
-        };
-        path = co_await d.db.transact(body);
+    auto body = [&](db::transaction& tx) {
+        const auto shops = shops_of(tx, who, asked);
+        change_seller(tx, by, site::rights_of(who), shops.now().seller_id, wish);
+        path = shops.path("");
     };
-    const auto fault = co_await site::find_fault(d.pages, who, work());
+    const auto fault = co_await site::find_fault(d.pages, who, d.db.transact(body));
     if (!fault.empty())
         co_return co_await show_overview(d, who, asked, "", fault);
     co_return http::response::redirect(path);

@@ -8,7 +8,6 @@
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/list_answer.hpp"
 
-#include <limits>
 #include <map>
 
 namespace coursegate::fulfilment {
@@ -23,9 +22,8 @@ nlohmann::json quota_json(const quota& q)
 nlohmann::json own_json(const task& t)
 {
     const bool has_answer = has_ended(t.state) && !t.said.empty();
-    return {{"task_id", base::to_string(t.task_id)}, {"number", t.number},
-        {"package_id", base::to_string(t.package_id)}, {"title", t.title},
-        {"state", std::string(to_string(t.state))}, {"created_at", base::to_iso8601(t.created_at)},
+    return {{"task_id", json_of(t.task_id)}, {"number", t.number}, {"package_id", json_of(t.package_id)},
+        {"title", t.title}, {"state", json_of(t.state)}, {"created_at", json_of(t.created_at)},
         {"due_at", json_of(t.due_at)}, {"ended_at", json_of(t.ended_at)},
         {"answer", has_answer ? nlohmann::json(t.said) : nlohmann::json()}};
 }
@@ -33,8 +31,7 @@ nlohmann::json own_json(const task& t)
 unit_wish wish_in(site::body_reader& body)
 {
     unit_wish out;
-    const auto id = body.optional_text("task_id");
-    out.task_id = id ? site::checked_uuid(*id, "task_id") : base::new_uuid();
+    out.task_id = body.optional_text("task_id", site::checked_uuid).value_or(base::new_uuid());
     out.package_id = site::checked_uuid(body.text("package_id"), "package_id");
     out.said.address = body.optional_text("address").value_or("");
     out.said.words = body.optional_text("words").value_or("");
@@ -93,9 +90,7 @@ async::task<http::response> use_unit_route(const context& d, http::request& requ
 async::task<http::response> own_units_route(const context& d, http::request& request, const visitor& who)
 {
     site::query_reader query(request);
-    std::optional<std::int64_t> before;
-    if (const auto cursor = query.text("cursor"))
-        before = site::checked_number(*cursor, "cursor", 1, std::numeric_limits<std::int64_t>::max());
+    const auto before = query.number("cursor");
     const auto limit = query.limit(50, 500);
     query.finish();
     auto body = [&](db::transaction& tx) { return tasks_of(tx, who.user_id, limit + 1, {}, before); };
@@ -108,13 +103,11 @@ async::task<http::response> own_units_route(const context& d, http::request& req
 
 std::vector<site::inner_route> buyer_api(const context& d)
 {
+    const auto by = site::with_context(d);
     return {
-        {"GET", "/v1/me/packages",
-            [&d](http::request& request, const visitor& who) { return own_packages_route(d, request, who); }},
-        {"GET", "/v1/me/units",
-            [&d](http::request& request, const visitor& who) { return own_units_route(d, request, who); }},
-        {"POST", "/v1/me/units",
-            [&d](http::request& request, const visitor& who) { return use_unit_route(d, request, who); }},
+        {"GET", "/v1/me/packages", by(own_packages_route)},
+        {"GET", "/v1/me/units", by(own_units_route)},
+        {"POST", "/v1/me/units", by(use_unit_route)},
     };
 }
 

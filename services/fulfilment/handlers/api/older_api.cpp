@@ -115,13 +115,11 @@ older_outcome stats_route(const context& d, http::request& request, const visito
 
 std::vector<site::inner_route> older_api(const context& d)
 {
+    const auto by = site::with_context(d);
     return {
-        {"GET", "/api/tasks/pending",
-            [&d](http::request& request, const visitor& who) { return pending_route(d, request, who); }},
-        {"PUT", "/api/tasks/{id}/status",
-            [&d](http::request& request, const visitor& who) { return status_route(d, request, who); }},
-        {"GET", "/api/stats/admin",
-            [&d](http::request& request, const visitor& who) { return stats_route(d, request, who); }},
+        {"GET", "/api/tasks/pending", by(pending_route)},
+        {"PUT", "/api/tasks/{id}/status", by(status_route)},
+        {"GET", "/api/stats/admin", by(stats_route)},
     };
 }
 

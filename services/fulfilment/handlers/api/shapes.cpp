@@ -2,42 +2,18 @@
 
 #include "storage/lease_ends.hpp"
 
-#include "coursegate/site/input.hpp"
 #include "coursegate/site/refused.hpp"
 
 namespace coursegate::fulfilment {
-namespace {
 
-nlohmann::json ms_or_null(const std::optional<std::chrono::milliseconds>& t)
-{
-    return t ? nlohmann::json(t->count()) : nlohmann::json();
-}
-
-nlohmann::json text_or_null(const std::string& text)
-{
-    return text.empty() ? nlohmann::json() : nlohmann::json(text);
-}
-
-int number_in(site::body_reader& body, const char* name, int otherwise)
-{
-    constexpr std::int64_t many = 1'000'000'000;
-    return static_cast<int>(
-        site::checked_range(body.optional_integer(name).value_or(otherwise), name, 0, many));
-}
-
-} // namespace
+using site::json_or_null;
 
 nlohmann::json json_of(const package& p)
 {
-    nlohmann::json out{{"package_id", base::to_string(p.package_id)}, {"course_id", p.course_id},
-        {"title", p.title}, {"about", p.about}, {"category", p.category}, {"units_a_day", p.units_a_day},
-        {"features", p.features}, {"ranges", p.ranges}, {"takes_file", p.takes_file},
-        {"lease_seconds", p.lease.count()}, {"most_tries", p.most_tries}, {"retry_seconds", p.rest.count()}};
-    out["due_seconds"] = p.due ? nlohmann::json(p.due->count()) : nlohmann::json();
-    for (const auto* list : {"address_kinds", "required_fields", "optional_fields"})
-        out[list] = nlohmann::json::array();
-    for (const auto kind : p.address_kinds)
-        out["address_kinds"].push_back(std::string(to_string(kind)));
+    auto out = site::json_of(p);
+    out.update({{"lease_seconds", json_of(p.lease)}, {"retry_seconds", json_of(p.rest)},
+        {"due_seconds", json_of(p.due)}, {"address_kinds", json_of(p.address_kinds)}});
+    out["required_fields"] = out["optional_fields"] = nlohmann::json::array();
     for (const auto& f : p.fields)
         out[f.is_required ? "required_fields" : "optional_fields"].push_back(f.name);
     return out;
@@ -45,12 +21,12 @@ nlohmann::json json_of(const package& p)
 
 nlohmann::json json_of(const task& t)
 {
-    nlohmann::json out{{"task_id", base::to_string(t.task_id)}, {"number", t.number},
-        {"package_id", base::to_string(t.package_id)}, {"course_id", t.course_id}, {"title", t.title},
-        {"category", t.category}, {"address", text_or_null(t.address)}, {"words", t.words},
-        {"fields", t.fields}, {"file", text_or_null(t.file)}, {"state", std::string(to_string(t.state))},
-        {"tries", t.tries}, {"created_at", base::to_iso8601(t.created_at)}, {"due_at", json_of(t.due_at)},
-        {"ended_at", json_of(t.ended_at)}, {"said", text_or_null(t.said)}};
+    nlohmann::json out{{"task_id", json_of(t.task_id)}, {"number", t.number},
+        {"package_id", json_of(t.package_id)}, {"course_id", t.course_id}, {"title", t.title},
+        {"category", t.category}, {"address", json_or_null(t.address)}, {"words", t.words},
+        {"fields", t.fields}, {"file", json_or_null(t.file)}, {"state", json_of(t.state)}, {"tries", t.tries},
+        {"created_at", json_of(t.created_at)}, {"due_at", json_of(t.due_at)},
+        {"ended_at", json_of(t.ended_at)}, {"said", json_or_null(t.said)}};
     const bool is_leased = t.state == task_state::leased;
     out["token"] = is_leased ? nlohmann::json(t.token) : nlohmann::json();
     out["leased_until"] = is_leased ? json_of(t.leased_until) : nlohmann::json();
@@ -60,25 +36,25 @@ nlohmann::json json_of(const task& t)
 nlohmann::json json_of(const task_counts& c)
 {
     return {{"waiting", c.waiting}, {"leased", c.leased}, {"done", c.done}, {"failed", c.failed},
-        {"cancelled", c.cancelled}, {"late", c.late}, {"p95_ms", ms_or_null(c.p95)}};
+        {"cancelled", c.cancelled}, {"late", c.late}, {"p95_ms", json_of(c.p95)}};
 }
 
 nlohmann::json json_of(const worker_score& s)
 {
-    return {{"worker_id", base::to_string(s.worker_id)}, {"name", s.name}, {"has", s.has},
-        {"leased", s.leased}, {"done", s.done}, {"failed", s.failed}, {"p95_ms", ms_or_null(s.p95)},
-        {"last_seen_at", base::to_iso8601(s.last_seen_at)}, {"silent_since", json_of(s.silent_since)}};
+    auto out = site::json_of(s);
+    out["p95_ms"] = json_of(s.p95);
+    return out;
 }
 
 package package_in(site::body_reader& body)
 {
-    const package usual;
+    constexpr int many = 1'000'000'000; // checked() has the narrower limits
     package out;
     out.course_id = body.integer("course_id");
     out.title = body.text("title");
     out.about = body.optional_text("about").value_or("");
     out.category = body.optional_text("category").value_or("");
-    out.units_a_day = number_in(body, "units_a_day", usual.units_a_day);
+    out.units_a_day = body.optional_integer("units_a_day", 0, many).value_or(out.units_a_day);
     out.features = body.optional_texts("features").value_or(std::vector<std::string>());
     out.ranges = body.optional_texts("ranges").value_or(std::vector<std::string>());
     for (const auto& word : body.optional_texts("address_kinds").value_or(std::vector<std::string>())) {
@@ -93,9 +69,11 @@ package package_in(site::body_reader& body)
         out.fields.push_back({name, true});
     for (const auto& name : body.optional_texts("optional_fields").value_or(std::vector<std::string>()))
         out.fields.push_back({name, false});
-    out.lease = std::chrono::seconds(number_in(body, "lease_seconds", static_cast<int>(usual.lease.count())));
-    out.most_tries = number_in(body, "most_tries", usual.most_tries);
-    out.rest = std::chrono::seconds(number_in(body, "retry_seconds", static_cast<int>(usual.rest.count())));
+    out.lease =
+        std::chrono::seconds(body.optional_integer("lease_seconds", 0, many).value_or(out.lease.count()));
+    out.most_tries = body.optional_integer("most_tries", 0, many).value_or(out.most_tries);
+    out.rest =
+        std::chrono::seconds(body.optional_integer("retry_seconds", 0, many).value_or(out.rest.count()));
     if (const auto due = body.optional_integer("due_seconds"))
         out.due = std::chrono::seconds(*due);
     return out;

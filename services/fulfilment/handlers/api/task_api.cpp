@@ -7,8 +7,6 @@
 #include "coursegate/site/list_answer.hpp"
 #include "coursegate/site/refused.hpp"
 
-#include <limits>
-
 namespace coursegate::fulfilment {
 namespace {
 
@@ -27,21 +25,16 @@ outcome lease_route(const context& d, http::request& request, const visitor& who
         site::must_change(who, *course);
         what.courses = std::vector<std::int64_t>{*course};
     }
-    if (const auto id = body.optional_text("package_id"))
-        what.package_id = site::checked_uuid(*id, "package_id");
+    what.package_id = body.optional_text("package_id", site::checked_uuid);
     what.category = site::checked_line(body.optional_text("category").value_or(""), "category", 50);
     lease_wish wish;
     wish.who = worker_of(who, site::checked_line(body.optional_text("worker").value_or(""), "worker", 50));
-    wish.most =
-        static_cast<int>(site::checked_range(body.optional_integer("most").value_or(1), "most", 1, 50));
-    const std::chrono::seconds wait(site::checked_range(
-        body.optional_integer("wait").value_or(0), "wait", 0, task_queue::longest_wait.count()));
+    wish.most = body.optional_integer("most", 1, 50).value_or(1);
+    const std::chrono::seconds wait(
+        body.optional_integer("wait", 0, task_queue::longest_wait.count()).value_or(0));
     body.finish();
     const auto given = co_await d.work.lease(what, wish, wait);
-    auto rows = nlohmann::json::array();
-    for (const auto& t : given)
-        rows.push_back(json_of(t));
-    co_return http::response::json(200, {{"tasks", rows}});
+    co_return http::response::json(200, {{"tasks", json_of(given)}});
 }
 
 outcome reported(const context& d, http::request& request, const visitor& who, lease_word word,
@@ -53,9 +46,8 @@ outcome reported(const context& d, http::request& request, const visitor& who, l
     r.said = std::move(said);
     const auto answer = co_await d.work.report(r);
     must_be_accepted(answer);
-    co_return http::response::json(
-        200, {{"task_id", base::to_string(r.task_id)}, {"state", std::string(to_string(answer.state))},
-                 {"leased_until", json_of(answer.leased_until)}});
+    co_return http::response::json(200, {{"task_id", json_of(r.task_id)}, {"state", json_of(answer.state)},
+                                            {"leased_until", json_of(answer.leased_until)}});
 }
 
 outcome extend_route(const context& d, http::request& request, const visitor& who)
@@ -94,19 +86,15 @@ outcome list_route(const context& d, http::request& request, const visitor& who)
     task_filter f;
     if (const auto word = query.text("state"); word && !(f.state = find_task_state(*word)))
         throw site::invalid("state", "The state is one of waiting, leased, done, failed, cancelled.");
-    if (const auto id = query.text("package_id"))
-        f.package_id = site::checked_uuid(*id, "package_id");
+    f.package_id = query.text("package_id", site::checked_uuid);
     f.course_id = query.id("course_id");
     f.only_late = query.text("late") == "true";
-    if (const auto cursor = query.text("cursor"))
-        f.before = site::checked_number(*cursor, "cursor", 1, std::numeric_limits<std::int64_t>::max());
+    f.before = query.number("cursor");
     const auto limit = query.limit(50, 500);
     query.finish();
     auto body = [&](db::transaction& tx) { return tasks(tx, site::rights_of(who), f, limit + 1); };
     const auto found = co_await d.db.read_once(body);
-    const auto shape = [](const task& t) { return json_of(t); };
-    const auto cursor = [](const task& t) { return std::to_string(t.number); };
-    co_return http::response::json(200, site::list_answer("tasks", found, limit, shape, cursor));
+    co_return http::response::json(200, site::list_answer("tasks", found, limit, &task::number));
 }
 
 outcome get_route(const context& d, http::request& request, const visitor& who)
@@ -126,8 +114,7 @@ outcome file_route(const context& d, http::request& request, const visitor& who)
     };
     auto found = co_await d.db.snapshot(body);
     if (!found)
-        throw site::refused(
-            site::refusal::not_found, site::slug::not_found, "No file came with this task.", "task_id");
+        throw site::not_found("No file came with this task.", "task_id");
     auto out = http::response::text(200, std::move(found->content), "application/octet-stream");
     out.headers.set("Content-Disposition", "attachment");
     co_return out;
@@ -164,21 +151,19 @@ outcome cancel_route(const context& d, http::request& request, const visitor& wh
 outcome statistics_route(const context& d, http::request& request, const visitor& who)
 {
     site::query_reader query(request);
-    const auto asked = query.text("since");
-    const auto since = asked ? site::checked_time(*asked, "since") : base::now() - counted_for;
+    const auto since = query.text("since", site::checked_time).value_or(base::now() - counted_for);
     query.finish();
     auto body = [&](db::transaction& tx) {
         const auto may = site::rights_of(who);
         nlohmann::json out{{"since", base::to_iso8601(since)}, {"tasks", json_of(counts(tx, may, since))}};
-        out["packages"] = out["workers"] = nlohmann::json::array();
+        out["packages"] = nlohmann::json::array();
         for (const auto& p : counts_by_package(tx, may, since)) {
             auto row = json_of(p.counts);
             row["package_id"] = base::to_string(p.package_id);
             row["title"] = p.title;
             out["packages"].push_back(std::move(row));
         }
-        for (const auto& s : scoreboard(tx, may, since))
-            out["workers"].push_back(json_of(s));
+        out["workers"] = json_of(scoreboard(tx, may, since));
         return out;
     };
     const auto found = co_await d.db.snapshot(body);
@@ -190,10 +175,7 @@ outcome packages_route(const context& d, http::request& request, const visitor& 
     site::query_reader(request).finish();
     auto body = [&](db::transaction& tx) { return packages(tx, site::rights_of(who)); };
     const auto found = co_await d.db.read_once(body);
-    auto rows = nlohmann::json::array();
-    for (const auto& p : found)
-        rows.push_back(json_of(p));
-    co_return http::response::json(200, {{"packages", rows}});
+    co_return http::response::json(200, {{"packages", json_of(found)}});
 }
 
 outcome put_package_route(const context& d, http::request& request, const visitor& who)
@@ -214,25 +196,22 @@ outcome put_package_route(const context& d, http::request& request, const visito
 
 std::vector<site::inner_route> task_api(const context& d)
 {
-    using use = outcome (*)(const context&, http::request&, const visitor&);
-    const auto to = [&d](use u) {
-        return [&d, u](http::request& request, const visitor& who) { return u(d, request, who); };
-    };
+    const auto by = site::with_context(d);
     return {
-        {"POST", "/v1/tasks/lease", to(lease_route)},
-        {"POST", "/v1/tasks/{task_id}/extend", to(extend_route)},
-        {"POST", "/v1/tasks/{task_id}/complete", to(complete_route)},
-        {"POST", "/v1/tasks/{task_id}/fail", to(fail_route)},
+        {"POST", "/v1/tasks/lease", by(lease_route)},
+        {"POST", "/v1/tasks/{task_id}/extend", by(extend_route)},
+        {"POST", "/v1/tasks/{task_id}/complete", by(complete_route)},
+        {"POST", "/v1/tasks/{task_id}/fail", by(fail_route)},
 
-        {"GET", "/v1/tasks", to(list_route)},
-        {"GET", "/v1/tasks/statistics", to(statistics_route)},
-        {"GET", "/v1/tasks/{task_id}", to(get_route)},
-        {"GET", "/v1/tasks/{task_id}/file", to(file_route)},
-        {"POST", "/v1/tasks/{task_id}/send-back", to(send_back_route)},
-        {"POST", "/v1/tasks/{task_id}/cancel", to(cancel_route)},
+        {"GET", "/v1/tasks", by(list_route)},
+        {"GET", "/v1/tasks/statistics", by(statistics_route)},
+        {"GET", "/v1/tasks/{task_id}", by(get_route)},
+        {"GET", "/v1/tasks/{task_id}/file", by(file_route)},
+        {"POST", "/v1/tasks/{task_id}/send-back", by(send_back_route)},
+        {"POST", "/v1/tasks/{task_id}/cancel", by(cancel_route)},
 
-        {"GET", "/v1/packages", to(packages_route)},
-        {"PUT", "/v1/packages/{package_id}", to(put_package_route)},
+        {"GET", "/v1/packages", by(packages_route)},
+        {"PUT", "/v1/packages/{package_id}", by(put_package_route)},
     };
 }
 

@@ -6,6 +6,7 @@
 #include "storage/units.hpp"
 
 #include "coursegate/site/input.hpp"
+#include "coursegate/site/list_answer.hpp"
 #include "coursegate/site/multipart.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/reading.hpp"
@@ -14,7 +15,6 @@
 
 #include <algorithm>
 #include <functional>
-#include <limits>
 #include <utility>
 
 namespace coursegate::fulfilment {
@@ -27,7 +27,7 @@ constexpr int units_on_page = 20;
 
 site::refused no_such_package()
 {
-    return site::refused(site::refusal::not_found, site::slug::not_found, "There is no such package.");
+    return site::not_found("There is no such package.");
 }
 
 // ---- One unit ----
@@ -57,7 +57,7 @@ answer show_unit(const context& d, const visitor& who, base::uuid task_id)
     auto body = [&](db::transaction& tx) { return own_task(tx, who.user_id, task_id); };
     const auto t = co_await d.db.read_once(body);
     if (!t)
-        throw site::refused(site::refusal::not_found, site::slug::not_found, "There is no such request.");
+        throw site::not_found("There is no such request.");
     const site::page_words words(d.pages, who);
     auto [heading, sentence] = heading_and_sentence(words, *t);
     const auto path = path_of_own_task(t->task_id);
@@ -181,21 +181,18 @@ answer show_work(const context& d, const visitor& who, wanted_page what, typed_u
         // again.
         {"from", typed.wrong.empty() ? what.path() : std::string()},
         {"fault", typed.wrong.field.empty() ? typed.wrong.sentence : std::string()}};
-    data["chosen"] = data["packages"] = nlohmann::json::array();
     if (chosen != nullptr)
         data["chosen"].push_back(chosen_json(words, *chosen, typed));
     else
         for (const auto& h : view.all)
             data["packages"].push_back(package_json(words, h));
 
-    if (view.sent.size() > units_on_page) {
-        view.sent.pop_back();
+    if (site::drop_extra_row(view.sent, units_on_page)) {
         what.before = view.sent.back().number;
         data["earlier"] = what.path();
     }
     data["has_packages"] = !data["packages"].empty();
     data["any_sent"] = !view.sent.empty();
-    data["units"] = nlohmann::json::array();
     for (const auto& t : view.sent)
         data["units"].push_back(unit_json(words, t, !what.package_id && view.all.size() > 1));
     co_return answer_of(d.pages.draw("work", data, reader_of(who)), typed.wrong.empty() ? 200 : 422);
@@ -204,13 +201,10 @@ answer show_work(const context& d, const visitor& who, wanted_page what, typed_u
 answer work_page(const context& d, http::request& request, const visitor& who)
 {
     site::query_reader query(request);
-    const auto package_id = query.text("package");
     const auto task_id = query.text("task");
     wanted_page what;
-    if (package_id)
-        what.package_id = site::checked_uuid(*package_id, "package");
-    if (const auto before = query.text("before"))
-        what.before = site::checked_number(*before, "before", 1, std::numeric_limits<std::int64_t>::max());
+    what.package_id = query.text("package", site::checked_uuid);
+    what.before = query.number("before");
     query.finish();
     if (task_id)
         return show_unit(d, who, site::checked_uuid(*task_id, "task"));
@@ -279,11 +273,8 @@ answer cancel_form(const context& d, http::request& request, const visitor& who)
     const auto task_id = site::path_uuid(request, "task");
     site::sent_form(request).finish();
     const auto by = who.acting(request);
-    auto work = [&]() -> async::task<void> {
-        auto body = [&](db::transaction& tx) { cancel_own(tx, by, who.user_id, task_id); };
-        co_await d.db.transact(body);
-    };
-    co_await site::fault_in(d.pages, who, work());
+    auto body = [&](db::transaction& tx) { cancel_own(tx, by, who.user_id, task_id); };
+    co_await site::fault_in(d.pages, who, d.db.transact(body));
     co_return http::response::redirect(path_of_own_task(task_id));
 }
 
@@ -291,9 +282,7 @@ answer cancel_form(const context& d, http::request& request, const visitor& who)
 
 std::vector<site::inner_route> buyer_pages(const context& d)
 {
-    const auto by = [&d](answer (*page)(const context&, http::request&, const visitor&)) {
-        return [&d, page](http::request& request, const visitor& who) { return page(d, request, who); };
-    };
+    const auto by = site::with_context(d);
     return {
         {"GET", "/work", by(work_page)},
         {"POST", "/work/{package}", by(use_form)},

@@ -178,7 +178,6 @@ page_answer show_package(const context& d, const visitor& who, base::uuid packag
     if (is_beside)
         data["wrong"][fault.field] = true;
     data["at_field"] = is_beside;
-    data["courses"] = data["kinds"] = data["preview"] = nlohmann::json::array();
     for (const auto& c : view.courses)
         if (!view.saved || view.saved->course_id == c.course_id) // a package can't change its course
             data["courses"].push_back({{"id", c.course_id}, {"course_title", c.title},
@@ -231,15 +230,12 @@ page_answer save_package_form(const context& d, http::request& request, const vi
     const auto typed = sent_package(f);
     f.finish();
     const auto by = who.acting(request);
-    auto work = [&]() -> async::task<void> {
-        auto body = [&](db::transaction& tx) {
-            auto p = find_package(tx, id).value_or(package{});
-            p.package_id = id;
-            save_package(tx, by, site::rights_of(who), understood_package(std::move(p), typed));
-        };
-        co_await d.db.transact(body);
+    auto body = [&](db::transaction& tx) {
+        auto p = find_package(tx, id).value_or(package{});
+        p.package_id = id;
+        save_package(tx, by, site::rights_of(who), understood_package(std::move(p), typed));
     };
-    const auto fault = co_await site::find_fault(d.pages, who, work());
+    const auto fault = co_await site::find_fault(d.pages, who, d.db.transact(body));
     if (!fault.empty())
         co_return co_await show_package(d, who, id, typed, fault);
     co_return http::response::redirect(path_of_form(id));

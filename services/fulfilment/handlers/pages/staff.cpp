@@ -7,7 +7,7 @@
 #include "storage/packages.hpp"
 #include "storage/statistics.hpp"
 
-#include "coursegate/site/input.hpp"
+#include "coursegate/site/list_answer.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/reading.hpp"
 
@@ -15,7 +15,6 @@
 
 #include <algorithm>
 #include <array>
-#include <limits>
 #include <utility>
 
 namespace coursegate::fulfilment {
@@ -106,7 +105,6 @@ http::response show_staff(const context& d, const visitor& who, std::string_view
     nlohmann::json data, const std::string& fault)
 {
     data["fault"] = fault;
-    data["tabs"] = nlohmann::json::array();
     for (const auto& [tab, title] : work_tabs)
         data["tabs"].push_back({{"path", path_of_tasks().append(tab)},
             {"name", d.pages.text(who.language, title)}, {"chosen", tab == path}});
@@ -119,9 +117,7 @@ page_answer work_list_page(const context& d, http::request& request, const visit
 {
     site::query_reader query(request);
     const auto word = query.text("show").value_or("");
-    std::optional<std::int64_t> before;
-    if (const auto text = query.text("before"))
-        before = site::checked_number(*text, "before", 1, std::numeric_limits<std::int64_t>::max());
+    const auto before = query.number("before");
     query.finish();
     const auto* shown = std::ranges::find(shown_lists, word, &shown_list::word);
     if (shown == shown_lists.end())
@@ -140,10 +136,8 @@ page_answer work_list_page(const context& d, http::request& request, const visit
         f.state = find_task_state(word);
         f.before = before;
         work_section all{shown->name, tasks(tx, may, f, tasks_on_page + 1)};
-        if (all.tasks.size() > tasks_on_page) {
-            all.tasks.pop_back();
+        if (site::drop_extra_row(all.tasks, tasks_on_page))
             out.more = all.tasks.back().number;
-        }
         if (!all.tasks.empty())
             out.sections.push_back(std::move(all));
         return out;
@@ -155,7 +149,6 @@ page_answer work_list_page(const context& d, http::request& request, const visit
     nlohmann::json data{{"no_package", !view.has_packages}, {"not_sold", view.has_packages && !is_used},
         {"is_used", is_used}, {"nothing", is_used && view.sections.empty()},
         {"can_take", view.counted.waiting > 0}, {"has_own", false}};
-    data["lists"] = data["sections"] = nlohmann::json::array();
     for (const auto& l : shown_lists)
         data["lists"].push_back(
             {{"path", path_of_tasks() + (l.word.empty() ? "" : "?show=" + std::string(l.word))},
@@ -189,9 +182,7 @@ page_answer take_next_form(const context& d, http::request& request, const visit
 
 std::vector<site::inner_route> staff_pages(const context& d)
 {
-    const auto by = [&d](page_answer (*page)(const context&, http::request&, const visitor&)) {
-        return [&d, page](http::request& request, const visitor& who) { return page(d, request, who); };
-    };
+    const auto by = site::with_context(d);
     return {
         {"GET", "/admin/work", by(work_list_page)},
         {"POST", "/admin/work/next", by(take_next_form)},

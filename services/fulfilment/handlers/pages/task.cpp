@@ -138,7 +138,7 @@ page_answer task_file_answer(const context& d, http::request& request, const vis
     };
     auto found = co_await d.db.snapshot(body);
     if (!found)
-        throw site::refused(site::refusal::not_found, site::slug::not_found, "No file came with this task.");
+        throw site::not_found("No file came with this task.");
     auto out = http::response::text(200, std::move(found->content), "application/octet-stream");
     out.headers.set(
         "Content-Disposition", "attachment; filename*=UTF-8''" + base::percent_encode(found->name));
@@ -201,11 +201,8 @@ page_answer send_back_form(const context& d, http::request& request, const visit
     const auto id = site::path_uuid(request, "id");
     site::sent_form(request).finish();
     const auto by = who.acting(request);
-    auto work = [&]() -> async::task<void> {
-        auto body = [&](db::transaction& tx) { send_back(tx, by, site::rights_of(who), id); };
-        co_await d.db.transact(body);
-    };
-    co_await site::fault_in(d.pages, who, work());
+    auto body = [&](db::transaction& tx) { send_back(tx, by, site::rights_of(who), id); };
+    co_await site::fault_in(d.pages, who, d.db.transact(body));
     co_return http::response::redirect(path_of_task(id));
 }
 
@@ -216,12 +213,11 @@ page_answer cancel_task_form(const context& d, http::request& request, const vis
     const auto reason = f.text("reason");
     f.finish();
     const auto by = who.acting(request);
-    auto work = [&]() -> async::task<void> {
+    auto body = [&](db::transaction& tx) {
         const auto said = site::checked_line(reason, "reason", longest_reason, 1);
-        auto body = [&](db::transaction& tx) { cancel_task(tx, by, site::rights_of(who), id, said); };
-        co_await d.db.transact(body);
+        cancel_task(tx, by, site::rights_of(who), id, said);
     };
-    const auto fault = co_await site::fault_in(d.pages, who, work());
+    const auto fault = co_await site::fault_in(d.pages, who, d.db.transact(body));
     if (!fault.empty())
         co_return co_await show_task(d, who, id, "", fault);
     co_return http::response::redirect(path_of_task(id));
