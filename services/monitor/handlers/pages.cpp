@@ -166,14 +166,11 @@ async::task<http::response> health_page(const context& d, http::request&, const 
 
 std::vector<site::inner_route> monitor_pages(const context& d)
 {
-    using use = async::task<http::response> (*)(const context&, http::request&, const visitor&);
-    const auto to = [&d](use u) {
-        return [&d, u](http::request& request, const visitor& who) { return u(d, request, who); };
-    };
+    const auto by = site::with_context(d);
     return {
-        {"GET", "/status", to(status_page)},
-        {"GET", "/status/light", to(light)},
-        {"GET", "/admin/health", to(health_page)},
+        {"GET", "/status", by(status_page)},
+        {"GET", "/status/light", by(light)},
+        {"GET", "/admin/health", by(health_page)},
     };
 }
 

@@ -6,8 +6,6 @@
 namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(request_state, (), (state, detail, at))
-BOOST_DESCRIBE_STRUCT(
-    listed_grant, (), (user_id, course_id, lesson_id, passed_after, passed_before, seen_at, changed_at))
 
 namespace {
 

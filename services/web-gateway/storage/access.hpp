@@ -8,6 +8,8 @@
 #include "coursegate/db/pool.hpp"
 #include "coursegate/texts/phrase.hpp"
 
+#include <boost/describe/class.hpp>
+
 #include <map>
 #include <optional>
 #include <string>
@@ -30,6 +32,9 @@ struct listed_grant
     std::optional<base::time_point> seen_at{};
     std::optional<base::time_point> changed_at{};
 };
+// Its columns, and members of the API's answer.
+BOOST_DESCRIBE_STRUCT(
+    listed_grant, (), (user_id, course_id, lesson_id, passed_after, passed_before, seen_at, changed_at))
 
 struct grant_filter
 {

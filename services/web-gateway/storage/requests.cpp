@@ -15,9 +15,6 @@
 
 namespace coursegate::web_gateway {
 
-BOOST_DESCRIBE_STRUCT(
-    work_request, (), (request_id, kind, course_id, lesson_id, user_id, stepik_user_id, actor, requested_at))
-
 namespace {
 
 constexpr db::statement insert_request{"accounts.insert_request",

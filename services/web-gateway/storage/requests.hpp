@@ -10,6 +10,8 @@
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/principal.hpp"
 
+#include <boost/describe/class.hpp>
+
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -27,6 +29,9 @@ struct work_request
     std::string actor;
     base::time_point requested_at{};
 };
+// Its columns, and members of the API's answer.
+BOOST_DESCRIBE_STRUCT(
+    work_request, (), (request_id, kind, course_id, lesson_id, user_id, stepik_user_id, actor, requested_at))
 
 // Each returns the new request's id. `by.why` is the reason of grant and revoke. Many at once: request_batches.hpp.
 base::uuid request_grant(db::transaction& tx, const actor& by, const base::uuid& user_id,

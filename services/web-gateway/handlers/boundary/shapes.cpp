@@ -18,8 +18,7 @@ nlohmann::json json_of(const course& c)
     return {{"course_id", c.id}, {"title", c.title}, {"state", c.state}, {"source", c.source},
         {"stepik_client_id", c.stepik_client_id}, {"has_boomstream_key", c.has_boomstream_key},
         {"default_subscription", json_of(c.default_subscription)}, {"access_until", json_of(c.access_until)},
-        {"sweep_seconds", c.sweep_seconds ? nlohmann::json(*c.sweep_seconds) : nlohmann::json()},
-        {"contact", c.contact.empty() ? nlohmann::json() : nlohmann::json(c.contact)},
+        {"sweep_seconds", json_of(c.sweep_seconds)}, {"contact", json_or_null(c.contact)},
         {"connected_at", base::to_iso8601(c.connected_at)}, {"changed_at", base::to_iso8601(c.changed_at)}};
 }
 
@@ -66,50 +65,26 @@ nlohmann::json json_of(const subscription_use& u)
 
 nlohmann::json json_of(const std::optional<course_health>& h)
 {
-    nlohmann::json out;
-    if (!h) {
-        out["ok"] = false;
-        out["problems"] =
-            nlohmann::json::array({"The course has not been read from Stepik yet: that usually takes "
-                                   "less than a minute after connecting it."});
-        return out;
-    }
-    out["ok"] = h->ok;
+    const char* unread = "The course has not been read from Stepik yet: that usually takes "
+                         "less than a minute after connecting it.";
+    if (!h)
+        return {{"ok", false}, {"problems", nlohmann::json::array({unread})}};
+    auto out = json_of(*h);
     out["problems"] = nlohmann::json::array();
     for (const auto& p : h->problems)
         out["problems"].push_back(in_english(p));
-    out["token_state"] = h->token_state;
-    out["can_view_grades"] = h->can_view_grades;
-    out["has_learners_group"] = h->has_learners_group;
-    out["last_good_sweep_at"] = json_of(h->last_good_sweep_at);
-    out["last_structure_at"] = json_of(h->last_structure_at);
-    out["last_error"] = json_of(h->last_error);
-    out["checked_at"] = json_of(h->checked_at);
-    out["students"] = h->students;
-    out["pages_done"] = h->pages_done;
-    out["pages_expected"] = h->pages_expected;
     return out;
 }
 
 nlohmann::json json_of(const std::optional<provider_health>& h, const course& c)
 {
-    nlohmann::json out;
-    const char* no_key =
-        "The course has no Boomstream API key: no video can be opened until it is given one.";
-    if (!h) {
-        out["ok"] = c.has_boomstream_key;
-        out["problem"] = c.has_boomstream_key ? nlohmann::json() : nlohmann::json(no_key);
-        return out;
+    auto out = h ? json_of(*h) : nlohmann::json{{"ok", true}};
+    out["problem"] = site::json_or_null(h ? in_english(h->problems) : "");
+    if (!c.has_boomstream_key) {
+        out["ok"] = false;
+        out["problem"] =
+            "The course has no Boomstream API key: no video can be opened until it is given one.";
     }
-    out["ok"] = h->ok && c.has_boomstream_key;
-    const auto problem = h->problems.empty() ? nlohmann::json() : nlohmann::json(in_english(h->problems));
-    out["problem"] = c.has_boomstream_key ? problem : nlohmann::json(no_key);
-    out["last_ok_at"] = json_of(h->last_ok_at);
-    out["circuit"] = h->circuit;
-    out["rate_per_second"] = h->rate_per_second;
-    out["waiting_fresh"] = h->waiting_fresh;
-    out["waiting_backfill"] = h->waiting_backfill;
-    out["ends_to_follow"] = h->ends_to_follow;
     return out;
 }
 
@@ -140,18 +115,6 @@ nlohmann::json json_of(const audit_state& a)
         {"repaired", a.repaired}, {"started_at", json_of(a.started_at)}};
 }
 
-nlohmann::json json_of(const std::vector<given_role>& roles)
-{
-    auto out = nlohmann::json::array();
-    for (const auto& r : roles) {
-        nlohmann::json one;
-        one["role"] = r.role;
-        one["course_id"] = json_of(r.course_id);
-        out.push_back(std::move(one));
-    }
-    return out;
-}
-
 nlohmann::json progress_json(const trail& t)
 {
     nlohmann::json out;
@@ -166,8 +129,7 @@ nlohmann::json progress_json(const trail& t)
     out["steps_total"] = t.progress ? p.steps_total : t.lesson.gradable_steps;
     out["missing_steps"] = nlohmann::json::array();
     for (const auto& step : p.missing) {
-        out["missing_steps"].push_back({{"step_id", step.step_id},
-            {"position", step.position ? nlohmann::json(*step.position) : nlohmann::json()},
+        out["missing_steps"].push_back({{"step_id", step.step_id}, {"position", json_of(step.position)},
             {"link", stepik_link(t.lesson.id, step.position)}});
     }
     out["passed_after"] = json_of(p.passed_after);

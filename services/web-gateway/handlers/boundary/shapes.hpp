@@ -16,6 +16,13 @@
 
 namespace coursegate::web_gateway {
 
+BOOST_DESCRIBE_STRUCT(given_role, (), (role, course_id))
+BOOST_DESCRIBE_STRUCT(course_health, (),
+    (ok, token_state, can_view_grades, has_learners_group, last_good_sweep_at, last_structure_at, last_error,
+        checked_at, students, pages_done, pages_expected))
+BOOST_DESCRIBE_STRUCT(provider_health, (),
+    (ok, last_ok_at, circuit, rate_per_second, waiting_fresh, waiting_backfill, ends_to_follow))
+
 using site::json_of;
 nlohmann::json json_of(const user& u);
 nlohmann::json json_of(const course& c);
@@ -29,7 +36,6 @@ nlohmann::json json_of(const std::optional<provider_health>& h, const course& c)
 nlohmann::json json_of(const trail_grant& g);
 nlohmann::json json_of(const sync_estimate& e);
 nlohmann::json json_of(const audit_state& a); // without its findings
-nlohmann::json json_of(const std::vector<given_role>& roles);
 nlohmann::json progress_json(const trail& t);
 
 } // namespace coursegate::web_gateway

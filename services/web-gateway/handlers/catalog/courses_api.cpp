@@ -130,9 +130,7 @@ nlohmann::json whole_course(const course_view& v)
     out["lessons_without_video"] = std::move(without_video);
     out["videos_without_lesson"] = std::move(without_lesson);
     out["lessons_nobody_can_pass"] = std::move(nobody_can_pass);
-    out["subscriptions"] = nlohmann::json::array();
-    for (const auto& u : subscription_uses(v.world))
-        out["subscriptions"].push_back(json_of(u));
+    out["subscriptions"] = json_of(subscription_uses(v.world));
     out["rules"] = nlohmann::json::array();
     for (const auto& r : v.rules)
         out["rules"].push_back(json_of(r));

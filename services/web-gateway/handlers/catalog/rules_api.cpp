@@ -50,9 +50,7 @@ async::task<http::response> remove_rule_route(gateway& g, call& c)
 
     auto work = [&](db::transaction& tx) {
         remove_rule(tx, c.by, course_named(tx, course_id, "course_id"), *scope, id);
-        kept_response out;
-        out.status = 204;
-        return out;
+        return kept_response{204, ""};
     };
     co_return co_await write(g, c, work);
 }

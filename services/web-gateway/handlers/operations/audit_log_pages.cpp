@@ -131,12 +131,9 @@ nlohmann::json row_json(const audit_row& r)
     const auto value = [](const std::optional<std::string>& text) {
         return text ? nlohmann::json::parse(*text, nullptr, false) : nlohmann::json();
     };
-    return {{"id", r.id}, {"at", base::to_iso8601(r.at)}, {"who", r.who},
-        {"on_behalf_of", json_of(r.on_behalf_of)}, {"what", r.what}, {"target", r.target},
-        {"course_id", json_of(r.course_id)}, {"before", value(r.before)}, {"after", value(r.after)},
-        {"why", json_of(r.why)}, {"request_id", r.request_id}, {"address", json_of(r.address)},
-        {"api_key_id", r.api_key_id ? nlohmann::json(base::to_string(*r.api_key_id)) : nlohmann::json()},
-        {"through", json_of(r.through)}};
+    auto out = json_of(r);
+    out.update({{"before", value(r.before)}, {"after", value(r.after)}});
+    return out;
 }
 
 } // namespace
@@ -153,9 +150,7 @@ async::task<http::response> audit_log_page(gateway& g, http::request& request, c
     };
     const auto alone = co_await g.person_limits.alone(base::to_string(who.user_id));
     auto rows = co_await g.db.snapshot(body);
-    const bool more = rows.size() > static_cast<std::size_t>(rows_of_page);
-    if (more)
-        rows.pop_back();
+    const bool more = drop_extra_row(rows, rows_of_page);
     nlohmann::json data;
     data["courses"] = course_choices(courses, asked.filter.course_id);
     data["person_asked"] = asked.filter.person.value_or("");
@@ -223,11 +218,9 @@ async::task<http::response> audit_log_route(gateway& g, call& c)
     filter.what = query.text("what");
     filter.target = query.text("target");
     filter.course_id = query.id("course");
-    if (const auto from = query.text("from"))
-        filter.from = checked_time(*from, "from");
-    if (const auto to = query.text("to"))
-        filter.to = checked_time(*to, "to");
-    const auto before = query.id("cursor"); // the id of the last row
+    filter.from = query.text("from", checked_time);
+    filter.to = query.text("to", checked_time);
+    const auto before = query.id("cursor"); // the last row's
     const auto limit = query.limit(50, 500);
     query.finish();
     filter.only = c.staff.rights.seen_courses();

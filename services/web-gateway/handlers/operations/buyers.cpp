@@ -177,7 +177,7 @@ async::task<http::response> list_foreign_buyers_route(gateway& g, call& c)
         return {{"buyer_id", base::to_string(b.id)}, {"email", b.email},
             {"subscription_code", b.subscription_code}, {"lessons", b.lessons},
             {"ends_at", json_of(b.ends_at)}, {"left_alone", b.is_left_alone},
-            {"user_id", b.user_id ? nlohmann::json(base::to_string(*b.user_id)) : nlohmann::json()}};
+            {"user_id", json_of(b.user_id)}};
     };
     const auto cursor = [&](const foreign_buyer&) { return std::to_string(skip + limit); };
     auto out = list_answer("buyers", found, limit, shape, cursor);
@@ -192,21 +192,17 @@ async::task<http::response> decide_on_buyers_route(gateway& g, call& c)
     body_reader body(c.request);
     decision d;
     d.wish = checked_wish(body.text("wish"));
-    if (const auto one = body.optional_text("buyer"))
-        d.buyer = checked_uuid(*one, "buyer");
+    d.buyer = body.optional_text("buyer", checked_uuid);
     c.by.why = body.reason();
     body.finish();
     const auto scope = scope_of(c.staff);
     auto work = [&](db::transaction& tx) {
         course_named(tx, course_id, "course_id");
-        const auto id_or_null = [](const std::optional<base::uuid>& id) {
-            return id ? nlohmann::json(base::to_string(*id)) : nlohmann::json();
-        };
         nlohmann::json out;
         out["requests"] = nlohmann::json::array();
         for (const auto& t : decide_on_buyers(tx, c.by, scope, course_id, d))
-            out["requests"].push_back({{"buyer_id", id_or_null(t.buyer_id)},
-                {"user_id", id_or_null(t.user_id)}, {"request_id", base::to_string(t.request_id)}});
+            out["requests"].push_back({{"buyer_id", json_of(t.buyer_id)}, {"user_id", json_of(t.user_id)},
+                {"request_id", base::to_string(t.request_id)}});
         return json_response(202, out);
     };
     co_return co_await write(g, c, work);

@@ -42,15 +42,9 @@ void require_known(db::transaction& tx, const staff_rights& may, const grant_fil
 nlohmann::json row_of(const listed_grant& l)
 {
     auto out = json_of(l.grant);
-    out["user_id"] = base::to_string(l.user_id);
+    out.update(json_of(l));
     out["email"] = l.email;
-    out["course_id"] = l.course_id;
-    out["lesson_id"] = l.lesson_id;
     out["boom_media"] = l.boom_media;
-    out["passed_after"] = json_of(l.passed_after);
-    out["passed_before"] = json_of(l.passed_before);
-    out["seen_at"] = json_of(l.seen_at);
-    out["changed_at"] = json_of(l.changed_at);
     return out;
 }
 
@@ -72,10 +66,8 @@ async::task<http::response> list_grants_route(gateway& g, call& c)
             "The cause is one of on_pass, always, on_enrolment, with_previous, after_days, "
             "manual, backfill.");
     filter.provider_reason = query.text("provider_reason");
-    if (const auto from = query.text("from"))
-        filter.from = checked_time(*from, "from");
-    if (const auto to = query.text("to"))
-        filter.to = checked_time(*to, "to");
+    filter.from = query.text("from", checked_time);
+    filter.to = query.text("to", checked_time);
     filter.before = query.cursor();
     const auto limit = query.limit(50, 500);
     query.finish();

@@ -210,15 +210,7 @@ async::task<http::response> get_request_route(gateway& g, call& c)
         if (!o || !c.staff.rights.sees(o->course_id))
             throw refused(
                 refusal::not_found, slug::request_not_found, "There is no such request.", "request_id");
-        nlohmann::json out;
-        out["request_id"] = base::to_string(o->request_id);
-        out["kind"] = o->kind;
-        out["course_id"] = o->course_id;
-        out["lesson_id"] = json_of(o->lesson_id);
-        out["user_id"] = o->user_id ? nlohmann::json(base::to_string(*o->user_id)) : nlohmann::json();
-        out["stepik_user_id"] = json_of(o->stepik_user_id);
-        out["actor"] = o->actor;
-        out["requested_at"] = base::to_iso8601(o->requested_at);
+        auto out = json_of(*o);
         if (o->kind == "sync")
             describe_sync(tx, *o, out);
         else if (o->kind == "audit")

@@ -338,9 +338,7 @@ async::task<http::response> counted_students_page(gateway& g, http::request& req
             tx, asked.course_id, asked.which, asked.lessons(lessons), asked.after, rows_of_page + 1);
     };
     auto found = co_await g.db.snapshot(body);
-    const bool more = found.size() > static_cast<std::size_t>(rows_of_page);
-    if (more)
-        found.pop_back();
+    const bool more = drop_extra_row(found, rows_of_page);
     nlohmann::json data;
     data["heading"] = heading_of(words, asked, lessons);
     data["course_id"] = asked.course_id;
@@ -450,14 +448,8 @@ async::task<http::response> counted_students_route(gateway& g, call& c)
     const auto found = co_await g.db.snapshot(body);
     const std::string table = which == counted::passed ? "passed" : "students";
     co_await note_table(g, c.by, course_id, table);
-    const auto shape = [](const counted_student& s) -> nlohmann::json {
-        return {{"stepik_user_id", s.stepik_user_id},
-            {"user_id", s.user_id ? nlohmann::json(base::to_string(*s.user_id)) : nlohmann::json()},
-            {"email", s.email}, {"name", s.name}, {"date_joined", json_of(s.date_joined)},
-            {"last_viewed", json_of(s.last_viewed)}, {"passed_before", json_of(s.passed_before)}};
-    };
-    const auto cursor = [](const counted_student& s) { return std::to_string(s.stepik_user_id); };
-    co_return http::response::json(200, list_answer("students", found, limit, shape, cursor));
+    co_return http::response::json(
+        200, list_answer("students", found, limit, &counted_student::stepik_user_id));
 }
 
 } // namespace coursegate::web_gateway

@@ -9,6 +9,7 @@
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/images/images.hpp"
 #include "coursegate/site/input.hpp"
+#include "coursegate/site/json_of.hpp"
 #include "coursegate/site/multipart.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/reading.hpp"
@@ -103,11 +104,8 @@ school_change sent_school(const http::request& request)
 
 nlohmann::json json_of_school(const own_school& s)
 {
-    const auto text_or_null = [](const std::string& text) {
-        return text.empty() ? nlohmann::json() : nlohmann::json(text);
-    };
-    return {{"name", text_or_null(s.name)}, {"accent", text_or_null(s.accent)},
-        {"mark", text_or_null(path_of_mark(s))}};
+    return {{"name", json_or_null(s.name)}, {"accent", json_or_null(s.accent)},
+        {"mark", json_or_null(path_of_mark(s))}};
 }
 
 http::response page_of_school(

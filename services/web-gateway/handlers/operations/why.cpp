@@ -181,8 +181,7 @@ nlohmann::json answer_json(const trail& t, const texts::voice& say_it, const std
     student["language"] = say_it.language();
 
     nlohmann::json who;
-    who["user_id"] =
-        t.student.user_id ? nlohmann::json(base::to_string(*t.student.user_id)) : nlohmann::json();
+    who["user_id"] = json_of(t.student.user_id);
     who["email"] = t.student.user_id ? nlohmann::json(t.student.email) : nlohmann::json();
     who["stepik_user_id"] = json_of(t.student.stepik_user_id);
 

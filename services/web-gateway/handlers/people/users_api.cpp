@@ -116,8 +116,7 @@ async::task<http::response> list_users_route(gateway& g, call& c)
 {
     query_reader query(c.request);
     student_filter filter;
-    if (const auto email = query.text("email"))
-        filter.email = checked_email(*email, "email");
+    filter.email = query.text("email", checked_email);
     filter.stepik_user_id = query.id("stepik_user_id");
     filter.words = query.text("q").value_or("");
     filter.before = query.cursor();
@@ -231,8 +230,7 @@ async::task<http::response> change_user_route(gateway& g, call& c)
     const auto id = path_uuid(c.request, "id");
     body_reader body(c.request);
     user_changes changes;
-    if (const auto email = body.optional_text("email"))
-        changes.email = checked_email(*email, "email");
+    changes.email = body.optional_text("email", checked_email);
     if (const auto name = body.optional_text("first_name"))
         changes.first_name = checked_line(*name, "first_name", 100);
     if (const auto name = body.optional_text("last_name"))
@@ -246,8 +244,7 @@ async::task<http::response> change_user_route(gateway& g, call& c)
     changes.phone = body.nullable_text("phone");
     if (changes.phone && *changes.phone)
         **changes.phone = checked_phone(**changes.phone, "phone");
-    if (const auto locale = body.optional_text("locale"))
-        changes.locale = checked_locale(*locale, "locale");
+    changes.locale = body.optional_text("locale", checked_locale);
     c.by.why = body.optional_reason();
     body.finish();
     if (changes.empty())

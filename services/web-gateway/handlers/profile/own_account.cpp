@@ -15,6 +15,9 @@
 #include "coursegate/site/reading.hpp"
 
 namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(notice_settings, (), (by_email, by_telegram, quiet_from, quiet_to))
+
 namespace {
 
 // What a PATCH names; the rest stays.
@@ -47,12 +50,6 @@ account_changes read_changes(const http::request& request)
     }
     body.finish();
     return out;
-}
-
-nlohmann::json notices_json(const notice_settings& n)
-{
-    return {{"by_email", n.by_email}, {"by_telegram", n.by_telegram}, {"quiet_from", json_of(n.quiet_from)},
-        {"quiet_to", json_of(n.quiet_to)}};
 }
 
 nlohmann::json key_json(const listed_api_key& k)
@@ -88,7 +85,7 @@ nlohmann::json account_of(db::transaction& tx, const base::uuid& user_id)
         throw gone();
     auto out = json_of(*u);
     out["time_zone"] = p->time_zone;
-    out["notices"] = notices_json(notices_of(tx, user_id));
+    out["notices"] = json_of(notices_of(tx, user_id));
     out["roles"] = json_of(roles_of(tx, user_id));
     out["identities"] = nlohmann::json::array();
     for (const auto& [provider, shown] : identities_of(tx, user_id)) {

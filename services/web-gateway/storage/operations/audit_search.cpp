@@ -8,10 +8,6 @@
 
 namespace coursegate::web_gateway {
 
-BOOST_DESCRIBE_STRUCT(audit_row, (),
-    (id, at, who, on_behalf_of, what, target, course_id, before, after, why, request_id, address, api_key_id,
-        through))
-
 namespace {
 
 constexpr db::statement select_rows{"accounts.find_audit_rows", R"(

@@ -5,6 +5,8 @@
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 
+#include <boost/describe/class.hpp>
+
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -31,6 +33,10 @@ struct audit_row
     std::optional<base::uuid> api_key_id{}; // the API key that `who` used
     std::optional<std::string> through{};   // the daemon that acted for `who`
 };
+// Its columns, and members of the API's answer.
+BOOST_DESCRIBE_STRUCT(audit_row, (),
+    (id, at, who, on_behalf_of, what, target, course_id, before, after, why, request_id, address, api_key_id,
+        through))
 
 struct audit_filter
 {

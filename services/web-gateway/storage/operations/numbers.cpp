@@ -8,8 +8,6 @@
 namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(lesson_numbers, (), (lesson_id, passable, has_video, passed, opened, watched, finished))
-BOOST_DESCRIBE_STRUCT(
-    counted_student, (), (stepik_user_id, user_id, email, name, date_joined, last_viewed, passed_before))
 BOOST_DESCRIBE_STRUCT(last_passed, (), (lesson_id, people, gone))
 
 namespace {

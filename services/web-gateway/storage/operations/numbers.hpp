@@ -6,6 +6,8 @@
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 
+#include <boost/describe/class.hpp>
+
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -71,6 +73,9 @@ struct counted_student
     std::optional<base::time_point> last_viewed{};
     std::optional<base::time_point> passed_before{}; // of the lesson
 };
+// Its columns, and members of the API's answer.
+BOOST_DESCRIBE_STRUCT(
+    counted_student, (), (stepik_user_id, user_id, email, name, date_joined, last_viewed, passed_before))
 
 // Ascending by Stepik id; `after` is the last id of the previous page. For `passed`, `lessons` holds that one
 // lesson. For `gone`, it holds the lessons that the students passed last.
