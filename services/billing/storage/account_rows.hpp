@@ -11,14 +11,10 @@
 
 namespace coursegate::billing {
 
-// Of billing.provider_accounts a.
-#define ACCOUNT_COLUMNS                                                                                      \
-    " a.account_id, a.seller_id, a.provider, a.settings::text as settings, a.secret_box, a.notice_token "
-
-// The audit log's target for something of a seller's: "course/5/order/42". The course prefix lets the
-// seller's staff find the entry.
+// How the audit log names what belongs to a seller, so that the seller's people find it: "course/5/order/42".
 std::string shown_at(db::transaction& tx, const base::uuid& seller_id, const std::string& what);
 
+// Of a row with the columns of billing.provider_accounts.
 provider_account read_account(const pqxx::row& r, const base::keyring& keys);
 
 // Nothing where `amount_column` is null.

@@ -18,19 +18,14 @@ namespace {
 
 using texts::say;
 
-#define CODE_ROWS                                                                                            \
-    "select code_id, seller_id, code, percent, amount, currency, product_id, most_uses, most_per_person,"    \
-    " until, taken, is_on from billing.codes"
-
-constexpr db::statement select_codes_of_seller{
-    "billing.codes_of", CODE_ROWS " where seller_id = $1 order by created_at desc, code_id desc"};
+constexpr db::statement select_codes_of_seller{"billing.codes_of",
+    "select * from billing.codes where seller_id = $1 order by created_at desc, code_id desc"};
 
 constexpr db::statement select_code_named{
-    "billing.find_code_named", CODE_ROWS " where seller_id = $1 and code = $2"};
+    "billing.find_code_named", "select * from billing.codes where seller_id = $1 and code = $2"};
 
-constexpr db::statement select_code{"billing.find_code", CODE_ROWS " where code_id = $1 for update"};
-
-#undef CODE_ROWS
+constexpr db::statement select_code{
+    "billing.find_code", "select * from billing.codes where code_id = $1 for update"};
 
 // Serializes two saves of the same code, without blocking orders.
 constexpr db::statement lock_seller{

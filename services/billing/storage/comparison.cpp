@@ -17,12 +17,12 @@ namespace {
 constexpr db::statement hurry_comparison{"billing.want_comparison",
     "update billing.provider_accounts set compare_at = now() where seller_id = $1"};
 
-// The comparison goes back three more days, because a payment may have been completed late, or refunded.
-constexpr db::statement take_comparison{"billing.take_comparison",
-    "update billing.provider_accounts a set compare_at = now() + interval '1 hour' where account_id = ("
-    "   select account_id from billing.provider_accounts where compare_at <= now()"
-    "   order by compare_at limit 1 for update skip locked)"
-    " returning" ACCOUNT_COLUMNS ", coalesce(compared_until, created_at) - interval '3 days' as since"};
+// Payments of three days before are looked at again: somebody may have paid late, or sent it back.
+constexpr db::statement take_comparison{"billing.take_comparison", R"(
+    update billing.provider_accounts set compare_at = now() + interval '1 hour' where account_id = (
+      select account_id from billing.provider_accounts where compare_at <= now()
+      order by compare_at limit 1 for update skip locked)
+    returning *, coalesce(compared_until, created_at) - interval '3 days' as since)"};
 
 constexpr db::statement select_known{"billing.known_payments", R"(
     select payment_id, order_id, coalesce(object_id, '') as object_id, state, amount, currency from billing.payments

@@ -26,19 +26,15 @@ constexpr db::statement insert_difference{"billing.add_difference", R"(
       our_amount, our_currency, their_amount, their_currency)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10) on conflict (account_id, object_id, kind) do nothing)"};
 
-#define DIFFERENCE_VIEW                                                                                      \
-    "select d.difference_id, d.kind, d.account_id, a.seller_id, a.provider, d.object_id, d.payment_id,"      \
-    "   d.order_id, o.number, d.our_amount, d.our_currency, d.their_amount, d.their_currency, d.found_at"    \
-    " from billing.differences d join billing.provider_accounts a using (account_id)"                        \
-    " left join billing.orders o using (order_id) "
+constexpr db::statement select_differences{"billing.differences_of", R"(
+    select d.*, a.seller_id, a.provider, o.number from billing.differences d
+    join billing.provider_accounts a using (account_id) left join billing.orders o using (order_id)
+    where a.seller_id = $1 and d.settled_at is null order by d.found_at, d.difference_id)"};
 
-constexpr db::statement select_differences{"billing.differences_of",
-    DIFFERENCE_VIEW "where a.seller_id = $1 and d.settled_at is null order by d.found_at, d.difference_id"};
-
-constexpr db::statement lock_difference{"billing.lock_difference",
-    DIFFERENCE_VIEW "where d.difference_id = $1 and d.settled_at is null for update of d"};
-
-#undef DIFFERENCE_VIEW
+constexpr db::statement lock_difference{"billing.lock_difference", R"(
+    select d.*, a.seller_id, a.provider, o.number from billing.differences d
+    join billing.provider_accounts a using (account_id) left join billing.orders o using (order_id)
+    where d.difference_id = $1 and d.settled_at is null for update of d)"};
 
 constexpr db::statement update_settled{"billing.settle_difference",
     "update billing.differences set settled_at = now(), settled_by = $2, remedy = $3 where difference_id = $1"};

@@ -16,17 +16,15 @@ BOOST_DESCRIBE_STRUCT(dispute, (), (dispute_id, payment_id, note, opened_at, clo
 
 namespace {
 
-#define DISPUTE_VIEW                                                                                         \
-    "select d.dispute_id, d.payment_id, d.amount, p.currency, d.state, d.note, d.opened_at, d.closed_at,"    \
-    "   p.order_id, a.provider from billing.disputes d join billing.payments p using (payment_id)"           \
-    " join billing.provider_accounts a using (account_id) "
+constexpr db::statement select_disputes{"billing.disputes_of", R"(
+    select d.*, p.currency, p.order_id, a.provider from billing.disputes d
+    join billing.payments p using (payment_id) join billing.provider_accounts a using (account_id)
+    where p.order_id = $1 order by d.opened_at desc, d.dispute_id desc)"};
 
-constexpr db::statement select_disputes{
-    "billing.disputes_of", DISPUTE_VIEW "where p.order_id = $1 order by d.opened_at desc, d.dispute_id desc"};
-
-constexpr db::statement select_dispute{"billing.dispute", DISPUTE_VIEW "where d.dispute_id = $1"};
-
-#undef DISPUTE_VIEW
+constexpr db::statement select_dispute{"billing.dispute", R"(
+    select d.*, p.currency, p.order_id, a.provider from billing.disputes d
+    join billing.payments p using (payment_id) join billing.provider_accounts a using (account_id)
+    where d.dispute_id = $1)"};
 
 constexpr db::statement select_disputed{"billing.disputed_payment", R"(
     select order_id, currency, amount

@@ -15,59 +15,64 @@ namespace {
 // The provider's payment page may stay open this long after the order has expired.
 constexpr std::chrono::hours page_may_be_open{1};
 
-#define TAKE_PAYMENTS(which)                                                                                   \
-    "with due as (select payment_id, asked_at is not null as again from billing.payments where " which         \
-    "   for update skip locked),"                                                                              \
-    " taken as (update billing.payments p set state = case when p.state = any ($2) then $3 else p.state end,"  \
-    "   asked_at = coalesce(p.asked_at, now()), looks = p.looks + 1, is_told_of = false,"                      \
-    "   look_at = now() + interval '45 seconds', taken_until = now() + interval '45 seconds'"                  \
-    "   from due where p.payment_id = due.payment_id returning p.*, due.again)"                                \
-    " select t.payment_id, t.request_key, t.asked_at, t.again, coalesce(t.object_id, '') as object_id,"        \
-    "   t.amount, t.currency, t.looks, o.title, o.number, o.order_id, o.user_id, o.email, o.expires_at,"       \
-    "   n.telegram_id," ACCOUNT_COLUMNS                                                                        \
-    " from taken t join billing.provider_accounts a using (account_id) join billing.orders o using (order_id)" \
-    " left join accounts.v_notice_settings n on n.user_id = o.user_id"
+constexpr db::statement take_due_ones{"billing.take_due_payments", R"(
+    with due as (select payment_id, asked_at is not null as again from billing.payments
+        where look_at <= now() order by look_at limit $1 for update skip locked),
+      taken as (update billing.payments p set state = case when p.state = any ($2) then $3 else p.state end,
+          asked_at = coalesce(p.asked_at, now()), looks = p.looks + 1, is_told_of = false,
+          look_at = now() + interval '45 seconds', taken_until = now() + interval '45 seconds'
+        from due where p.payment_id = due.payment_id returning p.*, due.again)
+    select t.payment_id, t.request_key, t.asked_at, t.again, coalesce(t.object_id, '') as object_id, t.amount,
+      t.currency, t.looks, o.title, o.number, o.order_id, o.user_id, o.email, o.expires_at, n.telegram_id, a.*
+    from taken t join billing.provider_accounts a using (account_id) join billing.orders o using (order_id)
+    left join accounts.v_notice_settings n on n.user_id = o.user_id)"};
 
-constexpr db::statement take_due_ones{
-    "billing.take_due_payments", TAKE_PAYMENTS("look_at <= now() order by look_at limit $1")};
-
-constexpr db::statement take_one{"billing.take_payment",
-    TAKE_PAYMENTS(
-        "payment_id = $1 and look_at is not null and (taken_until is null or taken_until < now())")};
+// The same for one payment. It runs with each purchase, so it has a plan of its own (plan_by_index).
+constexpr db::statement take_one{"billing.take_payment", R"(
+    with due as (select payment_id, asked_at is not null as again from billing.payments where payment_id = $1
+        and look_at is not null and (taken_until is null or taken_until < now()) for update skip locked),
+      taken as (update billing.payments p set state = case when p.state = any ($2) then $3 else p.state end,
+          asked_at = coalesce(p.asked_at, now()), looks = p.looks + 1, is_told_of = false,
+          look_at = now() + interval '45 seconds', taken_until = now() + interval '45 seconds'
+        from due where p.payment_id = due.payment_id returning p.*, due.again)
+    select t.payment_id, t.request_key, t.asked_at, t.again, coalesce(t.object_id, '') as object_id, t.amount,
+      t.currency, t.looks, o.title, o.number, o.order_id, o.user_id, o.email, o.expires_at, n.telegram_id, a.*
+    from taken t join billing.provider_accounts a using (account_id) join billing.orders o using (order_id)
+    left join accounts.v_notice_settings n on n.user_id = o.user_id)"};
 
 constexpr db::statement lock_payment{
     "billing.lock_payment", "select state from billing.payments where payment_id = $1 for no key update"};
 
-// If a notice arrived during the call, the payment is read once more. No worker takes the payment for a
-// second, however many notices arrive.
-#define LOOK_AGAIN                                                                                           \
-    " look_at = case when is_told_of then now() + interval '1 second' else $2::timestamptz end,"             \
-    " taken_until = now() + interval '1 second' "
+// Here and below: a payment that the provider told of while we asked is read once more. Nobody takes it for a second,
+// however often the provider tells of it.
+constexpr db::statement update_unclear{"billing.note_unclear_payment", R"(
+    update billing.payments set taken_until = now() + interval '1 second',
+      look_at = case when is_told_of then now() + interval '1 second' else $2::timestamptz end
+    where payment_id = $1)"};
 
-constexpr db::statement update_unclear{
-    "billing.note_unclear_payment", "update billing.payments set" LOOK_AGAIN "where payment_id = $1"};
-
-constexpr db::statement update_answered{"billing.note_payment",
-    "update billing.payments set" LOOK_AGAIN ", state = $3, object_id = coalesce(nullif($4, ''), object_id),"
-    " pay_url = coalesce(nullif($5, ''), pay_url), pay_text = coalesce(nullif($6, ''), pay_text), detail = $7"
-    " where payment_id = $1"};
+constexpr db::statement update_answered{"billing.note_payment", R"(
+    update billing.payments set taken_until = now() + interval '1 second',
+      look_at = case when is_told_of then now() + interval '1 second' else $2::timestamptz end,
+      state = $3, object_id = coalesce(nullif($4, ''), object_id), pay_url = coalesce(nullif($5, ''), pay_url),
+      pay_text = coalesce(nullif($6, ''), pay_text), detail = $7
+    where payment_id = $1)"};
 
 constexpr db::statement update_succeeded{"billing.note_paid_payment",
     "update billing.payments set look_at = null, state = 'succeeded', detail = '', succeeded_at = now(),"
     " object_id = coalesce(nullif($2, ''), object_id) where payment_id = $1"};
 
-#define LOOK_SOON " set is_told_of = true, looks = 0, look_at = greatest(now(), taken_until)"
+constexpr db::statement hurry_payment{"billing.look_soon", R"(
+    update billing.payments set is_told_of = true, looks = 0, look_at = greatest(now(), taken_until)
+    where payment_id = $1 and state <> 'succeeded')"};
 
-constexpr db::statement hurry_payment{"billing.look_soon",
-    "update billing.payments" LOOK_SOON " where payment_id = $1 and state <> 'succeeded'"};
+constexpr db::statement hurry_object{"billing.look_soon_at_object", R"(
+    update billing.payments set is_told_of = true, looks = 0, look_at = greatest(now(), taken_until)
+    where account_id = $1 and state <> 'succeeded' and (object_id = $2 or payment_id = $3))"};
 
-constexpr db::statement hurry_object{"billing.look_soon_at_object",
-    "update billing.payments" LOOK_SOON " where account_id = $1 and state <> 'succeeded'"
-    " and (object_id = $2 or payment_id = $3)"};
-
-constexpr db::statement hurry_refunds{"billing.look_soon_at_refunds",
-    "update billing.refunds" LOOK_SOON " where state = 'sent' and payment_id in"
-    " (select payment_id from billing.payments where account_id = $1 and object_id = $2)"};
+constexpr db::statement hurry_refunds{"billing.look_soon_at_refunds", R"(
+    update billing.refunds set is_told_of = true, looks = 0, look_at = greatest(now(), taken_until)
+    where state = 'sent'
+      and payment_id in (select payment_id from billing.payments where account_id = $1 and object_id = $2))"};
 
 constexpr db::statement insert_found{"billing.credit_found_payment", R"(
     insert into billing.payments
@@ -77,10 +82,6 @@ constexpr db::statement insert_found{"billing.credit_found_payment", R"(
 
 constexpr db::statement select_account{"billing.account_of_found_payment",
     "select seller_id, provider from billing.provider_accounts where account_id = $1"};
-
-#undef TAKE_PAYMENTS
-#undef LOOK_AGAIN
-#undef LOOK_SOON
 
 due_payment read_due_payment(const pqxx::row& r, const base::keyring& keys)
 {

@@ -8,19 +8,19 @@
 namespace coursegate::billing {
 namespace {
 
-constexpr db::statement take_refunds{"billing.take_due_refunds",
-    "with due as (select refund_id, asked_at is not null as again from billing.refunds"
-    "   where look_at <= now() order by look_at limit $1 for update skip locked),"
-    " taken as (update billing.refunds r set state = case when r.state = any ($2) then $3 else r.state end,"
-    "   asked_at = coalesce(r.asked_at, now()), looks = r.looks + 1, is_told_of = false,"
-    "   look_at = now() + interval '45 seconds', taken_until = now() + interval '45 seconds'"
-    "   from due where r.refund_id = due.refund_id returning r.*, due.again)"
-    " select t.refund_id, t.request_key, t.asked_at, t.again, coalesce(t.object_id, '') as object_id, t.looks,"
-    "   t.amount, t.reason, p.payment_id, p.currency, p.amount as payment_amount,"
-    "   coalesce(p.object_id, '') as payment_object_id, o.title, o.number, o.order_id, o.user_id, o.email,"
-    "   n.telegram_id," ACCOUNT_COLUMNS
-    " from taken t join billing.payments p using (payment_id) join billing.provider_accounts a using (account_id)"
-    " join billing.orders o using (order_id) left join accounts.v_notice_settings n on n.user_id = o.user_id"};
+constexpr db::statement take_refunds{"billing.take_due_refunds", R"(
+    with due as (select refund_id, asked_at is not null as again from billing.refunds
+        where look_at <= now() order by look_at limit $1 for update skip locked),
+      taken as (update billing.refunds r set state = case when r.state = any ($2) then $3 else r.state end,
+          asked_at = coalesce(r.asked_at, now()), looks = r.looks + 1, is_told_of = false,
+          look_at = now() + interval '45 seconds', taken_until = now() + interval '45 seconds'
+        from due where r.refund_id = due.refund_id returning r.*, due.again)
+    select t.refund_id, t.request_key, t.asked_at, t.again, coalesce(t.object_id, '') as object_id, t.looks,
+      t.amount, t.reason, p.payment_id, p.currency, p.amount as payment_amount,
+      coalesce(p.object_id, '') as payment_object_id, o.title, o.number, o.order_id, o.user_id, o.email,
+      n.telegram_id, a.*
+    from taken t join billing.payments p using (payment_id) join billing.provider_accounts a using (account_id)
+    join billing.orders o using (order_id) left join accounts.v_notice_settings n on n.user_id = o.user_id)"};
 
 constexpr db::statement lock_state{
     "billing.lock_refund_state", "select state from billing.refunds where refund_id = $1 for update"};

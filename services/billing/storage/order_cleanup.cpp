@@ -19,16 +19,14 @@ constexpr db::statement expire_due{"billing.expire_orders", R"(
         order by expires_at limit $1 for no key update skip locked))
     returning order_id)"};
 
-constexpr db::statement mark_reminded{
-    "billing.orders_to_remind_of", R"(
+constexpr db::statement mark_reminded{"billing.orders_to_remind_of", R"(
     update billing.orders o set reminded = true where order_id = any (array(
         select order_id from billing.orders
         where state = 'paid' and term in ('month', 'year') and not reminded and ends_at < now() + interval '3 days'
         order by ends_at limit $1 for no key update skip locked))
-    returning)" ORDER_COLUMNS R"(,
-      ends_at > now() and not exists (select from billing.orders n
-        where n.user_id = o.user_id and)" SAME_AGAIN("n",
-                                       "o") R"(and n.state = 'paid' and n.ends_at > o.ends_at) as matters,
+    returning o.*, (select code from billing.codes where code_id = o.code_id),
+      ends_at > now() and not exists (select from billing.orders n where n.user_id = o.user_id
+        and billing.is_same_again(n, o) and n.state = 'paid' and n.ends_at > o.ends_at) as matters,
       exists (select from billing.products p where p.product_id = o.product_id and p.state = 'on_sale') as is_on_sale)"};
 
 constexpr db::statement select_orders_of_who_left{"billing.orders_of_who_left", R"(

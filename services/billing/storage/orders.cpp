@@ -10,19 +10,20 @@
 namespace coursegate::billing {
 
 BOOST_DESCRIBE_STRUCT(order, (),
-    (order_id, number, seller_id, product_id, user_id, email, title, code, is_given, created_at, expires_at,
-        paid_at, begins_at, ends_at))
+    (order_id, number, seller_id, product_id, user_id, email, title, created_at, expires_at, paid_at,
+        begins_at, ends_at))
 
 namespace {
 
 constexpr db::statement prefer_indexes{
     "billing.plan_by_index", "select set_config('enable_seqscan', 'off', true)"};
 
-constexpr db::statement select_order{
-    "billing.order", "select" ORDER_COLUMNS "from billing.orders o where order_id = $1"};
+constexpr db::statement select_order{"billing.order", R"(
+    select o.*, (select code from billing.codes where code_id = o.code_id) from billing.orders o where order_id = $1)"};
 
-constexpr db::statement select_order_to_change{"billing.order_to_change",
-    "select" ORDER_COLUMNS "from billing.orders o where order_id = $1 for no key update of o"};
+constexpr db::statement select_order_to_change{"billing.order_to_change", R"(
+    select o.*, (select code from billing.codes where code_id = o.code_id) from billing.orders o
+    where order_id = $1 for no key update of o)"};
 
 constexpr db::statement lock_orders{"billing.lock_orders_of_buyer",
     "select from billing.orders where user_id = $1 order by order_id for no key update"};
@@ -33,21 +34,23 @@ constexpr db::statement select_has_left{"billing.has_buyer_left",
 constexpr db::statement update_email{
     "billing.note_email", "update billing.orders set email = $2 where order_id = $1 and email = ''"};
 
-constexpr db::statement select_orders_of{"billing.orders_of",
-    "select" ORDER_COLUMNS "from billing.orders o where user_id = $1 order by created_at desc, number desc"};
+constexpr db::statement select_orders_of{"billing.orders_of", R"(
+    select o.*, (select code from billing.codes where code_id = o.code_id) from billing.orders o
+    where user_id = $1 order by created_at desc, number desc)"};
 
-constexpr db::statement search_sold{"billing.search_orders", "select" ORDER_COLUMNS R"(from billing.orders o
+constexpr db::statement search_sold{"billing.search_orders", R"(
+    select o.*, (select code from billing.codes where code_id = o.code_id) from billing.orders o
     where seller_id = $1 and ($2 = '' or number::text = $2 or position(lower($2) in lower(email)) > 0
         or position(lower($2) in lower(title)) > 0)
       and ($3::text is null or state = $3) and ($4::bigint = 0 or number < $4)
     order by number desc limit $5)"};
 
 constexpr db::statement select_at_hand{
-    "billing.money_at_hand", "select" MONEY_AT_HAND "as at_hand from billing.orders o where order_id = $1"};
+    "billing.money_at_hand", "select at_hand from billing.money_at_hand($1)"};
 
-constexpr db::statement select_is_had{
-    "billing.is_had", "select" OWNS("o.user_id", "o.contents",
-                          "o.until") "as is_had from billing.orders o where order_id = $1"};
+constexpr db::statement select_is_had{"billing.is_had", R"(
+    select not exists (select from billing.unowned_contents(o.user_id, o.contents, o.until)) as is_had
+    from billing.orders o where order_id = $1)"};
 
 constexpr db::statement update_expiry{"billing.wait_for_money",
     "update billing.orders set expires_at = greatest(expires_at, $2) where order_id = $1 and state = 'open'"};
@@ -71,6 +74,8 @@ order read_order(const pqxx::row& r)
 {
     const auto in = parse_currency(db::get<std::string>(r, "currency")).value();
     auto out = db::read<order>(r);
+    out.is_given = !r["given_by"].is_null();
+    out.code = db::get_optional<std::string>(r, "code").value_or("");
     out.full_price = {db::get<std::int64_t>(r, "full_price"), in};
     out.total = {db::get<std::int64_t>(r, "total"), in};
     out.state = parse_order_state(db::get<std::string>(r, "state"));

@@ -27,14 +27,10 @@ constexpr db::statement select_way{"billing.way_to_pay",
     "select account_id, now() + waits as until from billing.provider_accounts"
     " where seller_id = $1 and is_on and $2 = any (currencies) and provider = $3"};
 
-#define PAYMENT_COLUMNS                                                                                      \
-    " p.payment_id, p.order_id, a.provider, p.currency, p.amount, p.state, p.pay_url, p.pay_text, p.detail," \
-    " p.created_at, p.succeeded_at "
-#define FROM_PAYMENTS " from billing.payments p join billing.provider_accounts a using (account_id) "
-
-constexpr db::statement select_waiting{"billing.payment_that_waits",
-    "select" PAYMENT_COLUMNS FROM_PAYMENTS "where p.order_id = $1 and p.account_id = $2 and p.amount = $3"
-    " and p.state in ('wanted', 'asked', 'open') order by p.created_at desc limit 1"};
+constexpr db::statement select_waiting{"billing.payment_that_waits", R"(
+    select p.*, a.provider from billing.payments p join billing.provider_accounts a using (account_id)
+    where p.order_id = $1 and p.account_id = $2 and p.amount = $3 and p.state in ('wanted', 'asked', 'open')
+    order by p.created_at desc limit 1)"};
 
 // The caller calls the provider at once. If the caller crashes first, the payment worker takes the payment
 // when it is due, 3 seconds later.
@@ -60,25 +56,23 @@ constexpr db::statement select_unsettled{"billing.longest_unsettled", R"(
       (select coalesce(extract(epoch from now() - min(decided_at)), 0)::int from billing.refunds
         where look_at is not null and state in ('decided', 'sent')) as refunds)"};
 
-constexpr db::statement select_payment{
-    "billing.payment", "select" PAYMENT_COLUMNS FROM_PAYMENTS "where p.payment_id = $1"};
+constexpr db::statement select_payment{"billing.payment", R"(
+    select p.*, a.provider from billing.payments p join billing.provider_accounts a using (account_id)
+    where p.payment_id = $1)"};
 
-constexpr db::statement select_payments{"billing.payments_of",
-    "select" PAYMENT_COLUMNS FROM_PAYMENTS
-    "where p.order_id = $1 order by p.created_at desc, p.payment_id desc"};
+constexpr db::statement select_payments{"billing.payments_of", R"(
+    select p.*, a.provider from billing.payments p join billing.provider_accounts a using (account_id)
+    where p.order_id = $1 order by p.created_at desc, p.payment_id desc)"};
 
-constexpr db::statement select_awaited{"billing.payments_awaited_by_hand",
-    "select" PAYMENT_COLUMNS ", o.number, o.email, o.title" FROM_PAYMENTS
-    "join billing.orders o using (order_id)"
-    " where a.seller_id = $1 and p.state = 'open' and p.pay_text <> '' and o.state in ('open', 'expired')"
-    "   and p.created_at > now() - interval '60 days' order by p.created_at, p.payment_id"};
+constexpr db::statement select_awaited{"billing.payments_awaited_by_hand", R"(
+    select p.*, a.provider, o.number, o.email, o.title
+    from billing.payments p join billing.provider_accounts a using (account_id) join billing.orders o using (order_id)
+    where a.seller_id = $1 and p.state = 'open' and p.pay_text <> '' and o.state in ('open', 'expired')
+      and p.created_at > now() - interval '60 days' order by p.created_at, p.payment_id)"};
 
 constexpr db::statement update_arrived{"billing.confirm_payment",
     "update billing.payments set state = $4, amount = $2, succeeded_at = now(), look_at = null"
     " where payment_id = $1 and state = any ($3) and pay_text <> '' returning payment_id"};
-
-#undef PAYMENT_COLUMNS
-#undef FROM_PAYMENTS
 
 payment read_payment(const pqxx::row& r)
 {

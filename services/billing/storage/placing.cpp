@@ -44,7 +44,8 @@ constexpr db::statement select_offer{"billing.product_to_order", R"(
     select state = 'on_sale' as is_on_sale, coalesce(until <= now(), false) as has_ended, contents = '[]' as is_empty,
       (select amount from billing.prices where product_id = $1 and currency = $3) as price,
       jsonb_build_object('seller_id', seller_id, 'title', title, 'term', term, 'days', days, 'until', until,
-        'contents', contents) as terms,)" OWNS("$2", "contents", "p.until") R"(as is_owned
+        'contents', contents) as terms,
+      not exists (select from billing.unowned_contents($2, contents, p.until)) as is_owned
     from billing.products p, lateral (
       select coalesce(jsonb_agg(jsonb_strip_nulls(jsonb_build_object('course_id', course_id, 'module_id', module_id,
         'lesson_id', lesson_id, 'item_id', item_id)) order by course_id, module_id, lesson_id, item_id), '[]') as contents

@@ -20,34 +20,19 @@ namespace {
 
 using texts::say;
 
-#define PRODUCT_ROWS                                                                                         \
-    "select p.product_id, p.seller_id, p.title, p.about, p.term, p.days, p.until, p.state,"                  \
-    " c.courses, c.modules, c.lessons, c.items, r.currencies, r.amounts"                                     \
-    " from billing.products p"                                                                               \
-    " cross join lateral (select coalesce(array_agg(course_id), '{}') as courses,"                           \
-    "     coalesce(array_agg(module_id), '{}') as modules, coalesce(array_agg(lesson_id), '{}') as lessons," \
-    "     coalesce(array_agg(item_id), '{}') as items"                                                       \
-    "   from (select course_id, coalesce(module_id, 0) as module_id, coalesce(lesson_id, 0) as lesson_id,"   \
-    "     coalesce(item_id::text, '') as item_id"                                                            \
-    "     from billing.product_contents where product_id = p.product_id order by 1, 2, 3, 4) o) c"           \
-    " cross join lateral (select coalesce(array_agg(currency), '{}') as currencies,"                         \
-    "     coalesce(array_agg(amount), '{}') as amounts"                                                      \
-    "   from billing.prices where product_id = p.product_id) r"
-
 constexpr db::statement select_products{"billing.products_of",
-    PRODUCT_ROWS " where p.seller_id = $1 order by p.created_at desc, p.product_id desc"};
+    "select * from billing.product_rows where seller_id = $1 order by created_at desc, product_id desc"};
 
-constexpr db::statement select_product{"billing.find_product", PRODUCT_ROWS " where p.product_id = $1"};
+constexpr db::statement select_product{
+    "billing.find_product", "select * from billing.product_rows where product_id = $1"};
 
-constexpr db::statement select_on_sale{"billing.on_sale", PRODUCT_ROWS
-    " where p.state = 'on_sale' and (p.until is null or p.until > now())"
-    " and ($1::bigint = 0 or exists (select from billing.product_contents x"
-    "   where x.product_id = p.product_id and x.course_id = $1))"
-    " order by (select min(case when x.item_id is not null then 2"
-    "     when x.module_id is null and x.lesson_id is null then 0 else 1 end)"
-    "   from billing.product_contents x where x.product_id = p.product_id), p.created_at desc, p.product_id desc"};
-
-#undef PRODUCT_ROWS
+constexpr db::statement select_on_sale{"billing.on_sale", R"(
+    select * from billing.product_rows p where p.state = 'on_sale' and (p.until is null or p.until > now())
+      and ($1::bigint = 0 or exists (select from billing.product_contents x
+        where x.product_id = p.product_id and x.course_id = $1))
+    order by (select min(case when x.item_id is not null then 2
+          when x.module_id is null and x.lesson_id is null then 0 else 1 end)
+        from billing.product_contents x where x.product_id = p.product_id), p.created_at desc, p.product_id desc)"};
 
 // Serializes two saves of the same product.
 constexpr db::statement lock_product{

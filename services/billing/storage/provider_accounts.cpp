@@ -17,15 +17,13 @@ BOOST_DESCRIBE_STRUCT(seller_account, (), (account_id, provider, is_on, trouble,
 namespace {
 
 constexpr db::statement select_accounts{"billing.accounts_of",
-    "select" ACCOUNT_COLUMNS ", a.currencies, a.is_on, a.trouble, a.checked_at, a.compared_until"
-    " from billing.provider_accounts a where a.seller_id = $1 order by a.created_at, a.account_id"};
+    "select * from billing.provider_accounts where seller_id = $1 order by created_at, account_id"};
 
-constexpr db::statement select_account_of{"billing.account_of",
-    "select" ACCOUNT_COLUMNS "from billing.provider_accounts a where a.seller_id = $1 and a.provider = $2"};
+constexpr db::statement select_account_of{
+    "billing.account_of", "select * from billing.provider_accounts where seller_id = $1 and provider = $2"};
 
 constexpr db::statement select_account_by_token{"billing.account_by_token",
-    "select" ACCOUNT_COLUMNS
-    "from billing.provider_accounts a where a.provider = $1 and a.notice_token = $2"};
+    "select * from billing.provider_accounts where provider = $1 and notice_token = $2"};
 
 constexpr db::statement upsert_account{"billing.save_account", R"(
     insert into billing.provider_accounts

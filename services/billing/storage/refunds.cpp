@@ -35,22 +35,23 @@ constexpr db::statement insert_refund{"billing.decide_refund",
     "insert into billing.refunds (refund_id, payment_id, amount, decided_by, reason, request_key, look_at)"
     " values ($1, $2, $3, $4, $5, $6, now())"};
 
-#define REFUND_VIEW                                                                                          \
-    "select r.refund_id, r.payment_id, a.provider, r.amount, p.currency, r.state, r.decided_by, r.reason,"   \
-    "   r.detail, r.decided_at, r.returned_at, o.order_id, o.seller_id, o.number, o.email"                   \
-    " from billing.refunds r join billing.payments p using (payment_id)"                                     \
-    " join billing.provider_accounts a using (account_id) join billing.orders o using (order_id) "
+constexpr db::statement select_refunds{"billing.refunds_of", R"(
+    select r.*, a.provider, p.currency, o.order_id, o.seller_id, o.number, o.email
+    from billing.refunds r join billing.payments p using (payment_id)
+    join billing.provider_accounts a using (account_id) join billing.orders o using (order_id)
+    where o.order_id = $1 order by r.decided_at desc, r.refund_id desc)"};
 
-constexpr db::statement select_refunds{
-    "billing.refunds_of", REFUND_VIEW "where o.order_id = $1 order by r.decided_at desc, r.refund_id desc"};
+constexpr db::statement select_stuck{"billing.stuck_refunds", R"(
+    select r.*, a.provider, p.currency, o.order_id, o.seller_id, o.number, o.email
+    from billing.refunds r join billing.payments p using (payment_id)
+    join billing.provider_accounts a using (account_id) join billing.orders o using (order_id)
+    where a.seller_id = $1 and r.state = 'stuck' order by r.decided_at, r.refund_id)"};
 
-constexpr db::statement select_stuck{"billing.stuck_refunds",
-    REFUND_VIEW "where a.seller_id = $1 and r.state = 'stuck' order by r.decided_at, r.refund_id"};
-
-constexpr db::statement lock_refund{
-    "billing.lock_refund", REFUND_VIEW "where r.refund_id = $1 for update of r"};
-
-#undef REFUND_VIEW
+constexpr db::statement lock_refund{"billing.lock_refund", R"(
+    select r.*, a.provider, p.currency, o.order_id, o.seller_id, o.number, o.email
+    from billing.refunds r join billing.payments p using (payment_id)
+    join billing.provider_accounts a using (account_id) join billing.orders o using (order_id)
+    where r.refund_id = $1 for update of r)"};
 
 constexpr db::statement update_by_hand{"billing.refund_by_hand",
     "update billing.refunds set state = $3, returned_at = now(), detail = $2, look_at = null, object_id = null"

@@ -24,35 +24,33 @@ constexpr db::statement upsert_how{"billing.want_notices", R"(
 constexpr db::statement delete_how{
     "billing.want_no_notices", "delete from billing.sale_notices where seller_id = $1 and user_id = $2"};
 
-// Whether the user may still change all of the seller's courses.
-#define STILL_RUNS_IT                                                                                        \
-    " not exists (select from billing.seller_courses c where c.seller_id = n.seller_id"                      \
-    "   and not exists (select from accounts.v_roles r where r.user_id = n.user_id"                          \
-    "     and (r.role = 'admin' or (r.role = 'author' and r.course_id = c.course_id))))"
+// Here and below: a person is told only while they may change all of the seller's courses.
+constexpr db::statement select_told_of_order{"billing.who_hears_of_order", R"(
+    select n.user_id, s.locale, o.number, o.title, o.total, o.currency
+    from billing.orders o join billing.sale_notices n using (seller_id)
+    join accounts.v_notice_settings s on s.user_id = n.user_id
+    where o.order_id = $1 and n.how = 'each'
+      and not exists (select from billing.seller_courses c where c.seller_id = n.seller_id
+        and not exists (select from accounts.v_roles r where r.user_id = n.user_id
+          and (r.role = 'admin' or (r.role = 'author' and r.course_id = c.course_id)))))"};
 
-constexpr db::statement select_told_of_order{"billing.who_hears_of_order",
-    "select n.user_id, s.locale, o.number, o.title, o.total, o.currency"
-    " from billing.orders o join billing.sale_notices n using (seller_id)"
-    " join accounts.v_notice_settings s on s.user_id = n.user_id"
-    " where o.order_id = $1 and n.how = 'each' and" STILL_RUNS_IT};
-
-// A day begins at 19:00 in the user's time zone. Returns one row per user, seller and currency.
-constexpr db::statement take_days{"billing.who_hears_of_day",
-    "with before as ("
-    "   select n.seller_id, n.user_id, s.locale, n.told_until"
-    "   from billing.sale_notices n join accounts.v_notice_settings s using (user_id)"
-    "   where n.how = 'daily' and date_trunc('day', (now() at time zone s.time_zone) - interval '19 hours')"
-    "       > date_trunc('day', (n.told_until at time zone s.time_zone) - interval '19 hours')"
-    "     and" STILL_RUNS_IT "   for update of n skip locked),"
-    " due as ("
-    "   update billing.sale_notices n set told_until = now() from before"
-    "   where n.seller_id = before.seller_id and n.user_id = before.user_id returning before.*)"
-    " select d.user_id, d.locale, d.seller_id, now() as at, o.currency, count(*)::int as orders, sum(o.total)::bigint as total"
-    " from due d join billing.orders o using (seller_id)"
-    " where o.given_by is null and o.paid_at > d.told_until and o.paid_at <= now()"
-    " group by 1, 2, 3, 5 order by 1, 3, 5"};
-
-#undef STILL_RUNS_IT
+// A day begins at seven in the evening. What was earned in each currency is a row.
+constexpr db::statement take_days{"billing.who_hears_of_day", R"(
+    with before as (
+        select n.seller_id, n.user_id, s.locale, n.told_until
+        from billing.sale_notices n join accounts.v_notice_settings s using (user_id)
+        where n.how = 'daily' and date_trunc('day', (now() at time zone s.time_zone) - interval '19 hours')
+            > date_trunc('day', (n.told_until at time zone s.time_zone) - interval '19 hours')
+          and not exists (select from billing.seller_courses c where c.seller_id = n.seller_id
+            and not exists (select from accounts.v_roles r where r.user_id = n.user_id
+              and (r.role = 'admin' or (r.role = 'author' and r.course_id = c.course_id))))
+        for update of n skip locked),
+      due as (update billing.sale_notices n set told_until = now() from before
+        where n.seller_id = before.seller_id and n.user_id = before.user_id returning before.*)
+    select d.user_id, d.locale, d.seller_id, now() as at, o.currency, count(*)::int as orders, sum(o.total)::bigint as total
+    from due d join billing.orders o using (seller_id)
+    where o.given_by is null and o.paid_at > d.told_until and o.paid_at <= now()
+    group by 1, 2, 3, 5 order by 1, 3, 5)"};
 
 constexpr db::statement delete_notices_of_left{"billing.forget_notices_of_who_left", R"(
     delete from billing.sale_notices n

@@ -10,21 +10,20 @@ BOOST_DESCRIBE_STRUCT(shown_entry, (), (entry_id, booking, account, provider, or
 
 namespace {
 
-#define ENTRIES_ASKED_FOR                                                                                    \
-    " from billing.ledger l join billing.orders o using (order_id)"                                          \
-    " where l.seller_id = $1 and l.at >= $2 and l.at < $3 and ($4 = '' or l.account = $4)"                   \
-    " and ($5 = '' or l.provider = $5) and ($6 = '' or l.currency = $6)"                                     \
-    " and ($7::uuid is null or o.product_id = $7) and ($8::uuid is null or l.order_id = $8)"
+constexpr db::statement select_entries{"billing.entries", R"(
+    select l.entry_id, l.booking, l.account, coalesce(l.provider, '') as provider, l.currency, l.amount,
+      l.order_id, o.number, o.title, o.email, l.at
+    from billing.ledger l join billing.orders o using (order_id)
+    where l.seller_id = $1 and l.at >= $2 and l.at < $3 and ($4 = '' or l.account = $4)
+      and ($5 = '' or l.provider = $5) and ($6 = '' or l.currency = $6)
+      and ($7::uuid is null or o.product_id = $7) and ($8::uuid is null or l.order_id = $8)
+      and ($9::bigint is null or l.entry_id < $9) order by l.entry_id desc limit $10)"};
 
-constexpr db::statement select_entries{"billing.entries",
-    "select l.entry_id, l.booking, l.account, coalesce(l.provider, '') as provider, l.currency, l.amount,"
-    " l.order_id, o.number, o.title, o.email, l.at" ENTRIES_ASKED_FOR
-    " and ($9::bigint is null or l.entry_id < $9) order by l.entry_id desc limit $10"};
-
-constexpr db::statement select_sums{"billing.sums_of_entries",
-    "select l.currency, sum(l.amount)::bigint as amount" ENTRIES_ASKED_FOR " group by 1 order by 1"};
-
-#undef ENTRIES_ASKED_FOR
+constexpr db::statement select_sums{"billing.sums_of_entries", R"(
+    select l.currency, sum(l.amount)::bigint as amount from billing.ledger l join billing.orders o using (order_id)
+    where l.seller_id = $1 and l.at >= $2 and l.at < $3 and ($4 = '' or l.account = $4)
+      and ($5 = '' or l.provider = $5) and ($6 = '' or l.currency = $6)
+      and ($7::uuid is null or o.product_id = $7) and ($8::uuid is null or l.order_id = $8) group by 1 order by 1)"};
 
 constexpr db::statement select_currencies{"billing.currencies_of", R"(
     select currency from (

@@ -29,10 +29,11 @@ using texts::say;
 constexpr db::statement select_buyer{
     "billing.buyer_of_order", "select user_id from billing.orders where order_id = $1"};
 
-constexpr db::statement select_standing{"billing.order_to_settle",
-    "select" ORDER_COLUMNS "," MONEY_AT_HAND
-    "as at_hand, code_id is not null and not holds_use as lacks_use, coalesce(until <= now(), false) as has_ended," OWNS(
-        "o.user_id", "o.contents", "o.until") "as is_owned from billing.orders o where order_id = $1"};
+constexpr db::statement select_standing{"billing.order_to_settle", R"(
+    select o.*, (select code from billing.codes where code_id = o.code_id), at_hand,
+      code_id is not null and not holds_use as lacks_use, coalesce(until <= now(), false) as has_ended,
+      not exists (select from billing.unowned_contents(o.user_id, o.contents, o.until)) as is_owned
+    from billing.orders o, billing.money_at_hand(o.order_id) where order_id = $1)"};
 
 constexpr db::statement take_use_again{"billing.take_use_again", R"(
     with taken as (update billing.codes c set taken = taken + 1 from billing.orders o
@@ -42,17 +43,16 @@ constexpr db::statement take_use_again{"billing.take_use_again", R"(
         returning o.order_id)
     update billing.orders set holds_use = true where order_id in (select order_id from taken))"};
 
-// A purchase for days, months or years starts when the buyer's current term for the same contents ends.
-constexpr db::statement update_paid{
-    "billing.pay_order", R"(
+// What was bought for a time goes on from the end of the same that the buyer has.
+constexpr db::statement update_paid{"billing.pay_order", R"(
     update billing.orders o set state = $2, paid_at = now(), begins_at = b.begins_at,
       ends_at = case term when 'until' then until when 'days' then b.begins_at + days * interval '1 day'
         when 'month' then b.begins_at + interval '1 month' when 'year' then b.begins_at + interval '1 year' end
     from (select n.order_id, greatest(now(), (select max(ends_at) from billing.orders e
-              where e.user_id = n.user_id and e.state = 'paid' and)" SAME_AGAIN(
-                             "n", "e") R"(and n.term in ('days', 'month', 'year'))) as begins_at
+              where e.user_id = n.user_id and e.state = 'paid' and billing.is_same_again(n, e)
+                and n.term in ('days', 'month', 'year'))) as begins_at
           from billing.orders n where n.order_id = $1) b
-    where o.order_id = b.order_id returning)" ORDER_COLUMNS R"(,
+    where o.order_id = b.order_id returning o.*, (select code from billing.codes where code_id = o.code_id),
       array(select distinct (c ->> 'course_id')::bigint from jsonb_array_elements(o.contents) c order by 1) as courses)"};
 
 // Expires the buyer's other orders that are for the same product, or whose contents the buyer now owns. Money
@@ -60,7 +60,8 @@ constexpr db::statement update_paid{
 constexpr db::statement expire_needless{"billing.expire_needless_orders", R"(
     update billing.orders o set state = $3, expires_at = now() from billing.orders p
     where p.order_id = $1 and o.user_id = p.user_id and o.order_id <> p.order_id and o.state = any ($2)
-      and (o.product_id = p.product_id or)" OWNS("o.user_id", "o.contents", "o.until") R"()
+      and (o.product_id = p.product_id
+        or not exists (select from billing.unowned_contents(o.user_id, o.contents, o.until)))
       and not exists (select from billing.ledger l where l.order_id = o.order_id)
     returning o.order_id)"};
 
@@ -70,8 +71,8 @@ constexpr db::statement update_state{
 constexpr db::statement delete_rights{
     "billing.end_rights", "delete from billing.entitlements where order_id = $1 returning course_id"};
 
-constexpr db::statement select_refund_made{
-    "billing.refund_made", "select" ORDER_COLUMNS R"(, r.amount, r.decided_by,
+constexpr db::statement select_refund_made{"billing.refund_made", R"(
+    select o.*, (select code from billing.codes where code_id = o.code_id), r.amount, r.decided_by,
       (select min((c ->> 'course_id')::bigint) from jsonb_array_elements(o.contents) c) as course_id
     from billing.refunds r join billing.payments p using (payment_id) join billing.orders o using (order_id) where refund_id = $1)"};
 

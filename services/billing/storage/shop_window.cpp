@@ -8,42 +8,36 @@ BOOST_DESCRIBE_STRUCT(shown_part, (), (product_id, course_id, course, lessons, v
 
 namespace {
 
-#define LESSONS_OF_CONTENT                                                                                   \
-    " s.course_id = c.course_id and not s.vanished and c.item_id is null"                                    \
-    " and (c.module_id is null or s.module_id = c.module_id)"                                                \
-    " and (c.lesson_id is null or s.lesson_id = c.lesson_id)"
+constexpr db::statement select_shown_parts{"billing.shown_parts", R"(
+    select c.product_id, c.course_id, coalesce(nullif(h.title, ''), c.course_id::text) as course, v.cover_id,
+      case when c.item_id is not null then coalesce(g.title, '') when c.lesson_id is not null then x.lesson
+        when c.module_id is not null then x.module end as part, x.lessons, x.videos, coalesce(g.path, '') as path
+    from billing.product_contents c left join catalog.v_course_heads h using (course_id)
+    left join learning.v_covers v using (course_id) left join billing.v_goods g on g.item_id = c.item_id
+    cross join lateral (select count(*) as lessons, min(s.module_title) as module, min(s.lesson_title) as lesson,
+        coalesce(sum((select count(*) from catalog.v_lesson_media m
+          where m.course_id = s.course_id and m.lesson_id = s.lesson_id)), 0)::bigint as videos
+      from learning.v_structure s where s.course_id = c.course_id and not s.vanished and c.item_id is null
+        and (c.module_id is null or s.module_id = c.module_id) and (c.lesson_id is null or s.lesson_id = c.lesson_id)) x
+    where c.product_id = any ($1)
+    order by c.product_id, c.course_id, c.item_id nulls first, c.module_id nulls first, c.lesson_id nulls first)"};
 
-constexpr db::statement select_shown_parts{"billing.shown_parts",
-    "select c.product_id, c.course_id, coalesce(nullif(h.title, ''), c.course_id::text) as course, v.cover_id,"
-    " case when c.item_id is not null then coalesce(g.title, '') when c.lesson_id is not null then x.lesson"
-    "   when c.module_id is not null then x.module end as part, x.lessons, x.videos, coalesce(g.path, '') as path"
-    " from billing.product_contents c"
-    " left join catalog.v_course_heads h using (course_id)"
-    " left join learning.v_covers v using (course_id)"
-    " left join billing.v_goods g on g.item_id = c.item_id"
-    " cross join lateral (select count(*) as lessons, min(s.module_title) as module, min(s.lesson_title) as lesson,"
-    "     coalesce(sum((select count(*) from catalog.v_lesson_media m"
-    "       where m.course_id = s.course_id and m.lesson_id = s.lesson_id)), 0)::bigint as videos"
-    "   from learning.v_structure s where" LESSONS_OF_CONTENT ") x"
-    " where c.product_id = any ($1)"
-    " order by c.product_id, c.course_id, c.item_id nulls first, c.module_id nulls first,"
-    "   c.lesson_id nulls first"};
+constexpr db::statement select_shown_modules{"billing.shown_modules", R"(
+    select s.module_title as title, array_agg(s.lesson_title order by s.lesson_position, s.lesson_id) as lessons,
+      array_agg(case when b.for_buyers_since is not null and s.lesson_id = any (b.free_lessons)
+        then '/lessons/' || s.lesson_id || '?course=' || s.course_id else '' end
+        order by s.lesson_position, s.lesson_id) as free_paths
+    from billing.product_contents c join learning.v_structure s on s.course_id = c.course_id and not s.vanished
+      and (c.module_id is null or s.module_id = c.module_id) and (c.lesson_id is null or s.lesson_id = c.lesson_id)
+    left join billing.seller_courses b on b.course_id = s.course_id
+    where c.product_id = $1 and c.item_id is null
+    group by s.course_id, s.module_id, s.module_position, s.module_title order by s.course_id, s.module_position)"};
 
-constexpr db::statement select_shown_modules{"billing.shown_modules",
-    "select s.module_title as title, array_agg(s.lesson_title order by s.lesson_position, s.lesson_id) as lessons,"
-    "   array_agg(case when b.for_buyers_since is not null and s.lesson_id = any (b.free_lessons)"
-    "     then '/lessons/' || s.lesson_id || '?course=' || s.course_id else '' end"
-    "     order by s.lesson_position, s.lesson_id) as free_paths"
-    " from billing.product_contents c join learning.v_structure s on" LESSONS_OF_CONTENT
-    " left join billing.seller_courses b on b.course_id = s.course_id"
-    " where c.product_id = $1"
-    " group by s.course_id, s.module_id, s.module_position, s.module_title order by s.course_id, s.module_position"};
-
-constexpr db::statement select_products_opening{"billing.products_opening",
-    "select distinct c.product_id from billing.product_contents c join learning.v_structure s on" LESSONS_OF_CONTENT
-    " where s.course_id = $1 and s.lesson_id = $2"};
-
-#undef LESSONS_OF_CONTENT
+constexpr db::statement select_products_opening{"billing.products_opening", R"(
+    select distinct c.product_id
+    from billing.product_contents c join learning.v_structure s on s.course_id = c.course_id and not s.vanished
+      and (c.module_id is null or s.module_id = c.module_id) and (c.lesson_id is null or s.lesson_id = c.lesson_id)
+    where s.course_id = $1 and s.lesson_id = $2 and c.item_id is null)"};
 
 constexpr db::statement select_products_had{"billing.products_had",
     "select distinct product_id from billing.orders"

@@ -23,20 +23,15 @@ constexpr db::statement select_own_bot{"billing.find_own_bot", R"(
 constexpr db::statement select_star_invoice{
     "billing.find_star_invoice", "select link, refusal from telegram.v_star_invoices where payment_id = $1"};
 
-#define STAR_CHARGE                                                                                          \
-    "select s.charge_id, s.stars, s.paid_at, s.returned_at, s.refusal, s.asked_by,"                          \
-    "  p.order_id || '/' || p.payment_id as reference"                                                       \
-    " from telegram.v_star_payments s join billing.payments p on p.payment_id = "
+constexpr db::statement select_star_charge{"billing.find_star_charge", R"(
+    select s.*, p.order_id || '/' || p.payment_id as reference
+    from telegram.v_star_payments s join billing.payments p on p.payment_id = $1
+    where case when $2 = '' then s.payment_id = $1 else s.charge_id = $2 end order by s.paid_at, s.charge_id limit 1)"};
 
-constexpr db::statement select_star_charge{"billing.find_star_charge",
-    STAR_CHARGE "$1 where case when $2 = '' then s.payment_id = $1 else s.charge_id = $2 end"
-                " order by s.paid_at, s.charge_id limit 1"};
-
-constexpr db::statement select_star_charges{"billing.star_charges",
-    STAR_CHARGE "s.payment_id where p.account_id = $1 and s.paid_at >= $2"
-                " order by s.paid_at, s.charge_id offset $3 limit $4"};
-
-#undef STAR_CHARGE
+constexpr db::statement select_star_charges{"billing.star_charges", R"(
+    select s.*, p.order_id || '/' || p.payment_id as reference
+    from telegram.v_star_payments s join billing.payments p on p.payment_id = s.payment_id
+    where p.account_id = $1 and s.paid_at >= $2 order by s.paid_at, s.charge_id offset $3 limit $4)"};
 
 constexpr db::statement select_invoiced{"billing.find_invoiced_payment", R"(
     select p.order_id, p.account_id, s.stars, not exists (select from telegram.v_star_payments f
