@@ -73,7 +73,10 @@ constexpr db::statement select_courses{"access.select_courses", R"(
       exists (select from catalog.v_access_rules r where r.course_id = c.course_id and r.rule = 'always') as
       opens_to_all, reserved_since, reserved_path, reserved_not
     from catalog.v_courses c left join provider_health h using (course_id) left join course_versions v
-      using (course_id) left join )" RESERVED_COURSES " reserved using (course_id)"};
+      using (course_id)
+    left join (select distinct on (course_id) course_id, least(greatest(since, 'epoch'), '9999-12-31') as reserved_since,
+        coalesce(path, '') as reserved_path, array_remove(coalesce(free_lessons, '{}'), null) as reserved_not
+      from v_reserved_courses order by course_id, since) reserved using (course_id))"};
 
 std::vector<course_row> read_courses(db::transaction& tx)
 {

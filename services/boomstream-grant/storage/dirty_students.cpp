@@ -6,21 +6,18 @@ namespace coursegate::boomstream_grant {
 
 namespace {
 
-// Always insert in id order, so that two transactions that mark the same students can't deadlock. If a worker
-// holds a row, the insert waits; the worker's commit deletes the row, and the insert adds it again.
-#define COURSEGATE_NAME_STUDENTS                                                                             \
-    " order by 1 on conflict (user_id) do update set lane = 'fresh'"                                         \
-    " where d.lane = 'backfill' and excluded.lane = 'fresh'"
+// All statements that name students do so in the order of ids: two transactions that name the same students never
+// wait for each other in a circle. A row that is being worked on is waited for; it is deleted with that work's
+// commit, and named anew here.
 
 // Does not wait for the disk; keep_passes() does.
-constexpr db::statement name_by_stepik_id{"access.name_by_stepik_id",
-    R"(
+constexpr db::statement name_by_stepik_id{"access.name_by_stepik_id", R"(
     insert into dirty as d (user_id, lane)
     select u.user_id, max(t.lane) from unnest($1::bigint[], $2::text[]) as t (stepik_user_id, lane)
     join accounts.v_users u using (stepik_user_id)
-    where (select set_config('synchronous_commit', 'off', true)) = 'off'
-    group by u.user_id)" COURSEGATE_NAME_STUDENTS
-    " returning pg_backend_pid() || '/' || extract(epoch from pg_postmaster_start_time()) as written_by"};
+    where (select set_config('synchronous_commit', 'off', true)) = 'off' group by u.user_id order by 1
+    on conflict (user_id) do update set lane = 'fresh' where d.lane = 'backfill' and excluded.lane = 'fresh'
+    returning pg_backend_pid() || '/' || extract(epoch from pg_postmaster_start_time()) as written_by)"};
 
 // Writes only a WAL record, so that its commit waits until all earlier commits are on disk. It checks that
 // the writing connection still exists, since none survives a server crash, and checks the server's start
@@ -30,9 +27,9 @@ constexpr db::statement wait_for_disk{"access.wait_for_disk", R"(
     where exists (select from pg_stat_get_activity(split_part($1, '/', 1)::int))
       and split_part($1, '/', 2)::numeric = extract(epoch from pg_postmaster_start_time()))"};
 
-constexpr db::statement name_users{"access.name_users",
-    "insert into dirty as d (user_id, lane) select distinct id, $2::text from unnest($1::uuid[]) as "
-    "id" COURSEGATE_NAME_STUDENTS};
+constexpr db::statement name_users{"access.name_users", R"(
+    insert into dirty as d (user_id, lane) select distinct id, $2::text from unnest($1::uuid[]) as id order by 1
+    on conflict (user_id) do update set lane = 'fresh' where d.lane = 'backfill' and excluded.lane = 'fresh')"};
 
 // One statement for accounts and enrolments, so that all rows are locked in id order.
 constexpr db::statement name_students{"access.name_students", R"(
@@ -42,7 +39,8 @@ constexpr db::statement name_students{"access.name_students", R"(
       from unnest($3::bigint[], $4::bigint[]) as t (course_id, stepik_user_id)
       join accounts.v_users u on u.stepik_user_id = t.stepik_user_id
       join learning.v_enrolments e on e.course_id = t.course_id and e.stepik_user_id = t.stepik_user_id
-    ) named group by user_id)" COURSEGATE_NAME_STUDENTS};
+    ) named group by user_id order by 1
+    on conflict (user_id) do update set lane = 'fresh' where d.lane = 'backfill' and excluded.lane = 'fresh')"};
 
 constexpr db::statement name_course{"access.name_course", R"(
     insert into dirty as d (user_id, lane)
@@ -54,7 +52,8 @@ constexpr db::statement name_course{"access.name_course", R"(
       -- A lesson that is open to all concerns accounts that are not enrolled.
       union select u.user_id from accounts.v_users u where exists
         (select from catalog.v_access_rules a where a.course_id = $1 and a.rule = 'always')
-    ) concerned)" COURSEGATE_NAME_STUDENTS,
+    ) concerned order by 1
+    on conflict (user_id) do update set lane = 'fresh' where d.lane = 'backfill' and excluded.lane = 'fresh')",
     false};
 
 constexpr db::statement raise_version{"access.raise_course_version",
@@ -67,22 +66,22 @@ constexpr db::statement name_unfinished{"access.name_unfinished", R"(
       -- A request that waits for a missing piece may wait for weeks.
       select user_id, case when at > now() - interval '1 minute' then 'fresh' else 'backfill' end as lane
       from requests where state = 'pending' and at < now() - interval '10 seconds'
-    ) unfinished group by user_id)" COURSEGATE_NAME_STUDENTS,
+    ) unfinished group by user_id order by 1
+    on conflict (user_id) do update set lane = 'fresh' where d.lane = 'backfill' and excluded.lane = 'fresh')",
     false};
 
-constexpr db::statement name_due{"access.name_due",
-    "insert into dirty as d (user_id, lane) select user_id, 'fresh' from students"
-    " where look_again_at <= now()" COURSEGATE_NAME_STUDENTS};
+constexpr db::statement name_due{"access.name_due", R"(
+    insert into dirty as d (user_id, lane) select user_id, 'fresh' from students where look_again_at <= now() order by 1
+    on conflict (user_id) do update set lane = 'fresh' where d.lane = 'backfill' and excluded.lane = 'fresh')"};
 
 constexpr db::statement name_stale{"access.name_stale", R"(
     insert into dirty as d (user_id, lane)
     select user_id, 'backfill' from (select u.user_id from accounts.v_users u left join students s
         using (user_id)
       where s.user_id is null or s.reconciled_at < now() - $1::bigint * interval '1 second'
-      order by s.reconciled_at nulls first limit $2) stale)" COURSEGATE_NAME_STUDENTS,
+      order by s.reconciled_at nulls first limit $2) stale order by 1
+    on conflict (user_id) do update set lane = 'fresh' where d.lane = 'backfill' and excluded.lane = 'fresh')",
     false};
-
-#undef COURSEGATE_NAME_STUDENTS
 
 constexpr db::statement count_by_lane{"access.count_dirty", R"(
     select count(*) filter (where lane = 'fresh') as fresh,

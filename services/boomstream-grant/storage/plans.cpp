@@ -43,14 +43,14 @@ constexpr db::statement insert_grants{"access.insert_grants", R"(
           course_id, lesson_id, code, media, stepik_user_id, state, cause, lane, passed_after, passed_before,
           seen_at, buyer_id, entitled_by)
       left join buyers b on b.buyer_id = t.buyer_id
-      returning )" COURSEGATE_GRANT_COLUMNS R"(, g.state) select * from i where state = 'confirmed')"};
+      returning g.*) select * from i where state = 'confirmed')"};
 
 constexpr db::statement confirm_grants{"access.confirm_grants_without_call", R"(
     update grants g set state = 'confirmed', confirmed_at = clock_timestamp(), buyer_id = b.buyer_id,
       end_date = b.end_date,
       next_try_at = null, provider_reason = null, asked_until = null, changed_at = now()
     from unnest($1::uuid[], $2::uuid[]) as t (grant_id, buyer_id) join buyers b on b.buyer_id = t.buyer_id
-    where g.grant_id = t.grant_id and g.state in ('wanted', 'failed') returning )" COURSEGATE_GRANT_COLUMNS};
+    where g.grant_id = t.grant_id and g.state in ('wanted', 'failed') returning g.*)"};
 
 constexpr db::statement try_grants_again{"access.try_grants_again",
     "update grants set state = 'wanted', next_try_at = null, changed_at = now()"
@@ -104,7 +104,8 @@ constexpr db::statement revoke_grants{"access.revoke_grants", R"(
       revoke_reason = t.reason, next_try_at = null, buyer_id = null, changed_at = now()
     from unnest($1::uuid[], $2::text[], $3::text[]) as t (grant_id, actor, reason)
     where g.grant_id = t.grant_id and g.state in ('wanted', 'failed', 'confirmed')
-    returning )" COURSEGATE_REVOKED_COLUMNS};
+    returning g.*, (select for_student from requests r where r.user_id = g.user_id and r.course_id = g.course_id
+      and r.lesson_id = g.lesson_id and r.kind = 'revoke' order by r.requested_at desc, r.request_id desc limit 1))"};
 
 constexpr db::statement close_grants{"access.close_grants", R"(
     update grants g set closing = true, revoked_by = t.actor, revoke_reason = t.reason, changed_at = now()

@@ -37,10 +37,14 @@ constexpr db::statement make_rows{"access.make_health_rows",
 constexpr db::statement set_probe{"access.probe_at_once",
     "update provider_health set next_probe_at = now(), probes = 0 where course_id = $1 and not ok"};
 
+// Due is a bad course whose turn has come; and, where Boomstream has answered nobody for a minute, the good course that
+// it answered longest ago: so what breaks while no video opens is known, too. look_for_unclear has the same condition.
 constexpr db::statement take_due_probes{"access.take_probes", R"(
     update provider_health h set probes = h.probes + 1,
       next_probe_at = now() + least(30, 2 ^ least(h.probes + 1, 10)) * interval '1 second'
-    where)" COURSEGATE_PROBE_IS_DUE R"(
+    where next_probe_at <= now() and (not ok or course_id = (select q.course_id from provider_health q
+      join catalog.v_courses c using (course_id) where q.ok and c.state = 'connected'
+        and (select max(last_ok_at) from provider_health) < now() - interval '1 minute' order by q.last_ok_at limit 1))
     returning course_id, not ok as was_bad, coalesce((select subscription_code from buyers b where b.course_id = h.course_id
           and b.due_at is not null limit 1), (select subscription_code from catalog.v_lesson_media m
         where m.course_id = h.course_id and subscription_code is not null limit 1)) as subscription_code)"};

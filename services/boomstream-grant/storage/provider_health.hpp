@@ -33,16 +33,7 @@ struct probe
     bool was_bad = false;
 };
 
-// A condition on access.provider_health. It matches bad courses whose probe is due. If no course got an
-// answer for a minute, it also matches the good course with the oldest answer, so that we detect an outage
-// even while no video is being opened.
-#define COURSEGATE_PROBE_IS_DUE                                                                              \
-    " next_probe_at <= now() and (not ok or course_id = (select q.course_id from provider_health q"          \
-    " join catalog.v_courses c using (course_id) where q.ok and c.state = 'connected'"                       \
-    " and (select max(last_ok_at) from provider_health) < now() - interval '1 minute'"                       \
-    " order by q.last_ok_at limit 1))"
-
-// Each probe is given to one instance.
+// Each is given to one instance.
 std::vector<probe> take_probes(
     db::transaction& tx, const base::keyring& keys, const std::vector<course_row>& courses);
 

@@ -57,7 +57,7 @@ constexpr db::statement confirm_buyers{"access.confirm_buyers", R"(
       asked_until = null, changed_at = now()
     from b where g.user_id = b.user_id and g.subscription_code = b.subscription_code
       and g.state in ('wanted', 'asked', 'failed')
-    returning )" COURSEGATE_GRANT_COLUMNS};
+    returning g.*)"};
 
 // Grants confirmed earlier (a rotation, a repair) belong to the new buyer.
 constexpr db::statement hand_over_grants{"access.hand_over_grants", R"(
@@ -107,7 +107,8 @@ constexpr db::statement bury_buyers{"access.bury_buyers", R"(
       and not exists (select from buyers o where o.user_id = b.user_id
         and o.subscription_code = b.subscription_code
         and o.state in ('live', 'asked', 'closing') and o.buyer_id <> b.buyer_id)
-    returning )" COURSEGATE_REVOKED_COLUMNS};
+    returning g.*, (select for_student from requests r where r.user_id = g.user_id and r.course_id = g.course_id
+      and r.lesson_id = g.lesson_id and r.kind = 'revoke' order by r.requested_at desc, r.request_id desc limit 1))"};
 
 // A returning student gets the code of their last buyer, so keep only that gone row.
 constexpr db::statement forget_former{"access.forget_former_buyers", R"(
@@ -136,7 +137,7 @@ constexpr db::statement fail_grants{"access.fail_grants", R"(
     where g.user_id = b.user_id and g.subscription_code = b.subscription_code
       -- Nothing is tried again by itself: those that waited for the same call wait for the same person.
       and (g.state = 'asked' or (g.state = 'wanted' and t.due_at is null))
-    returning )" COURSEGATE_GRANT_COLUMNS};
+    returning g.*)"};
 
 } // namespace
 

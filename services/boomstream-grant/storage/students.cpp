@@ -12,15 +12,13 @@ using db::get_optional;
 
 namespace {
 
-// The ids that take_named took, kept in a setting until the transaction ends. This lets all queries about
-// these students go to the server in the same round trip as take_named; students wait for every round trip.
-// The `array(select unnest(…))` hides the list from the planner. If the planner saw a short list, a custom
-// plan would look cheaper than the cached generic plan, and planning each time takes longer than the query.
-#define NAMED "(array(select unnest(nullif(current_setting('coursegate.named', true), '')::uuid[])))"
-
-// Deleting the row is the claim: no worker of any instance takes the same student, and a handler that marks
-// the student meanwhile waits for this transaction and then inserts a new row. Later statements read the
-// student's data, so they see everything committed before the student was marked.
+// The deleted row is the claim: no worker of any instance takes the same student, and a handler that names
+// them meanwhile waits for this transaction and names them anew. What is read about them is read by later
+// statements, which see all that was committed before they were named.
+// The view named_students has the students whom this statement took, until the transaction ends. So all that is asked
+// about them goes to the server with it: students wait for these ways. The statements below read the view into an array,
+// since the planner does not look into what a SELECT makes. A short list that it sees would seem cheaper than the plan
+// it keeps for any list, and planning anew each time takes longer than the rest.
 constexpr db::statement take_named{"access.take_named", R"(
     with taken as (delete from dirty where ctid = any (array (
         select ctid from dirty where lane = $1 order by since limit $2 for update skip locked))
@@ -39,7 +37,7 @@ constexpr db::statement lock_students{"access.lock_students", R"(
       s.reconciled_at < now() - interval '5 minutes' as looked_at_long_ago, clock_timestamp() as at,
       u.email, u.stepik_user_id, coalesce(u.has_code, false) as has_code, u.code_version
     from students s left join accounts.v_users u using (user_id)
-    where s.user_id = any )" NAMED " order by s.user_id for update of s skip locked"};
+    where s.user_id = any (array(table named_students)) order by s.user_id for update of s skip locked)"};
 
 constexpr db::statement select_known{
     "access.select_known_students", "select user_id from students where user_id = any($1::uuid[])"};
@@ -52,17 +50,18 @@ constexpr db::statement select_progress{"access.select_progress", R"(
     from learning.v_enrolments e left join learning.v_lesson_state p
       on p.course_id = e.course_id and p.stepik_user_id = e.stepik_user_id and p.passed
     where e.course_id = any (array(select course_id from catalog.v_courses))
-      and e.stepik_user_id = any (array(select stepik_user_id from accounts.v_users where user_id = any )" NAMED
-                                                                  R"())
+      and e.stepik_user_id = any (array(select stepik_user_id from accounts.v_users
+        where user_id = any (array(table named_students))))
       -- Somebody only wrote the number down.
       and not exists (select from accounts.v_stepik_notes n where n.stepik_user_id = e.stepik_user_id
         and e.course_id <> all (n.courses)))"};
 
-constexpr db::statement select_entitlements{"access.select_entitlements",
-    "select user_id, course_id, " ENTITLEMENTS " as entitlements from v_entitlements"
-    " where user_id = any " NAMED
-    " and course_id = any (array(select course_id from catalog.v_courses)) and" ENTITLEMENT_COUNTS
-    " group by 1, 2"};
+constexpr db::statement select_entitlements{"access.select_entitlements", R"(
+    select user_id, course_id, json_agg(json_build_array(lesson_id, least(greatest(since, 'epoch'), '9999-12-31'),
+        nullif(least(until, '9999-12-31'), '9999-12-31'), slice, source, cause, coalesce(by_rule, false))) as entitlements
+    from v_entitlements where user_id = any (array(table named_students))
+      and course_id = any (array(select course_id from catalog.v_courses))
+      and (until is null or until > now()) group by 1, 2)"};
 
 constexpr db::statement select_grants{"access.select_grants", R"(
     select grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state, closing, lane,
@@ -71,14 +70,14 @@ constexpr db::statement select_grants{"access.select_grants", R"(
       failed_at, wanted_at, coalesce(provider_reason, '') as provider_reason,
       coalesce(revoked_by, '') as revoked_by,
       coalesce(revoke_reason, '') as revoke_reason, revoked_at
-    from grants where user_id = any )" NAMED};
+    from grants where user_id = any (array(table named_students)))"};
 
 constexpr db::statement select_buyers{"access.select_buyers", R"(
     select buyer_id, user_id, course_id, subscription_code, boom_media, state, lane, code_version, hash_box,
       asked_until is not null as in_flight, state = 'wanted' and due_at is null as waits, ends_at,
       move_at is not null as is_shared,
       state = 'closing' and move_at is not null and due_at > now() + interval '1 day' as is_spare
-    from buyers where user_id = any )" NAMED R"(
+    from buyers where user_id = any (array(table named_students))
       -- Who comes back gets the code they had; those of before codes were named may be other projects', too.
       and (state <> 'gone' or (hash_hmac is not null and move_at is null))
     order by state = 'gone')"};
@@ -86,12 +85,11 @@ constexpr db::statement select_buyers{"access.select_buyers", R"(
 constexpr db::statement select_requests{"access.select_orders", R"(
     select request_id, user_id, course_id, lesson_id, kind in ('grant', 'undone_grant') as is_grant,
       kind in ('undone_grant', 'undone_revoke') as is_undone, actor, reason, requested_at,
-      state = 'pending' as pending from requests where user_id = any )" NAMED};
+      state = 'pending' as pending from requests where user_id = any (array(table named_students)))"};
 
-constexpr db::statement select_decisions{"access.select_decisions",
-    "select user_id, course_id, lesson_id, open, reason, detail from "
-    "lesson_decisions where user_id = any " NAMED};
-#undef NAMED
+constexpr db::statement select_decisions{"access.select_decisions", R"(
+    select user_id, course_id, lesson_id, open, reason, detail from lesson_decisions
+    where user_id = any (array(table named_students)))"};
 
 constexpr db::statement insert_students{"access.insert_students", R"(
     insert into students (user_id, stepik_user_id, linked_at)

@@ -15,10 +15,14 @@ using db::get;
 
 namespace {
 
+// `courses`: take_due_probes (provider_health.cpp) would take a row.
 constexpr db::statement look_for_unclear{"access.look_for_unclear", R"(
     select exists (select from buyers where asked_until <= now()) or
       exists (select from buyers where read_from <= now() and asked_until is not null) as calls,
-      exists (select from provider_health where)" COURSEGATE_PROBE_IS_DUE R"() as courses,
+      exists (select from provider_health where next_probe_at <= now() and (not ok or course_id = (
+        select q.course_id from provider_health q join catalog.v_courses c using (course_id)
+        where q.ok and c.state = 'connected' and (select max(last_ok_at) from provider_health) < now() - interval '1 minute'
+        order by q.last_ok_at limit 1))) as courses,
       exists (select from buyer_requests where kind = 'look' and state = 'pending') or exists (select from buyers b
         left join subscription_lists l using (subscription_code) where b.state = 'live'
           and b.activations_most = 0 and not b.renew
