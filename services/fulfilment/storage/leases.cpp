@@ -33,7 +33,11 @@ constexpr db::statement take_tasks{"fulfilment.lease", R"(
         leased_until = now() + make_interval(secs => (select lease_seconds from fulfilment.packages where package_id = $1)),
         worker_id = $3, begun = $4
       where t.task_id = any (array(select task_id from free)) returning t.*)
-    select)" TASK_COLUMNS " from t" WHAT_BELONGS_TO_TASK " order by t.free_at, t.number"};
+    select t.*, p.course_id, p.title, p.category, coalesce(f.name, '') as file, coalesce(l.said, '') as said,
+      coalesce(w.name, '') as worker
+    from t join fulfilment.packages p using (package_id) left join fulfilment.files f using (task_id)
+    left join fulfilment.lease_ends l on l.token = t.token left join fulfilment.workers w on w.worker_id = t.worker_id
+    order by t.free_at, t.number)"};
 
 constexpr db::statement select_next_free{"fulfilment.next_free", R"(
     select min(next.free_at) as at from fulfilment.packages p

@@ -13,15 +13,15 @@ namespace coursegate::fulfilment {
 
 namespace {
 
-constexpr db::statement select_packages{"fulfilment.packages",
-    "select" PACKAGE_COLUMNS
-    " from fulfilment.packages p where $1::bigint[] is null or course_id = any ($1) order by title, package_id"};
+constexpr db::statement select_packages{"fulfilment.packages", R"(
+    select *, fields as asked from fulfilment.packages
+    where $1::bigint[] is null or course_id = any ($1) order by title, package_id)"};
 
 constexpr db::statement select_package{
-    "fulfilment.package", "select" PACKAGE_COLUMNS " from fulfilment.packages p where package_id = $1"};
+    "fulfilment.package", "select *, fields as asked from fulfilment.packages where package_id = $1"};
 
 constexpr db::statement lock_package{"fulfilment.package_to_change",
-    "select" PACKAGE_COLUMNS " from fulfilment.packages p where package_id = $1 for no key update"};
+    "select *, fields as asked from fulfilment.packages where package_id = $1 for no key update"};
 
 constexpr db::statement select_course{
     "fulfilment.course", "select from catalog.v_course_heads where course_id = $1"};

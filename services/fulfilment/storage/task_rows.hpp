@@ -7,15 +7,7 @@
 
 namespace coursegate::fulfilment {
 
-#define TASK_COLUMNS                                                                                         \
-    " t.task_id, t.number, t.package_id, p.course_id, p.title, p.category, t.user_id, t.address, t.words,"   \
-    " t.fields, coalesce(f.name, '') as file, t.state, t.tries, t.created_at, t.free_at, t.due_at,"          \
-    " t.ended_at, coalesce(l.said, '') as said, t.token, t.worker_id, coalesce(w.name, '') as worker,"       \
-    " t.leased_until, t.begun"
-#define WHAT_BELONGS_TO_TASK                                                                                 \
-    " join fulfilment.packages p using (package_id) left join fulfilment.files f using (task_id)"            \
-    " left join fulfilment.lease_ends l on l.token = t.token left join fulfilment.workers w on w.worker_id = t.worker_id"
-
+// Of a row with the columns of fulfilment.task_rows.
 task read_task(const pqxx::row& r);
 
 // The task's target in the audit log. The course prefix lets the course's authors see the entry.

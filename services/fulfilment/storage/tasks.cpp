@@ -22,21 +22,21 @@ namespace {
 using site::refusal;
 using site::refused;
 
-constexpr db::statement select_of_buyer{"fulfilment.tasks_of_buyer",
-    "select" TASK_COLUMNS " from fulfilment.tasks t" WHAT_BELONGS_TO_TASK
-    " where t.user_id = $1 and ($2::uuid is null or t.package_id = $2) and ($3::bigint is null or t.number < $3)"
-    " order by t.number desc limit $4"};
+constexpr db::statement select_of_buyer{"fulfilment.tasks_of_buyer", R"(
+    select * from fulfilment.task_rows
+    where user_id = $1 and ($2::uuid is null or package_id = $2) and ($3::bigint is null or number < $3)
+    order by number desc limit $4)"};
 
-constexpr db::statement select_task{"fulfilment.task",
-    "select" TASK_COLUMNS " from fulfilment.tasks t" WHAT_BELONGS_TO_TASK " where t.task_id = $1"};
+constexpr db::statement select_task{
+    "fulfilment.task", "select * from fulfilment.task_rows where task_id = $1"};
 
-constexpr db::statement select_tasks{"fulfilment.tasks",
-    "select" TASK_COLUMNS " from fulfilment.tasks t" WHAT_BELONGS_TO_TASK R"(
-    where ($1::bigint[] is null or p.course_id = any ($1)) and ($2::uuid is null or t.package_id = $2)
-      and ($3::bigint is null or p.course_id = $3) and ($4::text is null or t.state = $4)
-      and ($5::uuid is null or t.worker_id = $5) and ($6::uuid is null or t.user_id = $6)
-      and (not $7 or (t.state in ('waiting', 'leased') and t.due_at < now())) and ($8::bigint is null or t.number < $8)
-    order by t.number desc limit $9)",
+constexpr db::statement select_tasks{"fulfilment.tasks", R"(
+    select * from fulfilment.task_rows
+    where ($1::bigint[] is null or course_id = any ($1)) and ($2::uuid is null or package_id = $2)
+      and ($3::bigint is null or course_id = $3) and ($4::text is null or state = $4)
+      and ($5::uuid is null or worker_id = $5) and ($6::uuid is null or user_id = $6)
+      and (not $7 or (state in ('waiting', 'leased') and due_at < now())) and ($8::bigint is null or number < $8)
+    order by number desc limit $9)",
     false};
 
 constexpr db::statement select_past_leases{"fulfilment.past_leases", R"(
