@@ -18,24 +18,19 @@ constexpr db::statement find_page_end{"monitor.find_page_end", R"(
     order by counted.xid desc, seq desc limit 1)"};
 
 // The statements below take the same page.
-#define NEW_EVENTS                                                                                           \
-    " (select event, event->>'type' as type, event->'data' as data, recorded_at from accounts.v_feed"        \
-    " where (xid, seq) > ($1::xid8, $2::bigint) and (xid, seq) <= ($3::xid8, $4::bigint)) e "
-
 constexpr db::statement count_arrivals{"monitor.count_arrivals", R"(
     insert into monitor.arrivals as a (queue, hour, came)
-    select q.queue, date_trunc('hour', e.recorded_at), count(*) from)" NEW_EVENTS R"(
+    select q.queue, date_trunc('hour', e.recorded_at), count(*) from monitor.events_between($1, $2, $3, $4) e
     join unnest($5::text[], $6::text[]) as q (queue, type) using (type) group by 1, 2
     on conflict (queue, hour) do update set came = a.came + excluded.came)"};
 
-// Skips backfill: what a course's first sweep finds may wait for long.
-constexpr db::statement await_work{"monitor.await_work",
-    R"(
+// Whatever a course's first sweep finds may wait for long.
+constexpr db::statement await_work{"monitor.await_work", R"(
     insert into monitor.awaited (event_id, queue, type, came_at, course_id, lesson_id, stepik_user_id, request_id)
     select (event->>'id')::uuid, queue, type, recorded_at, (data->>'course_id')::bigint, (data->>'lesson_id')::bigint,
       (data->>'stepik_user_id')::bigint, (data->>'request_id')::uuid
-    from)" NEW_EVENTS
-    R"( join (values ('boomstream-grant.passes', 'lesson_passed'), ('stepik-sync.requests', 'sync_requested'),
+    from monitor.events_between($1, $2, $3, $4)
+    join (values ('boomstream-grant.passes', 'lesson_passed'), ('stepik-sync.requests', 'sync_requested'),
       ('boomstream-grant.orders', 'grant_requested'), ('boomstream-grant.orders', 'grant_revoke_requested'),
       ('boomstream-grant.orders', 'undo_requested'), ('boomstream-grant.orders', 'audit_requested'),
       ('boomstream-grant.orders', 'devices_requested'), ('boomstream-grant.orders', 'takeover_requested')) as q (queue, type)
@@ -44,29 +39,26 @@ constexpr db::statement await_work{"monitor.await_work",
 
 constexpr db::statement await_notes{"monitor.await_notes", R"(
     insert into monitor.awaited (event_id, queue, type, came_at)
-    select (event->>'id')::uuid, queue, type, recorded_at from)" NEW_EVENTS R"(
+    select (event->>'id')::uuid, queue, type, recorded_at from monitor.events_between($1, $2, $3, $4)
     join unnest($5::text[], $6::text[]) as q (queue, type) using (type) where recorded_at > $7::timestamptz
     on conflict do nothing)"};
 
-constexpr db::statement note_videos{"monitor.note_videos",
-    R"(
+constexpr db::statement note_videos{"monitor.note_videos", R"(
     insert into monitor.videos (grant_id, course_id, lesson_id, passed_after, passed_before, seen_at, asked_at, confirmed_at)
     select (data->>'grant_id')::uuid, (data->>'course_id')::bigint, (data->>'lesson_id')::bigint,
       (data->>'passed_after')::timestamptz, (data->>'passed_before')::timestamptz, (data->>'seen_at')::timestamptz,
       (data->>'asked_at')::timestamptz, (data->>'confirmed_at')::timestamptz
-    from)" NEW_EVENTS
-    R"( where type = 'grant_issued' and data->>'lane' = 'fresh' and data->>'seen_at' is not null
+    from monitor.events_between($1, $2, $3, $4)
+    where type = 'grant_issued' and data->>'lane' = 'fresh' and data->>'seen_at' is not null
       and coalesce(data->>'passed_after', data->>'seen_at')::timestamptz > recorded_at - interval '1 day' -- longer ago: the course had paused
     on conflict do nothing
     returning course_id, extract(epoch from confirmed_at - coalesce(passed_after, passed_before, seen_at))::double precision as seconds)"};
 
 constexpr db::statement note_told{"monitor.note_told", R"(
     update monitor.videos v set told_at = (e.data->>'told_at')::timestamptz
-    from)" NEW_EVENTS R"( join access.v_grants g on g.user_id = (e.data->>'user_id')::uuid
+    from monitor.events_between($1, $2, $3, $4) e join access.v_grants g on g.user_id = (e.data->>'user_id')::uuid
       and g.course_id = (e.data->>'course_id')::bigint and e.data->'lesson_ids' @> to_jsonb(g.lesson_id)
     where e.type = 'notice_sent' and v.grant_id = g.grant_id and v.told_at is null)"};
-
-#undef NEW_EVENTS
 
 constexpr db::statement move_place{
     "monitor.move_in_log", "update monitor.place_in_log set xid = $1::xid8, seq = $2"};

@@ -30,12 +30,10 @@ constexpr db::statement delete_settled{"monitor.settle_awaited", R"(
       else exists (select from accounts.v_handled_messages h where h.slice = split_part(a.queue, '.', 1)
           and h.handler = a.queue and h.message_id = a.event_id::text) end)"};
 
-// How long a trace may take to appear.
-#define IS_LATE "came_at < now() - interval '3 seconds'"
-
+// Here and in select_counts: a trace may take 3 seconds.
 constexpr db::statement note_parked{"monitor.note_parked", R"(
     update monitor.awaited set parked_at = now() where (event_id, queue) in (select event_id, queue from monitor.awaited
-      where queue = $1 and )" IS_LATE R"( order by came_at limit $2))"};
+      where queue = $1 and came_at < now() - interval '3 seconds' order by came_at limit $2))"};
 
 constexpr db::statement forget_dropped{"monitor.forget_dropped", R"(
     with gone as (delete from monitor.awaited where parked_at < now() - interval '1 minute' returning queue)
@@ -49,9 +47,7 @@ constexpr db::statement select_counts{"monitor.count_queues", R"(
       where hour > now() - interval '24 hours' group by queue) c
     full join (select queue, count(*) filter (where parked_at is null) as unsettled,
         count(*) filter (where parked_at is not null and came_at > now() - interval '24 hours') as parked
-      from monitor.awaited where )" IS_LATE R"( group by queue) w using (queue))"};
-
-#undef IS_LATE
+      from monitor.awaited where came_at < now() - interval '3 seconds' group by queue) w using (queue))"};
 
 constexpr db::statement note_helped{"monitor.help_lost_passes", R"(
     update monitor.awaited a set helped_at = now() from accounts.v_students s

@@ -8,8 +8,8 @@ BOOST_DESCRIBE_STRUCT(outage, (), (part, began_at, ended_at))
 
 namespace {
 
-// One course whose key is wrong is its author's trouble; all of them are everybody's. The canary student, who
-// has tried twice, knows more than the daemons say.
+// A fault in one course concerns only its author; a part is broken when all courses have the fault. Two failed
+// rounds of the canary student count too, whatever the daemons report.
 constexpr db::statement select_broken{"monitor.find_broken", R"(
     with canary as (select (array_agg(piece order by began_at desc))[1] as piece from (select piece, began_at from monitor.rounds
         where ended_at > now() - interval '15 minutes' order by began_at desc limit 2) last
@@ -45,25 +45,18 @@ constexpr db::statement select_outages{"monitor.outages",
     "select part, began_at, ended_at from monitor.outages where coalesce(ended_at, now()) > now() - interval '30 days'"
     " order by ended_at is not null, began_at desc, part limit 50"};
 
-#define SECONDS_OF_PASS                                                                                      \
-    " extract(epoch from confirmed_at - coalesce(passed_after, passed_before, seen_at))::double precision "
+constexpr db::statement select_usual{"monitor.usual_pace", R"(
+    select exists (select from telegram.v_bots) as has_bot,
+      percentile_disc(0.5) within group (order by seconds) as usual_seconds
+    from monitor.recent_videos)"};
 
-constexpr db::statement select_usual{"monitor.usual_pace",
-    "select exists (select from telegram.v_bots) as has_bot,"
-    " percentile_disc(0.5) within group (order by" SECONDS_OF_PASS ") as usual_seconds"
-    " from monitor.videos where confirmed_at > now() - interval '24 hours'"};
-
-constexpr db::statement select_pace{"monitor.read_pace",
-    R"(
+constexpr db::statement select_pace{"monitor.read_pace", R"(
     select course_id, coalesce(nullif(c.title, ''), course_id::text) as title, count(*) as videos,
       avg((seconds <= $1)::int)::double precision as in_time,
       percentile_disc(0.5) within group (order by seconds) as p50, percentile_disc(0.95) within group (order by seconds) as p95,
       percentile_disc(0.99) within group (order by seconds) as p99
-    from (select course_id,)" SECONDS_OF_PASS
-    R"(as seconds from monitor.videos where confirmed_at > now() - interval '24 hours') v
-    left join catalog.v_course_heads c using (course_id) group by course_id, c.title order by 2, 1)"};
-
-#undef SECONDS_OF_PASS
+    from monitor.recent_videos left join catalog.v_course_heads c using (course_id)
+    group by course_id, c.title order by 2, 1)"};
 
 constexpr db::statement delete_old_videos{
     "monitor.forget_videos", "delete from monitor.videos where confirmed_at < now() - interval '30 days'"};
@@ -71,7 +64,7 @@ constexpr db::statement delete_old_rounds{
     "monitor.forget_rounds", "delete from monitor.rounds where began_at < now() - interval '30 days'"};
 constexpr db::statement delete_old_outages{
     "monitor.forget_outages", "delete from monitor.outages where ended_at < now() - interval '30 days'"};
-// Whom it is about was looked at many times since.
+// After a day the student has been reconciled many times, so the lost event no longer matters.
 constexpr db::statement delete_old_awaited{"monitor.forget_awaited",
     "delete from monitor.awaited where came_at < now() - interval '1 day' and parked_at is null"};
 constexpr db::statement delete_old_arrivals{
