@@ -9,7 +9,8 @@ namespace coursegate::stepik_sync {
 namespace {
 
 constexpr db::statement find_active_students{"learning.find_lookers", R"(
-    select l.stepik_user_id, clock_timestamp() as found_at, )" STEPIK_SYNC_COURSE_COLUMNS R"(
+    select l.stepik_user_id, clock_timestamp() as found_at, v.course_id,
+      v.state, v.stepik_client_id, v.stepik_client_secret_box, v.sweep_seconds, v.changed_at
     from accounts.v_lookers l join enrolments e using (stepik_user_id)
     join catalog.v_courses v on v.course_id = e.course_id and v.state = 'connected'
     where e.left_at is null and not e.is_teacher and e.last_read_at < now() - $1::bigint * interval '1 second'
@@ -39,7 +40,7 @@ async::task<std::vector<active_student>> active_student_store::who_looks(std::ch
         for (const auto& row : tx.exec(find_active_students, seconds)) {
             active_student one;
             one.stepik_user_id = db::get<std::int64_t>(row, "stepik_user_id");
-            one.course = read_course(row, db::get<std::int64_t>(row, "v_course_id"));
+            one.course = read_course(row, db::get<std::int64_t>(row, "course_id"));
             one.found_at = db::get<base::time_point>(row, "found_at");
             one.found_here = std::chrono::steady_clock::now();
             out.push_back(std::move(one));

@@ -40,8 +40,8 @@ constexpr db::statement claim_email{"learning.claim_email", R"(
       claimed as (
       update email_lookups l set claimed_until = now() + interval '2 minutes', account_as_of = n.changed_at
       from next n where l.user_id = n.user_id and l.course_id = n.course_id returning l.absences)
-    select n.course_id, n.user_id, n.email, n.changed_at, n.learners_group, c.absences,
-      )" STEPIK_SYNC_COURSE_COLUMNS R"(
+    select n.course_id, n.user_id, n.email, n.changed_at as account_as_of, n.learners_group, c.absences,
+      v.state, v.stepik_client_id, v.stepik_client_secret_box, v.sweep_seconds, v.changed_at
     from next n cross join claimed c join catalog.v_courses v using (course_id))"};
 
 // If the account has changed since its e-mail was read ($6), the lookup is already due and stays due.
@@ -87,7 +87,7 @@ async::task<std::optional<email_turn>> email_store::claim()
             return std::nullopt;
         auto out = db::read<email_turn>(rows[0]);
         out.course = read_course(rows[0], db::get<std::int64_t>(rows[0], "course_id"));
-        out.account_as_of = db::get<base::time_point>(rows[0], "changed_at");
+        out.account_as_of = db::get<base::time_point>(rows[0], "account_as_of");
         return out;
     };
     co_return co_await pool_.autocommit(body); // if the commit is in doubt, the claim expires

@@ -45,7 +45,7 @@ constexpr db::statement claim_lookup{"learning.claim_lookup", R"(
       where l.course_id = n.course_id and l.stepik_user_id = n.stepik_user_id
       returning l.course_id, l.stepik_user_id, l.absences)
     select c.course_id, c.stepik_user_id, c.absences, clock_timestamp() as claimed_at,
-      )" STEPIK_SYNC_COURSE_COLUMNS R"(
+      v.state, v.stepik_client_id, v.stepik_client_secret_box, v.sweep_seconds, v.changed_at
     from claimed c join catalog.v_courses v using (course_id))"};
 
 constexpr db::statement forget_lookup{"learning.forget_lookup",

@@ -128,7 +128,8 @@ constexpr db::statement claim_page{"learning.claim_page", R"(
         and (p.claimed_until is null or p.claimed_until < now() or p.claimed_by = $3::uuid)
       returning s.course_id, s.is_first)
     select c.course_id, c.is_first, clock_timestamp() as claimed_at,
-      coalesce(h.failed_calls > 0 or h.token_state <> 'ok', true) as unwell, )" STEPIK_SYNC_COURSE_COLUMNS R"(
+      coalesce(h.failed_calls > 0 or h.token_state <> 'ok', true) as unwell,
+      v.state, v.stepik_client_id, v.stepik_client_secret_box, v.sweep_seconds, v.changed_at
     from claimed c left join catalog.v_courses v using (course_id) left join course_health h using (course_id))"};
 
 // Counts the page once, even if two transactions finish it. The sweep's row is locked last, and briefly.

@@ -31,16 +31,11 @@ constexpr db::statement lock_place{"webhooks.lock_place_in_log",
 constexpr db::statement update_place{
     "webhooks.move_in_log", "update webhooks.place_in_log set xid = $1::xid8, seq = $2"};
 
-#define OWNER_COLUMNS                                                                                        \
-    "w.user_id is null as by_token,"                                                                         \
-    " array(select distinct r.role from accounts.v_roles r where r.user_id = w.user_id) as roles,"           \
-    " array(select r.course_id from accounts.v_roles r where r.user_id = w.user_id and r.role = "            \
-    "'author')"                                                                                              \
-    " as courses"
-
-constexpr db::statement select_listening{"webhooks.listening",
-    "select w.webhook_id, w.types, w.course_id, " OWNER_COLUMNS
-    " from webhooks.webhooks w where w.state <> 'off'"};
+constexpr db::statement select_listening{"webhooks.listening", R"(
+    select w.webhook_id, w.types, w.course_id, w.user_id is null as by_token,
+      array(select distinct r.role from accounts.v_roles r where r.user_id = w.user_id) as roles,
+      array(select r.course_id from accounts.v_roles r where r.user_id = w.user_id and r.role = 'author') as courses
+    from webhooks.webhooks w where w.state <> 'off')"};
 
 // Locks in id order, so that two transactions that lock several webhooks can't deadlock.
 constexpr db::statement lock_webhooks{"webhooks.lock_those_of_deliveries",
@@ -71,7 +66,9 @@ constexpr db::statement arrange{"webhooks.arrange_deliveries", R"(
 // Picks at random among the webhooks with due deliveries, so that each gets its turn.
 constexpr db::statement lock_ready{"webhooks.lock_with_something_due", R"(
     select w.webhook_id, w.url, w.failing_since is not null as fails, w.secret_box,
-      case when w.old_secret_until > now() then w.old_secret_box end as old_secret_box, )" OWNER_COLUMNS R"(
+      case when w.old_secret_until > now() then w.old_secret_box end as old_secret_box, w.user_id is null as by_token,
+      array(select distinct r.role from accounts.v_roles r where r.user_id = w.user_id) as roles,
+      array(select r.course_id from accounts.v_roles r where r.user_id = w.user_id and r.role = 'author') as courses
     from webhooks.webhooks w where w.state = 'active'
       and exists (select 1 from webhooks.deliveries d where d.webhook_id = w.webhook_id
         and d.state = 'waiting' and d.due_at <= now())
@@ -120,18 +117,16 @@ constexpr db::statement select_deliveries{"webhooks.deliveries_of", R"(
 constexpr db::statement select_one{
     "webhooks.find_delivery", "select 1 from webhooks.deliveries where webhook_id = $1 and event_id = $2"};
 
-#define SENT_AGAIN(which)                                                                                    \
-    "update webhooks.deliveries set state = 'waiting', due_at = null, tries = 0, first_tried_at = "          \
-    "null where delivery_id in (select delivery_id from webhooks.deliveries where webhook_id = $1"           \
-    " and coalesce(taken_until, '-infinity') <= now() and " which ") RETURNING about"
+constexpr db::statement resend_one{"webhooks.resend_delivery", R"(
+    update webhooks.deliveries set state = 'waiting', due_at = null, tries = 0, first_tried_at = null
+    where delivery_id in (select delivery_id from webhooks.deliveries
+      where webhook_id = $1 and coalesce(taken_until, '-infinity') <= now() and event_id = $2) returning about)"};
 
-constexpr db::statement resend_one{"webhooks.resend_delivery", SENT_AGAIN("event_id = $2")};
-
-constexpr db::statement resend_many{"webhooks.resend_deliveries",
-    SENT_AGAIN("created_at >= $2 and (state = 'given_up' or (state = 'waiting' and tries > 0))"
-               " order by delivery_id limit $3")};
-
-#undef SENT_AGAIN
+constexpr db::statement resend_many{"webhooks.resend_deliveries", R"(
+    update webhooks.deliveries set state = 'waiting', due_at = null, tries = 0, first_tried_at = null
+    where delivery_id in (select delivery_id from webhooks.deliveries
+      where webhook_id = $1 and coalesce(taken_until, '-infinity') <= now() and created_at >= $2
+        and (state = 'given_up' or (state = 'waiting' and tries > 0)) order by delivery_id limit $3) returning about)"};
 
 constexpr db::statement lock_old{"webhooks.lock_those_with_old_deliveries",
     "select 1 from webhooks.webhooks where webhook_id in (select webhook_id from webhooks.deliveries"

@@ -29,21 +29,24 @@ constexpr db::statement insert_webhook{"webhooks.create_webhook",
     "insert into webhooks.webhooks (webhook_id, user_id, url, types, course_id, state, secret_box)"
     " values ($1, $2, $3, $4, $5, $6, $7)"};
 
-#define WEBHOOK_VIEW                                                                                         \
-    "select w.webhook_id, w.url, w.types, w.course_id, w.state, w.off_because, w.failing_since,"             \
-    " case when w.old_secret_until > now() then w.old_secret_until end as old_secret_until, w.created_at,"   \
-    " coalesce((select email from accounts.v_notice_settings o where o.user_id = w.user_id), '') as owner"   \
-    " from webhooks.webhooks w where ($1::boolean or w.user_id = $2)"
+constexpr db::statement select_seen{"webhooks.webhooks_of", R"(
+    select w.webhook_id, w.url, w.types, w.course_id, w.state, w.off_because, w.failing_since, w.created_at,
+      case when w.old_secret_until > now() then w.old_secret_until end as old_secret_until,
+      coalesce((select email from accounts.v_notice_settings o where o.user_id = w.user_id), '') as owner
+    from webhooks.webhooks w where ($1::boolean or w.user_id = $2) and ($3::uuid is null or w.webhook_id > $3)
+    order by w.webhook_id limit $4)"};
 
-constexpr db::statement select_seen{"webhooks.webhooks_of",
-    WEBHOOK_VIEW " and ($3::uuid is null or w.webhook_id > $3) order by w.webhook_id limit $4"};
+constexpr db::statement select_one{"webhooks.find_webhook", R"(
+    select w.webhook_id, w.url, w.types, w.course_id, w.state, w.off_because, w.failing_since, w.created_at,
+      case when w.old_secret_until > now() then w.old_secret_until end as old_secret_until,
+      coalesce((select email from accounts.v_notice_settings o where o.user_id = w.user_id), '') as owner
+    from webhooks.webhooks w where ($1::boolean or w.user_id = $2) and w.webhook_id = $3)"};
 
-constexpr db::statement select_one{"webhooks.find_webhook", WEBHOOK_VIEW " and w.webhook_id = $3"};
-
-constexpr db::statement lock_one{
-    "webhooks.lock_webhook", WEBHOOK_VIEW " and w.webhook_id = $3 for update of w"};
-
-#undef WEBHOOK_VIEW
+constexpr db::statement lock_one{"webhooks.lock_webhook", R"(
+    select w.webhook_id, w.url, w.types, w.course_id, w.state, w.off_because, w.failing_since, w.created_at,
+      case when w.old_secret_until > now() then w.old_secret_until end as old_secret_until,
+      coalesce((select email from accounts.v_notice_settings o where o.user_id = w.user_id), '') as owner
+    from webhooks.webhooks w where ($1::boolean or w.user_id = $2) and w.webhook_id = $3 for update of w)"};
 
 constexpr db::statement update_settings{"webhooks.change_webhook",
     "update webhooks.webhooks set url = $2, types = $3, course_id = $4 where webhook_id = $1"};
