@@ -15,44 +15,15 @@ BOOST_DESCRIBE_STRUCT(broadcast, (),
 
 namespace {
 
-#define BROADCAST_COLUMNS                                                                                    \
-    "b.broadcast_id, b.bot, b.course_id,"                                                                    \
-    " coalesce((select c.title from catalog.v_course_heads c where c.course_id = b.course_id), '')"          \
-    "   as title,"                                                                                           \
-    " b.audience, b.body, b.written_by,"                                                                     \
-    " coalesce((select n.email from accounts.v_notice_settings n where n.user_id = b.written_by), '')"       \
-    "   as author,"                                                                                          \
-    " b.chat_id, b.message_id, b.state, b.recipients, b.queued, b.settled, b.sent, b.gone, b.declined,"      \
-    " b.failed, b.withdrawn,"                                                                                \
-    " b.created_at"
+// The ledger and a list of recipients go from empty to long within minutes: what reads them is planned anew
+// each time.
 
-// The ledger and a list of recipients grow from empty to large within minutes, so statements that read them
-// are planned again each time.
+constexpr db::statement count{
+    "telegram.count_audience", "select count(*)::int as n from telegram.audience($1, $2, $3, $4)"};
 
-// $1 bot, $2 course, $3 kind of audience, $4 its number
-#define AUDIENCE                                                                                             \
-    " from learning.v_enrolments e"                                                                          \
-    " join accounts.v_students s on s.stepik_user_id = e.stepik_user_id"                                     \
-    "   and not exists (select from accounts.v_stepik_notes n where n.user_id = s.user_id"                   \
-    "     and e.course_id <> all (n.courses))"                                                               \
-    " join accounts.v_notice_settings n on n.user_id = s.user_id and n.by_telegram"                          \
-    " join telegram.chats c on c.bot = $1 and c.chat_id = s.telegram_id and not c.is_group"                  \
-    "   and c.gone_at is null"                                                                               \
-    " where e.course_id = $2 and e.left_at is null and not e.is_teacher"                                     \
-    "   and not exists (select from catalog.v_access_ends a where a.course_id = e.course_id"                 \
-    "     and a.access_until <= now())"                                                                      \
-    "   and ($3 = 'everybody'"                                                                               \
-    "   or ($3 = 'quiet' and coalesce(e.last_viewed, e.date_joined, '-infinity')"                            \
-    "       < now() - $4::bigint * interval '1 day')"                                                        \
-    "   or ($3 in ('passed', 'unpassed') and ($3 = 'passed') = exists ("                                     \
-    "       select 1 from learning.v_lesson_state l where l.course_id = e.course_id"                         \
-    "         and l.stepik_user_id = e.stepik_user_id and l.lesson_id = $4::bigint and l.passed)))"
-
-constexpr db::statement count{"telegram.count_audience", "select count(*)::int as n" AUDIENCE};
-
-constexpr db::statement insert_recipients{"telegram.fix_recipients",
-    "insert into telegram.broadcast_recipients (broadcast_id, place, chat_id, user_id)"
-    " select $5::uuid, row_number() over (order by c.chat_id), c.chat_id, s.user_id" AUDIENCE};
+constexpr db::statement insert_recipients{"telegram.fix_recipients", R"(
+    insert into telegram.broadcast_recipients (broadcast_id, place, chat_id, user_id)
+    select $5::uuid, row_number() over (order by chat_id), chat_id, user_id from telegram.audience($1, $2, $3, $4))"};
 
 constexpr db::statement delete_drafts{"telegram.delete_drafts",
     "delete from telegram.broadcasts where written_by = $1 and state = 'draft'"
@@ -62,12 +33,15 @@ constexpr db::statement insert_draft{"telegram.draft_broadcast",
     "insert into telegram.broadcasts (broadcast_id, bot, course_id, audience, body, written_by, chat_id)"
     " values ($1, $2, $3, $4, $5, $6, $7) on conflict do nothing"};
 
-constexpr db::statement select_one{"telegram.broadcast_by_id",
-    "select " BROADCAST_COLUMNS " from telegram.broadcasts b where b.broadcast_id = $1"};
+constexpr db::statement select_one{"telegram.broadcast_by_id", R"(
+    select b.*, coalesce((select title from catalog.v_course_heads c where c.course_id = b.course_id), '') as title,
+      coalesce((select email from accounts.v_notice_settings n where n.user_id = b.written_by), '') as author
+    from telegram.broadcasts b where b.broadcast_id = $1)"};
 
 constexpr db::statement select_last{"telegram.last_broadcasts", R"(
-    select )" BROADCAST_COLUMNS R"( from telegram.broadcasts b
-    where b.state <> 'draft' and ($1::bigint[] is null or b.course_id = any ($1))
+    select b.*, coalesce((select title from catalog.v_course_heads c where c.course_id = b.course_id), '') as title,
+      coalesce((select email from accounts.v_notice_settings n where n.user_id = b.written_by), '') as author
+    from telegram.broadcasts b where b.state <> 'draft' and ($1::bigint[] is null or b.course_id = any ($1))
     order by b.created_at desc limit $2)"};
 
 constexpr db::statement start{"telegram.start_broadcast",
@@ -94,9 +68,11 @@ constexpr db::statement select_under_way{"telegram.broadcasts_under_way",
     "select broadcast_id from telegram.broadcasts"
     " where state in ('confirmed', 'running', 'stopping') order by started_at"};
 
-constexpr db::statement take_up{"telegram.take_up_broadcast",
-    "select " BROADCAST_COLUMNS " from telegram.broadcasts b"
-    " where b.broadcast_id = $1 and b.state in ('confirmed', 'running', 'stopping') for update of b"};
+constexpr db::statement take_up{"telegram.take_up_broadcast", R"(
+    select b.*, coalesce((select title from catalog.v_course_heads c where c.course_id = b.course_id), '') as title,
+      coalesce((select email from accounts.v_notice_settings n where n.user_id = b.written_by), '') as author
+    from telegram.broadcasts b
+    where b.broadcast_id = $1 and b.state in ('confirmed', 'running', 'stopping') for update of b)"};
 
 // Looks up each recipient's message and chat by key, so the cost grows with the messages under way, not with
 // the ledger or the list. (LIMIT keeps the planner from joining the whole tables, and the arrays keep it from

@@ -12,9 +12,7 @@ constexpr db::statement select_people{"telegram.people", R"(
     select (p.first_name, p.last_name, p.username, p.language_code)
       is distinct from (i.first_name, i.last_name, i.username, i.language_code) as is_new,
       coalesce(p.language, '') as language, c.chat_id is null or c.gone_at is not null as is_away,
-      s.user_id, s.stepik_user_id is not null as has_stepik, s.locale, s.time_zone, r.roles, r.authors_of,
-      )" ENTITLED_BY R"( as entitled_by,
-      r.roles is not null and exists (select from accounts.v_locked_staff k where k.user_id = s.user_id) as is_locked,
+      s.user_id, s.stepik_user_id is not null as has_stepik, s.locale, s.time_zone, r.*,
       d.telegram_id as asked, d.step, d.data
     from unnest($1::text[], $2::bigint[], $3::bigint[], $4::text[], $5::text[], $6::text[], $7::text[])
     with ordinality as i (bot, chat_id, telegram_id, first_name, last_name, username, language_code, place)
@@ -22,9 +20,7 @@ constexpr db::statement select_people{"telegram.people", R"(
     left join lateral (select user_id, stepik_user_id, locale, time_zone from accounts.v_students
       where telegram_id = i.telegram_id limit 1) s on true
     -- LIMIT: by the index, never all students
-    left join lateral (select array_agg(role) as roles,
-        array_agg(course_id) filter (where role = 'author') as authors_of
-      from accounts.v_roles where user_id = s.user_id) r on true
+    left join telegram.rights_of(s.user_id) r on true
     left join chats c on c.bot = i.bot and c.chat_id = i.chat_id
     left join dialogues d on d.bot = i.bot and d.chat_id = i.chat_id and d.expires_at > now()
     order by i.place)",

@@ -8,22 +8,15 @@ BOOST_DESCRIBE_STRUCT(student, (), (user_id, telegram_id, has_stepik, is_locked)
 
 namespace {
 
-// The dispatcher needs this for each update: one statement for account, language and rights.
-#define STUDENT                                                                                              \
-    "select s.user_id, coalesce(s.telegram_id, 0) as telegram_id, s.stepik_user_id is not null as "          \
-    "has_stepik,"                                                                                            \
-    " s.locale, s.time_zone, r.roles, r.authors_of,"                                                         \
-    " " ENTITLED_BY " as entitled_by,"                                                                       \
-    " r.roles is not null and exists"                                                                        \
-    "   (select from accounts.v_locked_staff l where l.user_id = s.user_id) as is_locked"                    \
-    " from accounts.v_students s cross join lateral ("                                                       \
-    "  select array_agg(role) as roles, array_agg(course_id) filter (where role = 'author') as authors_of"   \
-    "  from accounts.v_roles where user_id = s.user_id) r"
+// The dispatcher asks it with each update: one statement for account, language and rights.
+constexpr db::statement select_by_telegram{"students.by_telegram", R"(
+    select s.user_id, s.telegram_id, s.stepik_user_id is not null as has_stepik, s.locale, s.time_zone, r.*
+    from accounts.v_students s, telegram.rights_of(s.user_id) r where s.telegram_id = $1)"};
 
-constexpr db::statement select_by_telegram{"students.by_telegram", STUDENT " where s.telegram_id = $1"};
-constexpr db::statement select_by_id{"students.by_id", STUDENT " where s.user_id = $1"};
-
-#undef STUDENT
+constexpr db::statement select_by_id{"students.by_id", R"(
+    select s.user_id, coalesce(s.telegram_id, 0) as telegram_id, s.stepik_user_id is not null as has_stepik,
+      s.locale, s.time_zone, r.*
+    from accounts.v_students s, telegram.rights_of(s.user_id) r where s.user_id = $1)"};
 
 constexpr db::statement upsert_language{"students.keep_language",
     "insert into telegram_users (telegram_id, language) values ($1, $2)"

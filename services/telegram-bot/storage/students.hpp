@@ -10,12 +10,6 @@
 #include <set>
 #include <string>
 
-// An SQL fragment: the slices in which the student `s` has bought, been given or won something.
-#define ENTITLED_BY                                                                                          \
-    "array(select slice from access.v_entitlements where user_id = s.user_id"                                \
-    " union select g.slice from billing.v_bought_goods b join billing.v_goods g using (item_id)"             \
-    " where b.user_id = s.user_id)"
-
 namespace coursegate::telegram_bot {
 
 struct student
