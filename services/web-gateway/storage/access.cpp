@@ -9,15 +9,8 @@ BOOST_DESCRIBE_STRUCT(request_state, (), (state, detail, at))
 
 namespace {
 
-#define GRANT_COLUMNS                                                                                        \
-    "g.grant_id, g.subscription_code, g.state, g.cause, g.lane, g.attempts, g.provider_reason, "             \
-    "g.next_try_at,"                                                                                         \
-    " g.wanted_at, g.asked_at, g.confirmed_at, g.revoked_at, g.revoked_by, g.revoke_reason, g.end_date,"     \
-    " g.entitled_by is not null as is_lent, g.has_lapsed"
-
 constexpr db::statement select_grants{"access.list_grants", R"(
-    select )" GRANT_COLUMNS R"(, g.user_id, u.email, g.course_id, g.lesson_id, g.boom_media, g.passed_after,
-      g.passed_before, g.seen_at, g.changed_at
+    select g.*, g.entitled_by is not null as is_lent, u.email
     from access.v_grants g left join accounts.users u on u.id = g.user_id
     where ($1::bigint is null or g.course_id = $1) and ($2::uuid is null or g.user_id = $2)
       and ($3::bigint is null or g.lesson_id = $3) and ($4::text is null or g.state = $4)
@@ -28,16 +21,16 @@ constexpr db::statement select_grants{"access.list_grants", R"(
       and ($11::timestamptz is null or g.confirmed_at < $11)
     order by g.grant_id desc limit $7)"};
 
-constexpr db::statement select_grants_of_lesson{"access.grants_of_lesson",
-    "select " GRANT_COLUMNS " from access.v_grants g"
-    " where g.user_id = $1 and g.course_id = $2 and g.lesson_id = $3 order by g.subscription_code"};
-
-#undef GRANT_COLUMNS
+constexpr db::statement select_grants_of_lesson{"access.grants_of_lesson", R"(
+    select *, entitled_by is not null as is_lent from access.v_grants
+    where user_id = $1 and course_id = $2 and lesson_id = $3 order by subscription_code)"};
 
 constexpr db::statement select_decision{"access.lesson_decision", R"(
     select d.open, d.reason, coalesce(w.email, d.closed_by, d.granted_by) as by,
-      coalesce(d.close_reason, d.grant_reason) as because, d.decided_at, )" WORDS_FOR_STUDENT
-                                                                  R"( as for_student
+      coalesce(d.close_reason, d.grant_reason) as because, d.decided_at, (select r.for_student from access.v_requests r
+        where r.user_id = d.user_id and r.course_id = d.course_id and r.lesson_id = d.lesson_id
+          and r.kind = case d.reason when 'closed_by_hand' then 'revoke' when 'granted_by_hand' then 'grant' end
+        order by r.requested_at desc, r.request_id desc limit 1) as for_student
     from access.v_lesson_decision d
     left join accounts.users w on 'user/' || w.id = coalesce(d.closed_by, d.granted_by)
     where d.user_id = $1 and d.course_id = $2 and d.lesson_id = $3)"};
@@ -65,21 +58,15 @@ constexpr db::statement select_audit{"access.audit",
     "select dry_run, state, missing, extra, wrong_end, repaired, started_at, finished_at, findings, detail"
     " from access.v_audits where request_id = $1"};
 
-#define LISTED_AUDIT                                                                                         \
-    "course_id, dry_run, state, missing, extra, wrong_end, repaired, started_at, finished_at,"               \
-    " null as findings, detail"
-
-constexpr db::statement select_audits{"access.audits_of",
-    "select " LISTED_AUDIT " from access.v_audits where course_id = $1"
-    " order by started_at desc nulls first, finished_at desc offset $2 limit $3"};
+constexpr db::statement select_audits{"access.audits_of", R"(
+    select course_id, dry_run, state, missing, extra, wrong_end, repaired, started_at, finished_at, null as findings, detail
+    from access.v_audits where course_id = $1 order by started_at desc nulls first, finished_at desc offset $2 limit $3)"};
 
 constexpr db::statement select_last_audits{"access.last_audits", R"(
-    select * from (select )" LISTED_AUDIT R"(,
-        row_number() over (partition by course_id order by started_at desc nulls first) as nth
+    select course_id, dry_run, state, missing, extra, wrong_end, repaired, started_at, finished_at, null as findings, detail
+    from (select *, row_number() over (partition by course_id order by started_at desc nulls first) as nth
       from access.v_audits where $1::bigint[] is null or course_id = any ($1)) a
     where nth <= 3 order by course_id, nth)"};
-
-#undef LISTED_AUDIT
 
 trail_grant read_grant(const pqxx::row& r)
 {

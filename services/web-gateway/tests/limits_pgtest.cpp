@@ -171,7 +171,7 @@ TEST_CASE("people are found by the index, by the beginning of a word where it is
             std::string out;
             for (const auto& row : tx.exec(
                      db::statement{"test.explain",
-                         "explain select 1 from accounts.users u where" PERSON_WORDS("u") "ilike $1", false},
+                         "explain select 1 from accounts.users u where accounts.words_of(u) ilike $1", false},
                      pattern_of_person(words)))
                 out += row[0].as<std::string>();
             return out;

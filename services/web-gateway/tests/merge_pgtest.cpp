@@ -97,6 +97,20 @@ TEST_CASE("whoever invites a stranger sees an e-mail and a name, and gets no pow
     CHECK(staffed::let_in(clara, s.anna).status == 403); // what Anna has sent to Felix is not Clara's to read
 }
 
+TEST_CASE("an author sees the page of an invited stranger whose account nobody is known to have made")
+{
+    staffed s;
+    auto felix = s.signed_in("felix@example.net", "666666666");
+    s.g.sql("update accounts.users set created_by = null where id = '" + s.anna + "'");
+    s.g.sql(
+        "insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, subscription_code, state, cause, entitled_by) "
+        "values (gen_random_uuid(), '" +
+        s.anna + "', 6, 601, 'X', 'confirmed', 'on_enrolment', 'guest-list')");
+    const auto seen = felix.get("/admin/students/" + s.anna);
+    CHECK(seen.says("anna@example.org"));
+    CHECK_FALSE(seen.says("Let in again"));
+}
+
 TEST_CASE("two accounts of one person are joined after a look, and nothing that was open is lost")
 {
     staffed s;

@@ -41,9 +41,9 @@ constexpr db::statement delete_keys_of{
     "accounts.delete_api_keys_of", "delete from accounts.api_keys where user_id = $1"};
 
 constexpr db::statement select_owner{"accounts.find_api_key", R"(
-    select k.key_id, k.scopes,
-      k.last_used_at is null or k.last_used_at < statement_timestamp() - interval '5 minutes' as
-      news, )" KNOWN_PERSON_COLUMNS R"( from accounts.api_keys k join accounts.users u on u.id = k.user_id
+    select k.key_id, k.scopes, u.*,
+      k.last_used_at is null or k.last_used_at < statement_timestamp() - interval '5 minutes' as news
+    from accounts.api_keys k join accounts.known_people u using (user_id)
     where k.key_hash = $1 and (k.expires_at is null or k.expires_at > statement_timestamp()))"};
 
 constexpr db::statement update_used{"accounts.note_api_key_used",

@@ -13,8 +13,8 @@ constexpr db::statement hold_code{"accounts.hold_first_code",
 
 // Courses with the same authors count as one.
 constexpr db::statement select_needs_more{"accounts.needs_more_than_code", R"(
-    with me as (select id, stepik_user_id, stepik_courses, created_by from accounts.users where id = $1),
-      theirs as (select t.course_id from me u cross join lateral)" COURSES_OF_STUDENT R"(t)
+    with me as (select id, created_by from accounts.users where id = $1),
+      theirs as (select course_id from accounts.courses_of_student($1))
     select exists (select from accounts.user_roles r join me on r.user_id = me.id)
       or (select count(distinct array(select r.user_id from accounts.user_roles r
           where r.role = 'author' and r.course_id = t.course_id order by 1)) > 1 from theirs t)

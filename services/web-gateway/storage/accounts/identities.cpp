@@ -32,15 +32,17 @@ constexpr db::statement select_telegram{"accounts.user_by_telegram",
 constexpr db::statement select_stepik{
     "accounts.user_by_stepik", "select id from accounts.users where stepik_user_id = $1::bigint for share"};
 
-#define LINKED                                                                                                 \
-    "select google_sub, telegram_id::text as telegram_id, stepik_user_id::text as stepik_user_id,"             \
-    " stepik_proved_at is not null as is_stepik_proved, telegram_proved_at is not null as is_telegram_proved," \
-    " google_email, telegram_username,"                                                                        \
-    " exists (select 1 from accounts.password_hashes p where p.user_id = u.id) as has_password"                \
-    " from accounts.users u where id = $1"
-constexpr db::statement select_linked{"accounts.linked_of", LINKED};
-constexpr db::statement select_linked_for_change{"accounts.linked_for_change", LINKED " for update"};
-#undef LINKED
+constexpr db::statement select_linked{"accounts.linked_of", R"(
+    select google_sub, google_email, telegram_id, telegram_username, stepik_user_id,
+      stepik_proved_at is not null as is_stepik_proved, telegram_proved_at is not null as is_telegram_proved,
+      exists (select from accounts.password_hashes p where p.user_id = u.id) as has_password
+    from accounts.users u where id = $1)"};
+
+constexpr db::statement select_linked_for_change{"accounts.linked_for_change", R"(
+    select google_sub, google_email, telegram_id, telegram_username, stepik_user_id,
+      stepik_proved_at is not null as is_stepik_proved, telegram_proved_at is not null as is_telegram_proved,
+      exists (select from accounts.password_hashes p where p.user_id = u.id) as has_password
+    from accounts.users u where id = $1 for update)"};
 
 // NULL takes the link away.
 constexpr db::statement update_google{"accounts.set_google",

@@ -11,10 +11,9 @@ BOOST_DESCRIBE_STRUCT(
 
 namespace {
 
-constexpr db::statement select_person{"accounts.find_person",
-    "select " KNOWN_PERSON_COLUMNS
-    ", exists (select from accounts.v_locked_staff l where l.user_id = u.id) as is_locked"
-    " from accounts.users u where u.id = $1 and u.deleted_at is null"};
+constexpr db::statement select_person{"accounts.find_person", R"(
+    select u.*, exists (select from accounts.v_locked_staff l where l.user_id = u.user_id) as is_locked
+    from accounts.known_people u where u.user_id = $1 and u.deleted_at is null)"};
 
 } // namespace
 

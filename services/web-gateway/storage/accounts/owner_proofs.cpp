@@ -17,23 +17,19 @@ namespace {
 constexpr db::statement select_owner{"accounts.owner_just_proved", R"(
     select s.created_at as since, case when s.signed_in_by in ('mini_app', 'bot_link') then 'telegram' else s.signed_in_by end
       as came_by from accounts.users u join accounts.sessions s on s.session_id = $2 and s.user_id = u.id
-    where u.id = $1 and u.stepik_proved_at = now() and )" IS_MADE_BY_AUTHOR R"(
+    where u.id = $1 and u.stepik_proved_at = now() and accounts.acts_as_author(u.created_by)
       and exists (select from catalog.courses c where not exists (select from accounts.user_roles r
         where 'user/' || r.user_id = u.created_by and r.course_id = c.course_id)))"};
 
-#define LINKED_SINCE(way)                                                                                    \
-    "exists (select from accounts.audit_log a where a.target = 'user/' || u.id and a.what = 'identity.link'" \
-    " and a.after->>'way' = '" way "' and a.at >= $2)"
-
 constexpr db::statement end_google{"accounts.end_others_google", R"(
     update accounts.users u set google_sub = null, google_email = '', changed_at = now()
-    where id = $1 and google_sub is not null and not )" LINKED_SINCE("google")};
+    where id = $1 and google_sub is not null and not exists (select from accounts.audit_log a
+      where a.target = 'user/' || u.id and a.what = 'identity.link' and a.after->>'way' = 'google' and a.at >= $2))"};
 
 constexpr db::statement end_telegram{"accounts.end_others_telegram", R"(
     update accounts.users u set telegram_id = null, telegram_username = '', telegram_proved_at = null, changed_at = now()
-    where id = $1 and telegram_id is not null and not )" LINKED_SINCE("telegram")};
-
-#undef LINKED_SINCE
+    where id = $1 and telegram_id is not null and not exists (select from accounts.audit_log a
+      where a.target = 'user/' || u.id and a.what = 'identity.link' and a.after->>'way' = 'telegram' and a.at >= $2))"};
 
 constexpr db::statement end_password{"accounts.end_others_password",
     "delete from accounts.password_hashes where user_id = $1 and set_at < $2"};

@@ -34,8 +34,8 @@ constexpr db::statement select_everybody{"accounts.everybody_with_role", R"(
 constexpr db::statement select_admins{"accounts.lock_admins",
     "select user_id from accounts.user_roles where role = 'admin' order by user_id for update"};
 
-constexpr db::statement select_author_made{
-    "accounts.is_made_by_author", "select 1 from accounts.users u where u.id = $1 and " IS_MADE_BY_AUTHOR};
+constexpr db::statement select_author_made{"accounts.is_made_by_author",
+    "select 1 from accounts.users where id = $1 and accounts.acts_as_author(created_by)"};
 
 constexpr db::statement empty_google{
     "accounts.unlink_google", "update accounts.users set google_sub = null, google_email = '' where id = $1"};

@@ -26,21 +26,17 @@ constexpr db::statement insert_session{"accounts.start_session", R"(
 constexpr db::statement delete_by_token{
     "accounts.replace_session", "delete from accounts.sessions where token_hash = $1 returning session_id"};
 
-#define LIVE_SESSION                                                                                         \
-    "select s.token_hash, s.session_id, s.signed_in_by, s.created_at, s.factor_at, s.last_seen_at,"          \
-    " statement_timestamp() as now, " KNOWN_PERSON_COLUMNS                                                   \
-    " from accounts.sessions s join accounts.users u on u.id = s.user_id"                                    \
-    " where s.expires_at > statement_timestamp()"
+// With a list that the planner can't see into, it plans once.
+constexpr db::statement select_live{"accounts.find_sessions", R"(
+    select s.token_hash, s.session_id, s.signed_in_by, s.created_at, s.factor_at, s.last_seen_at,
+      statement_timestamp() as now, u.* from accounts.sessions s join accounts.known_people u using (user_id)
+    where s.expires_at > statement_timestamp() and s.token_hash = any (array(select unnest($1::bytea[]))))"};
 
-// The subquery hides the list from the planner, so PostgreSQL plans the statement only once.
-constexpr db::statement select_live{
-    "accounts.find_sessions", LIVE_SESSION " and s.token_hash = any (array(select unnest($1::bytea[])))"};
-
-constexpr db::statement select_live_of_link{"accounts.find_app_session_of_link",
-    LIVE_SESSION " and s.signed_in_by = 'mini_app' and s.session_id ="
-                 " (select session_id from accounts.play_links where id_hash = $1)"};
-
-#undef LIVE_SESSION
+constexpr db::statement select_live_of_link{"accounts.find_app_session_of_link", R"(
+    select s.token_hash, s.session_id, s.signed_in_by, s.created_at, s.factor_at, s.last_seen_at,
+      statement_timestamp() as now, u.* from accounts.sessions s join accounts.known_people u using (user_id)
+    where s.expires_at > statement_timestamp() and s.signed_in_by = 'mini_app'
+      and s.session_id = (select session_id from accounts.play_links where id_hash = $1))"};
 
 constexpr db::statement update_seen{"accounts.note_session_seen", R"(
     update accounts.sessions set last_seen_at = now(), expires_at = least(now() +
@@ -60,17 +56,13 @@ constexpr db::statement settle_zone{"accounts.take_browsers_zone", R"(
     update accounts.users set time_zone = $2, time_zone_known = true
     where id = (select user_id from accounts.sessions where session_id = $1) and not time_zone_known)"};
 
-#define OWN_SESSIONS                                                                                         \
-    "select session_id, signed_in_by, created_at, last_seen_at, expires_at, user_agent, address"             \
-    " from accounts.sessions where user_id = $1 and expires_at > now()"
+constexpr db::statement select_own{"accounts.sessions_of", R"(
+    select * from accounts.sessions where user_id = $1 and expires_at > now()
+    order by last_seen_at desc, session_id desc)"};
 
-constexpr db::statement select_own{
-    "accounts.sessions_of", OWN_SESSIONS " order by last_seen_at desc, session_id desc"};
-
-constexpr db::statement select_own_page{"accounts.page_of_sessions",
-    OWN_SESSIONS " and ($2::uuid is null or session_id < $2) order by session_id desc limit $3"};
-
-#undef OWN_SESSIONS
+constexpr db::statement select_own_page{"accounts.page_of_sessions", R"(
+    select * from accounts.sessions where user_id = $1 and expires_at > now()
+      and ($2::uuid is null or session_id < $2) order by session_id desc limit $3)"};
 
 constexpr db::statement delete_one{"accounts.end_session",
     "delete from accounts.sessions where session_id = $1 and user_id = $2 returning signed_in_by"};

@@ -26,8 +26,8 @@ constexpr db::statement select_proved{"accounts.is_proved_stepik_account",
 // A match by id comes first, then matches by e-mail in Stepik's order.
 constexpr db::statement select_account{"accounts.account_of_stepik", R"(
     select u.id, u.email, u.stepik_user_id = $1 and u.stepik_proved_at is not null as is_proved,
-      lower(u.email) = any ($2::text[]) as has_its_email, u.stepik_courses is not null as is_authors_note, )" HAS_COME_IN
-                                                                     R"( as has_come_in,
+      lower(u.email) = any ($2::text[]) as has_its_email, u.stepik_courses is not null as is_authors_note,
+      accounts.has_come_in(u.id),
       exists (select from accounts.user_roles r where r.user_id = u.id) as has_role
     from accounts.users u where u.deleted_at is null
       and (u.stepik_user_id = $1 or lower(u.email) = any ($2::text[]))
@@ -58,12 +58,10 @@ constexpr db::statement insert_proof{"accounts.remember_stepik_proof", R"(
         next, expires_at)
     values ($1, $2, $3, $4, $5, $6, $7, now() + make_interval(mins => $8)))"};
 
-#define PROOF "stepik_user_id, first_name, last_name, emails, courses, next"
 constexpr db::statement select_proof{"accounts.find_stepik_proof",
-    "select " PROOF " from accounts.stepik_proofs where cookie_hash = $1 and expires_at > now()"};
+    "select * from accounts.stepik_proofs where cookie_hash = $1 and expires_at > now()"};
 constexpr db::statement take_proof{"accounts.take_stepik_proof",
-    "delete from accounts.stepik_proofs where cookie_hash = $1 and expires_at > now() returning " PROOF};
-#undef PROOF
+    "delete from accounts.stepik_proofs where cookie_hash = $1 and expires_at > now() returning *"};
 
 constexpr db::statement purge_proofs{"accounts.purge_stepik_proofs",
     "delete from accounts.stepik_proofs where cookie_hash in"

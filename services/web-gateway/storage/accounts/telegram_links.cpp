@@ -20,7 +20,7 @@ constexpr db::statement insert_invitation{"accounts.invite_to_telegram",
 constexpr db::statement take_invitation{"accounts.take_telegram_invitation", R"(
     delete from accounts.telegram_links l using accounts.users u where l.token_hash = $1
       and l.expires_at > now() and u.id = l.user_id and u.deleted_at is null
-      and not (l.only_newcomer and )" HAS_COME_IN R"() returning l.user_id)"};
+      and not (l.only_newcomer and accounts.has_come_in(u.id)) returning l.user_id)"};
 
 constexpr db::statement insert_page{"accounts.remember_telegram_page", R"(
     insert into accounts.telegram_links (token_hash, telegram_id, telegram_username, expires_at)
@@ -48,9 +48,9 @@ constexpr db::statement delete_code{
 constexpr db::statement delete_codes{
     "accounts.forget_telegram_codes_of", "delete from accounts.telegram_codes where user_id = $1"};
 
-// Staff entered the number, perhaps their own. So it matches only a user who has never signed in.
-constexpr db::statement select_by_phone{"accounts.user_by_phone",
-    "select id from accounts.users u where phone = $1 and deleted_at is null and not " HAS_COME_IN};
+// Somebody else wrote it down, perhaps their own: it lets in whoever has not come yet, and nobody afterwards.
+constexpr db::statement select_by_phone{"accounts.user_by_phone", R"(
+    select id from accounts.users where phone = $1 and deleted_at is null and not accounts.has_come_in(id))"};
 
 constexpr db::statement select_any_phone{"accounts.has_phones",
     "select exists (select 1 from accounts.users where phone is not null) as there_are"};

@@ -29,65 +29,52 @@ BOOST_DESCRIBE_STRUCT(user, (),
 
 namespace {
 
-#define USER_COLUMNS                                                                                         \
-    "id, email, first_name, last_name, stepik_user_id, telegram_id, phone, role, locale,"                    \
-    " deleted_at is null as has_code,"                                                                       \
-    " code_version, created_at"
-
-// The courses in which a Stepik id noted by `who` counts: an author's note counts only in the author's own
-// courses.
-#define COURSES_OF_NOTE(who)                                                                                 \
-    "case when " who " like 'user/%' and not exists (select from accounts.user_roles a"                      \
-    "   where 'user/' || a.user_id = " who " and a.role = 'admin')"                                          \
-    " then array(select a.course_id from accounts.user_roles a where 'user/' || a.user_id = " who            \
-    "   and a.role = 'author' order by 1) end"
-
 constexpr db::statement insert_user{"accounts.insert_user", R"(
     insert into accounts.users (id, email, first_name, last_name, stepik_user_id, locale, created_by, phone,
         locale_known, first_code_hmac, first_code_until, stepik_courses)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, now() + make_interval(days => $11),
-      case when $5::bigint is not null then )" COURSES_OF_NOTE("$7::text") R"( end) on conflict do nothing
-    returning )" USER_COLUMNS};
+      case when $5::bigint is not null then accounts.courses_of_note($7) end) on conflict do nothing
+    returning *, deleted_at is null as has_code)"};
 
 constexpr db::statement select_user{
-    "accounts.user_by_id", "select " USER_COLUMNS " from accounts.users where id = $1"};
+    "accounts.user_by_id", "select *, deleted_at is null as has_code from accounts.users where id = $1"};
 
-constexpr db::statement select_user_for_change{
-    "accounts.user_for_change", "select " USER_COLUMNS " from accounts.users where id = $1 for update"};
+constexpr db::statement select_user_for_change{"accounts.user_for_change",
+    "select *, deleted_at is null as has_code from accounts.users where id = $1 for update"};
 
-constexpr db::statement select_user_by_email{
-    "accounts.user_by_email", "select " USER_COLUMNS " from accounts.users where lower(email) = lower($1)"};
+constexpr db::statement select_user_by_email{"accounts.user_by_email",
+    "select *, deleted_at is null as has_code from accounts.users where lower(email) = lower($1)"};
 
-constexpr db::statement select_user_by_stepik_id{
-    "accounts.user_by_stepik_id", "select " USER_COLUMNS " from accounts.users where stepik_user_id = $1"};
+constexpr db::statement select_user_by_stepik_id{"accounts.user_by_stepik_id",
+    "select *, deleted_at is null as has_code from accounts.users where stepik_user_id = $1"};
 
-constexpr db::statement select_user_by_telegram_id{
-    "accounts.user_by_telegram_id", "select " USER_COLUMNS " from accounts.users where telegram_id = $1"};
+constexpr db::statement select_user_by_telegram_id{"accounts.user_by_telegram_id",
+    "select *, deleted_at is null as has_code from accounts.users where telegram_id = $1"};
 
-constexpr db::statement select_user_by_phone{
-    "accounts.whole_user_by_phone", "select " USER_COLUMNS " from accounts.users where phone = $1"};
+constexpr db::statement select_user_by_phone{"accounts.whole_user_by_phone",
+    "select *, deleted_at is null as has_code from accounts.users where phone = $1"};
 
 constexpr db::statement update_user{"accounts.update_user", R"(
     update accounts.users set email = $2, first_name = $3, last_name = $4, stepik_user_id = $5,
       stepik_proved_at = case when stepik_user_id = $5 then stepik_proved_at end,
       stepik_courses = case when stepik_user_id = $5 then stepik_courses
-        when $5::bigint is not null then )" COURSES_OF_NOTE("$9::text") R"( end,
+        when $5::bigint is not null then accounts.courses_of_note($9) end,
       locale_known = locale_known or locale <> $6, locale = $6,
       telegram_username = case when telegram_id is not distinct from $7 then telegram_username else '' end,
       telegram_proved_at = case when telegram_id = $7 then telegram_proved_at end,
-      telegram_id = $7, phone = $8, changed_at = now() where id = $1 returning )" USER_COLUMNS};
+      telegram_id = $7, phone = $8, changed_at = now() where id = $1 returning *, deleted_at is null as has_code)"};
 
-constexpr db::statement update_code{"accounts.update_code",
-    "update accounts.users set code_version = code_version + 1, first_code_hmac = $2, first_code_until = null,"
-    " changed_at = now() where id = $1 returning " USER_COLUMNS};
+constexpr db::statement update_code{"accounts.update_code", R"(
+    update accounts.users set code_version = code_version + 1, first_code_hmac = $2, first_code_until = null,
+      changed_at = now() where id = $1 returning *, deleted_at is null as has_code)"};
 
-constexpr db::statement confirm_note{"accounts.confirm_stepik_note",
-    "update accounts.users set stepik_courses = null, changed_at = now()"
-    " where id = $1 and stepik_courses is not null and (" COURSES_OF_NOTE("$2::text") ") is null"};
+constexpr db::statement confirm_note{"accounts.confirm_stepik_note", R"(
+    update accounts.users set stepik_courses = null, changed_at = now()
+    where id = $1 and stepik_courses is not null and not accounts.acts_as_author($2))"};
 
-constexpr db::statement confine_note{
-    "accounts.confine_stepik_note", "update accounts.users set stepik_courses = " COURSES_OF_NOTE(
-                                        "created_by") " where id = $1 and stepik_proved_at is null"};
+constexpr db::statement confine_note{"accounts.confine_stepik_note", R"(
+    update accounts.users set stepik_courses = accounts.courses_of_note(created_by)
+    where id = $1 and stepik_proved_at is null)"};
 
 constexpr db::statement select_counts{"accounts.stepik_counts_in",
     "select 1 from accounts.users where id = $1 and (stepik_courses is null or $2 = any (stepik_courses))"};
@@ -108,10 +95,7 @@ constexpr db::statement select_others_students{"accounts.others_students", R"(
       and $1 like 'user/%' and not exists (select from accounts.user_roles r where 'user/' || r.user_id = $1
         and (r.role = 'admin' or (r.role = 'author' and r.course_id = e.course_id))))"};
 
-#undef COURSES_OF_NOTE
-#undef USER_COLUMNS
-
-// The code never begins with 0, because spreadsheets strip leading zeros.
+// It survives a spreadsheet, which takes zeros away from the front.
 base::secret new_code()
 {
     for (;;)

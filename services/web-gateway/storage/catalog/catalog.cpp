@@ -14,37 +14,29 @@
 namespace coursegate::web_gateway {
 namespace {
 
-#define COURSE_COLUMNS                                                                                       \
-    "course_id, title, state, source, stepik_client_id, boomstream_api_key_box is not null as "              \
-    "has_boomstream_key,"                                                                                    \
-    " default_subscription, access_until, sweep_seconds, connected_at, changed_at, stepik_keys_at,"          \
-    " boomstream_key_at, contact"
+constexpr db::statement select_courses{"catalog.list_courses", R"(
+    select *, boomstream_api_key_box is not null as has_boomstream_key from catalog.courses order by course_id)"};
 
-constexpr db::statement select_courses{
-    "catalog.list_courses", "select " COURSE_COLUMNS " from catalog.courses order by course_id"};
+constexpr db::statement select_course{"catalog.course", R"(
+    select *, boomstream_api_key_box is not null as has_boomstream_key from catalog.courses where course_id = $1)"};
 
-constexpr db::statement select_course{
-    "catalog.course", "select " COURSE_COLUMNS " from catalog.courses where course_id = $1"};
-
-constexpr db::statement select_course_for_change{"catalog.course_for_change",
-    "select " COURSE_COLUMNS ", stepik_client_secret_box, boomstream_api_key_box"
-    " from catalog.courses where course_id = $1 for update"};
+constexpr db::statement select_course_for_change{"catalog.course_for_change", R"(
+    select *, boomstream_api_key_box is not null as has_boomstream_key from catalog.courses
+    where course_id = $1 for update)"};
 
 constexpr db::statement insert_course{"catalog.insert_course", R"(
     insert into catalog.courses (course_id, title, state, source, stepik_client_id, stepik_client_secret_box,
         boomstream_api_key_box, default_subscription, access_until, sweep_seconds, stepik_keys_at,
         boomstream_key_at, contact)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13) on conflict do nothing
-    returning )" COURSE_COLUMNS};
+    returning *, boomstream_api_key_box is not null as has_boomstream_key)"};
 
 constexpr db::statement update_course{"catalog.update_course", R"(
     update catalog.courses set title = $2, state = $3, source = $4, stepik_client_id = $5,
       stepik_client_secret_box = $6, boomstream_api_key_box = $7, default_subscription = $8,
       access_until = $9,
       sweep_seconds = $10, stepik_keys_at = $11, boomstream_key_at = $12, contact = $13, changed_at = now()
-    where course_id = $1 returning )" COURSE_COLUMNS};
-
-#undef COURSE_COLUMNS
+    where course_id = $1 returning *, boomstream_api_key_box is not null as has_boomstream_key)"};
 
 constexpr db::statement count_open{"catalog.people_with_open_videos", R"(
     select count(distinct g.user_id)::int as people from access.v_grants g join catalog.courses c using (course_id)

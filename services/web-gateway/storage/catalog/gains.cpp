@@ -29,8 +29,10 @@ constexpr db::statement select_people{"gains.people", R"(
         and g.state in ('asked', 'confirmed') and g.entitled_by is not null and not g.has_lapsed) as lent,
       (select array_agg(g.lesson_id) from access.v_grants g where g.course_id = $1 and g.user_id = p.id
         and g.state = 'revoked' and not g.has_lapsed) as revoked,
-      (select )" ENTITLEMENTS R"( from access.v_entitlements where user_id = p.id and course_id = $1
-        and)" ENTITLEMENT_COUNTS R"() as entitlements,
+      (select json_agg(json_build_array(lesson_id, least(greatest(since, 'epoch'), '9999-12-31'),
+          nullif(least(until, '9999-12-31'), '9999-12-31'), slice, source, cause, coalesce(by_rule, false)))
+        from access.v_entitlements
+        where user_id = p.id and course_id = $1 and (until is null or until > now())) as entitlements,
       (select array_agg(d.lesson_id) from access.v_lesson_decision d where d.course_id = $1
         and d.user_id = p.id and d.reason = 'closed_by_hand') as closed
     from page p left join learning.v_enrolments e on e.course_id = $1 and e.stepik_user_id = p.stepik_user_id

@@ -15,10 +15,6 @@ constexpr db::statement look_up_part{"access.lacks_devices", R"(
       where d.user_id = $1 and d.course_id = $2 and m.lesson_id = $3 and m.part = $4
         and d.subscription_code = coalesce(m.subscription_code, c.default_subscription)) as lacks)"};
 
-#define FOREIGN_BUYERS                                                                                       \
-    " from access.v_foreign_buyers f left join accounts.users u on lower(u.email) = lower(f.email)"          \
-    "   and u.deleted_at is null and " STUDENT_IN_SCOPE("$2", "$3", "$4") " where f.course_id = $1"
-
 constexpr db::statement select_foreign{"access.foreign_buyers", R"(
     select f.foreign_id, f.email, f.subscription_code, f.ends_at, f.left_alone, u.id as user_id,
       concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name,
@@ -30,15 +26,15 @@ constexpr db::statement select_foreign{"access.foreign_buyers", R"(
             join learning.v_structure s on s.course_id = m.course_id and s.lesson_id = m.lesson_id
           where m.course_id = f.course_id
             and coalesce(m.subscription_code, c.default_subscription) = f.subscription_code
-          order by s.lesson_position limit 3) t), '') as lesson_titles)" FOREIGN_BUYERS R"(
-      and ($7::uuid is null or f.foreign_id = $7)
+          order by s.lesson_position limit 3) t), '') as lesson_titles
+    from access.v_foreign_buyers f left join accounts.students_in_scope($2, $3, $4) u on lower(u.email) = lower(f.email)
+    where f.course_id = $1 and ($7::uuid is null or f.foreign_id = $7)
     order by u.id is null, lower(f.email), f.subscription_code offset $5 limit $6)"};
 
 constexpr db::statement count_foreign{"access.count_foreign_buyers", R"(
-    select count(*)::int as n, count(u.id)::int as of_students,
-      (count(*) filter (where f.left_alone))::int as left_alone)" FOREIGN_BUYERS};
-
-#undef FOREIGN_BUYERS
+    select count(*)::int as n, count(u.id)::int as of_students, (count(*) filter (where f.left_alone))::int as left_alone
+    from access.v_foreign_buyers f left join accounts.students_in_scope($2, $3, $4) u on lower(u.email) = lower(f.email)
+    where f.course_id = $1)"};
 
 } // namespace
 

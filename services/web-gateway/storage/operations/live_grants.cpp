@@ -13,42 +13,32 @@ BOOST_DESCRIBE_STRUCT(access_times, (), (hour, count, p50, p95, p99))
 
 namespace {
 
-#define GRANT_ROWS                                                                                           \
-    "select g.grant_id, g.user_id, coalesce(u.email, '') as email,"                                          \
-    " concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name, g.course_id,"               \
-    " coalesce(c.title, '') as course_title, g.lesson_id, coalesce(s.lesson_title, '') as lesson_title,"     \
-    " g.state, g.cause, g.lane, g.provider_reason, g.revoke_reason, g.passed_after, g.seen_at, g.wanted_at," \
-    " g.asked_at, g.confirmed_at, g.changed_at,"                                                             \
-    " (select min(told_at) from telegram.v_notices n where n.user_id = g.user_id"                            \
-    "   and n.course_id = g.course_id and n.lesson_id = g.lesson_id) as told_at"                             \
-    " from access.v_grants g left join accounts.users u on u.id = g.user_id"                                 \
-    " left join catalog.courses c on c.course_id = g.course_id"                                              \
-    " left join learning.v_structure s on s.course_id = g.course_id and s.lesson_id = g.lesson_id"           \
-    " where ($1::bigint[] is null or g.course_id = any ($1)) and ($2::bigint is null or g.course_id = $2)"   \
-    "   and ($3::bigint is null or g.lesson_id = $3) and ($4::text is null or g.user_id = any (array("       \
-    "     select p.id from accounts.users p where" PERSON_WORDS(                                             \
-        "p") "ilike $4 or p.stepik_user_id ="                                                                \
-             "       case when $4 ~ '^% ?[0-9]{1,18}%$' then translate($4, '% ', '')::bigint end)))"         \
-             "   and ($5::text is null or g.state = $5) and ($6::text is null or g.cause = $6)"              \
-             "   and ($7::timestamptz is null or g.confirmed_at >= $7)"                                      \
-             "   and ($8::timestamptz is null or g.confirmed_at < $8)"
+// The newest first. With $11: these grants alone, the last changed first.
+constexpr db::statement select_grants{"access.watch_grants", R"(
+    select g.*, coalesce(u.email, '') as email, concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name,
+      coalesce(c.title, '') as course_title, coalesce(s.lesson_title, '') as lesson_title,
+      (select min(told_at) from telegram.v_notices n where n.user_id = g.user_id
+        and n.course_id = g.course_id and n.lesson_id = g.lesson_id) as told_at
+    from access.v_grants g left join accounts.users u on u.id = g.user_id
+    left join catalog.courses c on c.course_id = g.course_id
+    left join learning.v_structure s on s.course_id = g.course_id and s.lesson_id = g.lesson_id
+    where ($1::bigint[] is null or g.course_id = any ($1)) and ($2::bigint is null or g.course_id = $2)
+      and ($3::bigint is null or g.lesson_id = $3) and ($4::text is null or g.user_id = any (array(
+        select p.id from accounts.users p where accounts.words_of(p) ilike $4
+          or p.stepik_user_id = case when $4 ~ '^% ?[0-9]{1,18}%$' then translate($4, '% ', '')::bigint end)))
+      and ($5::text is null or g.state = $5) and ($6::text is null or g.cause = $6)
+      and ($7::timestamptz is null or g.confirmed_at >= $7) and ($8::timestamptz is null or g.confirmed_at < $8)
+      and ($9::uuid is null or g.grant_id < $9) and ($11::uuid[] is null or g.grant_id = any ($11))
+    order by case when $11 is not null then g.changed_at end desc nulls last, g.grant_id desc limit $10)",
+    false}; // planned for what is asked
 
-constexpr db::statement select_grants{"access.watch_grants",
-    GRANT_ROWS " and ($9::uuid is null or g.grant_id < $9) order by g.grant_id desc limit $10",
-    false}; // planned per call
-
-constexpr db::statement select_touched{"access.touched_grants", GRANT_ROWS
-    " and g.grant_id in (select unnest($9::uuid[]) union all"
-    "   select t.grant_id from unnest($10::bigint[], $11::bigint[], $12::bigint[])"
-    "       as p(course_id, lesson_id, stepik_user_id)"
-    "     join accounts.users who on who.stepik_user_id = p.stepik_user_id"
-    "     join access.v_grants t on t.user_id = who.id and t.course_id = p.course_id"
-    "       and t.lesson_id = p.lesson_id"
-    "   union all select t.grant_id from unnest($13::uuid[], $14::bigint[], $15::bigint[])"
-    "       as n(user_id, course_id, lesson_id) join access.v_grants t using (user_id, course_id, lesson_id))"
-    " order by g.changed_at desc nulls last, g.grant_id desc"};
-
-#undef GRANT_ROWS
+constexpr db::statement select_touched{"access.touched_grants", R"(
+    select unnest($1::uuid[]) as grant_id
+    union select g.grant_id from unnest($2::bigint[], $3::bigint[], $4::bigint[]) as p (course_id, lesson_id, stepik_user_id)
+      join accounts.users u on u.stepik_user_id = p.stepik_user_id
+      join access.v_grants g on g.user_id = u.id and g.course_id = p.course_id and g.lesson_id = p.lesson_id
+    union select g.grant_id from unnest($5::uuid[], $6::bigint[], $7::bigint[]) as n (user_id, course_id, lesson_id)
+      join access.v_grants g using (user_id, course_id, lesson_id))"};
 
 // Reads the event log, which is indexed by time, so the cost depends only on that day's events.
 constexpr db::statement select_times{"accounts.access_times", R"(
@@ -96,7 +86,7 @@ std::vector<live_grant> find_grants(
     if (f.student)
         limit_search(tx);
     return read_grants(tx.exec(select_grants, f.only, f.course_id, f.lesson_id, pattern_in(f), f.state,
-        f.cause, f.from, f.to, before, limit));
+        f.cause, f.from, f.to, before, limit, std::nullopt));
 }
 
 std::vector<live_grant> find_touched(db::transaction& tx, const live_filter& f, const touched_grants& which)
@@ -114,8 +104,11 @@ std::vector<live_grant> find_touched(db::transaction& tx, const live_filter& f, 
         told_courses.push_back(n.course_id);
         told_lessons.push_back(n.lesson_id);
     }
-    return read_grants(tx.exec(select_touched, f.only, f.course_id, f.lesson_id, pattern_in(f), f.state,
-        f.cause, f.from, f.to, which.ids, courses, lessons, students, told, told_courses, told_lessons));
+    const auto ids = db::column<base::uuid>(
+        tx.exec(select_touched, which.ids, courses, lessons, students, told, told_courses, told_lessons),
+        "grant_id");
+    return read_grants(tx.exec(select_grants, f.only, f.course_id, f.lesson_id, pattern_in(f), f.state,
+        f.cause, f.from, f.to, std::nullopt, static_cast<int>(ids.size()), ids));
 }
 
 std::vector<access_times> access_times_of(

@@ -17,13 +17,11 @@ constexpr db::statement select_people{"learning.count_people", R"(
       count(*) filter (where last_viewed > now() - interval '7 days')::int as active
     from learning.v_enrolments where course_id = $1 and left_at is null and not is_teacher)"};
 
-// Leavers and teachers are not counted, and nothing counts as open after access has ended.
-#define NO_STUDENTS                                                                                          \
-    "with others as materialized (select e.stepik_user_id, u.id as user_id from learning.v_enrolments e"     \
-    "   left join accounts.users u on u.stepik_user_id = e.stepik_user_id"                                   \
-    "   where e.course_id = $1 and (e.left_at is not null or e.is_teacher)) "
-
-constexpr db::statement select_lessons{"learning.count_lessons", NO_STUDENTS R"(
+// Who has left or teaches is in no number, and nothing is open when access has ended.
+constexpr db::statement select_lessons{"learning.count_lessons", R"(
+    with others as materialized (select e.stepik_user_id, u.id as user_id from learning.v_enrolments e
+      left join accounts.users u on u.stepik_user_id = e.stepik_user_id
+      where e.course_id = $1 and (e.left_at is not null or e.is_teacher))
     select s.lesson_id, s.lesson_title, s.module_title, s.gradable_steps > 0 as passable,
       exists (select 1 from catalog.lesson_media m where m.course_id = s.course_id
         and m.lesson_id = s.lesson_id) as has_video,
@@ -47,20 +45,14 @@ constexpr db::statement select_lessons{"learning.count_lessons", NO_STUDENTS R"(
     where s.course_id = $1 and not s.vanished
     order by s.module_position, s.lesson_position, s.lesson_id)"};
 
-#undef NO_STUDENTS
-
 constexpr db::statement select_days{"access.grants_per_day", R"(
     select width_bucket(confirmed_at, $2::timestamptz[]) as nth, count(*)::int as grants
     from access.v_grants where course_id = $1 and confirmed_at >= ($2::timestamptz[])[1]
     group by nth)"};
 
-#define STUDENT_COLUMNS                                                                                      \
-    " u.id as user_id, coalesce(u.email, '') as email,"                                                      \
-    " concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name, e.date_joined, "            \
-    "e.last_viewed"
-
 constexpr db::statement select_enrolled{"learning.people_of_course", R"(
-    select e.stepik_user_id, null::timestamptz as passed_before,)" STUDENT_COLUMNS R"(
+    select e.stepik_user_id, null::timestamptz as passed_before, e.date_joined, e.last_viewed, u.id as user_id,
+      coalesce(u.email, '') as email, concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name
     from learning.v_enrolments e left join accounts.users u on u.stepik_user_id = e.stepik_user_id
       and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))
     where e.course_id = $1 and e.left_at is null and not e.is_teacher
@@ -68,41 +60,26 @@ constexpr db::statement select_enrolled{"learning.people_of_course", R"(
       and ($3::bigint is null or e.stepik_user_id > $3) order by e.stepik_user_id limit $4)"};
 
 constexpr db::statement select_passed{"learning.people_who_passed", R"(
-    select s.stepik_user_id, s.passed_before,)" STUDENT_COLUMNS R"( from learning.v_lesson_state s
+    select s.stepik_user_id, s.passed_before, e.date_joined, e.last_viewed, u.id as user_id,
+      coalesce(u.email, '') as email, concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name
+    from learning.v_lesson_state s
     left join learning.v_enrolments e on e.course_id = s.course_id and e.stepik_user_id = s.stepik_user_id
     left join accounts.users u on u.stepik_user_id = s.stepik_user_id
       and (u.stepik_courses is null or s.course_id = any (u.stepik_courses))
     where s.course_id = $1 and s.lesson_id = $2 and s.passed and e.left_at is null and not coalesce(e.is_teacher, false)
       and ($3::bigint is null or s.stepik_user_id > $3) order by s.stepik_user_id limit $4)"};
 
-// Each student's last passed lesson, by its place in the course.
-#define FURTHEST                                                                                             \
-    "with places as materialized (select s.lesson_id, row_number() over (order by s.module_position,"        \
-    "     s.lesson_position, s.lesson_id) as nth from learning.v_structure s"                                \
-    "   where s.course_id = $1 and not s.vanished and s.gradable_steps > 0),"                                \
-    " far as materialized (select l.stepik_user_id, max(p.nth) as nth from learning.v_lesson_state l"        \
-    "   join places p using (lesson_id) where l.course_id = $1 and l.passed group by l.stepik_user_id) "
+constexpr db::statement select_furthest{"learning.furthest_lessons", R"(
+    select lesson_id, count(*)::int as people, (count(*) filter (where is_gone))::int as gone
+    from accounts.furthest_lessons($1) group by 1)"};
 
-#define IS_GONE " coalesce(e.last_viewed, e.date_joined, e.first_seen_at) < now() - interval '14 days' "
-
-constexpr db::statement select_furthest{"learning.furthest_lessons", FURTHEST R"(
-    select coalesce(p.lesson_id, 0) as lesson_id, count(*)::int as people,
-      (count(*) filter (where)" IS_GONE R"())::int as gone
-    from learning.v_enrolments e left join far f using (stepik_user_id) left join places p on p.nth = f.nth
-    where e.course_id = $1 and e.left_at is null and not e.is_teacher group by 1)"};
-
-constexpr db::statement select_gone{"learning.people_gone", FURTHEST R"(
-    select e.stepik_user_id, null::timestamptz as passed_before,)" STUDENT_COLUMNS R"(
-    from learning.v_enrolments e left join far f using (stepik_user_id) left join places p on p.nth = f.nth
-    left join accounts.users u on u.stepik_user_id = e.stepik_user_id
-      and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))
-    where e.course_id = $1 and e.left_at is null and not e.is_teacher and)" IS_GONE R"(
-      and coalesce(p.lesson_id, 0) = any ($2::bigint[])
+constexpr db::statement select_gone{"learning.people_gone", R"(
+    select e.stepik_user_id, null::timestamptz as passed_before, e.date_joined, e.last_viewed, u.id as user_id,
+      coalesce(u.email, '') as email, concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name
+    from accounts.furthest_lessons($1) e left join accounts.users u on u.stepik_user_id = e.stepik_user_id
+      and (u.stepik_courses is null or $1 = any (u.stepik_courses))
+    where e.is_gone and e.lesson_id = any ($2::bigint[])
       and ($3::bigint is null or e.stepik_user_id > $3) order by e.stepik_user_id limit $4)"};
-
-#undef IS_GONE
-#undef FURTHEST
-#undef STUDENT_COLUMNS
 
 db::param times_of(const std::vector<base::time_point>& all)
 {

@@ -13,16 +13,13 @@ constexpr db::statement count_studied{"learning.studied_since", R"(
     select count(distinct stepik_user_id)::int as people from learning.v_enrolments
     where course_id = any ($1::bigint[]) and last_viewed >= $2 and left_at is null and not is_teacher)"};
 
-// Matches the condition of the index feed_passes.
-#define PASSES " from accounts.feed where type = 'lesson_passed' and event->'data'->>'backfill' = 'false' "
+constexpr db::statement count_passed{"accounts.passed_since", R"(
+    select count(distinct stepik_user_id)::int as people from accounts.fresh_passes
+    where recorded_at >= $2 and course_id = any ($1::bigint[]))"};
 
-constexpr db::statement count_passed{"accounts.passed_since",
-    "select count(distinct stepik_user_id)::int as people" PASSES
-    "and recorded_at >= $2 and course_id = any ($1::bigint[])"};
-
-constexpr db::statement select_days{"accounts.passes_per_day",
-    "select width_bucket(recorded_at, $2::timestamptz[]) as nth, count(*)::int as passes" PASSES
-    "and recorded_at >= ($2::timestamptz[])[1] and course_id = any ($1::bigint[]) group by nth"};
+constexpr db::statement select_days{"accounts.passes_per_day", R"(
+    select width_bucket(recorded_at, $2::timestamptz[]) as nth, count(*)::int as passes from accounts.fresh_passes
+    where recorded_at >= ($2::timestamptz[])[1] and course_id = any ($1::bigint[]) group by nth)"};
 
 constexpr db::statement select_latest{"accounts.latest_passes", R"(
     select f.event_id, f.stepik_user_id, f.recorded_at, u.id as user_id, coalesce(u.email, '') as email,
@@ -30,15 +27,12 @@ constexpr db::statement select_latest{"accounts.latest_passes", R"(
       coalesce(nullif(s.lesson_title, ''), f.lesson_id::text) as lesson_title, coalesce(c.title, '') as course_title,
       coalesce((select g.state from access.v_grants g where g.user_id = u.id and g.course_id = f.course_id
         and g.lesson_id = f.lesson_id order by g.state = 'confirmed' desc limit 1), '') as video
-    from (select event_id, stepik_user_id, course_id, lesson_id, recorded_at)" PASSES R"(
-      and course_id = any ($1::bigint[]) order by recorded_at desc limit $2) f
+    from (select * from accounts.fresh_passes where course_id = any ($1::bigint[]) order by recorded_at desc limit $2) f
     left join accounts.users u on u.stepik_user_id = f.stepik_user_id
       and (u.stepik_courses is null or f.course_id = any (u.stepik_courses))
     left join catalog.courses c on c.course_id = f.course_id
     left join learning.v_structure s on s.course_id = f.course_id and s.lesson_id = f.lesson_id
     order by f.recorded_at desc, f.event_id)"};
-
-#undef PASSES
 
 db::param beginnings_of(const std::vector<base::time_point>& all)
 {

@@ -56,53 +56,28 @@ constexpr db::statement delete_left{"accounts.drop_left_imports", R"(
     delete from accounts.imports where import_id in (select import_id from accounts.imports
       where user_id = $1 and state = 'looked_at' order by import_id desc offset $2))"};
 
-// The accounts u that the importer has made, for the rows r.
-#define ACCOUNTS                                                                                             \
-    " left join accounts.users u on lower(u.email) = lower(r.email) and u.created_by = 'user/' || i.user_id" \
-    "   and r.outcome in ('created', 'filled', 'known') and i.state <> 'looked_at'"
-
-// The state of each account's Stepik link. A look-up from before the account's last change does not count.
-#define AT_STEPIK                                                                                             \
-    " cross join lateral (select case when u.id is null then ''"                                              \
-    "   when u.stepik_user_id is not null then 'linked' else coalesce("                                       \
-    "     (select f.outcome from accounts.stepik_finds f where f.user_id = u.id and f.outcome <> 'linked'"    \
-    "        and f.found_at >= u.changed_at),"                                                                \
-    "     (select case when bool_or(l.outcome = 'several' and l.looked_up_at >= u.changed_at) then 'several'" \
-    "        when bool_and(coalesce(l.outcome = 'not_found' and l.looked_up_at >= u.changed_at, false))"      \
-    "        then 'not_found' end from learning.v_email_lookups l where l.user_id = u.id), 'awaited')"        \
-    "   end as at_stepik) s"
-
-#define IMPORT_VIEW                                                                                          \
-    "select i.import_id, i.file_name, i.unused, i.encoding, i.separator, i.state, i.created_at,"             \
-    " count(r.line) as total,"                                                                               \
-    " count(r.line) filter (where r.outcome = 'new') as waiting,"                                            \
-    " count(r.line) filter (where r.outcome = 'created') as created,"                                        \
-    " count(r.line) filter (where r.outcome = 'known') as known,"                                            \
-    " count(r.line) filter (where r.outcome = 'fills') as fills,"                                            \
-    " count(r.line) filter (where r.outcome = 'filled') as filled,"                                          \
-    " count(r.line) filter (where r.outcome = 'refused') as refused,"                                        \
-    " count(u.id) as people, count(u.stepik_user_id) as linked"                                              \
-    " from accounts.imports i left join accounts.import_rows r on r.import_id = i.import_id" ACCOUNTS
-
 constexpr db::statement select_import{
-    "accounts.find_import", IMPORT_VIEW " where i.user_id = $1 and i.import_id = $2 group by i.import_id"};
+    "accounts.find_import", "select * from accounts.import_summaries where user_id = $1 and import_id = $2"};
 
-constexpr db::statement select_own{"accounts.imports_of",
-    IMPORT_VIEW " where i.user_id = $1 and ($2::uuid is null or i.import_id < $2)"
-                " group by i.import_id order by i.import_id desc limit $3"};
+constexpr db::statement select_own{"accounts.imports_of", R"(
+    select * from accounts.import_summaries where user_id = $1 and ($2::uuid is null or import_id < $2)
+    order by import_id desc limit $3)"};
 
-#undef IMPORT_VIEW
-
-constexpr db::statement select_rows{"accounts.rows_of_import",
-    "select r.line, r.email, r.first_name, r.last_name, r.outcome, r.fills, r.fault_column, r.fault_reason,"
-    " r.fault_said, r.code_box, u.id as user_id, s.at_stepik"
-    " from accounts.imports i join accounts.import_rows r on r.import_id = i.import_id" ACCOUNTS AT_STEPIK
-    " where i.import_id = $1 and r.line > $3 and ($2 = '' or r.outcome = $2"
-    "   or ($2 = 'not_linked' and s.at_stepik not in ('', 'linked')))"
-    " order by r.line limit $4"};
-
-#undef AT_STEPIK
-#undef ACCOUNTS
+// u: the account that the importer has made for the row. at_stepik: how the account stands with Stepik; what was found
+// out before the account changed last says nothing about it.
+constexpr db::statement select_rows{"accounts.rows_of_import", R"(
+    select r.*, u.id as user_id, s.at_stepik from accounts.imports i join accounts.import_rows r using (import_id)
+    left join accounts.users u on lower(u.email) = lower(r.email) and u.created_by = 'user/' || i.user_id
+      and r.outcome in ('created', 'filled', 'known') and i.state <> 'looked_at'
+    cross join lateral (select case when u.id is null then '' when u.stepik_user_id is not null then 'linked'
+      else coalesce((select f.outcome from accounts.stepik_finds f
+          where f.user_id = u.id and f.outcome <> 'linked' and f.found_at >= u.changed_at),
+        (select case when bool_or(l.outcome = 'several' and l.looked_up_at >= u.changed_at) then 'several'
+            when bool_and(coalesce(l.outcome = 'not_found' and l.looked_up_at >= u.changed_at, false)) then 'not_found' end
+          from learning.v_email_lookups l where l.user_id = u.id), 'awaited') end as at_stepik) s
+    where i.import_id = $1 and r.line > $3
+      and ($2 = '' or r.outcome = $2 or ($2 = 'not_linked' and s.at_stepik not in ('', 'linked')))
+    order by r.line limit $4)"};
 
 constexpr db::statement select_staff_lines{"accounts.staff_of_import", R"(
     select distinct r.line from accounts.import_rows r join accounts.users u

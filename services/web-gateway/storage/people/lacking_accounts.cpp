@@ -15,8 +15,7 @@ namespace {
 constexpr db::statement select_accounts{"accounts.accounts_with_emails", R"(
     select u.id, lower(u.email) as email, u.first_name, u.last_name, u.stepik_user_id, u.phone,
       coalesce(u.created_by, '') as created_by,
-      exists (select 1 from accounts.user_roles r where r.user_id = u.id) as is_staff,
-      )" HAS_COME_IN R"( as has_come_in
+      exists (select 1 from accounts.user_roles r where r.user_id = u.id) as is_staff, accounts.has_come_in(u.id)
     from accounts.users u where lower(u.email) in (select lower(e) from unnest($1::text[]) as e))"};
 
 } // namespace

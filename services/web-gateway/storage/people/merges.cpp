@@ -25,11 +25,10 @@ namespace {
 constexpr db::statement lock_both{"accounts.lock_for_merge",
     "select id from accounts.users where id in ($1, $2) and deleted_at is null order by id for update"};
 
-constexpr db::statement select_belongings{"accounts.belongings_of",
-    R"(
+constexpr db::statement select_belongings{"accounts.belongings_of", R"(
     select email, stepik_user_id, stepik_proved_at is not null as is_stepik_proved, stepik_courses, telegram_id,
-      telegram_username, telegram_proved_at is not null as is_telegram_proved, google_sub, google_email, phone, )" HAS_COME_IN
-    R"( as has_come_in, )" IS_MADE_BY_AUTHOR R"( as is_authors,
+      telegram_username, telegram_proved_at is not null as is_telegram_proved, google_sub, google_email, phone,
+      accounts.has_come_in(id), accounts.acts_as_author(created_by) as is_authors,
       array(select r.course_id from accounts.user_roles r where 'user/' || r.user_id = u.created_by and r.role = 'author') as makers_courses,
       exists (select from accounts.second_factors f where f.user_id = u.id and f.confirmed_at is not null) as has_factor,
       (select hash from accounts.password_hashes p where p.user_id = u.id) as password_hash,

@@ -15,56 +15,38 @@ BOOST_DESCRIBE_STRUCT(stuck_student, (),
 
 namespace {
 
-#define STUDIES " e.left_at is null and not e.is_teacher "
-
-// Of accounts.users u, in the courses $2.
-#define ENROLLED                                                                                             \
-    " from learning.v_enrolments e where e.course_id = any ($2::bigint[])"                                   \
-    " and e.stepik_user_id = u.stepik_user_id"                                                               \
-    " and (u.stepik_courses is null or e.course_id = any (u.stepik_courses)) and" STUDIES
-
-#define LESSONS_OF_E                                                                                         \
-    " learning.v_lesson_state l where l.course_id = e.course_id and l.stepik_user_id = e.stepik_user_id "
-
-#define IS_STUCK                                                                                             \
-    " (coalesce(e.last_viewed > now() - interval '14 days', false)"                                          \
-    " and coalesce(e.date_joined, e.first_seen_at) < now() - interval '7 days'"                              \
-    " and exists (select from" LESSONS_OF_E "and not l.passed and l.steps_passed > 0)"                       \
-    " and not exists (select from" LESSONS_OF_E                                                              \
-    "and l.passed and l.passed_before > now() - interval '7 days')) "
-
-// A condition on accounts.people_in_need p, whose rows are at most a minute old.
-#define NEEDY(what, courses) " p.need = '" what "' and p.course_id = any (" courses "::bigint[]) "
-
-#define SEEN_LATELY " e.last_viewed >= now() - interval '14 days' "
-
-#define HAS_ACCOUNT                                                                                          \
-    " exists (select from accounts.users u where u.stepik_user_id = e.stepik_user_id"                        \
-    "   and u.deleted_at is null and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))) "
-
-// The progress of the student c in the course of c.
-#define LESSONS_PASSED                                                                                       \
-    " left join lateral (select count(*)::int as lessons, (count(*) filter (where l.passed))::int as passed" \
-    "   from learning.v_structure s left join learning.v_lesson_state l on l.course_id = s.course_id"        \
-    "     and l.lesson_id = s.lesson_id and l.stepik_user_id = c.stepik_user_id"                             \
-    "   where s.course_id = c.course_id and not s.vanished and s.gradable_steps > 0) p on true "
-
+// accounts.people_in_need is as it was noted last, a minute ago at most. c: the course in which the student is stuck, or
+// else was seen last.
 constexpr db::statement select_people{"accounts.list_people", R"(
     select u.id, u.email, u.name, u.stepik_user_id, c.course_id, c.last_viewed, p.passed, p.lessons,
       s.lesson_title, s.steps_passed, s.steps_total
     from (select u.id, u.email, concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name,
         u.stepik_user_id, u.stepik_courses
-      from accounts.users u where u.deleted_at is null and)" STUDENT_IN_SCOPE("$1", "$2", "$3") R"(
-        and ($4::text is null or )" PERSON_WORDS("u") R"( ilike $4 or u.stepik_user_id = $5)
+      from accounts.students_in_scope($1, $2, $3) u
+      where ($4::text is null or accounts.words_of(u) ilike $4 or u.stepik_user_id = $5)
         and ($6::uuid is null or u.id < $6)
-        and (not $7::boolean or exists (select from accounts.people_in_need p where)" NEEDY("stuck", "$2") R"(
-          and p.stepik_user_id = u.stepik_user_id))
-        and (not $8::boolean or exists (select from accounts.people_in_need p where)" NEEDY("away", "$2") R"(
-          and p.stepik_user_id = u.stepik_user_id) and not exists (select)" ENROLLED "and" SEEN_LATELY R"())
+        and (not $7::boolean or exists (select from accounts.people_in_need p
+          where p.need = 'stuck' and p.course_id = any ($2) and p.stepik_user_id = u.stepik_user_id))
+        and (not $8::boolean or exists (select from accounts.people_in_need p
+            where p.need = 'away' and p.course_id = any ($2) and p.stepik_user_id = u.stepik_user_id)
+          and not exists (select from learning.v_enrolments e where e.course_id = any ($2)
+            and e.stepik_user_id = u.stepik_user_id and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))
+            and e.left_at is null and not e.is_teacher and e.last_viewed >= now() - interval '14 days'))
       order by u.id desc limit $9) u
-    left join lateral (select e.course_id, e.stepik_user_id, e.last_viewed, )" IS_STUCK R"( as is_stuck
-      )" ENROLLED R"( order by is_stuck desc, e.last_viewed desc nulls last limit 1) c on true
-    )" LESSONS_PASSED R"(
+    left join lateral (select e.course_id, e.stepik_user_id, e.last_viewed,
+        coalesce(e.last_viewed > now() - interval '14 days', false)
+        and coalesce(e.date_joined, e.first_seen_at) < now() - interval '7 days'
+        and exists (select from learning.v_lesson_state l where l.course_id = e.course_id
+          and l.stepik_user_id = e.stepik_user_id and not l.passed and l.steps_passed > 0)
+        and not exists (select from learning.v_lesson_state l where l.course_id = e.course_id
+          and l.stepik_user_id = e.stepik_user_id and l.passed and l.passed_before > now() - interval '7 days') as is_stuck
+      from learning.v_enrolments e where e.course_id = any ($2) and e.stepik_user_id = u.stepik_user_id
+        and (u.stepik_courses is null or e.course_id = any (u.stepik_courses)) and e.left_at is null and not e.is_teacher
+      order by is_stuck desc, e.last_viewed desc nulls last limit 1) c on true
+    left join lateral (select count(*)::int as lessons, (count(*) filter (where l.passed))::int as passed
+      from learning.v_structure s left join learning.v_lesson_state l on l.course_id = s.course_id
+        and l.lesson_id = s.lesson_id and l.stepik_user_id = c.stepik_user_id
+      where s.course_id = c.course_id and not s.vanished and s.gradable_steps > 0) p on true
     left join lateral (select s.lesson_title, l.steps_passed, l.steps_total from learning.v_lesson_state l
       join learning.v_structure s on s.course_id = l.course_id and s.lesson_id = l.lesson_id
       where l.course_id = c.course_id and l.stepik_user_id = c.stepik_user_id and not l.passed and l.steps_passed > 0
@@ -72,29 +54,34 @@ constexpr db::statement select_people{"accounts.list_people", R"(
     order by u.id desc)",
     false}; // planned per call: most conditions are unused
 
-constexpr db::statement select_strangers{"learning.people_without_account",
-    R"(
+constexpr db::statement select_strangers{"learning.people_without_account", R"(
     select c.stepik_user_id, c.course_id, c.last_viewed, p.passed, p.lessons
     from (select distinct on (e.stepik_user_id) e.stepik_user_id, e.course_id, e.last_viewed
       from accounts.people_in_need p
       join learning.v_enrolments e on e.course_id = p.course_id and e.stepik_user_id = p.stepik_user_id
-      where)" NEEDY(
-        "no_account", "$1") R"(and ($2::bigint is null or p.stepik_user_id > $2) and not)" HAS_ACCOUNT R"(
+      where p.need = 'no_account' and p.course_id = any ($1::bigint[]) and ($2::bigint is null or p.stepik_user_id > $2)
+        and not exists (select from accounts.users u where u.stepik_user_id = e.stepik_user_id
+          and u.deleted_at is null and (u.stepik_courses is null or e.course_id = any (u.stepik_courses)))
       order by e.stepik_user_id, e.last_viewed desc nulls last limit $3) c
-    )" LESSONS_PASSED R"( order by c.stepik_user_id)"};
+    left join lateral (select count(*)::int as lessons, (count(*) filter (where l.passed))::int as passed
+      from learning.v_structure s left join learning.v_lesson_state l on l.course_id = s.course_id
+        and l.lesson_id = s.lesson_id and l.stepik_user_id = c.stepik_user_id
+      where s.course_id = c.course_id and not s.vanished and s.gradable_steps > 0) p on true
+    order by c.stepik_user_id)"};
 
-#define COUNTED(what, more)                                                                                    \
-    "(select count(distinct stepik_user_id)::int from (select p.stepik_user_id from accounts.people_in_need p" \
-    " where" NEEDY(what, "$2") more " limit $1) x)"
-
-constexpr db::statement select_counts{"accounts.count_people",
-    "select " COUNTED("stuck", "") " as stuck, " COUNTED("no_account", "") " as without_account, " COUNTED(
-        "away", "and not exists (select from learning.v_enrolments e where e.course_id = any ($2::bigint[])"
-                " and e.stepik_user_id = p.stepik_user_id and" STUDIES "and" SEEN_LATELY ")") " as away"};
+constexpr db::statement select_counts{"accounts.count_people", R"(
+    select (select count(distinct stepik_user_id)::int from (select stepik_user_id from accounts.people_in_need
+        where need = 'stuck' and course_id = any ($2::bigint[]) limit $1) x) as stuck,
+      (select count(distinct stepik_user_id)::int from (select stepik_user_id from accounts.people_in_need
+        where need = 'no_account' and course_id = any ($2) limit $1) x) as without_account,
+      (select count(distinct stepik_user_id)::int from (select stepik_user_id from accounts.people_in_need p
+        where need = 'away' and course_id = any ($2) and not exists (select from learning.v_enrolments e
+          where e.course_id = any ($2) and e.stepik_user_id = p.stepik_user_id and e.left_at is null and not e.is_teacher
+            and e.last_viewed >= now() - interval '14 days') limit $1) x) as away)"};
 
 constexpr db::statement select_stuck{"accounts.stuck_students", R"(
     with stuck as materialized (select p.course_id, p.stepik_user_id, p.last_viewed from accounts.people_in_need p
-      where)" NEEDY("stuck", "$2") R"()
+      where p.need = 'stuck' and p.course_id = any ($2::bigint[]))
     select (select count(distinct stepik_user_id)::int from stuck) as people, u.id, u.email,
       concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name, s.course_id, s.last_viewed,
       l.lesson_id, l.module_id, l.lesson_title, l.steps_passed, l.steps_total
@@ -129,7 +116,7 @@ constexpr db::statement note_needs{"accounts.note_people_in_need", R"(
       from learning.v_enrolments e left join progress p on p.stepik_user_id = e.stepik_user_id
       left join accounts.users u on u.stepik_user_id = e.stepik_user_id and u.deleted_at is null
         and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))
-      where e.course_id = $1 and)" STUDIES R"(),
+      where e.course_id = $1 and e.left_at is null and not e.is_teacher),
     gone as (
       delete from accounts.people_in_need n where course_id = $1
         and not exists (select from found f where f.need = n.need and f.stepik_user_id = n.stepik_user_id))
@@ -141,16 +128,6 @@ constexpr db::statement note_needs{"accounts.note_people_in_need", R"(
 
 constexpr db::statement select_all_courses{
     "catalog.all_courses", "select course_id from catalog.courses order by course_id"};
-
-#undef COUNTED
-#undef LESSONS_PASSED
-#undef HAS_ACCOUNT
-#undef SEEN_LATELY
-#undef NEEDY
-#undef IS_STUCK
-#undef LESSONS_OF_E
-#undef ENROLLED
-#undef STUDIES
 
 std::optional<listed_pace> read_pace(const pqxx::row& r)
 {

@@ -24,23 +24,16 @@ constexpr db::statement insert_batch{"accounts.insert_batch", R"(
     select t.request_id, $1, $2, t.lesson_id, t.user_id, $3, $4, $8, $9
     from unnest($5::uuid[], $6::uuid[], $7::bigint[]) as t (request_id, user_id, lesson_id))"};
 
-#define UNDOABLE_BATCHES                                                                                         \
-    "select r.batch_id, min(r.kind) = 'grant' as opens, r.course_id,"                                            \
-    "  count(*)::int as lessons, count(distinct r.user_id)::int as people, coalesce(min(u.email), '') as email," \
-    "  min(r.requested_at) as at"                                                                                \
-    " from accounts.requests r left join accounts.users u on u.id = r.user_id"                                   \
-    " where r.undone_at is null and r.requested_at > now() - interval '1 hour' and r.batch_id in"                \
-    "   (select batch_id from accounts.requests where requested_at > now() - interval '1 hour' and "
-
-constexpr db::statement select_of_student{"accounts.undoable_of_student", UNDOABLE_BATCHES
-    "user_id = $1 and batch_id is not null)"
-    " group by r.batch_id, r.course_id having count(distinct r.user_id) = 1 order by at desc limit 5"};
-
-constexpr db::statement select_in_course{"accounts.undoable_in_course",
-    UNDOABLE_BATCHES "course_id = $1 and batch_id is not null)"
-                     " group by r.batch_id, r.course_id order by at desc limit 5"};
-
-#undef UNDOABLE_BATCHES
+// One of the two is null. $1: batches for this student alone; $2: batches in this course.
+constexpr db::statement select_undoable{"accounts.undoable_batches", R"(
+    select r.batch_id, min(r.kind) = 'grant' as opens, r.course_id, count(*)::int as lessons,
+      count(distinct r.user_id)::int as people, coalesce(min(u.email), '') as email, min(r.requested_at) as at
+    from accounts.requests r left join accounts.users u on u.id = r.user_id
+    where r.undone_at is null and r.requested_at > now() - interval '1 hour' and r.batch_id in (
+      select batch_id from accounts.requests
+      where requested_at > now() - interval '1 hour' and (user_id = $1 or course_id = $2) and batch_id is not null)
+    group by r.batch_id, r.course_id having $1 is null or count(distinct r.user_id) = 1 order by at desc limit 5)",
+    false}; // planned for what is asked
 
 constexpr db::statement undo_requests{"accounts.undo_batch", R"(
     update accounts.requests set undone_at = now()
@@ -109,12 +102,12 @@ made_batch request_batch(db::transaction& tx, const actor& by, bool opens, std::
 
 std::vector<undoable_batch> undoable_for(db::transaction& tx, const base::uuid& user_id)
 {
-    return db::read_all<undoable_batch>(tx.exec(select_of_student, user_id));
+    return db::read_all<undoable_batch>(tx.exec(select_undoable, user_id, std::nullopt));
 }
 
 std::vector<undoable_batch> undoable_in(db::transaction& tx, std::int64_t course_id)
 {
-    return db::read_all<undoable_batch>(tx.exec(select_in_course, course_id));
+    return db::read_all<undoable_batch>(tx.exec(select_undoable, std::nullopt, course_id));
 }
 
 int undo_batch(db::transaction& tx, const actor& by, const staff_rights& may, const base::uuid& batch_id)

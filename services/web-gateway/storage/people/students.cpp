@@ -12,35 +12,27 @@
 namespace coursegate::web_gateway {
 namespace {
 
-#define STUDENT_COLUMNS                                                                                          \
-    "u.id, u.email, u.first_name, u.last_name, u.stepik_user_id, u.telegram_id, u.phone, u.role, u.locale,"      \
-    " u.deleted_at is null as has_code, u.code_version, u.created_at, u.telegram_username,"                      \
-    " u.telegram_proved_at is not null as has_linked_telegram,"                                                  \
-    " coalesce(u.created_by, '') as created_by,"                                                                 \
-    " exists (select 1 from accounts.user_roles r where r.user_id = u.id) as is_staff,"                          \
-    " " HAS_COME_IN " as has_signed_in," IS_OWN_STUDENT("$1", "$2",                                              \
-        "$3") " as is_own,"                                                                                      \
-              " array(select e.course_id from learning.v_enrolments e where e.stepik_user_id = u.stepik_user_id" \
-              "   and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))"                        \
-              "   and ($1::boolean or e.course_id = any ($2::bigint[])) order by 1) as courses"
-
+// is_own: the student is in the scope by more than a grant that somebody gave or sold.
 constexpr db::statement select_matching{"accounts.search_students", R"(
-    select )" STUDENT_COLUMNS R"(
-    from accounts.users u where u.deleted_at is null and)" STUDENT_IN_SCOPE("$1", "$2", "$3") R"(
-      and ($4::text is null or )" PERSON_WORDS("u") R"( ilike $4 or u.stepik_user_id = $5)
-      and ($6::text is null or lower(u.email) = lower($6))
-      and ($7::bigint is null or u.stepik_user_id = $7)
-      and ($8::uuid is null or u.id < $8) order by u.id desc limit $9)",
-    false}; // planned per call: most conditions are unused
-
-constexpr db::statement select_one{"accounts.student_in_scope",
-    "select " STUDENT_COLUMNS " from accounts.users u where u.deleted_at is null and" STUDENT_IN_SCOPE(
-        "$1", "$2", "$3") " and u.id = $4"};
+    select u.*, u.deleted_at is null as has_code, u.telegram_proved_at is not null as has_linked_telegram,
+      exists (select from accounts.user_roles r where r.user_id = u.id) as is_staff,
+      accounts.has_come_in(u.id) as has_signed_in, e.courses,
+      $1 or u.created_by is not distinct from $3 or e.courses <> '{}'
+      or exists (select from access.v_grants g where g.user_id = u.id
+        and g.course_id = any ($2) and g.entitled_by is null and g.cause not in ('manual', 'always')) as is_own
+    from (select * from accounts.students_in_scope($1, $2, $3) u
+      where ($4::text is null or accounts.words_of(u) ilike $4 or u.stepik_user_id = $5)
+        and ($6::text is null or lower(u.email) = lower($6)) and ($7::bigint is null or u.stepik_user_id = $7)
+        and ($8::uuid is null or u.id < $8) and ($10::uuid is null or u.id = $10) order by u.id desc limit $9) u,
+      lateral (select array(select e.course_id from learning.v_enrolments e where e.stepik_user_id = u.stepik_user_id
+        and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))
+        and ($1 or e.course_id = any ($2)) order by 1) as courses) e
+    order by u.id desc)",
+    false}; // planned for what is asked: most of these conditions say nothing
 
 // Courses with the same authors count as one.
 constexpr db::statement select_shared{"accounts.is_shared_student", R"(
-    with theirs as (select t.course_id from accounts.users u cross join lateral)" COURSES_OF_STUDENT
-                                                                    R"(t where u.id = $1)
+    with theirs as (select course_id from accounts.courses_of_student($1))
     select case when $2::boolean then (select count(distinct array(select r.user_id from accounts.user_roles r
           where r.role = 'author' and r.course_id = t.course_id order by 1)) > 1 from theirs t)
       else exists (select from theirs where course_id <> all ($3::bigint[])) end as is_shared)"};
@@ -101,7 +93,7 @@ found_student read_student(const pqxx::row& r)
     out.user.code_version = db::get<int>(r, "code_version");
     out.user.created_at = db::get<base::time_point>(r, "created_at");
     out.has_linked_telegram = db::get<bool>(r, "has_linked_telegram");
-    out.created_by = db::get<std::string>(r, "created_by");
+    out.created_by = db::get_optional<std::string>(r, "created_by").value_or("");
     out.is_staff = db::get<bool>(r, "is_staff");
     out.has_signed_in = db::get<bool>(r, "has_signed_in");
     out.courses = db::get<std::vector<std::int64_t>>(r, "courses");
@@ -132,14 +124,16 @@ std::vector<found_student> search_students(
     std::vector<found_student> out;
     for (const auto& r : tx.exec(select_matching, scope.everybody, scope.courses, scope.creator,
              pattern_of(filter.words), input::stepik_id_in(filter.words, input::stepik_thing::user).value,
-             filter.email, filter.stepik_user_id, filter.before, filter.limit))
+             filter.email, filter.stepik_user_id, filter.before, filter.limit, std::nullopt))
         out.push_back(read_student(r));
     return out;
 }
 
 std::optional<found_student> student_in(db::transaction& tx, const student_scope& scope, const base::uuid& id)
 {
-    const auto rows = tx.exec(select_one, scope.everybody, scope.courses, scope.creator, id);
+    constexpr auto any = std::nullopt;
+    const auto rows = tx.exec(
+        select_matching, scope.everybody, scope.courses, scope.creator, any, any, any, any, any, 1, id);
     return rows.empty() ? std::nullopt : std::optional(read_student(rows[0]));
 }
 
@@ -193,7 +187,5 @@ std::vector<timeline_item> timeline_of(db::transaction& tx, const student_scope&
     }
     return out;
 }
-
-#undef STUDENT_COLUMNS
 
 } // namespace coursegate::web_gateway

@@ -14,9 +14,6 @@ BOOST_DESCRIBE_STRUCT(
 
 namespace {
 
-#define LINK_COLUMNS                                                                                         \
-    "link_id, session_id, user_id, course_id, lesson_id, part, used_at is not null as is_used, look_request"
-
 constexpr db::statement delete_waiting{"accounts.forget_waiting_play_links",
     "delete from accounts.play_links"
     " where session_id = $1 and course_id = $2 and lesson_id = $3 and used_at is null"};
@@ -26,17 +23,17 @@ constexpr db::statement insert_link{"accounts.add_play_link", R"(
         expires_at)
     values ($1, $2, $3, $4, $5, $6, $7, now() + make_interval(secs => $8)))"};
 
-constexpr db::statement select_waiting{"accounts.waiting_play_link",
-    "select " LINK_COLUMNS " from accounts.play_links where session_id = $1 and course_id = $2"
-    "   and lesson_id = $3 and used_at is null and expires_at > now() order by created_at desc limit 1"};
+constexpr db::statement select_waiting{"accounts.waiting_play_link", R"(
+    select *, used_at is not null as is_used from accounts.play_links where session_id = $1 and course_id = $2
+      and lesson_id = $3 and used_at is null and expires_at > now() order by created_at desc limit 1)"};
 
 constexpr db::statement use_link{"accounts.use_play_link", R"(
     update accounts.play_links set used_at = now()
     where session_id = $1 and id_hash = $2 and used_at is null and expires_at > now()
-    returning )" LINK_COLUMNS};
+    returning *, used_at is not null as is_used)"};
 
-constexpr db::statement select_link{"accounts.find_play_link",
-    "select " LINK_COLUMNS " from accounts.play_links where session_id = $1 and id_hash = $2"};
+constexpr db::statement select_link{"accounts.find_play_link", R"(
+    select *, used_at is not null as is_used from accounts.play_links where session_id = $1 and id_hash = $2)"};
 
 constexpr db::statement update_look{
     "accounts.note_look_at_devices", "update accounts.play_links set look_request = $2 where link_id = $1"};
@@ -48,8 +45,6 @@ constexpr db::statement upsert_watched{"accounts.note_watched",
 constexpr db::statement purge_old{"accounts.purge_play_links",
     "delete from accounts.play_links where link_id in (select link_id from accounts.play_links"
     " where expires_at < now() - case when used_at is null then interval '1 hour' else interval '1 day' end limit $1)"};
-
-#undef LINK_COLUMNS
 
 } // namespace
 
