@@ -5,8 +5,10 @@
 namespace coursegate::courses {
 namespace {
 
-constexpr db::statement select_reservation{
-    "access.reservation_of", "select * from " RESERVED_COURSES " reserved where course_id = $1"};
+constexpr db::statement select_reservation{"access.reservation_of", R"(
+    select least(greatest(since, 'epoch'), '9999-12-31') as reserved_since, coalesce(path, '') as reserved_path,
+      array_remove(coalesce(free_lessons, '{}'), null) as reserved_not
+    from access.v_reserved_courses where course_id = $1 order by since limit 1)"};
 
 std::string text_of(const nlohmann::json& value)
 {

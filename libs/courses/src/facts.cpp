@@ -11,86 +11,70 @@
 namespace coursegate::courses {
 namespace {
 
-// The lessons' facts come in arrays, with one element or one row of numbers for each lesson. Times are in
-// microseconds; 0 means none.
-#define PROGRESS_OF_STUDENT                                                                                  \
-    "select array_agg(array[lesson_id, passed::int, steps_passed, steps_total, backfill::int,"               \
-    "    coalesce((date_part('epoch', passed_after) * 1000000)::bigint, 0)]) as progress,"                   \
-    "  '{' || string_agg(array_to_string(missing_steps, ','), ',')"                                          \
-    "    filter (where not passed and steps_passed > 0) || '}' as missing_steps"                             \
-    " from learning.v_lesson_state where course_id = c.course_id and stepik_user_id = u.stepik_user_id"      \
-    "   and coalesce(c.course_id = any (note.courses), true)"
+// A row for each course of each student, or one without a course. Kept lean: every column, table and function of it is
+// paid for with each page. What is everybody's is read once, not for each student.
+//
+// What is known of the lessons comes in arrays: one element, or one row of numbers, for each. Times are in
+// microseconds; 0 is none. `lent` is 0 where a grant stays, 1 where it is lent, 2 where that has ended.
+//
+// The planner does not look into a list that a SELECT makes. Else a short one would seem cheaper than the
+// plan it keeps for lists, and it would plan anew each time, which takes ten times as long as the rest.
+constexpr db::statement select_students{"student.courses", R"(
+    with heads as materialized (
+      select c.course_id, c.title, c.state, c.default_subscription, c.contact, ends.access_until, reserved_since,
+        reserved_path, reserved_not, h.ok as reading_ok, concat_ws(' ', c.map_version, h.last_structure_at,
+          (select version from access.v_media_versions seen where seen.course_id = c.course_id)) as syllabus
+      from catalog.v_course_heads c left join learning.v_course_health h on h.course_id = c.course_id
+      left join (select distinct on (course_id) course_id, least(greatest(since, 'epoch'), '9999-12-31') as reserved_since,
+          coalesce(path, '') as reserved_path, array_remove(coalesce(free_lessons, '{}'), null) as reserved_not
+        from access.v_reserved_courses order by course_id, since) reserved on reserved.course_id = c.course_id
+      left join catalog.v_access_ends ends on ends.course_id = c.course_id)
+    select u.user_id, u.stepik_user_id, u.has_code,
+      exists (select from access.v_requests where user_id = u.user_id
+        and (kind <> 'grant' or for_student is not null)) as has_words,
+      exists (select from access.v_used_up where user_id = u.user_id) as lacks_devices, s.*
+    from accounts.v_students u left join accounts.v_stepik_notes note on note.user_id = u.user_id
+    left join lateral (
+      select c.*, e.course_id is not null as enrolled, e.date_joined, e.last_read_at, e.left_at, e.is_teacher,
+        coalesce(e.date_joined, e.first_seen_at) as joined_at,
+        (select request_id from accounts.v_requests where kind = 'sync' and stepik_user_id = u.stepik_user_id
+            and course_id = c.course_id and requested_at > now() - interval '10 minutes'
+          order by requested_at desc limit 1) as last_check, done.*, given.*, had.*, seen.*
+      from heads c left join learning.v_enrolments e on e.course_id = c.course_id
+        and e.stepik_user_id = u.stepik_user_id and coalesce(c.course_id = any (note.courses), true)
+      cross join lateral (
+        select array_agg(array[lesson_id, passed::int, steps_passed, steps_total, backfill::int,
+            coalesce((date_part('epoch', passed_after) * 1000000)::bigint, 0)]) as progress,
+          '{' || string_agg(array_to_string(missing_steps, ','), ',')
+            filter (where not passed and steps_passed > 0) || '}' as missing_steps
+        from learning.v_lesson_state where course_id = c.course_id and stepik_user_id = u.stepik_user_id
+          and coalesce(c.course_id = any (note.courses), true)) done
+      cross join lateral (
+        select array_agg(lesson_id) filter (where state = 'confirmed') as open,
+          array_agg(subscription_code) filter (where state = 'confirmed') as open_in,
+          array_agg(coalesce((date_part('epoch', confirmed_at) * 1000000)::bigint, 0))
+            filter (where state = 'confirmed') as open_since,
+          array_agg(lent) filter (where state = 'confirmed') as open_lent,
+          json_agg(json_build_object('lesson_id', lesson_id, 'subscription_code', subscription_code, 'state', state,
+            'next_try_at', next_try_at, 'asked_at', asked_at, 'lent', lent)) filter (where state <> 'confirmed') as not_open
+        from (select *, (entitled_by is not null)::int + has_lapsed::int as lent from access.v_grants) g
+        where user_id = u.user_id and course_id = c.course_id) given
+      cross join lateral (
+        select json_agg(json_build_array(lesson_id, least(greatest(since, 'epoch'), '9999-12-31'),
+            nullif(least(until, '9999-12-31'), '9999-12-31'), slice, source, cause, coalesce(by_rule, false)))
+          as entitlements from access.v_entitlements
+        where user_id = u.user_id and course_id = c.course_id and (until is null or until > now())) had
+      cross join lateral (select array_agg(array[lesson_id, part, position, to_the_end::int]) as watching
+        from accounts.v_watching where user_id = u.user_id and course_id = c.course_id) seen
+      where e.course_id is not null or open is not null or not_open is not null or entitlements is not null) s on true
+    where u.user_id = any (array(select unnest($1::uuid[]))) order by u.user_id, s.course_id)"};
 
-// 0: a permanent grant; 1: lent (it ends with an entitlement); 2: lent and lapsed.
-#define LENT "(entitled_by is not null)::int + has_lapsed::int"
-
-#define GRANTS_OF_STUDENT                                                                                    \
-    "select array_agg(lesson_id) filter (where state = 'confirmed') as open,"                                \
-    "  array_agg(subscription_code) filter (where state = 'confirmed') as open_in,"                          \
-    "  array_agg(coalesce((date_part('epoch', confirmed_at) * 1000000)::bigint, 0))"                         \
-    "    filter (where state = 'confirmed') as open_since,"                                                  \
-    "  array_agg(" LENT ") filter (where state = 'confirmed') as open_lent,"                                 \
-    "  json_agg(json_build_object('lesson_id', lesson_id, 'subscription_code', subscription_code,"           \
-    "    'state', state, 'next_try_at', next_try_at, 'asked_at', asked_at, 'lent', " LENT "))"               \
-    "    filter (where state <> 'confirmed') as not_open"                                                    \
-    " from access.v_grants where user_id = u.user_id and course_id = c.course_id"
-
-#define ENTITLEMENTS_OF_STUDENT                                                                              \
-    "select " ENTITLEMENTS " as entitlements from access.v_entitlements"                                     \
-    " where user_id = u.user_id and course_id = c.course_id and" ENTITLEMENT_COUNTS
-
-#define WATCHING_OF_STUDENT                                                                                    \
-    "select array_agg(array[lesson_id, part, position, to_the_end::int]) as watching from accounts.v_watching" \
-    " where user_id = u.user_id and course_id = c.course_id"
-
-// A row for each course, or one row without a course. Keep it lean: every page view pays for each column,
-// table and function here. Data common to all students is read once, not for each student.
-#define COURSES_OF_STUDENTS                                                                                  \
-    "with heads as materialized (select c.course_id, c.title, c.state, c.default_subscription, c.contact,"   \
-    "   ends.access_until, reserved_since, reserved_path, reserved_not, " SYLLABUS_VERSION                   \
-    " as syllabus, h.ok as reading_ok"                                                                       \
-    "  from catalog.v_course_heads c left join learning.v_course_health h on h.course_id = c.course_id"      \
-    "  left join " RESERVED_COURSES " reserved on reserved.course_id = c.course_id"                          \
-    "  left join catalog.v_access_ends ends on ends.course_id = c.course_id) "                               \
-    "select u.user_id, u.stepik_user_id, u.has_code,"                                                        \
-    "  exists (select from access.v_requests where user_id = u.user_id"                                      \
-    "    and (kind <> 'grant' or for_student is not null)) as has_words, "                                   \
-    "  exists (select from access.v_used_up where user_id = u.user_id) as lacks_devices, "                   \
-    "s.*"                                                                                                    \
-    " from accounts.v_students u"                                                                            \
-    " left join accounts.v_stepik_notes note on note.user_id = u.user_id left join lateral ("                \
-    "  select c.*, e.course_id is not null as enrolled, e.date_joined, e.last_read_at, e.left_at,"           \
-    "    e.is_teacher,"                                                                                      \
-    "    coalesce(e.date_joined, e.first_seen_at) as joined_at,"                                             \
-    "    (select request_id from accounts.v_requests where kind = 'sync' and stepik_user_id = "              \
-    "u.stepik_user_id"                                                                                       \
-    "       and course_id = c.course_id and requested_at > now() - interval '10 minutes'"                    \
-    "     order by requested_at desc limit 1) as last_check, done.*, given.*, had.*, seen.*"                 \
-    "  from heads c"                                                                                         \
-    "  left join learning.v_enrolments e on e.course_id = c.course_id and e.stepik_user_id = "               \
-    "u.stepik_user_id and coalesce(c.course_id = any (note.courses), true)"                                  \
-    "  cross join lateral (" PROGRESS_OF_STUDENT ") done cross join lateral (" GRANTS_OF_STUDENT ") given"   \
-    "  cross join lateral (" ENTITLEMENTS_OF_STUDENT ") had"                                                 \
-    "  cross join lateral (" WATCHING_OF_STUDENT ") seen"                                                    \
-    "  where e.course_id is not null or open is not null or not_open is not null"                            \
-    "    or entitlements is not null) s on true"
-
-constexpr db::statement select_student{
-    "student.courses", COURSES_OF_STUDENTS " where u.user_id = $1 order by s.course_id"};
-// The subselect hides the list's length from the planner. Otherwise a short list would seem cheaper than the
-// cached generic plan, and PostgreSQL would replan each time, which takes ten times as long as the rest.
-constexpr db::statement select_students{"student.courses_of_many", COURSES_OF_STUDENTS
-    " where u.user_id = any (array(select unnest($1::uuid[]))) order by u.user_id, s.course_id"};
-
-#undef COURSES_OF_STUDENTS
-#undef WATCHING_OF_STUDENT
-#undef ENTITLEMENTS_OF_STUDENT
-#undef GRANTS_OF_STUDENT
-#undef LENT
-#undef PROGRESS_OF_STUDENT
-
+// for_student: what the student may read about the last request that opened or closed the lesson by hand.
 constexpr db::statement select_manual{"student.manual", R"(
-    select d.lesson_id, d.open, d.reason, )" WORDS_FOR_STUDENT R"( as for_student
+    select d.lesson_id, d.open, d.reason, (select r.for_student from access.v_requests r
+        where r.user_id = d.user_id and r.course_id = d.course_id and r.lesson_id = d.lesson_id
+          and r.kind = case d.reason when 'closed_by_hand' then 'revoke' when 'granted_by_hand' then 'grant' end
+        order by r.requested_at desc, r.request_id desc limit 1) as for_student
     from access.v_lesson_decision d
     where d.user_id = $1 and d.course_id = $2 and d.reason in ('closed_by_hand', 'granted_by_hand'))"};
 
@@ -338,7 +322,7 @@ void read_used_up(db::transaction& tx, const base::uuid& user_id, std::int64_t c
 std::optional<student_facts> facts_of_student(db::transaction& tx, const base::uuid& user_id, bool at_once)
 {
     student_facts out;
-    for (const auto& r : tx.exec(select_student, user_id))
+    for (const auto& r : tx.exec(select_students, std::vector{user_id}))
         if (!add_row(tx, r, user_id, at_once, out))
             return std::nullopt;
     return out;

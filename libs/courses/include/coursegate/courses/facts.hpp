@@ -14,14 +14,6 @@
 #include <optional>
 #include <vector>
 
-// A subquery for the note to the student in the last request that opened or closed a lesson by hand. The
-// statement must select from access.v_lesson_decision d.
-#define WORDS_FOR_STUDENT                                                                                       \
-    "(select r.for_student from access.v_requests r where r.user_id = d.user_id"                                \
-    "   and r.course_id = d.course_id and r.lesson_id = d.lesson_id"                                            \
-    "   and r.kind = case d.reason when 'closed_by_hand' then 'revoke' when 'granted_by_hand' then 'grant' end" \
-    " order by r.requested_at desc, r.request_id desc limit 1)"
-
 namespace coursegate::courses {
 
 // What is known of the student in one lesson, as far as pages show it.

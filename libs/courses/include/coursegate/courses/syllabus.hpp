@@ -39,13 +39,10 @@ struct syllabus
     std::string cover{}; // address of the course's picture on our site; empty: it has none
 };
 
-// The version of a course's syllabus, for a statement that selects from catalog.v_course_heads c and
-// learning.v_course_health h. Every change gives a new version: triggers count changes of the videos and the
-// rules, stepik-sync stores the time of its read in the transaction that writes Stepik's data, and
-// boomstream-grant counts changes of the videos' metadata.
-#define SYLLABUS_VERSION                                                                                     \
-    "concat_ws(' ', c.map_version, h.last_structure_at,"                                                     \
-    " (select version from access.v_media_versions seen where seen.course_id = c.course_id))"
+// The version of a syllabus is a text that is another one after each change: triggers number those of the videos and
+// the rules, stepik-sync notes the time of its reading in the transaction that writes what Stepik says, and
+// boomstream-grant counts what it learns of the videos. A statement that reads it along with something else spells it
+// as "student.syllabus_version" (syllabus.cpp) does.
 
 // A cache of each course's last syllabus, shared by a pool's transactions (db::transaction::kept). A page
 // reads the student's facts and the syllabus version in one statement, and so from one snapshot. An entry for
