@@ -1,9 +1,10 @@
 // fulfilment: packages that contain work. Keeps the quota, and hands tasks out. Wiring only.
 #include "handlers/context.hpp"
-#include "handlers/on_account_linked.hpp"
 #include "storage/lease_ends.hpp"
+#include "storage/tasks.hpp"
 
 #include "coursegate/db/listener.hpp"
+#include "coursegate/runtime/accounts.hpp"
 #include "coursegate/runtime/slice_daemon.hpp"
 #include "coursegate/site/inner_server.hpp"
 
@@ -21,8 +22,7 @@ try {
             site_url = env.url("APP_URL", "where people reach the site");
         }};
     auto& db = daemon.database();
-    daemon.subscriptions().on<events::account_linked>(
-        "fulfilment.accounts", "fulfilment.on_account_linked", on_account_linked{db});
+    runtime::follow_accounts(daemon, {.join = follow_account, .forget = forget_person});
 
     task_queue work{daemon.executor(), db};
     db::listener calls{daemon.executor(), daemon.configuration().database};
@@ -31,8 +31,6 @@ try {
     const site::pages pages;
     const context d{db, daemon.keys(), pages, work, site_url};
     site::inner_server server{daemon, inner, pages, routes(d)};
-    daemon.every(std::chrono::hours(1), "joined",
-        [&db]() -> async::task<void> { co_await db.transact(follow_joined); });
     daemon.every(std::chrono::hours(1), "old-files",
         [&db]() -> async::task<void> { co_await db.transact(forget_old_files); });
     // The task queue stops first: that releases the waiting workers, so the server has no requests to wait

@@ -2,9 +2,9 @@
 #include "handlers/guest_pages.hpp"
 #include "handlers/guests_api.hpp"
 #include "handlers/invitation_pages.hpp"
-#include "handlers/on_account_linked.hpp"
 #include "storage/guests.hpp"
 
+#include "coursegate/runtime/accounts.hpp"
 #include "coursegate/runtime/slice_daemon.hpp"
 
 int main(int argc, char** argv)
@@ -17,8 +17,7 @@ try {
         "People who see all videos of a course without passing its lessons.",
         [&inner](runtime::environment& env) { inner = site::read_inner_settings(env); }};
     auto& db = daemon.database();
-    daemon.subscriptions().on<events::account_linked>(
-        "guest-list.accounts", "guest_list.on_account_linked", on_account_linked{db});
+    runtime::follow_accounts(daemon, {.join = follow_account, .forget = forget_guest, .changed = recognise});
 
     const site::pages pages;
     auto routes = guest_pages(db, pages);
@@ -27,11 +26,6 @@ try {
     for (auto& route : guests_api(db, daemon.keys()))
         routes.push_back(std::move(route));
     site::inner_server server{daemon, inner, pages, std::move(routes)};
-
-    daemon.every(std::chrono::hours(1), "forget", [&db]() -> async::task<void> {
-        auto body = [](db::transaction& tx) { forget_who_left(tx); };
-        co_await db.transact(body);
-    });
     return daemon.run({}, {server});
 }
 catch (const std::exception& e) {

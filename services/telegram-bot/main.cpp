@@ -18,9 +18,11 @@
 #include "handlers/stars/invoices.hpp"
 #include "handlers/students/checks.hpp"
 #include "handlers/students/commands.hpp"
+#include "storage/people.hpp"
 
 #include "coursegate/courses/trail.hpp"
 #include "coursegate/courses/view.hpp"
+#include "coursegate/runtime/accounts.hpp"
 #include "coursegate/runtime/slice_daemon.hpp"
 #include "coursegate/slices/slices.hpp"
 
@@ -95,8 +97,7 @@ void subscribe_and_schedule(runtime::slice_daemon& daemon, tools& with, telegram
 {
     subscribe_checks(daemon.subscriptions(), with);
     subscribe_notices(daemon.subscriptions(), with);
-    daemon.subscriptions().on<events::account_linked>(
-        "telegram-bot.accounts", "telegram_bot.on_account_linked", on_account_linked{with});
+    runtime::follow_accounts(daemon, {.forget = forget_who_left});
     daemon.subscriptions().on<events::stars_invoice_wanted>("telegram-bot.stars",
         "telegram_bot.on_stars_invoice_wanted", on_stars_invoice_wanted{with, paying_telegram});
     daemon.subscriptions().on<events::stars_refund_wanted>("telegram-bot.stars",

@@ -1,5 +1,4 @@
 // webhook-sender: tells authors' own programs what happens in their courses. Wiring only.
-#include "handlers/on_account_linked.hpp"
 #include "handlers/sender.hpp"
 #include "purge.hpp"
 #include "routes.hpp"
@@ -7,6 +6,7 @@
 #include "storage/webhooks.hpp"
 
 #include "coursegate/db/listener.hpp"
+#include "coursegate/runtime/accounts.hpp"
 #include "coursegate/runtime/slice_daemon.hpp"
 #include "coursegate/site/inner_server.hpp"
 
@@ -25,8 +25,7 @@ try {
                 "whether webhooks may lead into private networks, and go by http://", false);
         }};
     auto& db = daemon.database();
-    daemon.subscriptions().on<events::account_linked>(
-        "webhook-sender.accounts", "webhook_sender.on_account_linked", on_account_linked{db});
+    runtime::follow_accounts(daemon, {.forget = forget_person});
     const site::pages pages;
     const context d{db, daemon.keys(), pages, private_too};
 

@@ -6,12 +6,10 @@ namespace coursegate::webhook_sender {
 
 async::task<void> purge(db::pool& db)
 {
-    constexpr int slice_rows = 5000;
-    for (auto* const forget : {purge_deliveries, purge_webhooks})
-        for (int gone = slice_rows; gone == slice_rows;) {
-            auto body = [&](db::transaction& tx) { return forget(tx, slice_rows); };
-            gone = co_await db.transact(body);
-        }
+    static constexpr int slice_rows = 5000;
+    auto body = [](db::transaction& tx) { return purge_deliveries(tx, slice_rows); };
+    for (int gone = slice_rows; gone == slice_rows;)
+        gone = co_await db.transact(body);
 }
 
 } // namespace coursegate::webhook_sender

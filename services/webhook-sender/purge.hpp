@@ -1,4 +1,4 @@
-// The hourly cleanup: deletes deliveries that are older than 30 days, and the webhooks of deleted accounts.
+// The hourly tick that forgets what is past its time: what webhooks were told after 30 days.
 #pragma once
 
 #include "coursegate/async/task.hpp"

@@ -2,6 +2,7 @@
 #include "coursegate/runtime/slice_daemon.hpp"
 
 #include "coursegate/outbox/outbox.hpp"
+#include "coursegate/runtime/accounts.hpp"
 #include "coursegate/slices/slices.hpp"
 #include "coursegate/testkit/broker.hpp"
 #include "coursegate/testkit/database.hpp"
@@ -84,4 +85,43 @@ TEST_CASE("a daemon's events go by its outbox to its handler, and it stops in th
     CHECK(journal[2] == "heard: way in starts");
     CHECK(journal[3] == "way in stops");
     CHECK(journal.back() == "work stops"); // the consumer has stopped by then
+}
+
+TEST_CASE("accounts whose event got lost are joined and forgotten all the same")
+{
+    const auto& slice = slices::find("guest-list");
+    testkit::database data;
+    const testkit::broker broker{slices::topology_of(slice)};
+    const auto first = base::new_uuid(), second = base::new_uuid();
+    const auto add = [&](const base::uuid& id, const std::string& deleted_at, const std::string& joined_to) {
+        const auto text = base::to_string(id);
+        data.owner().execute_plain("insert into accounts.users (id, email, deleted_at, joined_to) values ('" +
+                                   text + "', '" + text + "@example.org', " + deleted_at + ", " + joined_to +
+                                   ")");
+    };
+    add(base::new_uuid(), "null", "null");
+    add(second, "now() - interval '40 days'", "null"); // only the joined account leads to this one
+    add(first, "now()", "'" + base::to_string(second) + "'");
+    runtime::slice_settings s;
+    s.service = slice.service;
+    s.admin_host = "127.0.0.1";
+    s.instance = "a:1:b";
+    s.database = data.settings_as(slice.service);
+    s.broker = broker.settings();
+    s.secret_key = base::secret("YSBrZXkgdGhhdCBvbmx5IHRoaXMgdGVzdCBrbm93cyE=");
+
+    runtime::slice_daemon daemon{s};
+    std::vector<std::vector<base::uuid>> calls;
+    runtime::account_hooks hooks;
+    hooks.join = [&](db::transaction&, const base::uuid& from, const base::uuid& to) {
+        calls.push_back({from, to});
+    };
+    hooks.forget = [&](db::transaction&, const base::uuid& user_id) {
+        calls.push_back({user_id});
+        if (user_id == first)
+            daemon.request_stop();
+    };
+    runtime::follow_accounts(daemon, hooks);
+    CHECK(daemon.run() == 0);
+    CHECK(calls == std::vector<std::vector<base::uuid>>{{first, second}, {second}, {first}});
 }

@@ -9,6 +9,7 @@
 
 #include "coursegate/log/log.hpp"
 #include "coursegate/metrics/metrics.hpp"
+#include "coursegate/runtime/accounts.hpp"
 
 #include <functional>
 
@@ -52,8 +53,7 @@ async::task<void> show_unsettled(db::pool& db)
 void start_timers(runtime::slice_daemon& daemon, int years)
 {
     auto& db = daemon.database();
-    daemon.subscriptions().on<events::account_linked>(
-        "billing.accounts", "billing.on_account_linked", on_account_linked{db});
+    runtime::follow_accounts(daemon, {.join = move_orders, .forget = forget_buyer});
     daemon.subscriptions().on<events::course_structure_synced>(
         "billing.courses", "billing.on_course_structure_synced", on_course_structure_synced{db});
     daemon.subscriptions().on<order_paid>("billing.sales", "billing.on_order_paid", on_order_paid{db});
@@ -66,7 +66,6 @@ void start_timers(runtime::slice_daemon& daemon, int years)
         return in_slices(db, [](db::transaction& tx) { return remind_of_ends(tx, in_one_transaction); });
     });
     daemon.every(10min, "tell-sellers", [&db]() -> async::task<void> { co_await db.transact(tell_of_days); });
-    daemon.every(1h, "joined", [&db]() -> async::task<void> { co_await db.transact(follow_joined); });
     daemon.every(1h, "purge-tries", [&db]() -> async::task<void> { co_await db.autocommit(purge_tries); });
     daemon.every(1h, "purge", [&db, years] {
         return in_slices(

@@ -29,18 +29,11 @@ constexpr db::statement mark_reminded{"billing.orders_to_remind_of", R"(
         and billing.is_same_again(n, o) and n.state = 'paid' and n.ends_at > o.ends_at) as matters,
       exists (select from billing.products p where p.product_id = o.product_id and p.state = 'on_sale') as is_on_sale)"};
 
-constexpr db::statement select_orders_of_who_left{"billing.orders_of_who_left", R"(
-    select order_id from billing.orders
-    where user_id = $1 and not exists (select from accounts.v_emails where user_id = $1) for no key update)"};
+constexpr db::statement select_orders_of_who_left{
+    "billing.orders_of_who_left", "select order_id from billing.orders where user_id = $1 for no key update"};
 
-constexpr db::statement delete_tries_of_who_left{"billing.forget_tries", R"(
-    delete from billing.code_tries where user_id = $1 and not exists (select from accounts.v_emails where user_id = $1))"};
-
-constexpr db::statement select_joined{
-    "billing.joined_to", "select joined_to from accounts.v_joined_accounts where user_id = $1"};
-
-constexpr db::statement select_all_joined{"billing.orders_of_joined", R"(
-    select distinct user_id from billing.orders join accounts.v_joined_accounts using (user_id))"};
+constexpr db::statement delete_tries_of_who_left{
+    "billing.forget_tries", "delete from billing.code_tries where user_id = $1"};
 
 constexpr db::statement cancel_waiting{"billing.cancel_orders_of_who_left",
     "update billing.orders set state = $3 where order_id = any ($1) and state = any ($2) returning order_id"};
@@ -107,14 +100,9 @@ int remind_of_ends(db::transaction& tx, int most)
     return static_cast<int>(rows.size());
 }
 
-void forget_who_left(db::transaction& tx, const base::uuid& user_id)
+void forget_buyer(db::transaction& tx, const base::uuid& user_id)
 {
     tx.exec(delete_tries_of_who_left, user_id);
-    if (const auto joined = tx.exec(select_joined, user_id); !joined.empty()) {
-        const auto to = db::get<base::uuid>(joined[0], "joined_to");
-        move_orders(tx, user_id, to);
-        return forget_who_left(tx, to); // that account may be deleted by now
-    }
     const auto all = order_ids(tx.exec(select_orders_of_who_left, user_id));
     if (all.empty())
         return;
@@ -137,12 +125,6 @@ void move_orders(db::transaction& tx, const base::uuid& from, const base::uuid& 
     for (const auto course_id : courses)
         news.push_back(rights_changed(to, course_id, {}));
     outbox::add_envelopes(tx, news);
-}
-
-void follow_joined(db::transaction& tx)
-{
-    for (const auto& r : tx.exec(select_all_joined))
-        forget_who_left(tx, db::get<base::uuid>(r, "user_id"));
 }
 
 int purge_orders(db::transaction& tx, int years, int most)

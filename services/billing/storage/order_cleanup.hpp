@@ -14,18 +14,13 @@ int expire_orders(db::transaction& tx, int most);
 // already renewed it.
 int remind_of_ends(db::transaction& tx, int most);
 
-// If the account is deleted: cancels its unpaid orders and ends its entitlements. The orders stay, as the law
-// requires, under a pseudonym that can't be traced back.
-void forget_who_left(db::transaction& tx, const base::uuid& user_id);
+// The account has ended. Orders stay for the law, under a pseudonym that nobody can lead back; what they opened and what was not paid ends.
+void forget_buyer(db::transaction& tx, const base::uuid& user_id);
 
 // Two accounts were merged: moves the orders and entitlements of `from` to `to`.
 void move_orders(db::transaction& tx, const base::uuid& from, const base::uuid& to);
 
-// Does the same for all merged accounts, in case an event was lost.
-void follow_joined(db::transaction& tx);
-
-// Deletes the orders of deleted accounts that are older than `years`, with their payments and refunds. The
-// ledger stays, because it names no person.
+// Orders of people who left, as old as that, with their payments and refunds. The ledger stays: it names nobody.
 int purge_orders(db::transaction& tx, int years, int most);
 
 } // namespace coursegate::billing

@@ -7,6 +7,7 @@
 #include "storage/rights.hpp"
 
 #include "coursegate/async/gate.hpp"
+#include "coursegate/runtime/accounts.hpp"
 #include "coursegate/site/refused.hpp"
 #include "coursegate/testkit/run.hpp"
 
@@ -214,13 +215,14 @@ TEST_CASE("who leaves keeps no name on an order, and of two accounts that are jo
     s.buy(o);
     s.sql("update accounts.users set deleted_at = now(), joined_to = '" + small_shop::text(other) +
           "' where id = '" + small_shop::text(anna) + "'");
-    s.in([&](db::transaction& tx) { forget_who_left(tx, anna); }); // an earlier event comes late
+    const runtime::account_hooks hooks{.join = move_orders, .forget = forget_buyer};
+    s.in([&](db::transaction& tx) { runtime::apply_hooks(tx, hooks, anna); }); // an earlier event comes late
     CHECK(s.again(o).user_id == other);
     CHECK(s.one("select user_id from billing.v_entitlements") == small_shop::text(other));
 
     s.buy(s.placed(other, "module"));
     const auto open = s.placed(other, "course");
-    const auto leave = [&] { s.in([&](db::transaction& tx) { forget_who_left(tx, other); }); };
+    const auto leave = [&] { s.in([&](db::transaction& tx) { runtime::apply_hooks(tx, hooks, other); }); };
     s.in([&](db::transaction& tx) { take_try(tx, other); });
     const std::string tries = "select count(*) from billing.code_tries";
     leave(); // another e-mail, or so

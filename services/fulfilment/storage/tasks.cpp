@@ -71,13 +71,6 @@ constexpr db::statement delete_days{
 constexpr db::statement delete_worker{
     "fulfilment.forget_worker", "update fulfilment.workers set user_id = null, name = '' where user_id = $1"};
 
-constexpr db::statement select_joined{
-    "fulfilment.joined_to", "select joined_to from accounts.v_joined_accounts where user_id = $1"};
-
-constexpr db::statement select_all_joined{"fulfilment.all_joined", R"(
-    select user_id from accounts.v_joined_accounts j where exists (select from fulfilment.tasks t where t.user_id = j.user_id)
-      or exists (select from fulfilment.workers w where w.user_id = j.user_id))"};
-
 constexpr db::statement give_tasks{
     "fulfilment.move_tasks", "update fulfilment.tasks set user_id = $2 where user_id = $1"};
 
@@ -221,21 +214,8 @@ void follow_account(db::transaction& tx, const base::uuid& from, const base::uui
     tx.exec(give_worker, from, to);
 }
 
-void follow_joined(db::transaction& tx)
+void forget_person(db::transaction& tx, const base::uuid& user_id)
 {
-    for (const auto& r : tx.exec(select_all_joined))
-        forget_who_left(tx, db::get<base::uuid>(r, "user_id"));
-}
-
-void forget_who_left(db::transaction& tx, const base::uuid& user_id)
-{
-    if (!tx.exec(select_email, user_id).empty())
-        return;
-    if (const auto joined = tx.exec(select_joined, user_id); !joined.empty()) {
-        const auto to = db::get<base::uuid>(joined[0], "joined_to");
-        follow_account(tx, user_id, to);
-        return forget_who_left(tx, to); // that account may be deleted by now
-    }
     site::actor by;
     by.who = "user/" + base::to_string(user_id);
     for (const auto& r : tx.exec(select_open_of_buyer, user_id))

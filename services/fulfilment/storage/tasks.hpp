@@ -121,9 +121,7 @@ void forget_old_files(db::transaction& tx);
 std::string email_of(db::transaction& tx, const base::uuid& user_id);
 // Two accounts were merged: moves the data of `from` to `to`.
 void follow_account(db::transaction& tx, const base::uuid& from, const base::uuid& to);
-void follow_joined(db::transaction& tx); // the same for all merged accounts, in case an event was lost
-// If the account is deleted: cancels its open tasks, and erases the texts and files of all its tasks.
-// Idempotent.
-void forget_who_left(db::transaction& tx, const base::uuid& user_id);
+// An account has gone: what waits of its tasks is cancelled, and what they said is forgotten. Doing it again changes nothing.
+void forget_person(db::transaction& tx, const base::uuid& user_id);
 
 } // namespace coursegate::fulfilment

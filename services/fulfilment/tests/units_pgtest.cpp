@@ -1,6 +1,7 @@
 #include "workshop.hpp"
 
 #include "coursegate/async/gate.hpp"
+#include "coursegate/runtime/accounts.hpp"
 #include "coursegate/site/refused.hpp"
 #include "coursegate/testkit/run.hpp"
 
@@ -123,7 +124,7 @@ TEST_CASE(
             w.text(anna.user_id) + "'") == "Please look at the second exercise.");
     const auto boris = w.add_buyer();
     const auto forget = [&](const buyer& who) {
-        w.in([&](db::transaction& tx) { forget_who_left(tx, who.user_id); });
+        w.in([&](db::transaction& tx) { runtime::apply_hooks(tx, {.forget = forget_person}, who.user_id); });
     };
     w.in([&](db::transaction& tx) { follow_account(tx, anna.user_id, boris.user_id); });
     CHECK(w.again(t).user_id == boris.user_id);

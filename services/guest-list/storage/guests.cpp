@@ -45,14 +45,8 @@ constexpr db::statement give_guests{"guests.follow_account", R"(
     update guests.guests set address_of = $2, user_id = case when user_id is not null then $2::uuid end
     where coalesce(user_id, address_of) = $1 returning course_id, user_id is not null as is_guest)"};
 
-constexpr db::statement select_joined{"guests.joined", R"(
-    select distinct j.user_id, j.joined_to from guests.guests g join accounts.v_joined_accounts j
-      on j.user_id = coalesce(g.user_id, g.address_of) where $1::uuid is null or j.user_id = $1)"};
-
-constexpr db::statement delete_left{"guests.forget_who_left", R"(
-    delete from guests.guests g where coalesce(g.user_id, g.address_of) is not null
-      and ($1::uuid is null or coalesce(g.user_id, g.address_of) = $1)
-      and not exists (select from accounts.v_emails p where p.user_id = coalesce(g.user_id, g.address_of)))"};
+constexpr db::statement delete_left{
+    "guests.forget_who_left", "delete from guests.guests where coalesce(user_id, address_of) = $1"};
 
 constexpr db::statement select_own{"guests.invitations_of", R"(
     select g.guest_id, g.course_id, coalesce(c.title, '') as title, g.until
@@ -192,11 +186,9 @@ void follow_account(db::transaction& tx, const base::uuid& from, const base::uui
             tell(tx, to, db::get<std::int64_t>(r, "course_id"), {});
 }
 
-void forget_who_left(db::transaction& tx, const std::optional<base::uuid>& only)
+void forget_guest(db::transaction& tx, const base::uuid& user_id)
 {
-    for (const auto& r : tx.exec(select_joined, only)) // the event of a merge may come late
-        follow_account(tx, db::get<base::uuid>(r, "user_id"), db::get<base::uuid>(r, "joined_to"));
-    tx.exec(delete_left, only);
+    tx.exec(delete_left, user_id);
 }
 
 } // namespace coursegate::guest_list

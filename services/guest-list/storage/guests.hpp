@@ -78,7 +78,7 @@ bool recognise(db::transaction& tx, const base::uuid& user_id);
 // Two accounts were merged: moves the invitations of `from` to `to`.
 void follow_account(db::transaction& tx, const base::uuid& from, const base::uuid& to);
 
-// Deletes the guests whose account is deleted: those of the account `only`, or all.
-void forget_who_left(db::transaction& tx, const std::optional<base::uuid>& only = {});
+// The account has ended: its invitations go.
+void forget_guest(db::transaction& tx, const base::uuid& user_id);
 
 } // namespace coursegate::guest_list

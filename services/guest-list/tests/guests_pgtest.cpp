@@ -1,8 +1,9 @@
 #include "handlers/guest_pages.hpp"
 #include "handlers/guests_api.hpp"
 #include "handlers/invitation_pages.hpp"
-#include "handlers/on_account_linked.hpp"
+#include "storage/guests.hpp"
 
+#include "coursegate/runtime/accounts.hpp"
 #include "coursegate/slices/slices.hpp"
 #include "coursegate/testkit/database.hpp"
 #include "coursegate/testkit/openapi.hpp"
@@ -57,14 +58,13 @@ public:
     // web-gateway tells of somebody's account.
     void changes(const std::string& user_id, const std::string& joined_to = "")
     {
-        testkit::run(loop, [&]() -> async::task<void> {
-            events::account_linked e;
-            e.user_id = base::parse_uuid(user_id).value();
-            if (!joined_to.empty())
-                e.joined_to = base::parse_uuid(joined_to).value();
-            events::message_context context;
-            co_await on_account_linked{pool}(e, context);
-        });
+        const runtime::account_hooks hooks{
+            .join = follow_account, .forget = forget_guest, .changed = recognise};
+        const auto to = joined_to.empty() ? std::nullopt : std::optional(base::parse_uuid(joined_to).value());
+        auto body = [&](db::transaction& tx) {
+            runtime::apply_hooks(tx, hooks, base::parse_uuid(user_id).value(), to);
+        };
+        testkit::run(loop, [&]() -> async::task<void> { co_await pool.transact(body); });
     }
 
     std::string events(const std::string& type)

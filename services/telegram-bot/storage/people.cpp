@@ -48,9 +48,6 @@ constexpr db::statement select_left{"telegram.who_has_left",
     " and not exists (select from accounts.v_students s where s.user_id = l.user_id) limit 1000",
     false};
 
-constexpr db::statement select_is_here{"telegram.is_still_here",
-    "select exists (select from accounts.v_students where user_id = $1) as is_here"};
-
 constexpr db::statement delete_openings{
     "telegram.forget_openings", "delete from openings where user_id = any ($1::uuid[])"};
 
@@ -168,8 +165,6 @@ std::vector<identity> identify(db::transaction& tx, const std::vector<speaker>& 
 
 void forget_who_left(db::transaction& tx, const std::optional<base::uuid>& only)
 {
-    if (only && db::get<bool>(tx.exec(select_is_here, only)[0], "is_here"))
-        return; // an import sends thousands of these events
     const auto left = db::column<base::uuid>(tx.exec(select_left, only), "user_id");
     if (!left.empty())
         for (const auto& statement :

@@ -4,8 +4,10 @@
 #include "handlers/delivery/upkeep.hpp"
 #include "handlers/notices/tell_closings.hpp"
 #include "handlers/notices/ways_in.hpp"
+#include "storage/people.hpp"
 
 #include "coursegate/events/sign_in_link_given.hpp"
+#include "coursegate/runtime/accounts.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -301,12 +303,10 @@ TEST_CASE("who has deleted their account is forgotten, and whoever is still here
     };
     CHECK(put_away_all() == "1 1 1 New");
     const auto anna_changes = [&] {
-        s.run([&]() -> async::task<void> {
-            events::account_linked e;
-            e.user_id = s.anna;
-            events::message_context context;
-            co_await on_account_linked{s.with}(e, context);
-        });
+        auto body = [&](db::transaction& tx) {
+            runtime::apply_hooks(tx, {.forget = forget_who_left}, s.anna);
+        };
+        s.run([&]() -> async::task<void> { co_await s.with.db.transact(body); });
         return s.count("telegram.notices");
     };
     CHECK(anna_changes() == 1);

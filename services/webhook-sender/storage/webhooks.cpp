@@ -63,17 +63,14 @@ constexpr db::statement update_secret{"webhooks.replace_webhook_secret",
 constexpr db::statement delete_one{
     "webhooks.delete_webhook", "delete from webhooks.webhooks where webhook_id = $1"};
 
-constexpr db::statement delete_left{"webhooks.delete_those_of_who_left", R"(
-    delete from webhooks.webhooks where webhook_id in (select webhook_id from webhooks.webhooks w
-      where user_id is not null and ($2::uuid is null or user_id = $2)
-        and not exists (select from accounts.v_notice_settings o where o.user_id = w.user_id)
-      limit $1))"};
+constexpr db::statement delete_left{
+    "webhooks.delete_those_of_who_left", "delete from webhooks.webhooks where user_id = $1"};
 
 // Erases the free text that people wrote about a deleted account. The delivery stays, because it may still
 // have to be sent.
 constexpr db::statement forget_words{"webhooks.forget_words_about_who_left", R"(
     update webhooks.deliveries set body = (body::jsonb - 'reason' - 'for_student' - 'result')::text
-    where type in ('grant_revoked', 'task_done') and body like '%' || $1::uuid::text || '%' and not exists (select from accounts.v_notice_settings where user_id = $1))",
+    where type in ('grant_revoked', 'task_done') and body like '%' || $1::uuid::text || '%')",
     false};
 
 constexpr db::statement select_course{
@@ -261,15 +258,10 @@ void delete_webhook(db::transaction& tx, const actor& by, const visitor& who, co
         audit_view(w.settings, w.state), nullptr);
 }
 
-// The delay does no harm: a webhook gets no events from the moment its owner's roles end.
-int purge_webhooks(db::transaction& tx, int most)
+// Their webhooks tell nothing from the moment on in which their roles have ended.
+void forget_person(db::transaction& tx, const base::uuid& user_id)
 {
-    return static_cast<int>(tx.exec(delete_left, most, std::optional<base::uuid>()).affected_rows());
-}
-
-void forget_if_gone(db::transaction& tx, const base::uuid& user_id)
-{
-    tx.exec(delete_left, most_webhooks_of_person, user_id);
+    tx.exec(delete_left, user_id);
     tx.exec(forget_words, user_id);
 }
 

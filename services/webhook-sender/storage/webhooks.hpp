@@ -80,11 +80,8 @@ webhook replace_webhook_secret(db::transaction& tx, const base::keyring& keys, c
 // Deletes the webhook's deliveries too.
 void delete_webhook(db::transaction& tx, const actor& by, const visitor& who, const base::uuid& webhook_id);
 
-// Deletes up to `most` webhooks of deleted accounts; returns how many.
-int purge_webhooks(db::transaction& tx, int most);
-
-// If the account is deleted: deletes its webhooks, and erases free text about the person from deliveries.
-void forget_if_gone(db::transaction& tx, const base::uuid& user_id);
+// The account has ended: its webhooks go, and so does what people wrote about the person.
+void forget_person(db::transaction& tx, const base::uuid& user_id);
 
 // ---- For storage/deliveries ----
 

@@ -1,9 +1,10 @@
 // Events on their way to authors' programs: a real HTTP server on loopback plays the program.
 #include "office.hpp"
 
-#include "handlers/on_account_linked.hpp"
 #include "purge.hpp"
 #include "storage/deliveries.hpp"
+
+#include "coursegate/runtime/accounts.hpp"
 
 #include <map>
 #include <set>
@@ -372,12 +373,10 @@ TEST_CASE("who has left takes their webhooks along")
     o.make(o.there); // the admin token's
     o.sql(
         "update accounts.users set deleted_at = now() where id = '" + base::to_string(o.clara.user_id) + "'");
-    testkit::run(o.loop, [&]() -> async::task<void> {
-        events::account_linked e;
-        e.user_id = o.clara.user_id;
-        events::message_context context;
-        co_await on_account_linked{o.pool}(e, context);
-    });
+    auto body = [&](db::transaction& tx) {
+        runtime::apply_hooks(tx, {.forget = forget_person}, o.clara.user_id);
+    };
+    testkit::run(o.loop, [&]() -> async::task<void> { co_await o.pool.transact(body); });
     CHECK(o.count("webhooks.webhooks") == 1);
     CHECK(o.count("webhooks.webhooks where user_id is null") == 1);
 }

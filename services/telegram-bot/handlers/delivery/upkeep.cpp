@@ -32,14 +32,6 @@ async::task<void> look_after_bots(tools& with)
     co_await with.db.transact(body);
 }
 
-async::task<events::verdict> on_account_linked::operator()(
-    const events::account_linked& e, events::message_context&) const
-{
-    auto body = [&](db::transaction& tx) { forget_who_left(tx, e.user_id); };
-    co_await with.db.transact(body);
-    co_return events::verdict::ack();
-}
-
 async::task<void> count_what_waits(tools& with)
 {
     static auto& updates =

@@ -1,0 +1,40 @@
+// What a slice does when a person leaves, or when two accounts become one. The slice says what happens to its own rows;
+// this file says when.
+//
+//   runtime::follow_accounts(daemon, {.join = move_orders, .forget = forget_buyer});
+//
+// slice.json needs the queue `<service>.accounts`, bound to `account_linked.v1`, and reads `accounts.v_ended_accounts`.
+#pragma once
+
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+
+#include <functional>
+#include <optional>
+
+namespace coursegate::runtime {
+
+class slice_daemon;
+
+// Each hook runs on a thread of the database pool. It may run again for the same account, and must change nothing then.
+struct account_hooks
+{
+    // Gives what `from` had to `to`. Empty: nothing moves, and `forget` takes all of it.
+    std::function<void(db::transaction&, const base::uuid& from, const base::uuid& to)> join{};
+    // The account has ended. For a joined account this runs after `join`.
+    std::function<void(db::transaction&, const base::uuid& user_id)> forget{};
+    // The account is new, or has another e-mail or Stepik id. May be empty.
+    std::function<void(db::transaction&, const base::uuid& user_id)> changed{};
+};
+
+// Runs the hooks for each `account_linked`, in one transaction. A crash before COMMIT: the event comes again. After it:
+// the hooks run again and change nothing. In case an event got lost, the timer "ended-accounts" repeats the hooks: at the
+// start for accounts that ended within 30 days, then each hour for those that ended since.
+void follow_accounts(slice_daemon& daemon, account_hooks hooks);
+
+// Runs the hooks that one account needs now. `joined_to` is the event's word; the database's word goes first, because
+// events come in any order.
+void apply_hooks(db::transaction& tx, const account_hooks& hooks, const base::uuid& user_id,
+    std::optional<base::uuid> joined_to = {});
+
+} // namespace coursegate::runtime
