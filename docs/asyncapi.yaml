@@ -106,7 +106,6 @@ channels:
       An order was paid, or cost nothing by a promo code; what it opens is open. Once per order.
     x-published-by: [billing]
     x-read-by:
-      - {service: billing, queue: billing.sales}
       - {service: web-gateway, queue: web-gateway.feed}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}

@@ -112,6 +112,12 @@ void caretaker::restore()
     impl_->link->delete_queue(impl_->configuration.prefix + ".missed"); // left by an earlier version
 }
 
+void caretaker::retire(const std::string& queue_name)
+{
+    for (const auto& name : queues_of(full_name(impl_->configuration.prefix, queue_name)))
+        impl_->link->delete_queue(name);
+}
+
 void caretaker::rebind()
 {
     bind_all(*impl_->link, impl_->configuration, impl_->wanted);

@@ -1,9 +1,7 @@
 // Handlers of the events that billing subscribes to.
 #pragma once
 
-#include "events/order_paid.hpp"
 #include "storage/rights.hpp"
-#include "storage/sale_notices.hpp"
 
 #include "coursegate/events/course_structure_synced.hpp"
 #include "coursegate/events/subscriptions.hpp"
@@ -19,20 +17,6 @@ struct on_course_structure_synced
         const events::course_structure_synced& e, events::message_context&) const
     {
         auto body = [&](db::transaction& tx) { follow_structure(tx, e.course_id); };
-        co_await db.transact(body);
-        co_return events::verdict::ack();
-    }
-};
-
-// Notifies the seller's staff of a paid order. After a crash, before or after COMMIT, the event is
-// redelivered, and nobody is notified of one order twice.
-struct on_order_paid
-{
-    db::pool& db;
-
-    async::task<events::verdict> operator()(const order_paid& e, events::message_context& context) const
-    {
-        auto body = [&](db::transaction& tx) { tell_of_order(tx, e.order_id, context.envelope.as_cause()); };
         co_await db.transact(body);
         co_return events::verdict::ack();
     }

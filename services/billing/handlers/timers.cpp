@@ -56,7 +56,6 @@ void start_timers(runtime::slice_daemon& daemon, int years)
     runtime::follow_accounts(daemon, {.join = move_orders, .forget = forget_buyer});
     daemon.subscriptions().on<events::course_structure_synced>(
         "billing.courses", "billing.on_course_structure_synced", on_course_structure_synced{db});
-    daemon.subscriptions().on<order_paid>("billing.sales", "billing.on_order_paid", on_order_paid{db});
     daemon.every(5s, "expire", [&db] {
         return in_slices(db, [](db::transaction& tx) { return expire_orders(tx, in_one_transaction); });
     });
@@ -66,6 +65,8 @@ void start_timers(runtime::slice_daemon& daemon, int years)
         return in_slices(db, [](db::transaction& tx) { return remind_of_ends(tx, in_one_transaction); });
     });
     daemon.every(10min, "tell-sellers", [&db]() -> async::task<void> { co_await db.transact(tell_of_days); });
+    daemon.every(
+        10min, "missed-sales", [&db]() -> async::task<void> { co_await db.transact(tell_of_missed_orders); });
     daemon.every(1h, "purge-tries", [&db]() -> async::task<void> { co_await db.autocommit(purge_tries); });
     daemon.every(1h, "purge", [&db, years] {
         return in_slices(

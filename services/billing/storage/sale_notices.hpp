@@ -19,8 +19,11 @@ void want_notices(
 // notified twice.
 void tell_of_order(db::transaction& tx, const base::uuid& order_id, const events::cause& because);
 
-// Sends the staff who chose "daily" a summary of the orders paid since the previous summary, in the evening
-// of their time zone. Also deletes the settings of deleted accounts.
+// Tells of the orders that a billing of the version before has paid: that one wrote the notice from the queue billing.sales,
+// which an upgrade deletes. Where it did write the notice, the second one has the same fact, and telegram-bot drops it.
+void tell_of_missed_orders(db::transaction& tx);
+
+// Those who want it once a day hear in the evening, where they live, what was paid since the day before. Whoever has left is forgotten.
 void tell_of_days(db::transaction& tx);
 
 } // namespace coursegate::billing

@@ -8,8 +8,10 @@
 #include "storage/orders.hpp"
 #include "storage/refunds.hpp"
 #include "storage/rights.hpp"
+#include "storage/sale_notices.hpp"
 
 #include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/metrics/metrics.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/site/audit.hpp"
 #include "coursegate/site/refused.hpp"
@@ -79,7 +81,11 @@ constexpr db::statement select_refund_made{"billing.refund_made", R"(
 constexpr db::statement select_language{
     "billing.language_of_buyer", "select locale from accounts.v_notice_settings where user_id = $1"};
 
-// Formats the amount in the buyer's language.
+// Not made at the first order: Prometheus sees that one only after a 0.
+auto& paid_orders =
+    metrics::get_counter("coursegate_orders_paid_total", "Orders that were paid, without gifts");
+
+// As the buyer writes it.
 std::string told_amount(db::transaction& tx, const order& o, std::int64_t parts)
 {
     const money m{parts, o.total.currency};
@@ -144,6 +150,10 @@ void pay(db::transaction& tx, const base::uuid& order_id, const events::cause& b
     if (!o.is_given)
         news.push_back(events::wrap(service, event_of(o, courses.at(0)), because));
     outbox::add_envelopes(tx, news);
+    if (!o.is_given) {
+        tell_of_order(tx, order_id, because);
+        tx.after_commit([] { paid_orders.increment(); });
+    }
 }
 
 void tell_what_lacks(db::transaction& tx, const order& o, std::int64_t at_hand, const events::cause& because)

@@ -256,12 +256,18 @@ TEST_CASE("who runs a shop hears of each paid order, or of all of them in the ev
         CHECK(o.post(o.author, "/orders/" + base::to_string(order) + "/arrived",
                   {{"once", back_office::new_id()}, {"payment", base::to_string(payment.payment_id)},
                       {"amount", "1500"}}) == 303);
-        o.write([&](db::transaction& tx) { tell_of_order(tx, order, {}); });
     };
     pays();
     CHECK(told() == "0"); // nobody asked for it
     wants("each");
     pays();
+    CHECK(told() == "1");
+    o.write(tell_of_missed_orders); // neither the order from before the wish, nor the one that was told
+    CHECK(told() == "1");
+    o.sql("delete from billing.outbox");
+    o.sql("update billing.orders set seller_told = false"); // as the version before leaves them
+    o.write(tell_of_missed_orders);
+    o.write(tell_of_missed_orders);
     CHECK(told() == "1");
     wants("daily");
     pays();

@@ -38,7 +38,9 @@ void rest(amqp::caretaker& care)
 // Leaves by an exception only.
 [[noreturn]] void look_after(amqp::caretaker& care, base::backoff& pause)
 {
-    care.restore(); // the last check may be long ago
+    care.restore(); // nobody has looked since who knows when
+    // Not in migrate: the keep-queues of the version before runs on then, and would put the queue back.
+    care.retire("billing.sales");
     for (int look = 1;; ++look) {
         if (const auto sent = care.bring_back_unheard(); sent > 0)
             log::warning("events that found no queue are published again", {{"events", sent}});
