@@ -37,7 +37,7 @@ RUN /languages en ru uk
 FROM debian:bookworm-slim AS installed
 RUN useradd --system --uid 10001 --user-group --no-create-home --shell /usr/sbin/nologin coursegate
 COPY --from=packages /packages /packages
-RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends /packages/*.deb
+RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends /packages/*.deb fonts-noto-core
 COPY --from=languages /libicudata.so.* /languages/
 COPY deploy/docker/bare-system deploy/docker/write-broker-config /
 RUN /bare-system /image && install -D /usr/lib/coursegate/sandbox /sandbox/usr/lib/coursegate/sandbox

@@ -1,12 +1,12 @@
 #include "handlers/buyer_pages/receipt.hpp"
 
 #include "handlers/buyer_pages/offer.hpp"
-#include "handlers/buyer_pages/pdf_sheet.hpp"
 #include "handlers/buyer_pages/purchase.hpp"
 #include "storage/payments.hpp"
 #include "storage/refunds.hpp"
 #include "storage/sellers.hpp"
 
+#include "coursegate/pdf/sheet.hpp"
 #include "coursegate/site/reading.hpp"
 #include "coursegate/site/refused.hpp"
 
@@ -90,10 +90,10 @@ receipt_facts read_receipt(db::transaction& tx, const visitor& who, const base::
     return out;
 }
 
-sheet written_receipt(const site::page_words& words, const receipt_facts& f, const visitor& who)
+pdf::sheet written_receipt(const site::page_words& words, const receipt_facts& f, const visitor& who)
 {
     const auto& o = f.order;
-    sheet out;
+    pdf::sheet out;
     out.heading = words.text(say("Receipt for order {number}"), {{"number", std::to_string(o.number)}});
     out.below_heading = words.day(*o.paid_at);
     const auto add = [&](std::string_view name, std::string value) {
@@ -135,7 +135,7 @@ async::task<http::response> receipt_file(const context& d, http::request& reques
     auto body = [&](db::transaction& tx) { return read_receipt(tx, who, order_id); };
     const auto facts = co_await d.db.snapshot(body);
     const site::page_words words(d.pages, who);
-    auto out = http::response::text(200, pdf_of(written_receipt(words, facts, who)), "application/pdf");
+    auto out = http::response::text(200, pdf::render(written_receipt(words, facts, who)), "application/pdf");
     out.headers.set(
         "Content-Disposition", "inline; filename=\"receipt-" + std::to_string(facts.order.number) + ".pdf\"");
     out.headers.set("Cache-Control", "no-store");

@@ -1,4 +1,4 @@
-#include "handlers/buyer_pages/pdf_sheet.hpp"
+#include "coursegate/pdf/sheet.hpp"
 
 #include <cairo/cairo-pdf.h>
 #include <pango/pangocairo.h>
@@ -7,7 +7,7 @@
 #include <memory>
 #include <stdexcept>
 
-namespace coursegate::billing {
+namespace coursegate::pdf {
 namespace {
 
 // In points, 72 of which are an inch.
@@ -28,13 +28,31 @@ struct ends_with
 };
 using surface_ptr = std::unique_ptr<cairo_surface_t, ends_with<cairo_surface_destroy>>;
 using cairo_ptr = std::unique_ptr<cairo_t, ends_with<cairo_destroy>>;
-using layout_ptr = std::unique_ptr<PangoLayout, ends_with<g_object_unref>>;
+template <class T>
+using object_ptr = std::unique_ptr<T, ends_with<g_object_unref>>;
 using font_ptr = std::unique_ptr<PangoFontDescription, ends_with<pango_font_description_free>>;
 
 cairo_status_t keep_bytes(void* to, const unsigned char* bytes, unsigned int count)
 {
     static_cast<std::string*>(to)->append(reinterpret_cast<const char*>(bytes), count);
     return CAIRO_STATUS_SUCCESS;
+}
+
+// Pango would draw a box with a number for each character that no font has.
+std::string drawable_part(const std::string& text, PangoContext* context, const PangoFontDescription* wanted)
+{
+    const object_ptr<PangoFontset> fonts(
+        pango_context_load_fontset(context, wanted, pango_context_get_language(context)));
+    const std::unique_ptr<char, ends_with<g_free>> valid(g_utf8_make_valid(text.c_str(), -1));
+    std::string out;
+    for (const char* at = valid.get(); *at != 0; at = g_utf8_next_char(at)) {
+        const auto c = g_utf8_get_char(at);
+        const object_ptr<PangoFont> font(pango_fontset_get_font(fonts.get(), c));
+        const bool needs_no_glyph = g_unichar_isspace(c) || pango_is_zero_width(c);
+        if (needs_no_glyph || (font && pango_font_has_char(font.get(), c)))
+            out.append(at, static_cast<std::size_t>(g_utf8_next_char(at) - at));
+    }
+    return out;
 }
 
 struct lettering
@@ -54,7 +72,7 @@ public:
     // Returns the height of the written text.
     double write(double x, double y, double width, const std::string& text, const lettering& how)
     {
-        const layout_ptr layout(pango_cairo_create_layout(on_));
+        const object_ptr<PangoLayout> layout(pango_cairo_create_layout(on_));
         pango_context_set_language(pango_layout_get_context(layout.get()), language_);
         const font_ptr font(pango_font_description_from_string(how.font));
         pango_layout_set_font_description(layout.get(), font.get());
@@ -62,7 +80,8 @@ public:
         pango_layout_set_wrap(layout.get(), PANGO_WRAP_WORD_CHAR);
         pango_layout_set_height(layout.get(), -how.lines);
         pango_layout_set_ellipsize(layout.get(), PANGO_ELLIPSIZE_END);
-        pango_layout_set_text(layout.get(), text.data(), static_cast<int>(text.size()));
+        const auto drawn = drawable_part(text, pango_layout_get_context(layout.get()), font.get());
+        pango_layout_set_text(layout.get(), drawn.c_str(), -1);
         cairo_set_source_rgb(on_, how.grey, how.grey, how.grey);
         cairo_move_to(on_, x, y);
         pango_cairo_show_layout(on_, layout.get());
@@ -114,7 +133,7 @@ void draw_sheet(cairo_t* on, const sheet& s)
 
 } // namespace
 
-std::string pdf_of(const sheet& s)
+std::string render(const sheet& s)
 {
     std::string out;
     const surface_ptr surface(cairo_pdf_surface_create_for_stream(keep_bytes, &out, a4_width, a4_height));
@@ -132,4 +151,4 @@ std::string pdf_of(const sheet& s)
     return out;
 }
 
-} // namespace coursegate::billing
+} // namespace coursegate::pdf

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-namespace coursegate::billing {
+namespace coursegate::pdf {
 
 struct sheet
 {
@@ -22,7 +22,8 @@ struct sheet
     base::time_point made_at{}; // given, so that the same sheet gives the same file
 };
 
-// Always one page: a text that is too long for its place ends with "…". Takes about 10 ms.
-std::string pdf_of(const sheet& s);
+// The bytes of the file. It is one page, whatever is in it: a text that is too long for its place ends with "…". Texts are
+// UTF-8; a character that no installed font has is left out. Takes some 10 ms. Throws std::runtime_error when Cairo fails.
+std::string render(const sheet& s);
 
-} // namespace coursegate::billing
+} // namespace coursegate::pdf
