@@ -109,7 +109,8 @@ void caretaker::hold_back()
 void caretaker::restore()
 {
     declare_all(*impl_->link, impl_->configuration, impl_->wanted);
-    impl_->link->delete_queue(impl_->configuration.prefix + ".missed"); // left by an earlier version
+    // Temporary until 0.2.0: only earlier versions had this queue.
+    impl_->link->delete_queue(impl_->configuration.prefix + ".missed");
 }
 
 void caretaker::retire(const std::string& queue_name)

@@ -1,10 +1,11 @@
 // Replaces legacy codes that several Boomstream projects share: the student gets a separate code in each
 // project.
 //
-// We don't know whether Boomstream allows a second code for one e-mail. So a single buyer goes first as a
-// trial, and every new buyer is verified in Boomstream's list before its code is used. An answer with another
-// code than the one sent stops all moves and alerts a person (`codes_shared` in access.v_findings). Moves
-// restart, with a single buyer, after an operator has paused and resumed writes.
+// Temporary until 2027-06-30: by then every shared code is replaced, unless access.v_findings still has `codes_shared`.
+//
+// Nobody knows whether Boomstream gives one e-mail a second code. So one buyer tries it first, and each one is looked for in Boomstream's
+// list before its code is used. An answer with another code than the one sent ends all of it and tells a person (`codes_shared` in
+// access.v_findings); it begins again, with one buyer, after an operator has paused and resumed writes.
 //
 //   live, shared   →  a second buyer is wanted, in the backfill lane; it gets no call while new passes wait
 //   asked          →  the list decides, whatever the answer; until then pages use the old code

@@ -1,10 +1,11 @@
 // Reads the export of a school's older system, written in Python: the file from its `dump_load.py dump`, and
 // its menu_tree.py.
 //
-// The dump has a list of rows for each of the tables users, passwords, stepik_modules, stepik_lessons and
-// telegram_users. A field without a value may be missing, and dates are text. In the menu a lesson is
-// {"title": …, "lesson_id": …, "boom_media": …, "parent": …}, and a lesson with several videos appears
-// several times. Anything else is reported and left out.
+// Known of the first: a list of rows for each of the tables users, passwords, stepik_modules, stepik_lessons and telegram_users, in which a
+// field without a value may be missing and dates are text. Of the second: a lesson is {"title": …, "lesson_id": …, "boom_media": …,
+// "parent": …}, and one with several videos stands there several times. What else there may be is named and left out.
+//
+// Temporary until 2027-12-31: it goes with commands/move_in.cpp.
 #pragma once
 
 #include <cstdint>

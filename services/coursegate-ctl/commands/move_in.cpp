@@ -1,7 +1,9 @@
 // move-in: imports people and videos of the older system, through the same API that authors use.
 //
-// It creates no duplicates: a person known by e-mail only gets what was missing, and a lesson that has a
-// video keeps it. So after an interruption it is safe to run again.
+// Nobody and nothing is there twice: who is known by the e-mail stays, and only gets what was missing; a lesson that has a video keeps it.
+// So, cut off anywhere, it is just said again.
+//
+// Temporary until 2027-12-31: by then the school of the older system has moved in. clients/old_system.* goes with it.
 #include "commands/command.hpp"
 
 #include "clients/gateway.hpp"

@@ -1,6 +1,7 @@
-// The API for workers of an older system, which fetch a list of tasks and write a status. They know no
-// leases, so we keep the lease for them, by their API key. Fetching the list leases its tasks to the caller;
-// other workers get other tasks.
+// What the workers of an older system know: they ask for a list, and write a status. They know of no lease; one is kept for them, by
+// their key. Whoever asks for the list has what stands in it for as long as a lease is; the others get other tasks.
+//
+// Temporary until 2027-12-31: by then those workers use /v1. The routes below /api in slice.json go with it.
 #include "domain/text_lines.hpp"
 #include "handlers/api/shapes.hpp"
 #include "handlers/context.hpp"
