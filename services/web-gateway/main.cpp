@@ -54,7 +54,7 @@ try {
     db::listener listener{daemon.executor(), common.database};
     feed_reader feed{daemon.executor(), db};
     listener.on(std::string(feed_channel), [&feed] { feed.wake(); });
-    on_event append_to_log{db};
+    on_event append_to_log{daemon.executor(), db};
     auto& subscriptions = daemon.subscriptions();
     subscriptions.on_any("web-gateway.feed", "web_gateway.on_event",
         [&](events::message_context& context) { return append_to_log.handle(context); });

@@ -18,7 +18,7 @@ using batches = std::vector<std::vector<int>>;
 // Whoever asks is served in batches, none of which ends before it may.
 struct crowd
 {
-    crowd(async::executor ex, std::size_t most, std::size_t side_by_side)
+    crowd(async::executor ex, std::size_t most, const async::batch_options& options)
         : people(ex), batcher(
                           ex, most,
                           [this](std::vector<int> all) -> async::task<void> {
@@ -28,10 +28,12 @@ struct crowd
                               while (!may_end)
                                   co_await testkit::yield();
                               --running;
+                              if (is_down)
+                                  throw base::dependency_down("away");
                               if (all.front() == unlucky)
                                   throw std::runtime_error("no");
                           },
-                          side_by_side)
+                          options)
     {}
 
     void ask(int n)
@@ -50,7 +52,7 @@ struct crowd
     async::gate people;
     batches begun;
     int running = 0, most_running = 0, unlucky = -1;
-    bool may_end = false;
+    bool may_end = false, is_down = false;
     std::vector<int> served, refused;
     async::batcher<int> batcher;
 };
@@ -61,7 +63,8 @@ TEST_CASE("whoever comes while others are served is in the next batch, and no ba
 {
     boost::asio::io_context loop;
     testkit::run(loop, []() -> async::task<void> {
-        crowd c{co_await async::this_executor(), 3, 1};
+        const auto ex = co_await async::this_executor();
+        crowd c{ex, 3, {}};
         for (int i = 0; i < 6; ++i)
             c.ask(i);
         co_await testkit::yield();
@@ -77,7 +80,8 @@ TEST_CASE("so many batches as allowed run side by side, and everybody is in one 
 {
     boost::asio::io_context loop;
     testkit::run(loop, []() -> async::task<void> {
-        crowd c{co_await async::this_executor(), 4, 2};
+        const auto ex = co_await async::this_executor();
+        crowd c{ex, 4, {.side_by_side = 2}};
         for (int i = 0; i < 50; ++i)
             c.ask(i);
         co_await testkit::yield();
@@ -100,7 +104,8 @@ TEST_CASE("what a batch throws reaches all that are in it, and nobody else")
 {
     boost::asio::io_context loop;
     testkit::run(loop, []() -> async::task<void> {
-        crowd c{co_await async::this_executor(), 3, 1};
+        const auto ex = co_await async::this_executor();
+        crowd c{ex, 3, {}};
         c.unlucky = 1;
         for (int i = 0; i < 6; ++i)
             c.ask(i);
@@ -117,7 +122,8 @@ TEST_CASE("who is cancelled while waiting is not served, and the others are")
 {
     boost::asio::io_context loop;
     testkit::run(loop, []() -> async::task<void> {
-        crowd c{co_await async::this_executor(), 3, 1};
+        const auto ex = co_await async::this_executor();
+        crowd c{ex, 3, {}};
         c.ask(0);
         co_await testkit::yield();
         {
@@ -131,5 +137,39 @@ TEST_CASE("who is cancelled while waiting is not served, and the others are")
         c.may_end = true;
         co_await c.people.close(false);
         CHECK(c.begun == batches{{0}, {1}});
+    });
+}
+
+TEST_CASE("with a pause the first caller waits for the others")
+{
+    boost::asio::io_context loop;
+    testkit::run(loop, []() -> async::task<void> {
+        const auto ex = co_await async::this_executor();
+        crowd c{ex, 3, {.pause = 20ms}};
+        for (int i = 0; i < 6; ++i)
+            c.ask(i);
+        c.may_end = true;
+        co_await c.people.close(false);
+        CHECK(c.begun == batches{{0, 1, 2}, {3, 4, 5}});
+    });
+}
+
+TEST_CASE("where failures are isolated only the bad item fails, and an outage is not tried item by item")
+{
+    const bool is_down = GENERATE(false, true);
+    boost::asio::io_context loop;
+    testkit::run(loop, [&]() -> async::task<void> {
+        const auto ex = co_await async::this_executor();
+        crowd c{ex, 3, {.isolate_failures = true}};
+        c.unlucky = 1;
+        c.is_down = is_down;
+        for (int i = 0; i < 4; ++i)
+            c.ask(i);
+        co_await testkit::yield();
+        c.may_end = true;
+        co_await c.people.close(false);
+        std::sort(c.refused.begin(), c.refused.end());
+        CHECK(c.begun == (is_down ? batches{{0}, {1, 2, 3}} : batches{{0}, {1, 2, 3}, {1}, {2}, {3}}));
+        CHECK(c.refused == (is_down ? std::vector{0, 1, 2, 3} : std::vector{1}));
     });
 }

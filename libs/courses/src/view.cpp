@@ -89,8 +89,7 @@ struct shared_look::asked
 };
 
 shared_look::shared_look(async::executor ex, db::pool& db, std::size_t in_a_statement, std::size_t at_once)
-    : db_(db), asked_(
-                   std::move(ex), in_a_statement,
+    : db_(db), asked_(std::move(ex), in_a_statement,
                    [this](std::vector<std::shared_ptr<asked>> all) -> async::task<void> {
                        std::vector<base::uuid> ids;
                        for (const auto& one : all)
@@ -102,7 +101,7 @@ shared_look::shared_look(async::executor ex, db::pool& db, std::size_t in_a_stat
                        for (const auto& one : all)
                            one->seen = std::exchange(seen[one->user_id], std::nullopt);
                    },
-                   at_once)
+                   {.side_by_side = at_once})
 {}
 
 shared_look::~shared_look() = default;

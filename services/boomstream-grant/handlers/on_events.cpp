@@ -168,7 +168,8 @@ void subscribe(events::subscriptions& subs, async::executor ex, db::pool& db, co
         if (!accounts.empty())
             co_await db.autocommit(forget);
     };
-    const auto passed = std::make_shared<dirty_passes>(ex, 200, write_passes, 2);
+    const auto passed =
+        std::make_shared<dirty_passes>(ex, 200, write_passes, async::batch_options{.side_by_side = 2});
     const auto students = std::make_shared<dirty_students>(ex, 200, write_students);
     subs.on<events::lesson_passed>(passes, "boomstream_grant.on_lesson_passed", on_lesson_passed{passed});
     subs.on<events::student_enrolled>(

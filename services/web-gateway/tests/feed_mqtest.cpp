@@ -57,7 +57,7 @@ TEST_CASE("whatever is published ends in the event log once")
     boost::asio::io_context loop;
     db::pool pool(loop.get_executor(), database.settings_as("web-gateway"));
     amqp::publisher publisher(loop.get_executor(), broker.settings(), topology);
-    on_event handler(pool);
+    on_event handler(loop.get_executor(), pool);
     events::subscriptions subscriptions;
     subscriptions.on_any("web-gateway.feed", "web_gateway.on_event",
         [&](events::message_context& context) { return handler.handle(context); });

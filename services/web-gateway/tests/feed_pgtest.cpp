@@ -30,7 +30,7 @@ struct recorded : testkit::database
 {
     boost::asio::io_context loop;
     db::pool pool{loop.get_executor(), settings_as("web-gateway")};
-    on_event handler{pool};
+    on_event handler{loop.get_executor(), pool};
 
     recorded()
     {

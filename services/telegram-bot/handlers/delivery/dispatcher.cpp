@@ -47,24 +47,20 @@ new_message about_update(const waiting_update& u, const char* what, std::string 
 
 } // namespace
 
-// Entries of the batched transactions; each entry outlives its wait in the batcher.
+// A seat in the shared transaction; it outlives its wait there.
 struct dispatcher::identification
 {
     speaker who;
     identity found;
-};
-struct dispatcher::pending_commit
-{
-    finished_turn what;
-    std::exception_ptr error;
 };
 
 dispatcher::dispatcher(async::executor ex, tools& with, finder find, dispatcher_settings s)
     : with_(with), find_(find), settings_(std::move(s)),
       people_(
           ex, turns_in_a_transaction, [this](std::vector<identification*> all) { return read_people(all); }),
-      results_(
-          ex, turns_in_a_transaction, [this](std::vector<pending_commit*> all) { return write_turns(all); }),
+      results_(ex, turns_in_a_transaction,
+          [this](std::vector<const finished_turn*> all) { return write_turns(all); },
+          {.isolate_failures = true}),
       inbox_(ex, "turns", [this] { return read_inbox(); }),
       claims_(ex, "claims of turns", [this] { return keep_claims(); }), chats_in_hand_(ex)
 {
@@ -352,24 +348,16 @@ async::task<void> dispatcher::read_people(std::vector<identification*> all)
 
 async::task<void> dispatcher::commit(finished_turn done)
 {
-    pending_commit mine{std::move(done), nullptr};
-    co_await results_.add(&mine);
-    if (mine.error)
-        std::rethrow_exception(mine.error);
+    co_await results_.add(&done);
 }
 
-// If the batch fails, each turn is written alone, so that one bad turn does not fail the others. A commit in
-// doubt is retried: a turn that is already finished is skipped and changes nothing.
-async::task<void> dispatcher::write_turns(std::vector<pending_commit*> all)
+// When nobody knows whether the commit happened, the turns are written again: a finished turn has no owner any more,
+// so the second write changes nothing.
+async::task<void> dispatcher::write_turns(std::vector<const finished_turn*> all)
 {
-    std::vector<const finished_turn*> done;
-    for (const auto* w : all)
-        done.push_back(&w->what);
-    const auto body = [&](db::transaction& tx) { return finish_turns(tx, settings_.instance, done); };
+    const auto body = [&](db::transaction& tx) { return finish_turns(tx, settings_.instance, all); };
     base::backoff pause;
-    std::exception_ptr error;
     while (true) {
-        bool is_away = false;
         try {
             const bool more = co_await with_.db.transact(body);
             if (more)
@@ -377,23 +365,10 @@ async::task<void> dispatcher::write_turns(std::vector<pending_commit*> all)
             co_return;
         }
         catch (const base::dependency_down&) {
-            is_away = true;
-            error = std::current_exception();
+            if (stopping_)
+                throw;
         }
-        catch (...) {
-            error = std::current_exception();
-        }
-        if (!is_away || stopping_)
-            break;
         co_await async::sleep_for(pause.next());
-    }
-    if (all.size() == 1) {
-        all.front()->error = error;
-        co_return;
-    }
-    for (auto* one : all) {
-        std::vector<pending_commit*> alone{one};
-        co_await write_turns(std::move(alone));
     }
 }
 

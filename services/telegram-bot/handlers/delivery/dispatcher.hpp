@@ -64,7 +64,6 @@ public:
 
 private:
     struct identification;
-    struct pending_commit;
 
     // Claim more updates only at or below this many chats: a query for a single chat is not worth its cost.
     std::size_t enough() const { return settings_.chats_at_once * 3 / 4; }
@@ -76,7 +75,7 @@ private:
     async::task<bool> failed(const arrived& one, const std::string& why, bool is_waiting_for_others);
     async::task<void> commit(finished_turn done);
     async::task<void> read_people(std::vector<identification*> all);
-    async::task<void> write_turns(std::vector<pending_commit*> all);
+    async::task<void> write_turns(std::vector<const finished_turn*> all);
     texts::voice voice_for(const update& u, const identity& who) const;
     const bot* bot_named(const std::string& name) const;
 
@@ -85,7 +84,7 @@ private:
     dispatcher_settings settings_;
     std::vector<std::string> bots_;
     async::batcher<identification*> people_;
-    async::batcher<pending_commit*> results_;
+    async::batcher<const finished_turn*> results_;
     chat_position position_;
     std::list<const std::vector<arrived>*> in_hand_; // the claimed updates of each chat
     std::size_t chat_count_ = 0;

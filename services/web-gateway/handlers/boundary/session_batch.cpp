@@ -18,8 +18,7 @@ struct session_batch::arrival
 
 session_batch::session_batch(async::executor ex, db::pool& db)
     : looks(ex, db, in_a_statement, statements_at_once), live(ex, db), beats(ex, db),
-      arrivals_(
-          ex, in_a_statement,
+      arrivals_(ex, in_a_statement,
           [&db](std::vector<std::shared_ptr<arrival>> all) -> async::task<void> {
               std::vector<std::string> hashes;
               for (const auto& one : all)
@@ -30,7 +29,7 @@ session_batch::session_batch(async::executor ex, db::pool& db)
                   if (const auto place = found.find(one->token_hash); place != found.end())
                       one->found = place->second; // copy: several requests may share a session
           },
-          statements_at_once)
+          {.side_by_side = statements_at_once})
 {}
 
 session_batch::~session_batch() = default;

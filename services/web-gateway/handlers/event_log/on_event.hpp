@@ -3,16 +3,11 @@
 
 #include "storage/event_log/feed.hpp"
 
-#include "coursegate/async/signal.hpp"
+#include "coursegate/async/batcher.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/events/subscriptions.hpp"
 
 #include <nlohmann/json_fwd.hpp>
-
-#include <deque>
-#include <exception>
-#include <memory>
-#include <vector>
 
 namespace coursegate::web_gateway {
 
@@ -25,25 +20,14 @@ namespace coursegate::web_gateway {
 class on_event
 {
 public:
-    explicit on_event(db::pool& db) : db_(db) {}
+    on_event(async::executor ex, db::pool& db);
 
     // For events::subscriptions::on_any. dead_letter: the event can't be stored (a NUL in a text). Throws
     // base::dependency_down while the database is away. Executor only; must outlive the consumer.
     async::task<events::verdict> handle(events::message_context& context);
 
-    static constexpr std::size_t most_at_once = 200;
-
 private:
-    struct waiting;
-    struct queue_place;
-
-    async::task<void> append(feed_record record);
-    async::task<void> write_batch(std::vector<std::shared_ptr<waiting>> batch);
-    std::vector<std::shared_ptr<waiting>> take_batch();
-
-    db::pool& db_;
-    std::deque<std::shared_ptr<waiting>> pending_;
-    bool writing_ = false;
+    async::batcher<feed_record> records_;
 };
 
 feed_record record_of(const events::envelope& e);

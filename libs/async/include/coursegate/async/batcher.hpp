@@ -1,11 +1,13 @@
-// Batches the database work of concurrent coroutines into one transaction or one statement. Items that arrive
-// while a batch runs go into the next batch. There is no timer, so a single item never waits.
+// Gathers what several coroutines want of the database at the same moment, for one transaction or one
+// statement: whoever comes while it runs is in the next one. Unless a pause is asked for, a lone caller waits for nobody.
 #pragma once
 
 #include "coursegate/async/signal.hpp"
 #include "coursegate/async/task.hpp"
+#include "coursegate/base/error.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <deque>
 #include <exception>
 #include <functional>
@@ -15,17 +17,28 @@
 
 namespace coursegate::async {
 
-// Lives on one executor and must outlive every running add().
+struct batch_options
+{
+    // Batches that run at the same moment. With one, the callers and the database wait for each other in turn.
+    std::size_t side_by_side = 1;
+    // A batch that is not full waits this long for more items.
+    std::chrono::milliseconds pause{0};
+    // When a batch throws, each of its items is run again alone, so that only a bad item fails. Not after
+    // base::dependency_down, which is no item's fault.
+    bool isolate_failures = false;
+};
+
+// Lives on one executor, longer than every add() that runs.
 template <class Item>
 class batcher
 {
 public:
     using worker = std::function<task<void>(std::vector<Item>)>;
 
-    // `work` processes all items of a batch or throws; a batch has at most `most` items. Up to `side_by_side`
-    // batches run concurrently; with 1, the callers and the database take turns waiting for each other.
-    batcher(executor ex, std::size_t most, worker work, std::size_t side_by_side = 1)
-        : executor_(std::move(ex)), most_(most), work_(std::move(work)), free_(side_by_side)
+    // `work` does it for all items or throws; at most `most` of them at once.
+    batcher(executor ex, std::size_t most, worker work, const batch_options& options = {})
+        : executor_(std::move(ex)), most_(most), work_(std::move(work)), options_(options),
+          free_(options.side_by_side)
     {}
     batcher(const batcher&) = delete;
     batcher& operator=(const batcher&) = delete;
@@ -88,6 +101,8 @@ private:
 
     task<void> lead(std::shared_ptr<seat> first)
     {
+        if (options_.pause.count() > 0 && waiting_.size() < most_)
+            co_await sleep_for(options_.pause);
         std::erase(waiting_, first);
         std::vector<std::shared_ptr<seat>> batch{std::move(first)};
         for (auto at = next_follower(waiting_.begin()); at != waiting_.end() && batch.size() < most_;
@@ -96,18 +111,33 @@ private:
             batch.push_back(std::move(*at));
             at = waiting_.erase(at);
         }
+        bool isolates = options_.isolate_failures && batch.size() > 1;
         std::vector<Item> items;
         for (const auto& s : batch)
-            items.push_back(std::move(s->item));
+            items.push_back(isolates ? s->item : std::move(s->item));
         std::exception_ptr error;
         try {
             co_await work_(std::move(items));
+        }
+        catch (const base::dependency_down&) {
+            error = std::current_exception();
+            isolates = false;
         }
         catch (...) {
             error = std::current_exception();
         }
         for (const auto& s : batch) {
-            s->error = error;
+            try {
+                if (error && isolates) {
+                    std::vector<Item> alone{s->item};
+                    co_await work_(std::move(alone));
+                }
+                else
+                    s->error = error;
+            }
+            catch (...) { // a cancelled leader, too: no caller is left waiting
+                s->error = std::current_exception();
+            }
             s->finished = true;
             s->called.set();
         }
@@ -116,6 +146,7 @@ private:
     executor executor_;
     std::size_t most_;
     worker work_;
+    batch_options options_;
     seats waiting_;
     std::size_t free_; // how many more batches may start now
 };
