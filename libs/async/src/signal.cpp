@@ -1,5 +1,7 @@
 #include "coursegate/async/signal.hpp"
 
+#include "coursegate/async/wait_queue.hpp"
+
 #include <boost/asio/post.hpp>
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/steady_timer.hpp>
@@ -7,7 +9,6 @@
 
 #include <algorithm>
 #include <atomic>
-#include <deque>
 
 namespace coursegate::async {
 
@@ -64,61 +65,22 @@ task<bool> signal::wait_for(std::chrono::microseconds longest)
 
 struct semaphore::impl : std::enable_shared_from_this<semaphore::impl>
 {
-    struct waiter
-    {
-        explicit waiter(const executor& ex) : timer(ex, asio::steady_timer::time_point::max()) {}
-        asio::steady_timer timer;
-        bool granted = false;
-    };
-
     impl(executor e, std::size_t permits) : ex(std::move(e)), free(permits) {}
+
+    // A permit goes from hand to hand while anybody waits, so no newcomer passes the line.
+    wait_queue::grant hold()
+    {
+        return {&free, [self = shared_from_this()](void*) {
+                    if (self->queue.empty())
+                        ++self->free;
+                    else
+                        self->queue.wake_first(self->hold());
+                }};
+    }
 
     executor ex;
     std::size_t free;
-    std::deque<std::shared_ptr<waiter>> queue;
-
-    void give_back()
-    {
-        if (queue.empty()) {
-            ++free;
-            return;
-        }
-        const auto next = queue.front();
-        queue.pop_front();
-        next->granted = true;
-        next->timer.cancel();
-    }
-
-    struct hold
-    {
-        explicit hold(std::shared_ptr<impl> o) : owner(std::move(o)) {}
-        hold(const hold&) = delete;
-        ~hold() { owner->give_back(); }
-        std::shared_ptr<impl> owner;
-    };
-
-    // When the waiting coroutine is destroyed, removes its waiter from the queue or passes on the unused
-    // permit.
-    struct place
-    {
-        place(impl& o, std::shared_ptr<waiter> w) : owner(o), mine(std::move(w))
-        {
-            owner.queue.push_back(mine);
-        }
-        place(const place&) = delete;
-        ~place()
-        {
-            if (taken)
-                return;
-            if (mine->granted)
-                owner.give_back();
-            else
-                std::erase(owner.queue, mine);
-        }
-        impl& owner;
-        std::shared_ptr<waiter> mine;
-        bool taken = false;
-    };
+    wait_queue queue;
 };
 
 semaphore::semaphore(executor ex, std::size_t permits) : impl_(std::make_shared<impl>(std::move(ex), permits))
@@ -133,20 +95,18 @@ std::size_t semaphore::waiting() const
 
 task<semaphore::permit> semaphore::acquire()
 {
+    return acquire_until(std::chrono::steady_clock::time_point::max());
+}
+
+task<semaphore::permit> semaphore::acquire_until(std::chrono::steady_clock::time_point deadline)
+{
     const auto self = impl_;
-    if (self->free > 0 && self->queue.empty()) {
+    if (self->free > 0) {
         --self->free;
-        co_return permit{std::make_shared<impl::hold>(self)};
+        co_return permit(self->hold());
     }
-    auto mine = std::make_shared<impl::waiter>(self->ex);
-    impl::place place{*self, mine};
-    while (!mine->granted) {
-        boost::system::error_code woken;
-        co_await mine->timer.async_wait(asio::redirect_error(asio::use_awaitable, woken));
-    }
-    auto hold = std::make_shared<impl::hold>(self);
-    place.taken = true;
-    co_return permit{std::move(hold)};
+    auto granted = co_await self->queue.wait(self->ex, deadline);
+    co_return permit(std::move(granted));
 }
 
 } // namespace coursegate::async

@@ -146,6 +146,19 @@ TEST_CASE("no more coroutines than permits hold one, first come first served")
     });
 }
 
+TEST_CASE("a waiter whose deadline comes first gets no permit, and leaves the line")
+{
+    boost::asio::io_context loop;
+    testkit::run(loop, []() -> async::task<void> {
+        async::semaphore permits{co_await async::this_executor(), 1};
+        const auto held = co_await permits.acquire();
+        const auto late = co_await permits.acquire_until(std::chrono::steady_clock::now() + 1ms);
+        CHECK(held);
+        CHECK_FALSE(late);
+        CHECK(permits.waiting() == 0);
+    });
+}
+
 TEST_CASE("a cancelled place in the queue costs no permit")
 {
     boost::asio::io_context loop;

@@ -25,28 +25,10 @@ host::host(async::executor ex, const url& where, const std::string& upstream, co
     : executor_(std::move(ex)), where_(where), settings_(s),
       name_(upstream.empty() ? where.authority() : upstream),
       name_in_metrics_(s.metrics_host.empty() ? name_ : s.metrics_host),
+      slots_(executor_, std::max<std::size_t>(1, s.connections_per_host)),
       circuit_gauge_(metrics::get_gauge("coursegate_upstream_circuit",
           "Circuit breaker per host: 0 closed, 1 a trial may go, 2 open.", {{"host", name_in_metrics_}}))
 {}
-
-async::task<host::slot> host::acquire(time_point deadline)
-{
-    const auto self = shared_from_this();
-    // Don't overtake waiting calls, even when a slot is free.
-    if (in_use_ < std::max<std::size_t>(1, settings_.connections_per_host) && room_.is_empty()) {
-        ++in_use_;
-        co_return slot(self);
-    }
-    const bool is_called = co_await room_.wait(executor_, deadline);
-    co_return is_called ? slot(self) : slot();
-}
-
-void host::give_back()
-{
-    // The slot passes directly to the first waiter, so in_use_ drops only when no call waits.
-    if (!room_.call_first())
-        --in_use_;
-}
 
 async::task<bool> host::take_turn(time_point deadline)
 {
@@ -144,11 +126,12 @@ async::task<std::vector<tcp::endpoint>> host::addresses(time_point deadline, std
                 for (const auto& entry : found)
                     self->addresses_.push_back(entry.endpoint());
                 self->addresses_until_ = steady_clock::now() + addresses_last;
-                self->resolve_room_.call_all();
+                while (!self->resolve_queue_.empty())
+                    self->resolve_queue_.wake_first(self);
             });
     }
-    const bool is_resolved = co_await resolve_room_.wait(executor_, deadline);
-    if (!is_resolved)
+    const auto resolved = co_await resolve_queue_.wait(executor_, deadline);
+    if (!resolved)
         co_return std::vector<tcp::endpoint>();
     if (addresses_.empty())
         why = "the name can't be resolved: " + (resolve_error_.empty() ? "no address" : resolve_error_);

@@ -4,9 +4,9 @@
 
 #include "transport.hpp"
 #include "url.hpp"
-#include "waiting_room.hpp"
 
-#include "coursegate/async/task.hpp"
+#include "coursegate/async/signal.hpp"
+#include "coursegate/async/wait_queue.hpp"
 #include "coursegate/http/client.hpp"
 #include "coursegate/metrics/metrics.hpp"
 
@@ -31,31 +31,11 @@ public:
     // `upstream` as in client_request.
     host(async::executor ex, const url& where, const std::string& upstream, const client_settings& s);
 
-    // A permit to use one of connections_per_host; released on destruction.
-    class slot
+    // The right to use one of connections_per_host. Empty when the deadline came first.
+    async::task<async::semaphore::permit> acquire(time_point deadline)
     {
-    public:
-        slot() = default;
-        explicit slot(std::shared_ptr<host> h) : host_(std::move(h)) {}
-        slot(slot&& other) noexcept : host_(std::move(other.host_)) {}
-        slot& operator=(slot&& other) noexcept
-        {
-            std::swap(host_, other.host_);
-            return *this;
-        }
-        ~slot()
-        {
-            if (host_)
-                host_->give_back();
-        }
-        explicit operator bool() const { return host_ != nullptr; }
-
-    private:
-        std::shared_ptr<host> host_;
-    };
-
-    // Empty when the deadline came first.
-    async::task<slot> acquire(time_point deadline);
+        return slots_.acquire_until(deadline);
+    }
 
     // Waits for the limiter's turn; false, at once, when that would be after the deadline.
     async::task<bool> take_turn(time_point deadline);
@@ -109,7 +89,6 @@ private:
         time_point since;
     };
 
-    void give_back();
     void ended(outcome o, bool was_trial);
     void show_circuit();
 
@@ -119,8 +98,7 @@ private:
     std::string name_;            // in the log
     std::string name_in_metrics_; // a label with few distinct values
 
-    std::size_t in_use_ = 0;
-    waiting_room room_;
+    async::semaphore slots_;
     std::deque<kept> kept_; // the longest unused first
 
     time_point next_turn_{};
@@ -134,7 +112,7 @@ private:
     time_point addresses_until_{};
     bool resolving_ = false;
     std::string resolve_error_;
-    waiting_room resolve_room_;
+    async::wait_queue resolve_queue_;
 
     metrics::gauge& circuit_gauge_;
     std::map<std::string, metrics::histogram*, std::less<>> histograms_;

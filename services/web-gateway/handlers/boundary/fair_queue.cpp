@@ -1,19 +1,12 @@
 #include "handlers/boundary/fair_queue.hpp"
 
-#include <boost/asio/redirect_error.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/use_awaitable.hpp>
-#include <boost/system/system_error.hpp>
+#include "coursegate/async/wait_queue.hpp"
 
-#include <algorithm>
 #include <cstdint>
-#include <list>
 #include <tuple>
 #include <unordered_map>
 
 namespace coursegate::web_gateway {
-
-namespace asio = boost::asio;
 
 struct fair_queue::impl : std::enable_shared_from_this<impl>
 {
@@ -21,7 +14,16 @@ struct fair_queue::impl : std::enable_shared_from_this<impl>
     {
         std::size_t running = 0;
         std::uint64_t last_turn = 0;
-        std::list<waiter*> waiting{}; // who goes first, stands in front
+        async::wait_queue waiting{};
+    };
+    using entry = std::pair<const std::string, caller>;
+
+    // Around a wait: a caller whose last request gives up is forgotten.
+    struct visit
+    {
+        impl& all;
+        const std::string& name;
+        ~visit() { all.forget_idle(name); }
     };
 
     explicit impl(const limits& l) : most(l) {}
@@ -31,21 +33,21 @@ struct fair_queue::impl : std::enable_shared_from_this<impl>
         return c.running < most.of_one && (most.at_once == 0 || running < most.at_once);
     }
 
-    void enter(caller& c)
+    async::wait_queue::grant enter(entry& e)
     {
-        ++c.running;
+        ++e.second.running;
         ++running;
-        c.last_turn = ++turn;
+        e.second.last_turn = ++turn;
+        return {&e, [all = shared_from_this()](entry* left) { all->leave(*left); }};
     }
 
-    void leave(const std::string& name)
+    void leave(entry& e)
     {
-        auto& mine = callers.at(name);
-        --mine.running;
+        --e.second.running;
         --running;
-        if (waiting > 0)
-            call_next(mine);
-        forget_idle(name);
+        if (auto* const next = next_after(e))
+            next->second.waiting.wake_first(enter(*next));
+        forget_idle(e.first);
     }
 
     void forget_idle(const std::string& name)
@@ -55,100 +57,49 @@ struct fair_queue::impl : std::enable_shared_from_this<impl>
             callers.erase(at);
     }
 
-    void call_next(caller& who_left);
-
-    place place_of(std::string name)
+    // Where places are not shared by all, a place that is left makes room only for the same caller.
+    entry* next_after(entry& left)
     {
-        return place(std::shared_ptr<void>(
-            nullptr, [all = shared_from_this(), name = std::move(name)](void*) { all->leave(name); }));
+        entry* next = nullptr;
+        const auto rank = [](const caller& c) {
+            return std::tuple(!c.waiting.has_urgent(), c.running, c.last_turn);
+        };
+        const auto consider = [&](entry& e) {
+            const auto& c = e.second;
+            if (!c.waiting.empty() && has_room(c) && (next == nullptr || rank(c) < rank(next->second)))
+                next = &e;
+        };
+        if (most.at_once == 0)
+            consider(left);
+        else
+            for (auto& e : callers)
+                consider(e);
+        return next;
     }
 
     const limits most;
     std::unordered_map<std::string, caller> callers; // who has a place or waits for one
     std::size_t running = 0;
-    std::size_t waiting = 0;
     std::uint64_t turn = 0;
 };
-
-struct fair_queue::waiter
-{
-    waiter(std::shared_ptr<impl> in, std::string who, bool first, const async::executor& ex)
-        : all(std::move(in)), name(std::move(who)), goes_first(first), timer(ex, all->most.patience)
-    {
-        auto& line = all->callers[name].waiting;
-        const auto behind = [](const waiter* w) { return !w->goes_first; };
-        line.insert(goes_first ? std::find_if(line.begin(), line.end(), behind) : line.end(), this);
-        ++all->waiting;
-    }
-    ~waiter()
-    {
-        if (!is_called) {
-            all->callers.at(name).waiting.remove(this);
-            --all->waiting;
-            all->forget_idle(name);
-        }
-        else if (!is_taken) // its coroutine is gone
-            all->leave(name);
-    }
-    waiter(const waiter&) = delete;
-
-    std::shared_ptr<impl> all;
-    std::string name;
-    bool goes_first;
-    asio::steady_timer timer;
-    bool is_called = false;
-    bool is_taken = false;
-};
-
-// Where places are not shared by all, only one who left makes room for another of the same.
-void fair_queue::impl::call_next(caller& who_left)
-{
-    caller* next = nullptr;
-    const auto rank = [](const caller& c) {
-        return std::tuple(!c.waiting.front()->goes_first, c.running, c.last_turn);
-    };
-    const auto consider = [&](caller& c) {
-        if (!c.waiting.empty() && has_room(c) && (next == nullptr || rank(c) < rank(*next)))
-            next = &c;
-    };
-    if (most.at_once == 0)
-        consider(who_left);
-    else
-        for (auto& [name, c] : callers)
-            consider(c);
-    if (next == nullptr)
-        return;
-    auto* called = next->waiting.front();
-    next->waiting.pop_front();
-    --waiting;
-    enter(*next);
-    called->is_called = true;
-    called->timer.cancel();
-}
 
 fair_queue::fair_queue(const limits& most) : impl_(std::make_shared<impl>(most)) {}
 
 async::task<fair_queue::place> fair_queue::take(std::string caller, bool goes_first)
 {
     const auto all = impl_;
-    auto& mine = all->callers[caller];
-    if (all->has_room(mine)) {
-        all->enter(mine);
-        co_return all->place_of(std::move(caller));
-    }
-    if (mine.waiting.size() >= all->most.waiting)
+    auto& mine = *all->callers.try_emplace(caller).first;
+    if (all->has_room(mine.second))
+        co_return place(all->enter(mine));
+    const impl::visit here{*all, caller};
+    if (mine.second.waiting.size() >= all->most.waiting)
         throw async::busy("too many requests of one caller wait");
     const auto executor = co_await async::this_executor();
-    waiter me(all, caller, goes_first, executor);
-    boost::system::error_code ec;
-    co_await me.timer.async_wait(asio::redirect_error(asio::use_awaitable, ec));
-    if (me.is_called) {
-        me.is_taken = true;
-        co_return all->place_of(std::move(caller));
-    }
-    if (ec)
-        throw boost::system::system_error(asio::error::operation_aborted);
-    throw async::busy("others of the same caller take too long");
+    const auto deadline = std::chrono::steady_clock::now() + all->most.patience;
+    auto granted = co_await mine.second.waiting.wait(executor, deadline, goes_first);
+    if (!granted)
+        throw async::busy("others of the same caller take too long");
+    co_return place(std::move(granted));
 }
 
 } // namespace coursegate::web_gateway

@@ -2,14 +2,13 @@
 // connections they ask.
 #pragma once
 
-#include "coursegate/async/task.hpp"
+#include "coursegate/async/signal.hpp"
 #include "coursegate/async/workers.hpp"
 
 #include <chrono>
 #include <cstddef>
 #include <memory>
 #include <string>
-#include <utility>
 
 namespace coursegate::web_gateway {
 
@@ -26,15 +25,7 @@ public:
     };
     explicit fair_queue(const limits& most);
 
-    class place // gives itself back
-    {
-    public:
-        place() = default;
-        explicit place(std::shared_ptr<void> hold) : hold_(std::move(hold)) {}
-
-    private:
-        std::shared_ptr<void> hold_;
-    };
+    using place = async::semaphore::permit; // gives itself back
 
     // Waits where there is none. A free place goes to those who go first, then to the caller who has fewest and has waited
     // longest for another. Throws async::busy when too many of this caller wait already, or patience is over.
@@ -42,7 +33,6 @@ public:
 
 private:
     struct impl;
-    struct waiter;
     std::shared_ptr<impl> impl_;
 };
 

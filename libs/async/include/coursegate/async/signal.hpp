@@ -39,12 +39,15 @@ public:
     public:
         permit() = default;
         explicit permit(std::shared_ptr<void> hold) : hold_(std::move(hold)) {}
+        explicit operator bool() const { return hold_ != nullptr; }
 
     private:
         std::shared_ptr<void> hold_;
     };
 
     task<permit> acquire();
+    task<permit> acquire_until(
+        std::chrono::steady_clock::time_point deadline); // empty when the deadline came first
     std::size_t waiting() const;
 
 private:

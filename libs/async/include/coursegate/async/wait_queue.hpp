@@ -1,0 +1,36 @@
+// Coroutines that wait in line to be handed something, each up to its own deadline.
+#pragma once
+
+#include "coursegate/async/task.hpp"
+
+#include <chrono>
+#include <list>
+#include <memory>
+
+namespace coursegate::async {
+
+// Lives on one executor, longer than every wait() that runs.
+class wait_queue
+{
+public:
+    // What a waiter is handed. The deleter of a permit gives the permit back, so none is lost with a waiter that is
+    // cancelled before it runs.
+    using grant = std::shared_ptr<void>;
+
+    // Returns what wake_first() hands over, or null when the deadline came first. Urgent waiters stand before all others.
+    // Throws operation_aborted when the caller is cancelled.
+    task<grant> wait(executor ex, std::chrono::steady_clock::time_point deadline, bool is_urgent = false);
+
+    // The queue must not be empty, and `what` must not be null.
+    void wake_first(grant what);
+
+    bool empty() const { return line_.empty(); }
+    std::size_t size() const { return line_.size(); }
+    bool has_urgent() const;
+
+private:
+    struct waiter;
+    std::list<waiter*> line_;
+};
+
+} // namespace coursegate::async
