@@ -67,8 +67,6 @@ result result_of(CURLcode rc, long code, bool has_begun)
 
 } // namespace
 
-// After a crash during send() it is unknown whether the server has the letter, as after outcome::unknown. A
-// resent letter has the same Message-ID, so most mail programs show it only once.
 std::string_view to_string(outcome o)
 {
     static constexpr base::words<outcome, 4> all{{{{outcome::accepted, "accepted"},
@@ -76,6 +74,8 @@ std::string_view to_string(outcome o)
     return all.of(o);
 }
 
+// After a crash during send() it is unknown whether the server has the letter, as after outcome::unknown. A
+// resent letter has the same Message-ID, so most mail programs show it only once.
 result send(const settings& s, const letter& l)
 {
     const auto message = to_message(l, s.from);

@@ -51,7 +51,7 @@ struct difference
 };
 std::vector<difference> differences_of(db::transaction& tx, const base::uuid& seller_id); // the oldest first
 
-// Throws `refused`: not_found, or conflict if the difference is settled or the remedy does not apply.
+// Throws `refused`: not_found (also if it is settled already), or conflict if the remedy does not apply.
 void settle_difference(
     db::transaction& tx, const site::actor& by, const base::uuid& difference_id, remedy how);
 
