@@ -187,6 +187,8 @@ TEST_CASE("what is wrong with a product or a code is said beside the form, and c
     CHECK(saves_code("SPRING", "0", "RUB") == 422);
     CHECK(saves_code("A!", "10", "percent") == 422);
     CHECK(saves_code("SPRING", "10", "percent", "2020-01-31") == 422); // over before it begins
+    CHECK(has(o.last.text, "<strong>ВЕСНА20</strong>"));
+    CHECK_FALSE(has(o.last.text, "until 2020-01-31")); // the day in the form is not the listed code's
     CHECK(o.one("select string_agg(code, ' ') from billing.codes") == "ВЕСНА20");
 }
 

@@ -138,8 +138,8 @@ async::task<http::response> show_codes(const context& d, const visitor& who, std
             {"path", std::string(sales_path) + "/codes/" + id},
             {"change_path", std::string(sales_path) + "/codes?seller=" + data["seller"].get<std::string>() +
                                 "&change=" + id + "#code-form"}};
-        if (c.until)
-            one["until"] = words.day(*c.until - std::chrono::seconds(1));
+        // Always set: a row without it would show the form's own `until`.
+        one["until"] = c.until ? words.day(*c.until - std::chrono::seconds(1)) : "";
         one["is_over"] = c.until && *c.until <= base::now();
         data["codes"].push_back(std::move(one));
     }
