@@ -64,7 +64,7 @@ async::task<http::response> list_grants_route(gateway& g, call& c)
     if (filter.cause && std::find(causes.begin(), causes.end(), *filter.cause) == causes.end())
         throw invalid("cause",
             "The cause is one of on_pass, always, on_enrolment, with_previous, after_days, "
-            "manual, backfill.");
+            "manual, backfill, entitled.");
     filter.provider_reason = query.text("provider_reason");
     filter.from = query.text("from", checked_time);
     filter.to = query.text("to", checked_time);
