@@ -66,24 +66,17 @@ std::int64_t missing_of(const watched_queue& q)
 } // namespace
 
 queue_watch::queue_watch(db::pool& db, async::workers& threads, amqp::settings broker)
-    : db_(db), threads_(threads), broker_(std::move(broker)),
-      inside_(std::make_shared<std::unique_ptr<amqp::inspector>>())
+    : db_(db), threads_(threads), broker_(std::move(broker))
 {}
 
 async::task<void> queue_watch::look()
 {
     if (std::chrono::steady_clock::now() < rests_until_)
         co_return;
-    const auto work = [inside = inside_, broker = broker_] {
-        try {
-            if (!*inside)
-                *inside = std::make_unique<amqp::inspector>(broker);
-            return depths(**inside, broker.prefix);
-        }
-        catch (...) {
-            inside->reset(); // the next check reconnects
-            throw;
-        }
+    // A connection for each look: nothing sends heartbeats during a rest, so the broker would close a kept one.
+    const auto work = [broker = broker_] {
+        amqp::inspector inside(broker);
+        return depths(inside, broker.prefix);
     };
     auto found = co_await threads_.run(work);
     std::map<std::string, std::int64_t> dead;

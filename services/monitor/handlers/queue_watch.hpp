@@ -8,7 +8,6 @@
 #include "storage/ledger.hpp"
 
 #include <chrono>
-#include <memory>
 #include <string>
 #include <vector>
 
@@ -46,7 +45,6 @@ private:
     db::pool& db_;
     async::workers& threads_;
     const amqp::settings broker_;
-    std::shared_ptr<std::unique_ptr<amqp::inspector>> inside_; // used only by the worker thread
     std::vector<watched_queue> seen_;
     std::chrono::steady_clock::time_point rests_until_{};
 };
