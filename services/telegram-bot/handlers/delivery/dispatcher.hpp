@@ -83,7 +83,9 @@ private:
     finder find_;
     dispatcher_settings settings_;
     std::vector<std::string> bots_;
+    // Without batches, 2 cores give 600 answers a second instead of 2,600.
     async::batcher<identification*> people_;
+    // Without batches, 2 cores give 1,100 answers a second instead of 2,600.
     async::batcher<const finished_turn*> results_;
     chat_position position_;
     std::list<const std::vector<arrived>*> in_hand_; // the claimed updates of each chat

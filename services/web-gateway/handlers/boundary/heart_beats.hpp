@@ -22,6 +22,7 @@ public:
     async::task<void> note(std::shared_ptr<reported_beat> one);
 
 private:
+    // Without batches, 2 cores store 2,000 reports a second instead of 6,000 to 11,000.
     async::batcher<std::shared_ptr<reported_beat>> all_;
 };
 

@@ -68,6 +68,7 @@ private:
 
     async::executor executor_;
     async::signal first_came_;
+    // Without batches, 10,000 pages connect as fast, but with 22,600 transactions instead of 17,900.
     async::batcher<std::shared_ptr<newcomer>> newcomers_;
     std::multimap<base::uuid, page*> by_user_; // per user, the oldest page first
     std::multimap<std::int64_t, page*> by_stepik_user_;
