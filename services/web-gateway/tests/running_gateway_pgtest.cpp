@@ -213,9 +213,7 @@ struct running_gateway::impl
         std::string script = published_by_others;
         script += keep_views_of_faults;
         const auto& slice = slices::find("web-gateway");
-        auto played = slice.reads;
-        played.push_back("access.v_findings"); // access.v_faults reads it
-        for (const auto& view : played) {
+        for (const auto& view : slice.reads) {
             const auto schema = view.substr(0, view.find('.'));
             const auto name = view.substr(view.find('.') + 1);
             script += "create schema if not exists " + schema + "; drop view if exists " + view +
