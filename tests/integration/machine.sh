@@ -42,7 +42,8 @@ FROM debian:bookworm-slim
 RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends systemd systemd-sysv dbus curl ${*:2}
 CMD ["/lib/systemd/systemd"]
 MACHINE
-  docker run -d --name "$1-$$" --hostname "$1" --cap-add SYS_ADMIN --security-opt seccomp=unconfined --security-opt apparmor=unconfined \
+  # SYS_PTRACE: root reads the environment of other users' processes, as on a real machine.
+  docker run -d --name "$1-$$" --hostname "$1" --cap-add SYS_ADMIN --cap-add SYS_PTRACE --security-opt seccomp=unconfined --security-opt apparmor=unconfined \
     --cgroupns=host -v /sys/fs/cgroup:/sys/fs/cgroup:rw --tmpfs /run:exec --tmpfs /tmp coursegate-machine >/dev/null
   machines+=("$1")
   until_true 30 on "$1" systemctl is-system-running

@@ -46,12 +46,21 @@ std::string path_of(const std::string& daemon)
     return (std::filesystem::read_symlink("/proc/self/exe").parent_path() / daemon).string();
 }
 
-std::vector<asked_setting> settings_of(const std::string& daemon)
+std::vector<std::string> command_line_of(const std::string& daemon)
+{
+    const auto user = "coursegate-" + daemon;
+    if (::geteuid() != 0 || ::getpwnam(user.c_str()) == nullptr)
+        return {path_of(daemon)};
+    return {found("setpriv"), "--reuid=" + user, "--regid=" + user, "--clear-groups", "--no-new-privs",
+        path_of(daemon)};
+}
+
+std::vector<asked_setting> settings_of(const std::string& daemon, const setting_values& settings)
 {
     process::ipstream output;
     std::error_code fault;
-    process::child program(
-        path_of(daemon), "--help", process::std_out > output, process::std_err > process::null, fault);
+    process::child program(path_of(daemon), "--help", process::env = environment_with(settings),
+        process::std_out > output, process::std_err > process::null, fault);
     if (fault)
         throw std::runtime_error(fmt::format("{} can't be started: {}", path_of(daemon), fault.message()));
     std::istringstream lines(all_of(output));
@@ -121,10 +130,7 @@ struct short_daemon::impl
 short_daemon::short_daemon(const std::string& daemon, const setting_values& settings)
     : impl_(std::make_unique<impl>())
 {
-    std::vector<std::string> words{path_of(daemon)};
-    if (::geteuid() == 0 && ::getpwnam("coursegate") != nullptr)
-        words = {
-            found("setpriv"), "--reuid=coursegate", "--regid=coursegate", "--clear-groups", words.front()};
+    const auto words = command_line_of(daemon);
     impl_->program = process::child(process::exe = words.front(),
         process::args = std::vector<std::string>(words.begin() + 1, words.end()),
         process::env = environment_with(settings),

@@ -85,6 +85,11 @@ void save_settings_file(const std::string& text)
     save(settings_path(), text, 0600);
 }
 
+void save_part(const std::string& path, const setting_values& part)
+{
+    save(std::filesystem::absolute(path), with_settings("", part), 0600);
+}
+
 void save_targets(const std::string& text)
 {
     save(std::filesystem::path(settings_path()).replace_filename("targets.json"), text, 0644);

@@ -24,7 +24,11 @@ void change_settings_file(const setting_values& changes);
 // Rewrites the file, readable only by root. A crash leaves the old file or the new one, never a part.
 void save_settings_file(const std::string& text);
 
-// The same for targets.json beside it, which everybody may read. It lists the targets for Prometheus.
+// The same for one daemon's part of the settings, at `path`, as systemd's EnvironmentFile= reads it. Throws
+// invalid_argument for a value of several lines.
+void save_part(const std::string& path, const setting_values& part);
+
+// The same for targets.json beside the settings file, which everybody may read. It lists the targets for Prometheus.
 void save_targets(const std::string& text);
 
 } // namespace coursegate::ctl

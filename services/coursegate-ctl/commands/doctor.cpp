@@ -93,6 +93,27 @@ void look_at_settings(examination& x)
     if ((std::filesystem::status(settings_path()).permissions() & (perms::group_all | perms::others_all)) !=
         perms::none)
         x.wrong("others than root may read the secrets", "chmod 600 " + settings_path(), "settingsmissing");
+    for (const auto& [name, path] : all) {
+        if (!name.ends_with("_FILE") || name.find("_CA_FILE") != name.npos) // certificates are public
+            continue;
+        std::error_code missing;
+        const auto file = std::filesystem::status(path, missing);
+        if (!missing && (file.permissions() & perms::others_read) != perms::none)
+            x.wrong("everybody may read the file of " + name, "chmod o-r " + path, "settingsmissing");
+    }
+}
+
+// A new RabbitMQ has the administrator guest:guest for every process of its machine, so for every daemon.
+void look_at_broker_guest(examination& x)
+{
+    const auto url = x.all["AMQP_URL"];
+    if (!has_units() || !is_broker_here(x.all))
+        return;
+    auto as_guest = x.all;
+    as_guest["AMQP_URL"] = with_login(url, "guest", "guest");
+    if (fault_of_broker(as_guest, "AMQP_URL", "coursegate-ctl").empty())
+        x.wrong("every program of this machine gets in as guest, and may read all queues",
+            "rabbitmqctl delete_user guest", "settingsmissing");
 }
 
 void look_at_database(examination& x, db::session& owner)
@@ -364,6 +385,7 @@ int run_doctor(runtime::environment& env, const std::vector<std::string>& words)
     });
     x.look_at("broker", "systemctl restart rabbitmq-server", "outboxold", [&] {
         look_at_broker(x, broker);
+        look_at_broker_guest(x);
         x.is_broker_there = true;
     });
     x.look_at("daemons", "systemctl restart coursegate.target", "daemonaway", [&] { look_at_daemons(x); });

@@ -1,6 +1,8 @@
-// run: starts a daemon with its part of the one settings file. The daemon does not get the logins and keys of
-// the others, and it replaces this process (execve).
+// run: starts a daemon by hand with its part of the one settings file, and as its own user if we are root. The
+// daemon replaces this process (execve). Until then this process has all settings, so never run it as a user
+// that other daemons run as; systemd uses `divide`.
 #include "commands/command.hpp"
+#include "commands/divide.hpp"
 #include "commands/installation.hpp"
 
 #include "clients/programs.hpp"
@@ -26,24 +28,21 @@ int run_run(runtime::environment&, const std::vector<std::string>& words)
         throw usage_error(fmt::format("say which daemon: {}", fmt::join(daemons, ", ")));
     const auto& daemon = args.positional()[0];
 
-    auto all = environment_settings();
-    join_daemons(all, daemons);
-    auto asked = names_of(settings_of(daemon));
-    // every program reads these
-    for (const auto* const name : {"PATH", "TZ", "ASAN_OPTIONS", "UBSAN_OPTIONS"})
-        asked.emplace_back(name);
     std::vector<std::string> lines;
-    for (const auto& [name, value] : part_of(daemon, asked, all))
+    for (const auto& [name, value] : settings_for(daemon, environment_settings()))
         lines.push_back(name + "=" + value);
     std::vector<char*> environment;
     for (auto& line : lines)
         environment.push_back(line.data());
     environment.push_back(nullptr);
 
-    auto path = path_of(daemon);
-    char* const argv[] = {path.data(), nullptr};
-    ::execve(path.c_str(), argv, environment.data());
-    throw std::runtime_error(fmt::format("{} can't be started: {}", path, std::strerror(errno)));
+    auto command_line = command_line_of(daemon);
+    std::vector<char*> argv;
+    for (auto& word : command_line)
+        argv.push_back(word.data());
+    argv.push_back(nullptr);
+    ::execve(argv.front(), argv.data(), environment.data());
+    throw std::runtime_error(fmt::format("{} can't be started: {}", argv.front(), std::strerror(errno)));
 }
 
 } // namespace coursegate::ctl

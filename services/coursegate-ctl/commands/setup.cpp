@@ -4,6 +4,7 @@
 // It first completes and saves the settings, then prepares the servers, then creates people. After an
 // interruption it is safe to run again: existing values stay, above all the secrets.
 #include "commands/command.hpp"
+#include "commands/divide.hpp"
 #include "commands/installation.hpp"
 
 #include "clients/gateway.hpp"
@@ -188,9 +189,7 @@ std::unique_ptr<short_daemon> wake_gateway(json_api& gateway, const setting_valu
         std::this_thread::sleep_for(std::chrono::milliseconds(100));
     if (answers(gateway))
         return nullptr;
-    auto joined = all;
-    join_daemons(joined, daemon_names());
-    auto own = part_of("web-gateway", asked_settings().at("web-gateway"), joined);
+    auto own = settings_for("web-gateway", all);
     own["LOG_LEVEL"] = "error"; // its log would interrupt our questions
     auto ours = std::make_unique<short_daemon>("web-gateway", own);
     const auto ends_at = std::chrono::steady_clock::now() + patience;

@@ -1,0 +1,68 @@
+// divide: writes one daemon's part of the settings to a file. systemd runs this as root before each start of
+// the daemon, and then starts the daemon under its own user with that file as its environment (decision 57).
+//
+// A crash leaves the old file or the new one, and systemd starts no daemon after a failure here.
+#include "commands/divide.hpp"
+
+#include "clients/programs.hpp"
+#include "clients/settings_store.hpp"
+#include "commands/command.hpp"
+#include "commands/installation.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <stdexcept>
+#include <utility>
+
+namespace coursegate::ctl {
+namespace {
+
+const std::string queue_keeper = "keep-queues";
+
+} // namespace
+
+setting_values settings_for(const std::string& daemon, setting_values all)
+{
+    std::vector<std::string> asked;
+    if (daemon == queue_keeper) {
+        asked = {"AMQP_URL", "AMQP_PREFIX", "AMQP_CA_FILE"};
+        for (const std::string ending : {"", "_FILE"}) // its own login is the administrator's
+            all["AMQP_URL_" + suffix_of(daemon) + ending] = all["AMQP_URL" + ending];
+    }
+    else {
+        asked = names_of(settings_of(daemon, all));
+        join_daemons(all, daemon_names());
+    }
+    // every program reads these
+    for (const auto* const name : {"PATH", "TZ", "ASAN_OPTIONS", "UBSAN_OPTIONS"})
+        asked.emplace_back(name);
+
+    auto own = part_of(daemon, asked, all);
+    auto files = environment_of(own);
+    for (const auto& name : asked)
+        if (own.erase(name + "_FILE") > 0)
+            own[name] = files.secret(name, "a secret in a file").expose();
+    files.finish();
+    return own;
+}
+
+int run_divide(runtime::environment&, const std::vector<std::string>& words)
+{
+    const arguments args{words, {}, {}};
+    auto daemons = daemon_names();
+    daemons.push_back(queue_keeper);
+    if (args.positional().size() != 2 ||
+        std::find(daemons.begin(), daemons.end(), args.positional()[0]) == daemons.end())
+        throw usage_error(fmt::format("say a file, and before it a daemon: {}", fmt::join(daemons, ", ")));
+
+    // Only the file counts. systemd puts the part from the daemon's last start into our environment.
+    auto all = read_settings_file();
+    if (all.empty())
+        throw std::runtime_error(fmt::format(
+            "{} has no settings, or only root may read it: coursegate-ctl setup writes it", settings_path()));
+    save_part(args.positional()[1], settings_for(args.positional()[0], std::move(all)));
+    return 0;
+}
+
+} // namespace coursegate::ctl
