@@ -8,7 +8,6 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr std::size_t in_a_statement = 50;
 constexpr std::size_t fewest_a_turn = 20;
 // How many pages may reconnect per second; each costs a few milliseconds.
 constexpr std::size_t pages_a_second = 400;
@@ -30,26 +29,7 @@ void erase(std::multimap<Key, live_pages::page*>& from, const Key& key, const li
 
 } // namespace
 
-struct live_pages::newcomer
-{
-    page_reader who;
-    reader_facts facts{};
-};
-
-live_pages::live_pages(async::executor ex, db::pool& db)
-    : executor_(ex), first_came_(ex),
-      newcomers_(ex, in_a_statement, [&db](std::vector<std::shared_ptr<newcomer>> all) -> async::task<void> {
-          std::vector<page_reader> readers;
-          for (const auto& one : all)
-              readers.push_back(one->who);
-          auto look = [&readers](db::transaction& tx) { return facts_of_readers(tx, readers); };
-          auto facts = co_await db.read_once(look);
-          for (std::size_t i = 0; i < all.size(); ++i)
-              all[i]->facts = std::move(facts.at(i));
-      })
-{}
-
-live_pages::~live_pages() = default;
+live_pages::live_pages(async::executor ex, db::pool& db) : executor_(ex), db_(db), first_came_(ex) {}
 
 async::task<std::shared_ptr<live_pages::page>> live_pages::enter(
     base::uuid user_id, base::uuid session_id, std::int64_t age)
@@ -67,13 +47,13 @@ async::task<void> live_pages::meet(std::shared_ptr<page> p)
 {
     unknown_.insert(p.get());
     p->is_to_meet = false;
-    const auto mine = std::make_shared<newcomer>();
-    mine->who.user_id = p->user_id;
+    std::int64_t age = 0;
     if (std::exchange(p->may_lack_news_, false))
-        mine->who.age =
-            std::chrono::ceil<std::chrono::seconds>(std::chrono::steady_clock::now() - p->shown_at).count();
-    co_await newcomers_.add(mine);
-    p->learn(std::move(mine->facts));
+        age = std::chrono::ceil<std::chrono::seconds>(std::chrono::steady_clock::now() - p->shown_at).count();
+    auto look = [user_id = p->user_id, age](
+                    db::transaction& tx) { return facts_of_reader(tx, user_id, age); };
+    auto facts = co_await db_.read_once(look);
+    p->learn(std::move(facts));
 }
 
 void live_pages::tell(const std::optional<base::uuid>& user_id,

@@ -5,7 +5,6 @@
 
 #include "storage/student/live_pages.hpp"
 
-#include "coursegate/async/batcher.hpp"
 #include "coursegate/async/signal.hpp"
 
 #include <chrono>
@@ -34,7 +33,6 @@ public:
     class page;
 
     live_pages(async::executor ex, db::pool& db);
-    ~live_pages();
 
     // Registers a page, which is notified of changes from now on and unregisters when it is destroyed.
     // `session_id` is nil for a program. `age`: how many seconds ago the page's content was requested;
@@ -63,13 +61,11 @@ public:
     std::chrono::milliseconds spread() const;
 
 private:
-    struct newcomer;
     void wait(page& p);
 
     async::executor executor_;
+    db::pool& db_;
     async::signal first_came_;
-    // Without batches, 10,000 pages connect as fast, but with 22,600 transactions instead of 17,900.
-    async::batcher<std::shared_ptr<newcomer>> newcomers_;
     std::multimap<base::uuid, page*> by_user_; // per user, the oldest page first
     std::multimap<std::int64_t, page*> by_stepik_user_;
     std::set<page*> unknown_;                 // ids not loaded yet: any event may concern these pages

@@ -15,14 +15,14 @@ const std::vector<std::string> of_no_page{
 
 // A page's age was measured before its request, so a few extra seconds cover the time in transit. A page
 // older than ten minutes counts as out of date without a check.
-constexpr db::statement select_facts{"accounts.facts_of_readers", R"(
+constexpr db::statement select_facts{"accounts.facts_of_reader", R"(
     select u.stepik_user_id, its.courses,
       r.age > 600 or r.age > 0 and exists (select from accounts.feed f
         where (f.user_id = r.user_id or f.stepik_user_id = u.stepik_user_id
             or f.course_id = any (its.courses) and f.stepik_user_id is null and f.user_id is null)
           and f.recorded_at > now() - make_interval(secs => r.age + 5) and f.type <> all ($3::text[])
       ) as has_news
-    from unnest($1::uuid[], $2::bigint[]) with ordinality as r (user_id, age, nth)
+    from (values ($1::uuid, $2::bigint)) as r (user_id, age)
     left join accounts.v_students u on u.user_id = r.user_id
     cross join lateral (select array(select c.course_id from catalog.courses c
       where exists (select from learning.v_enrolments e
@@ -30,8 +30,7 @@ constexpr db::statement select_facts{"accounts.facts_of_readers", R"(
             and not exists (select from accounts.v_stepik_notes n
               where n.user_id = u.user_id and e.course_id <> all (n.courses)))
         or exists (select from access.v_grants g where g.course_id = c.course_id and g.user_id = r.user_id)
-    ) as courses) its
-    order by r.nth)"};
+    ) as courses) its)"};
 
 constexpr db::statement select_ended{"accounts.ended_sessions", R"(
     select asked.session_id from unnest($1::uuid[]) as asked (session_id)
@@ -45,15 +44,9 @@ constexpr db::statement upsert_lookers{"accounts.note_lookers", R"(
 
 } // namespace
 
-std::vector<reader_facts> facts_of_readers(db::transaction& tx, const std::vector<page_reader>& all)
+reader_facts facts_of_reader(db::transaction& tx, const base::uuid& user_id, std::int64_t age)
 {
-    std::vector<base::uuid> users;
-    std::vector<std::int64_t> ages;
-    for (const auto& one : all) {
-        users.push_back(one.user_id);
-        ages.push_back(one.age);
-    }
-    return db::read_all<reader_facts>(tx.exec(select_facts, users, ages, of_no_page));
+    return db::read<reader_facts>(tx.exec(select_facts, user_id, age, of_no_page).at(0));
 }
 
 bool changes_pages(std::string_view event_type)

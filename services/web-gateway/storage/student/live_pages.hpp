@@ -1,4 +1,4 @@
-// The queries for the streams of open pages; one statement serves many pages.
+// The queries for the streams of open pages.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"
@@ -14,20 +14,14 @@ namespace coursegate::web_gateway {
 // NOTIFY channel: a session ended before its time.
 inline constexpr std::string_view session_channel = "session_ended";
 
-// The user of a page, and how many seconds ago its content was requested (0: not reported).
-struct page_reader
-{
-    base::uuid user_id{};
-    std::int64_t age = 0;
-};
 struct reader_facts
 {
     std::optional<std::int64_t> stepik_user_id{};
     std::vector<std::int64_t> courses{};
     bool has_news = false; // something changed within `age`
 };
-// In the order of `all`.
-std::vector<reader_facts> facts_of_readers(db::transaction& tx, const std::vector<page_reader>& all);
+// `age`: how many seconds ago the page's content was requested; 0: not reported.
+reader_facts facts_of_reader(db::transaction& tx, const base::uuid& user_id, std::int64_t age);
 
 // False for event types that change nothing on a student's pages.
 bool changes_pages(std::string_view event_type);
