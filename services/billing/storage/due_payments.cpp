@@ -27,7 +27,8 @@ constexpr db::statement take_due_ones{"billing.take_due_payments", R"(
     from taken t join billing.provider_accounts a using (account_id) join billing.orders o using (order_id)
     left join accounts.v_notice_settings n on n.user_id = o.user_id)"};
 
-// The same for one payment. It runs with each purchase, so it has a plan of its own (plan_by_index).
+// The same for one payment. It runs with each purchase, so it has a plan of its own (plan_by_index). Change both
+// statements together. They share no SQL function: PostgreSQL would plan one that updates anew at each call.
 constexpr db::statement take_one{"billing.take_payment", R"(
     with due as (select payment_id, asked_at is not null as again from billing.payments where payment_id = $1
         and look_at is not null and (taken_until is null or taken_until < now()) for update skip locked),

@@ -11,22 +11,17 @@ namespace {
 
 constexpr db::statement insert_rights{"billing.open_bought", R"(
     insert into billing.entitlements (order_id, user_id, course_id, lesson_id, module_id, since, until)
-    select o.order_id, o.user_id, c.course_id, coalesce(c.lesson_id, s.lesson_id), c.module_id, begins_at, ends_at
-    from billing.orders o
-    cross join jsonb_to_recordset(contents) as c(course_id bigint, module_id bigint, lesson_id bigint, item_id uuid)
-    left join learning.v_structure s on s.course_id = c.course_id and s.module_id = c.module_id and not s.vanished
-    where state = 'paid' and c.item_id is null and (c.module_id is null or s.lesson_id is not null)
-      and order_id = $1 on conflict do nothing)"};
+    select order_id, user_id, r.course_id, r.lesson_id, r.module_id, begins_at, ends_at
+    from billing.orders o cross join billing.rights_in(o.contents) r
+    where state = 'paid' and order_id = $1 on conflict do nothing)"};
 
 constexpr db::statement insert_new_lessons{"billing.follow_structure", R"(
     insert into billing.entitlements (order_id, user_id, course_id, lesson_id, module_id, since, until)
-    select o.order_id, o.user_id, c.course_id, coalesce(c.lesson_id, s.lesson_id), c.module_id, begins_at, ends_at
-    from billing.orders o
-    cross join jsonb_to_recordset(contents) as c(course_id bigint, module_id bigint, lesson_id bigint, item_id uuid)
-    left join learning.v_structure s on s.course_id = c.course_id and s.module_id = c.module_id and not s.vanished
-    where state = 'paid' and c.item_id is null and (c.module_id is null or s.lesson_id is not null)
+    select order_id, user_id, r.course_id, r.lesson_id, r.module_id, begins_at, ends_at
+    from billing.orders o cross join billing.rights_in(o.contents) r
+    where state = 'paid'
       and contents @? '$[*].module_id' and contents @> jsonb_build_array(jsonb_build_object('course_id', $1::bigint))
-      and c.course_id = $1 and coalesce(ends_at > now(), true)
+      and r.course_id = $1 and coalesce(ends_at > now(), true)
       and exists (select from accounts.v_emails e where e.user_id = o.user_id) -- who has left has no rights
     on conflict do nothing returning user_id)"};
 
