@@ -12,17 +12,22 @@ BOOST_DESCRIBE_STRUCT(fault, (), (course_id, course_title, user_id, since, n, pe
 
 namespace {
 
-// $1: all kinds, in their order; $2: the kinds read in every course; $3: those read in the courses $4 (null: all).
+// $1: all kinds, in their order; $2: the kinds read in every course; $3: those read in the courses $4 (null: all);
+// $5: the kinds that are told for each student. In other kinds the rows of several students are one fault.
 constexpr db::statement select_faults{"faults.read", R"(
-    select array_position($1::text[], kind) as nth, course_id, course_title, user_id, since, n, people, detail, reasons,
-      1 as rows
+    select array_position($1::text[], kind) as nth, course_id, course_title,
+      case when kind = any ($5::text[]) then user_id end as user_id, min(since) as since, sum(n)::bigint as n,
+      sum(people)::bigint as people, detail, reasons, 1 as rows
     from catalog.v_open_faults
     where kind = any ($2::text[]) or kind = any ($3::text[]) and ($4::bigint[] is null or course_id = any ($4))
-    order by 1, since, course_id, user_id, detail limit $5)"};
+    group by slice, kind, course_id, course_title, 4, detail, reasons
+    order by 1, since, course_id, 4, detail limit $6)"};
 
 constexpr db::statement select_by_course{"faults.read_by_course", R"(
     select array_position($1::text[], kind) as nth, course_id, course_title, null::uuid as user_id, min(since) as since,
-      sum(n)::bigint as n, sum(people)::bigint as people, count(*) as rows,
+      sum(n)::bigint as n,
+      count(distinct user_id) + coalesce(sum(people) filter (where user_id is null), 0)::bigint as people,
+      count(distinct (slice, case when kind = any ($5::text[]) then user_id end, detail, reasons)) as rows,
       coalesce(string_agg(distinct nullif(detail, ''), '; '), '') as detail,
       jsonb_path_query_array(jsonb_agg(distinct reasons), '$[*][*]') as reasons
     from catalog.v_open_faults
@@ -33,16 +38,19 @@ template <class... More>
 std::vector<fault> select(
     db::transaction& tx, const db::statement& statement, const readers& who, More... more)
 {
-    std::vector<std::string> all, everywhere, of_authors;
+    std::vector<std::string> all, everywhere, of_authors, of_students;
     for (const auto& k : kinds()) {
         all.push_back(k.name);
         if ((who.operators && is_read_by(k, "operator")) || (who.support && is_read_by(k, "support")))
             everywhere.push_back(k.name);
         if (is_read_by(k, "author"))
             of_authors.push_back(k.name);
+        if (!k.says_of_student.empty())
+            of_students.push_back(k.name);
     }
     std::vector<fault> out;
-    for (const auto& row : tx.exec(statement, all, everywhere, of_authors, who.authors_of, more...)) {
+    for (const auto& row :
+        tx.exec(statement, all, everywhere, of_authors, who.authors_of, of_students, more...)) {
         auto& f = out.emplace_back(db::read<fault>(row));
         f.kind = &kinds().at(static_cast<std::size_t>(db::get<int>(row, "nth") - 1));
         f.reasons = texts::phrases_from_json(db::get<std::string>(row, "reasons"));

@@ -165,3 +165,36 @@ TEST_CASE("a fault of a moment is told to nobody, and a fault of each kind is an
         CHECK(messages(w, "body like '%1 person waits%' and body like '%No such subscription%'") == 1);
     });
 }
+
+TEST_CASE("a student whose videos were refused for two reasons is one person who waits")
+{
+    staff_world w;
+    w.add_staff(11, "author", 5);
+    w.sql(R"(
+    insert into access.grants (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state,
+        cause, lane, provider_reason)
+    select gen_random_uuid(), md5(student)::uuid, 5, lesson, 's', 'm', 'failed', 'on_pass', 'fresh', reason
+    from (values ('ann', 501, 'No such video'), ('ann', 502, 'No such subscription'),
+      ('bob', 501, 'No such video')) as refusals (student, lesson, reason))");
+    w.play([&]() -> async::task<void> {
+        co_await watch_incidents(*w.with);
+        after(w, "61 seconds");
+        co_await watch_incidents(*w.with);
+        const auto text = w.one("select body from telegram.messages");
+        CHECK_THAT(text, Catch::Contains("3 videos could not") && Catch::Contains("2 people wait"));
+
+        // The site still has one fault for each reason, and the metric counts those.
+        auto look = [](db::transaction& tx) {
+            return std::pair(
+                faults::read(tx, faults::everybody, 10), faults::read_by_course(tx, faults::everybody));
+        };
+        const auto found = co_await w.with->db.transact(look);
+        std::vector<std::string> by_reason;
+        for (const auto& f : found.first)
+            if (f.kind->name == "refused" && !f.user_id)
+                by_reason.push_back(f.detail + ": " + std::to_string(f.people));
+        const std::vector<std::string> expected{"No such subscription: 1", "No such video: 2"};
+        CHECK(by_reason == expected);
+        CHECK(found.second.at(0).rows == 2);
+    });
+}

@@ -42,7 +42,7 @@ struct fault
     std::int64_t people = 0; // 0: unknown
     std::string detail;      // the provider's own words
     std::vector<texts::phrase> reasons;
-    std::int64_t rows = 1; // of the view, which this fault stands for
+    std::int64_t rows = 1; // how many faults of read() this one stands for
 
     texts::phrase sentence() const;                 // what is broken
     texts::phrase extent() const;                   // how many are concerned; may have no text
@@ -53,7 +53,8 @@ struct fault
 // The first `most` faults: by the order of kinds(), then the oldest first. A paused course has no faults.
 // Throws as db::transaction::exec does.
 std::vector<fault> read(db::transaction& tx, const readers& who, int most);
-// The same with one fault for each course and kind: numbers are summed, and details are joined.
+// The same with one fault for each course and kind: numbers are summed, and details are joined. A
+// student whom several rows name is counted once.
 std::vector<fault> read_by_course(db::transaction& tx, const readers& who);
 
 // Those of all slices of this build. Kinds that a later version has added to the view are not read.
