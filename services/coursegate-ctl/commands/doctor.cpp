@@ -1,4 +1,5 @@
-// doctor: looks at a whole installation and says what is wrong, how to mend it, and where the runbook tells more. It changes nothing.
+// doctor: checks a whole installation. It prints each fault with the command that mends it and its page in the
+// runbook. It changes nothing.
 #include "commands/command.hpp"
 #include "commands/installation.hpp"
 #include "commands/unheard.hpp"
@@ -29,7 +30,7 @@
 namespace coursegate::ctl {
 namespace {
 
-constexpr std::chrono::seconds patience{5}; // with whoever hangs
+constexpr std::chrono::seconds patience{5}; // the deadline of a request to a daemon or the site
 
 struct finding
 {
@@ -47,7 +48,7 @@ std::string runbook()
 
 struct examination
 {
-    setting_values all = environment_settings(); // those of the settings file are among them
+    setting_values all = environment_settings(); // includes the settings file's values
     std::vector<std::string> parts;
     std::vector<finding> found;
     bool is_database_there = false, is_broker_there = false, has_all_tables = false;
@@ -58,14 +59,14 @@ struct examination
         found.push_back({parts.back(), what, mend, page});
     }
 
-    // Nobody but this machine reaches it, and nobody has set it up: it has nothing to lose.
+    // Whether this is a trial installation: the site is on loopback, and `setup` has not run. It needs no backups.
     bool is_tried_out() const
     {
         const auto site = all.find("APP_URL");
         return site != all.end() && is_loopback(site->second) && read_settings_file().empty();
     }
 
-    // What can't even be looked at is a finding, too.
+    // Runs the checks of one part. An exception becomes a finding with this `mend` and `page`.
     void look_at(const std::string& part, const std::string& mend, const std::string& page,
         const std::function<void()>& look)
     {
@@ -83,7 +84,7 @@ void look_at_settings(examination& x)
 {
     auto all = read_settings_file();
     if (all.empty())
-        return; // in containers they are the environment's, and compose.yaml insists on them
+        return; // containers get their settings from the environment, and compose.yaml checks them
     if (const auto missing = add_missing(all, asked_settings()); !missing.empty())
         x.wrong(fmt::format("missing: {}", fmt::join(missing, ", ")), "coursegate-ctl upgrade",
             "settingsmissing");
@@ -121,7 +122,7 @@ void look_at_database(examination& x, db::session& owner)
     if (const auto m = compare_migrations(owner); !m.to_come.empty()) {
         x.wrong(fmt::format("migrations that have not run: {}", fmt::join(m.to_come, ", ")),
             "coursegate-ctl upgrade", "versionsdiffer");
-        return; // tables may be missing: what else is wrong shows when they are there
+        return; // the other checks need tables that may be missing
     }
     x.has_all_tables = true;
     for (const auto& daemon : daemon_names())
@@ -164,7 +165,7 @@ void look_at_broker(examination& x, const amqp::settings& broker)
             "unheardevents");
 }
 
-// A metric's label and value, where it has one label: {"boomstream.com", "2"}.
+// The label and value of each sample of a metric that has one label: {"boomstream.com", "2"}.
 std::vector<std::pair<std::string, std::string>> values_of(
     const std::string& metrics, const std::string& name, const std::string& label)
 {
@@ -180,7 +181,7 @@ std::vector<std::pair<std::string, std::string>> values_of(
     return out;
 }
 
-// Who does not answer a daemon. Without pictures and authors' own programs: alerts.yml has these, too.
+// The hosts whose circuit is open in a daemon. Like alerts.yml, this leaves out pictures and webhooks.
 std::vector<std::string> silent_hosts(const std::string& metrics)
 {
     std::vector<std::string> out;
@@ -190,7 +191,7 @@ std::vector<std::string> silent_hosts(const std::string& metrics)
     return out;
 }
 
-// What monitor misses.
+// The queues that have lost events, according to monitor.
 std::vector<std::string> losing_queues(const std::string& metrics)
 {
     std::vector<std::string> out;
@@ -200,7 +201,7 @@ std::vector<std::string> losing_queues(const std::string& metrics)
     return out;
 }
 
-// What the other side said, without what was asked.
+// The server's answer from the exception's message, without the request.
 std::string reason_in(const call_failed& e)
 {
     const std::string all = e.what();
@@ -209,7 +210,7 @@ std::string reason_in(const call_failed& e)
     return at == all.npos ? all : all.substr(at + status.size());
 }
 
-// `waiting` gets it where it only waits for a server.
+// Adds the daemon to `waiting` if it only waits for the database or the broker.
 void look_at_daemon(examination& x, const std::string& daemon, std::vector<std::string>& waiting)
 {
     const auto url = admin_url(x.all, daemon);
@@ -218,7 +219,7 @@ void look_at_daemon(examination& x, const std::string& daemon, std::vector<std::
     const auto unit = "coursegate@" + daemon;
     json_api admin{url, {}, {}, patience};
     try {
-        const auto told = admin.text("/metrics"); // has causes, /ready only what they lead to
+        const auto told = admin.text("/metrics"); // the metrics name causes; /ready names only effects
         if (const auto version = version_in(told); !version.empty() && version != COURSEGATE_VERSION)
             x.wrong(daemon + " runs in another version", "systemctl restart " + unit, "versionsdiffer");
         if (told.find("coursegate_amqp_blocked{role=\"publisher\"} 1") != told.npos)
@@ -311,7 +312,7 @@ void look_at_bot(examination& x)
         return;
     const auto url = x.all["TELEGRAM_API_URL"];
     json_api telegram{url.empty() ? "https://api.telegram.org" : url, {}};
-    try { // what the exception says has the token in it
+    try { // do not print the exception: its message contains the token
         const auto there = telegram.get("/bot" + token + "/getWebhookInfo")["result"].value("url", "");
         if (there != x.all["TELEGRAM_BOT_WEBHOOK_URL"])
             x.wrong(there.empty() ? "Telegram knows nothing of its webhook"
@@ -403,7 +404,7 @@ int run_doctor(runtime::environment& env, const std::vector<std::string>& words)
     }
     else
         print(x);
-    return x.found.empty() ? 0 : 3; // as `status`
+    return x.found.empty() ? 0 : 3; // the same code as `status`
 }
 
 } // namespace coursegate::ctl

@@ -63,7 +63,7 @@ void print(const nlohmann::json& s)
             c["stepik_ok"].get<bool>() ? "ok" : "NOT OK", c.value("last_good_sweep_at", "never"),
             c["pages_done"].get<int>(), c["pages_expected"].get<int>());
         for (const auto& problem :
-            c["stepik_ok"].get<bool>() ? c["problems"] : nlohmann::json::array()) // else a fault says it
+            c["stepik_ok"].get<bool>() ? c["problems"] : nlohmann::json::array()) // else a fault prints them
             fmt::print("              {}\n", problem.get<std::string>());
         fmt::print("  boomstream  {}, waiting: {} fresh, {} backfill\n",
             c["provider_ok"].get<bool>() ? "ok" : "not seen working yet", c["waiting_fresh"].get<int>(),
@@ -102,7 +102,7 @@ void print(const nlohmann::json& s)
             m["event"].get<std::string>(), m["queues"].get<std::string>());
 }
 
-// True: nothing is wrong there. Throws base::dependency_down.
+// Adds the broker's facts to `state`. Returns whether the broker is in order. Throws base::dependency_down.
 bool look_at_broker(nlohmann::json& state, const amqp::settings& broker)
 {
     amqp::inspector inspector{broker};
@@ -160,7 +160,7 @@ int run_status(runtime::environment& env, const std::vector<std::string>& words)
     try {
         ok = look_at_broker(state, broker) && ok;
     }
-    catch (const base::dependency_down& e) { // how much waits for it is worth knowing all the more
+    catch (const base::dependency_down& e) { // still print the outboxes: they show the backlog
         state["broker"] = e.what();
         ok = false;
     }
@@ -169,7 +169,7 @@ int run_status(runtime::environment& env, const std::vector<std::string>& words)
         fmt::print("{}\n", state.dump(2));
     else
         print(state);
-    return ok ? 0 : 3; // for scripts
+    return ok ? 0 : 3; // scripts test this code
 }
 
 } // namespace coursegate::ctl

@@ -1,4 +1,5 @@
-// What works for students, what did not and for how long (monitor.outages), and how fast passes open videos (monitor.videos).
+// The state of the parts that /status shows, their outages (monitor.outages), and the time from a pass to its
+// open video (monitor.videos).
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -15,44 +16,44 @@
 
 namespace coursegate::monitor {
 
-// As /status names them, the most important first.
+// The names of the parts on /status, the most important first.
 inline constexpr std::array<std::string_view, 5> parts{"videos", "site", "bot", "stepik", "boomstream"};
 
-// Those that do not work, as far as the database tells. `target`: so long a video may take.
+// The parts that are broken according to the database. `target`: how long a video may take to open.
 std::set<std::string> find_broken(db::transaction& tx, std::chrono::seconds target);
 
-// What is broken from now on, and what is not any more. Saying it again changes nothing.
+// Begins an outage for each part in `broken`, and ends the outages of all other parts. Idempotent.
 void note_parts(db::transaction& tx, const std::set<std::string>& broken);
-// Nothing worked since then, and nobody could write it down: the database was away.
+// Records an outage of videos and site from `since` until now. Call it when the database is reachable again.
 void note_blackout(db::transaction& tx, base::time_point since);
 
 struct outage
 {
     std::string part;
     base::time_point began_at{};
-    std::optional<base::time_point> ended_at{}; // nothing: it goes on
+    std::optional<base::time_point> ended_at{}; // nullopt: the outage continues
 };
 struct part_history
 {
-    std::vector<outage> outages; // of 30 days, those that go on first, then the newest
-    bool has_bot = false;        // else nobody misses it
-    // From a pass to its video, half of those of 24 hours; nothing: there were none.
+    std::vector<outage> outages; // of the last 30 days: open outages first, then the newest
+    bool has_bot = false;        // whether the installation has a bot
+    // The median time from a pass to its video in the last 24 hours. nullopt: no video opened.
     std::optional<double> usual_seconds{};
 };
 part_history read_parts(db::transaction& tx);
 
-// Of the last 24 hours, in seconds from the pass, at the earliest it may have been.
+// How fast a course's videos opened in the last 24 hours, in seconds from the earliest possible time of the pass.
 struct access_pace
 {
     std::int64_t course_id = 0;
     std::string title;
     std::int64_t videos = 0;
-    double in_time = 0; // share of them
+    double in_time = 0; // the share of `videos` that opened within the target, 0 to 1
     double p50 = 0, p95 = 0, p99 = 0;
 };
 std::vector<access_pace> read_pace(db::transaction& tx, std::chrono::seconds target);
 
-// Older than 30 days.
+// Deletes videos, rounds and outages after 30 days, awaited events after a day, and arrivals after two days.
 void forget_old(db::transaction& tx);
 
 } // namespace coursegate::monitor

@@ -9,7 +9,7 @@ namespace {
 using texts::phrase;
 using texts::say;
 
-// A call that failed once and then worked is no news; three in a row are.
+// The author is told only after this many failed calls in a row.
 constexpr int failures_worth_telling = 3;
 constexpr std::size_t most_steps_named = 5;
 
@@ -103,8 +103,8 @@ void add_problems_of_reading(const connection_facts& f, base::time_point now, st
             {say("Stepik shows no lessons in this course: check that the course has lessons and that the "
                  "owner of the Stepik application may see them.")}});
 
-    // Three intervals, or what a big course needs if that is longer: a sweep that runs and gets on is no
-    // fault.
+    // A sweep is late after three intervals. A large course may need longer, so a sweep that makes progress is never
+    // late.
     const auto patience = 3 * f.sweep_every + std::chrono::minutes(1);
     const auto since = f.last_good_sweep_at.value_or(f.connected_at);
     if (f.sweep_running || now - since <= patience)

@@ -1,4 +1,4 @@
-// Is the connection to a course in order, and if not, what should its author do? Facts in, sentences out.
+// Turns the facts about a course's connection to Stepik into problems, each with a sentence for the author.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
@@ -14,24 +14,24 @@ namespace coursegate::stepik_sync {
 
 enum class token_state
 {
-    unknown, // never asked
+    unknown, // no token was requested yet
     ok,
     wrong_secret,   // Stepik does not accept the application's id or secret
     refused,        // Stepik gave a token and refuses it
     unreadable_key, // the stored secret can't be opened with our SECRET_KEY
 };
 std::string_view to_string(token_state s);
-token_state token_state_from(std::string_view word); // unknown for another word
+token_state token_state_from(std::string_view word); // `unknown` for any other word
 
 struct absent_step
 {
-    std::string lesson; // its title
+    std::string lesson; // the lesson's title
     int position = 0;
 };
 
 struct connection_facts
 {
-    bool is_paused = false; // by the author: nothing is read, and that is no fault
+    bool is_paused = false; // by the author; a pause is no fault
     token_state token = token_state::unknown;
     bool course_found = true;
     std::optional<bool> can_view_grades;    // actions.view_grade_book of the course object
@@ -43,45 +43,46 @@ struct connection_facts
     base::time_point connected_at{};
     std::optional<base::time_point> last_good_sweep_at;
     std::optional<base::time_point> last_structure_at;
-    bool sweep_running = false; // and getting on
+    bool sweep_running = false; // a sweep runs and makes progress
     std::chrono::seconds sweep_every{300};
     int lessons = 0; // in the course, as last read
     int unreadable_lessons = 0;
     int skipped_rows = 0;                  // of the last good sweep
     std::vector<absent_step> absent_steps; // in the structure, in no student's grades
-    int doubted_absences = 0;              // students whom the grade book lost all at once
+    int doubted_absences = 0;              // students who vanished from the grade book together
 };
 
 struct problem
 {
     std::string name;       // "wrong_secret": for metrics
     texts::phrase sentence; // for the author
-    bool blocking = true;   // progress can't be read; otherwise only worth knowing
+    bool blocking = true;   // true: progress can't be read; false: only a warning
 };
 
 // Most important first; empty when all is well.
 std::vector<problem> problems(const connection_facts& f, base::time_point now);
 
-// How long the reading of all students' progress is overdue; 0 where it is not, and where the course's author has to do something
-// before anything can be read.
+// How long the next sweep is overdue. 0 if it is not overdue, or if the author must fix something before a sweep
+// can run.
 std::chrono::seconds overdue(const connection_facts& f, base::time_point now);
 
-// What one exchange with Stepik says about the connection. Empty members leave what is known.
+// What one exchange with Stepik says about the connection. An empty member keeps the stored value.
 struct health_note
 {
     enum class call
     {
         none,   // no call was made
-        worked, // it answered
-        failed, // it did not, or not with anything usable
+        worked, // Stepik answered
+        failed, // Stepik gave no usable answer
     };
     call last_call = call::none;
     std::optional<token_state> token;
     std::optional<bool> course_found;
     std::optional<bool> can_view_grades;
     std::optional<bool> has_learners_group;
-    std::string error; // kept as the last error, when there is one
-    // The course as the exchange knew it. Where its author has changed it since, the note is about yesterday.
+    std::string error; // stored as the last error, unless empty
+    // The version of the course's settings that the exchange used. If the author has changed them since, the note is
+    // out of date.
     std::optional<base::time_point> as_of;
 };
 

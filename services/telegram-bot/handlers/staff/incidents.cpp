@@ -30,14 +30,14 @@ std::string title_of(const faults::fault& f)
     return f.course_id ? f.course_title : installation;
 }
 
-// The incident is open and not well, so its fault is among those of this transaction.
+// `now` must be the faults of this transaction, and the incident must still be broken. Then its fault is in `now`.
 const faults::fault& fault_of(const incident& i, const std::vector<faults::fault>& now)
 {
     return *std::find_if(now.begin(), now.end(),
         [&](const auto& f) { return f.course_id.value_or(0) == i.course_id && f.kind->name == i.kind; });
 }
 
-// For authors without Telegram. The page says what to do.
+// Sends a letter to the authors without Telegram. The letter links to the page that says what to do.
 void tell_by_mail(db::transaction& tx, const incident& i, const faults::fault& f)
 {
     for (const auto& author : authors_without_chat(tx, i.course_id)) {
@@ -86,7 +86,7 @@ new_message to_chat(const listening_chat& c, std::string key, message what)
     return out;
 }
 
-// By the first of our bots that they talk with and that speaks of the course; else by any that reaches them.
+// Picks one bot for each chat: the first bot that serves the course, or else any bot that reaches the chat.
 std::vector<listening_chat> once_each(
     const std::vector<bot>& bots, std::int64_t course_id, const std::vector<listening_chat>& all)
 {

@@ -1,5 +1,5 @@
-// Tells those who run a course when something in it breaks: one message for each incident, which changes with
-// it, and an answer to it when it is over.
+// Tells a course's staff about its faults. Each incident has one message, which is edited when the fault
+// changes. A reply to that message says when the incident is over.
 #pragma once
 
 #include "handlers/conversation/turn.hpp"
@@ -10,11 +10,12 @@
 
 namespace coursegate::telegram_bot {
 
-// To be run every 15 seconds, on every instance: one at a time does it. What is found, noted and said is one
-// transaction; a crash before its commit leaves everything to the next run.
+// Run this every 15 seconds on every instance; a lease lets only one instance work. Reading the faults, storing
+// the incidents and queueing the messages is one transaction. After a crash before the commit, the next run does
+// all of it.
 async::task<void> watch_incidents(tools& with);
 
-// A line of HTML for each of the first faults. Refused videos are left out: the screens list those by cause.
+// A line of HTML for each of the first faults. Refused videos are left out: the screens list them by cause.
 std::string fault_lines(const texts::voice& say_it, std::vector<faults::fault> all);
 
 } // namespace coursegate::telegram_bot
