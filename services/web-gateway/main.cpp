@@ -3,8 +3,8 @@
 #include "config.hpp"
 #include "domain/boundary/rate_limiter.hpp"
 #include "handlers/boundary/person_limits.hpp"
-#include "handlers/boundary/session_batch.hpp"
 #include "handlers/boundary/site.hpp"
+#include "handlers/boundary/student_state.hpp"
 #include "handlers/catalog/course_checks.hpp"
 #include "handlers/catalog/environment_course.hpp"
 #include "handlers/event_log/feed_reader.hpp"
@@ -72,7 +72,7 @@ try {
     course_checks checks{web, cfg.stepik_url, cfg.boomstream_url};
     rate_limiter api_limits{cfg.api_requests_per_minute};
     person_limits people;
-    session_batch visitors{daemon.executor(), db};
+    student_state visitors{daemon.executor(), db};
     page_news news{daemon.executor(), db, feed, visitors.live, common.instance};
     listener.on(std::string(session_channel), [&news] { news.look_at_sessions(); });
     gateway g{db, keys, feed, site, visitors, providers, passwords, letters, checks, api_limits, people,

@@ -1,6 +1,6 @@
 #include "browser.hpp"
 
-#include "handlers/boundary/session_batch.hpp"
+#include "handlers/boundary/student_state.hpp"
 #include "handlers/forward/forward.hpp"
 #include "routes.hpp"
 

@@ -4,7 +4,7 @@
 #include "played_daemon.hpp"
 #include "sse_client.hpp"
 
-#include "handlers/boundary/session_batch.hpp"
+#include "handlers/boundary/student_state.hpp"
 #include "handlers/student/page_news.hpp"
 
 #include "coursegate/async/gate.hpp"
@@ -356,7 +356,7 @@ TEST_CASE("a stream of a daemon comes as it is written, and ends with the sessio
         co_await p.hear_all();
         is_left = true;
     };
-    page_news news(h.g.executor(), h.g.db(), h.g.feed(), h.site.wiring().sessions.live, "second");
+    page_news news(h.g.executor(), h.g.db(), h.g.feed(), h.site.wiring().students.live, "second");
     auto watch = [&]() -> async::task<void> {
         co_await news.start();
         sse_client stream(h.g.executor(), h.site.port());

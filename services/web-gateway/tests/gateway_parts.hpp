@@ -4,7 +4,7 @@
 
 #include "domain/boundary/rate_limiter.hpp"
 #include "handlers/boundary/person_limits.hpp"
-#include "handlers/boundary/session_batch.hpp"
+#include "handlers/boundary/student_state.hpp"
 #include "handlers/catalog/course_checks.hpp"
 #include "handlers/forward/inner_daemons.hpp"
 #include "handlers/operations/dead_letters.hpp"
@@ -58,7 +58,7 @@ struct gateway_parts
     }
 
     const pages& site = the_pages();
-    session_batch visitors;
+    student_state visitors;
     http::client web;
     identity_providers providers{web, provider_settings{}};
     own_passwords passwords{std::nullopt};

@@ -1,6 +1,6 @@
 #include "domain/refused.hpp"
 #include "gateway_parts.hpp"
-#include "handlers/boundary/session_batch.hpp"
+#include "handlers/boundary/student_state.hpp"
 #include "handlers/event_log/feed_reader.hpp"
 #include "routes.hpp"
 

@@ -22,7 +22,6 @@
 #include <vector>
 
 namespace coursegate::web_gateway {
-class session_batch;
 struct gateway;
 struct provider_settings;
 } // namespace coursegate::web_gateway

@@ -2,7 +2,6 @@
 
 #include "domain/sign_in/session.hpp"
 #include "handlers/boundary/browser_settings.hpp"
-#include "handlers/boundary/session_batch.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/role.hpp"
@@ -52,7 +51,9 @@ async::task<std::optional<arrival>> find_arrival(gateway& g, std::optional<std::
 {
     if (!token)
         co_return std::nullopt;
-    auto found = co_await g.sessions.session(base::sha256(*token));
+    const auto token_hash = base::sha256(*token);
+    auto look = [&](db::transaction& tx) { return find_session(tx, token_hash); };
+    auto found = co_await g.db.read_once(look);
     if (!found || !fits(how, *found))
         co_return std::nullopt;
     co_return arrival_of(g, std::move(*found), *token);

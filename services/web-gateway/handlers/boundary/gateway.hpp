@@ -23,7 +23,7 @@ class pages;
 
 namespace coursegate::web_gateway {
 
-class session_batch;
+struct student_state;
 class feed_reader;
 class dead_letters;
 class rate_limiter;
@@ -39,7 +39,7 @@ struct gateway
     const base::keyring& keys;
     feed_reader& feed;
     const site::pages& pages;
-    session_batch& sessions;
+    student_state& students;
     identity_providers& providers;             // Google, Telegram, Stepik: those that are set up
     own_passwords& passwords;                  // hashing and letters, where a mail server is set up
     web_gateway::dead_letters& dead_letters;   // in the broker

@@ -1,8 +1,8 @@
 #include "handlers/forward/inner_answer.hpp"
 
 #include "handlers/boundary/live_pages.hpp"
-#include "handlers/boundary/session_batch.hpp"
 #include "handlers/boundary/site.hpp"
+#include "handlers/boundary/student_state.hpp"
 #include "handlers/forward/inner_daemons.hpp"
 
 #include <array>
@@ -93,7 +93,7 @@ async::task<inner_answer> take_answer(gateway& g, http::open_response from, cons
     if (type.starts_with("text/event-stream")) {
         std::shared_ptr<live_pages::page> page;
         if (!who.user_id.is_nil())
-            page = std::make_shared<live_pages::page>(g.sessions.live, who.user_id, who.session_id);
+            page = std::make_shared<live_pages::page>(g.students.live, who.user_id, who.session_id);
         auto held = std::make_shared<http::open_response>(std::move(from));
         out.rest.stream = [held, page](http::stream_writer& to) { return tell_on(held, page, to); };
         co_return out;

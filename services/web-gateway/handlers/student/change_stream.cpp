@@ -3,7 +3,7 @@
 // opens its stream, and also polls now and then.
 #include "handlers/student/change_stream.hpp"
 
-#include "handlers/boundary/session_batch.hpp"
+#include "handlers/boundary/student_state.hpp"
 #include "handlers/event_log/feed_stream.hpp"
 
 #include "coursegate/http/sse.hpp"
@@ -77,7 +77,7 @@ async::task<http::response> change_stream(gateway& g, http::request& request, co
     query_reader query(request);
     const auto age = std::min(query.id("age").value_or(0), oldest);
     query.finish();
-    auto& all = g.sessions.live;
+    auto& all = g.students.live;
     const auto me = co_await all.enter(who.user_id, who.session_id, age);
 
     auto out = stream_answer();

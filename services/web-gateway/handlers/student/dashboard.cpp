@@ -2,8 +2,8 @@
 // next.
 #include "handlers/student/dashboard.hpp"
 
-#include "handlers/boundary/session_batch.hpp"
 #include "handlers/boundary/site.hpp"
+#include "handlers/boundary/student_state.hpp"
 #include "handlers/sign_in/providers.hpp"
 #include "handlers/student/dashboard_html.hpp"
 #include "handlers/student/own_check.hpp"
@@ -117,7 +117,7 @@ async::task<told_courses> own_courses(gateway& g, const visitor& who, const read
 
 async::task<told_courses> courses_of(gateway& g, const base::uuid& user_id, const reader& seen_by)
 {
-    const auto view = co_await g.sessions.looks.at_courses(user_id);
+    const auto view = co_await g.students.looks.at_courses(user_id);
     co_return tell_courses(
         voice(g.pages.words(), seen_by, view.now), view, g.addresses.page_to_link_stepik());
 }

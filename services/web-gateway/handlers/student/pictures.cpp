@@ -1,6 +1,6 @@
 #include "handlers/student/pictures.hpp"
 
-#include "handlers/boundary/session_batch.hpp"
+#include "handlers/boundary/student_state.hpp"
 #include "storage/student/posters.hpp"
 
 #include "coursegate/base/encoding.hpp"
@@ -51,7 +51,7 @@ async::task<http::response> poster_for(
     if (!found)
         co_return no_picture();
     if (!may.sees(found->course_id)) {
-        const auto view = co_await g.sessions.looks.at_courses(user_id);
+        const auto view = co_await g.students.looks.at_courses(user_id);
         if (!is_open(view, std::string(posters) + base::to_string(*id)))
             co_return no_picture();
     }

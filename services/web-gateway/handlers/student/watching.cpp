@@ -2,7 +2,7 @@
 
 #include "domain/refused.hpp"
 #include "handlers/boundary/heart_beats.hpp"
-#include "handlers/boundary/session_batch.hpp"
+#include "handlers/boundary/student_state.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/form.hpp"
@@ -45,7 +45,7 @@ async::task<http::response> watched_route(gateway& g, http::request& request)
     try {
         one->id_hash = base::sha256(request.path_parameters.at("secret_id"));
         one->beat = beat_in(request);
-        co_await g.sessions.beats.note(one);
+        co_await g.students.beats.note(one);
     }
     catch (const refused&) { // none of our pages sends such a form
         co_return never_kept(http::response::text(422, ""));

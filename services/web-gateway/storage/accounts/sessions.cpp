@@ -26,11 +26,10 @@ constexpr db::statement insert_session{"accounts.start_session", R"(
 constexpr db::statement delete_by_token{
     "accounts.replace_session", "delete from accounts.sessions where token_hash = $1 returning session_id"};
 
-// With a list that the planner can't see into, it plans once.
-constexpr db::statement select_live{"accounts.find_sessions", R"(
-    select s.token_hash, s.session_id, s.signed_in_by, s.created_at, s.factor_at, s.last_seen_at,
+constexpr db::statement select_live{"accounts.find_session", R"(
+    select s.session_id, s.signed_in_by, s.created_at, s.factor_at, s.last_seen_at,
       statement_timestamp() as now, u.* from accounts.sessions s join accounts.known_people u using (user_id)
-    where s.expires_at > statement_timestamp() and s.token_hash = any (array(select unnest($1::bytea[]))))"};
+    where s.expires_at > statement_timestamp() and s.token_hash = $1)"};
 
 constexpr db::statement select_live_of_link{"accounts.find_app_session_of_link", R"(
     select s.token_hash, s.session_id, s.signed_in_by, s.created_at, s.factor_at, s.last_seen_at,
@@ -115,19 +114,10 @@ void start_session(db::transaction& tx, const actor& by, const new_session& s)
     }
 }
 
-std::map<std::string, live_session> find_sessions(
-    db::transaction& tx, const std::vector<std::string>& token_hashes)
-{
-    std::map<std::string, live_session> out;
-    for (const auto& r : tx.exec(select_live, db::byte_arrays(token_hashes)))
-        out.emplace(db::get_bytes(r, "token_hash"), read_live(r));
-    return out;
-}
-
 std::optional<live_session> find_session(db::transaction& tx, const std::string& token_hash)
 {
-    auto found = find_sessions(tx, {token_hash});
-    return found.empty() ? std::nullopt : std::optional(std::move(found.begin()->second));
+    const auto rows = tx.exec(select_live, db::bytes(token_hash));
+    return rows.empty() ? std::nullopt : std::optional(read_live(rows[0]));
 }
 
 std::optional<live_session> find_app_session_of_link(db::transaction& tx, const std::string& link_hash)

@@ -13,7 +13,6 @@
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/principal.hpp"
 
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -54,8 +53,6 @@ struct live_session : known_person
 };
 // One statement. Nothing for a token that is unknown, ended or expired.
 std::optional<live_session> find_session(db::transaction& tx, const std::string& token_hash);
-std::map<std::string, live_session> find_sessions(
-    db::transaction& tx, const std::vector<std::string>& token_hashes);
 // The Mini App session that asked for a video (storage/student/play_links), by the hash of the link's secret
 // id.
 std::optional<live_session> find_app_session_of_link(db::transaction& tx, const std::string& link_hash);
