@@ -13,9 +13,13 @@ namespace {
 
 // Limits for draining a peer that keeps sending after the last response. Closing a socket with unread bytes
 // makes the kernel send a reset, which could destroy the response before the peer has read it: most clients
-// send a whole file first. Discarding the bytes costs almost nothing.
+// send a whole file first.
 constexpr std::chrono::milliseconds linger_time{3'000};
+constexpr std::chrono::milliseconds linger_for_upload{30'000}; // while a refused body keeps coming
 constexpr std::size_t linger_bytes = 8 * 1024 * 1024;
+// All connections together discard 100 MB a second, which takes a few percent of the loop's time.
+constexpr std::chrono::nanoseconds discarding_a_byte{10};
+constexpr std::chrono::milliseconds discarding_burst{100};
 
 } // namespace
 
@@ -120,12 +124,18 @@ async::task<void> connection::serve()
             break;
         if (!x->refusal)
             co_await handle(x);
+        if (x->finished && x->admitted.held) { // a slow reader of the answer must not keep the body's room
+            x->admitted.held = nullptr;
+            std::string().swap(x->request.body);
+        }
         bool kept = false;
         const bool is_stream =
             x->reply.stream && x->request.method != "HEAD" && !has_no_body(x->reply.status);
         if (!x->refusal && is_stream && !core_->has_room_for_stream())
             x->refusal = come_back_later();
-        if (x->refusal && (x->parser->is_done() || x->refusal->status == 413) && core_->settings.word_refusal)
+        const int refused_as = x->refusal ? x->refusal->status : 0;
+        if (x->refusal && !x->is_refusal_worded && (x->parser->is_done() || refused_as == 413) &&
+            core_->settings.word_refusal)
             core_->settings.word_refusal(x->request, *x->refusal);
         if (x->refusal)
             kept = co_await answer(*x, *x->refusal);
@@ -134,7 +144,8 @@ async::task<void> connection::serve()
         else
             kept = co_await answer(*x, x->reply);
         if (!kept) {
-            co_await linger(x->parser->is_done());
+            const bool is_upload = refused_as == 413 || x->is_refusal_worded;
+            co_await linger(x->parser->is_done(), is_upload ? linger_for_upload : linger_time);
             break;
         }
     }
@@ -148,15 +159,32 @@ async::task<void> ask(const route& r, request& q, response& out)
     out = std::move(answer);
 }
 
+response internal_error()
+{
+    return response::error(500, "internal_error", "Something went wrong on our side.");
+}
+
 } // namespace
 
 async::task<void> connection::handle(std::shared_ptr<exchange> x)
 {
+    const std::function<async::task<void>()> body = [x] {
+        return ask(*x->where.found, x->request, x->reply);
+    };
+    const bool is_answered = co_await run_guarded(x, x->where.found->deadline, body);
+    if (!is_answered || (x->reply.status >= 200 && x->reply.status <= 599))
+        co_return;
+    x->request.log.error("handler answered with a status that is none",
+        {{"route", x->where.found->pattern}, {"status", x->reply.status}});
+    x->refusal = internal_error();
+}
+
+async::task<bool> connection::run_guarded(
+    std::shared_ptr<exchange> x, std::chrono::milliseconds deadline, std::function<async::task<void>()> body)
+{
     phase_ = phase::handling;
     current_ = x;
-    const auto own = x->where.found->deadline;
-    watchdog_->set(own.count() > 0 ? own : core_->settings.handler_deadline);
-    auto body = [x] { return ask(*x->where.found, x->request, x->reply); };
+    watchdog_->set(deadline.count() > 0 ? deadline : core_->settings.handler_deadline);
     start(x, std::move(body));
     while (!x->finished && !x->overdue)
         co_await x->done.wait();
@@ -172,50 +200,57 @@ async::task<void> connection::handle(std::shared_ptr<exchange> x)
         x->keep_alive = false;
         x->refusal = response::error(503, "too_slow", "This takes too long at the moment. Please try again.");
         x->refusal->headers.set("Retry-After", "2");
-        co_return;
+        co_return false;
     }
-    if (!x->failure) {
-        if (x->reply.status >= 200 && x->reply.status <= 599)
-            co_return;
-        log.error("handler answered with a status that is none",
-            {{"route", x->where.found->pattern}, {"status", x->reply.status}});
+    if (!x->failure)
+        co_return true;
+    try {
+        std::rethrow_exception(x->failure);
     }
-    else
-        try {
-            std::rethrow_exception(x->failure);
-        }
-        catch (const base::dependency_down& e) {
-            log.warning("dependency down",
-                {{"method", x->request.method}, {"route", x->where.found->pattern}, {"detail", e.what()}});
-            x->refusal =
-                response::error(503, "unavailable", "This is not available at the moment. Please try again.");
-            x->refusal->headers.set("Retry-After", "2");
-            co_return;
-        }
-        catch (const std::exception& e) {
-            log.error("handler failed",
-                {{"method", x->request.method}, {"route", x->where.found->pattern}, {"detail", e.what()}});
-        }
-        catch (...) {
-            log.error("handler failed", {{"method", x->request.method}, {"route", x->where.found->pattern},
-                                            {"detail", "not an exception"}});
-        }
-    x->refusal = response::error(500, "internal_error", "Something went wrong on our side.");
+    catch (const base::dependency_down& e) {
+        log.warning("dependency down",
+            {{"method", x->request.method}, {"route", x->where.found->pattern}, {"detail", e.what()}});
+        x->refusal =
+            response::error(503, "unavailable", "This is not available at the moment. Please try again.");
+        x->refusal->headers.set("Retry-After", "2");
+        co_return false;
+    }
+    catch (const std::exception& e) {
+        log.error("handler failed",
+            {{"method", x->request.method}, {"route", x->where.found->pattern}, {"detail", e.what()}});
+    }
+    catch (...) {
+        log.error("handler failed", {{"method", x->request.method}, {"route", x->where.found->pattern},
+                                        {"detail", "not an exception"}});
+    }
+    x->refusal = internal_error();
+    co_return false;
 }
 
-async::task<void> connection::linger(bool is_request_whole)
+async::task<void> connection::linger(bool is_request_whole, std::chrono::milliseconds longest)
 {
     error_code ec;
     if (!socket_.is_open() || (is_request_whole && buffer_.size() == 0 && socket_.available(ec) == 0))
         co_return;
     phase_ = phase::lingering;
     socket_.shutdown(asio::ip::tcp::socket::shutdown_send, ec);
+    const auto ends_at = steady_clock::now() + longest;
     watchdog_->set(linger_time);
     timed_out_ = false;
     std::size_t total = 0;
-    while (!ec && !timed_out_ && total < linger_bytes)
-        total += co_await socket_.async_read_some(
+    while (!ec && !timed_out_ && total < linger_bytes) {
+        const auto count = co_await socket_.async_read_some(
             asio::buffer(core_->unread), asio::redirect_error(asio::use_awaitable, ec));
+        total += count;
+        const auto now = steady_clock::now();
+        if (!last_)
+            watchdog_->set(std::min(ends_at, now + linger_time));
+        auto& due = core_->discarded_until;
+        due = std::max(due, now - discarding_burst) + discarding_a_byte * static_cast<std::int64_t>(count);
+        const auto pause = std::chrono::ceil<std::chrono::microseconds>(due - now);
+        if (!ec && pause.count() > 0)
+            co_await async::sleep_for(pause);
+    }
 }
 
 async::task<void> connection::refuse()
@@ -232,7 +267,7 @@ async::task<void> connection::refuse()
     std::size_t written = 0;
     const auto ec = co_await write_all(socket_, what, written);
     if (!ec)
-        co_await linger(false);
+        co_await linger(false, linger_time);
 }
 
 } // namespace coursegate::http

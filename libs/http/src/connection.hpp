@@ -48,14 +48,19 @@ private:
     void begin_waiting();                             // for the next request
     void notice_first_byte(exchange& x);              // starts the request's deadline at its first byte
     bool examine_head(exchange& x, bool is_complete); // false: refused
+    async::task<void> prepare_body(exchange& x);      // sets x.most_body, or x.refusal
+    static bool give_up_on_body(exchange& x);         // returns true, for read()
     bool split_target(exchange& x);
     std::string caller_address(const http::headers& h) const;
     bool count_as(const std::string& address);
     bool came_by_tls(const http::headers& h) const;
     async::task<void> handle(std::shared_ptr<exchange> x);
+    // Runs a route's code; 0 is the server's deadline. False: it overran or threw, and x->refusal says so.
+    async::task<bool> run_guarded(std::shared_ptr<exchange> x, std::chrono::milliseconds deadline,
+        std::function<async::task<void>()> body);
     async::task<bool> answer(exchange& x, response& r);
     async::task<void> answer_stream(std::shared_ptr<exchange> x);
-    async::task<void> linger(bool is_request_whole);
+    async::task<void> linger(bool is_request_whole, std::chrono::milliseconds longest);
     std::string head(const exchange& x, const response& r, bool is_stream) const;
     void record(const exchange& x, int status, std::size_t bytes);
     template <class Body>

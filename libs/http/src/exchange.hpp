@@ -55,7 +55,7 @@ private:
 };
 
 // Shared with the handler's coroutine, which may still run after the connection has given up on it.
-struct connection::exchange
+struct connection::exchange : std::enable_shared_from_this<exchange>
 {
     explicit exchange(const async::executor& ex) : done(ex) {}
 
@@ -65,6 +65,9 @@ struct connection::exchange
     steady_clock::time_point began = steady_clock::now();
     bool keep_alive = false;
     std::optional<response> refusal; // the server's own error response, not a handler's
+    bool is_refusal_worded = false;  // the route's body_check has made the refusal
+    std::size_t most_body = 0;       // bytes
+    admission admitted;
 
     response reply;
     std::exception_ptr failure;

@@ -24,7 +24,15 @@ bool is_request_id(std::string_view text)
     });
 }
 
-response too_much(std::size_t limit)
+async::task<void> ask_check(const route& r, request& q, std::size_t bytes, admission& out)
+{
+    auto answer = co_await r.admit(q, bytes);
+    out = std::move(answer);
+}
+
+} // namespace
+
+response body_too_large(std::size_t limit)
 {
     constexpr std::size_t kilobyte = 1024;
     const auto most =
@@ -32,8 +40,6 @@ response too_much(std::size_t limit)
     return response::error(
         413, "body_too_large", "The body of this request is too large: at most " + most + " are taken here.");
 }
-
-} // namespace
 
 bool connection::give_up(exchange& x, int status, std::string slug, std::string message)
 {
@@ -47,6 +53,45 @@ bool connection::give_up(exchange& x, int status, std::string slug, std::string 
 bool connection::give_up_on_header(exchange& x)
 {
     return give_up(x, 431, "header_too_large", "The header of this request is too large.");
+}
+
+bool connection::give_up_on_body(exchange& x)
+{
+    x.keep_alive = false;
+    x.is_refusal_worded = x.admitted.refusal.has_value();
+    x.refusal = x.is_refusal_worded ? std::move(*x.admitted.refusal) : body_too_large(x.most_body);
+    return true;
+}
+
+async::task<void> connection::prepare_body(exchange& x)
+{
+    const auto& wanted = *x.where.found;
+    const auto declared = x.parser->content_length();
+    x.most_body = wanted.body_limit > 0 ? wanted.body_limit : core_->settings.body_limit;
+    if (declared.value_or(0) > x.most_body) {
+        give_up_on_body(x);
+        co_return;
+    }
+    const std::size_t bytes = declared.value_or(x.most_body);
+    if (!wanted.admit || bytes <= unchecked_body)
+        co_return;
+
+    const auto kept = x.shared_from_this();
+    const std::function<async::task<void>()> check = [kept, bytes] {
+        return ask_check(*kept->where.found, kept->request, bytes, kept->admitted);
+    };
+    const bool is_answered = co_await run_guarded(kept, std::chrono::milliseconds(0), check);
+    if (!is_answered)
+        co_return;
+    phase_ = phase::reading;
+    timed_out_ = false;
+    watchdog_->set(core_->settings.read_deadline);
+    if (!x.admitted.refusal)
+        x.request.body.reserve(bytes); // a body that grows by appending is copied again and again
+    else if (!declared && x.admitted.refusal->status == 413)
+        x.most_body = unchecked_body; // a chunked body may still turn out to be short
+    else
+        give_up_on_body(x);
 }
 
 void connection::begin_waiting()
@@ -77,9 +122,8 @@ async::task<bool> connection::read(exchange& x)
     parser.header_limit(static_cast<std::uint32_t>(limits.header_limit));
     parser.body_limit(boost::none); // set after the head, from the route's limit
 
-    std::size_t most_body = 0;
     // What a request may cost on the wire: chunk heads and extensions count too.
-    const auto most = [&] { return limits.header_limit + 2 * most_body + 64 * 1024; };
+    const auto most = [&] { return limits.header_limit + 2 * x.most_body + 64 * 1024; };
     std::size_t total = 0;
     bool head_seen = false;
 
@@ -98,11 +142,8 @@ async::task<bool> connection::read(exchange& x)
                 ec = {};
             if (ec == beast_http::error::header_limit)
                 co_return give_up_on_header(x);
-            if (ec == beast_http::error::body_limit || total > most()) {
-                x.keep_alive = false;
-                x.refusal = too_much(most_body);
-                co_return true;
-            }
+            if (ec == beast_http::error::body_limit || total > most())
+                co_return give_up_on_body(x);
             if (ec)
                 co_return give_up(x, 400, "malformed_request", "This is not a well-formed HTTP request.");
             if (!head_seen && parser.is_header_done()) {
@@ -111,16 +152,14 @@ async::task<bool> connection::read(exchange& x)
                     co_return give_up_on_header(x);
                 if (!examine_head(x, parser.is_done()))
                     co_return true;
-                const auto* wanted = x.where.found;
-                most_body = wanted->body_limit > 0 ? wanted->body_limit : limits.body_limit;
-                if (parser.content_length().value_or(0) > most_body) {
-                    x.refusal = too_much(most_body);
+                if (parser.is_done())
+                    break;
+                co_await prepare_body(x);
+                if (x.refusal)
                     co_return true;
-                }
-                parser.body_limit(most_body);
-                if (!parser.is_done() && buffer_.size() == 0 && parser.version == 11 &&
-                    equal_without_case(parser.expect, "100-continue"))
-                {
+                parser.body_limit(x.most_body);
+                if (buffer_.size() == 0 && parser.version == 11 &&
+                    equal_without_case(parser.expect, "100-continue")) {
                     std::size_t written = 0;
                     const pieces what = {piece("HTTP/1.1 100 Continue\r\n\r\n"), {}, {}};
                     if (const auto failed = co_await write_all(socket_, what, written); failed)

@@ -43,8 +43,9 @@ struct server_core : std::enable_shared_from_this<server_core>
     std::size_t refusing = 0;             // connections above the limit that are getting their 503
     std::size_t streams = 0;              // connections with an open stream
     std::array<char, 64 * 1024> unread{}; // one shared buffer for the bytes that we discard
-    std::size_t running = 0;              // coroutines of ours: accept loop, connections, handlers
-    boost::asio::steady_timer all_ended;  // cancelled when `running` reaches 0
+    std::chrono::steady_clock::time_point discarded_until{}; // see connection::linger
+    std::size_t running = 0;             // coroutines of ours: accept loop, connections, handlers
+    boost::asio::steady_timer all_ended; // cancelled when `running` reaches 0
 
     // Warns, at most once a minute, that all clients of this proxy count as one address.
     void complain_of_proxy(const std::string& peer, const std::string& noted);

@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -74,6 +75,25 @@ struct response
 
 using handler = std::function<async::task<response>(request&)>;
 
+// The bytes of a body that the server reads without asking the route's body_check.
+inline constexpr std::size_t unchecked_body = 4 * 1024;
+
+// The answer of a body_check.
+struct admission
+{
+    std::optional<response> refusal{}; // sent as it is; the body is not read, and the handler is not called
+    std::shared_ptr<void> held{}; // destroyed when the handler has ended, or the body has failed to arrive
+};
+
+// Decides whether the sender may send more than unchecked_body. `request` has its head and no body yet.
+// `bytes` is the declared length; for a chunked body it is the route's limit, and a refusal with status 413
+// takes effect only when the body grows beyond unchecked_body. The check may wait. It has the server's
+// handler_deadline, and what it throws counts as a handler's exception. read_deadline begins anew after it.
+using body_check = std::function<async::task<admission>(request&, std::size_t bytes)>;
+
+// 413 body_too_large, for a sender who may send `limit` bytes.
+response body_too_large(std::size_t limit);
+
 struct route
 {
     std::string method; // "GET"
@@ -82,6 +102,7 @@ struct route
     http::handler handler;
     std::size_t body_limit = 0;            // bytes; 0: the server's
     std::chrono::milliseconds deadline{0}; // the handler's deadline; 0: the server's default
+    body_check admit{};                    // empty: everybody may send body_limit bytes
 };
 
 struct server_settings
@@ -115,7 +136,8 @@ struct server_settings
 
 // Lives on one executor (one thread, or a strand); all members are called there. Handlers run on it too. A
 // handler that outlives its deadline is cancelled (its pending wait throws operation_aborted) while the
-// caller gets the 503. A body is read only where a route wants it, and only as far as the route's limit.
+// caller gets the 503. A body is read only where a route wants it, and only as far as the route's limit
+// and its body_check allow.
 //
 // A crash at any point loses the requests in progress and nothing else: the server keeps no state of its own.
 // A client that got no response can't tell whether the handler's work was committed; handlers must allow for
