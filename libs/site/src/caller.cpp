@@ -24,7 +24,7 @@ std::string signature_of(const base::secret& token, std::string_view said, const
     std::string all;
     for (const auto part : {said, r.method, r.target})
         (all += part) += '\n';
-    all += base::sha256(r.body);
+    all += r.body_hash.empty() ? base::sha256(r.body) : std::string(r.body_hash);
     return base::hmac_sha256(base::hmac_sha256(token.expose(), "coursegate caller"), all);
 }
 

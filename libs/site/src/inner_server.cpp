@@ -1,11 +1,15 @@
 #include "coursegate/site/inner_server.hpp"
 
+#include "coursegate/async/workers.hpp"
+#include "coursegate/base/encoding.hpp"
 #include "coursegate/runtime/slice_daemon.hpp"
 #include "coursegate/site/answers.hpp"
+#include "coursegate/site/body_notice.hpp"
 #include "coursegate/site/caller.hpp"
 #include "coursegate/site/idempotency.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <set>
 #include <stdexcept>
 
@@ -21,17 +25,64 @@ bool is_for_programs(const slices::route& r)
            r.path.starts_with("/v1/");
 }
 
+// Hashes long bodies away from the loop. Most daemons never get one, so the thread starts with the first.
+class body_hashing
+{
+public:
+    static constexpr std::size_t on_the_loop = 128 * 1024; // bytes: less than half a millisecond
+
+    async::task<std::string> hash(const std::string& body)
+    {
+        if (!thread_) {
+            // web-gateway's budget admits fewer long bodies at a time than may wait here.
+            const async::workers_settings one{"hashing-bodies", 1, 4096, true};
+            thread_.emplace(one);
+        }
+        auto work = [&body] { return base::sha256(body); };
+        co_return co_await thread_->run(work);
+    }
+
+private:
+    std::optional<async::workers> thread_;
+};
+
 struct served_route
 {
     const pages& words;
     base::secret token;
     inner_use use;
     bool is_for_programs = false;
+    std::shared_ptr<body_hashing> hashing{};
 };
+
+async::task<http::admission> admit_gateway(const served_route& r, http::request& request, std::size_t bytes)
+{
+    http::admission out;
+    if (!is_body_announced(r.token, request, bytes))
+        out.refusal = http::body_too_large(http::unchecked_body);
+    co_return out;
+}
+
+// The use of "OPTIONS <path>" beside a route of `providers`: 204 for a valid secret in the address, else 404.
+inner_use address_check(const inner_route& of)
+{
+    return [knows = of.knows_address](http::request& request, const visitor&) -> async::task<http::response> {
+        bool is_known = false;
+        if (knows)
+            is_known = co_await knows(request);
+        http::response out;
+        out.status = is_known ? 204 : 404;
+        co_return out;
+    };
+}
 
 async::task<http::response> served(const served_route& r, http::request& request)
 {
-    const signed_request asked{request.method, request.target, request.body};
+    std::string body_hash;
+    if (request.body.size() > body_hashing::on_the_loop)
+        body_hash = co_await r.hashing->hash(request.body);
+    signed_request asked{request.method, request.target, request.body};
+    asked.body_hash = body_hash;
     const auto by = read_caller(r.token, asked, request.headers.get(caller_header).value_or(""));
     if (!by) {
         request.log.warning("somebody else than web-gateway has called, or its GATEWAY_TOKEN is another one");
@@ -53,17 +104,29 @@ std::vector<http::route> routes_of(
         throw std::logic_error(
             "the routes of " + declared.service + " are not those of its slice.json:\n" + wrong);
     std::vector<http::route> out;
+    const auto hashing = std::make_shared<body_hashing>();
+    std::set<std::string> checked_paths;
     for (auto& one : table) {
         const auto& said = *std::find_if(declared.routes.begin(), declared.routes.end(),
             [&](const slices::route& r) { return r.method == one.method && r.path == one.path; });
         const auto shared = std::make_shared<served_route>(
             served_route{p, s.token, std::move(one.use), is_for_programs(said)});
+        shared->hashing = hashing;
         http::route r;
         r.method = one.method;
         r.pattern = one.path;
         r.handler = [shared](http::request& request) { return served(*shared, request); };
         r.body_limit = said.body_limit;
+        r.admit = [shared](http::request& request, std::size_t bytes) {
+            return admit_gateway(*shared, request, bytes);
+        };
         out.push_back(std::move(r));
+        if (said.open_to == slices::audience::providers && checked_paths.insert(one.path).second) {
+            const auto check = std::make_shared<served_route>(*shared);
+            check->use = address_check(one);
+            out.push_back({"OPTIONS", one.path,
+                [check](http::request& request) { return served(*check, request); }, http::unchecked_body});
+        }
     }
     return out;
 }

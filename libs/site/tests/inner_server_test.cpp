@@ -1,6 +1,7 @@
 #include "coursegate/site/inner_server.hpp"
 
 #include "coursegate/http/client.hpp"
+#include "coursegate/site/body_notice.hpp"
 #include "coursegate/site/caller.hpp"
 #include "coursegate/site/entity_tag.hpp"
 #include "coursegate/site/input.hpp"
@@ -78,10 +79,15 @@ async::task<http::response> follow(http::request&, const visitor&)
     co_return out;
 }
 
+async::task<bool> is_a_door(http::request& request)
+{
+    co_return request.path_parameters.at("name") == "north";
+}
+
 std::vector<inner_route> table()
 {
     return {{"GET", "/guests", show_guests}, {"POST", "/guests", add_guest},
-        {"GET", "/v1/guests", list_guests}, {"POST", "/hooks/door/{name}", at_the_door},
+        {"GET", "/v1/guests", list_guests}, {"POST", "/hooks/door/{name}", at_the_door, is_a_door},
         {"GET", "/guests/stream", follow}};
 }
 
@@ -119,6 +125,8 @@ struct guest_list
         r.method = method;
         r.url = "http://127.0.0.1:" + std::to_string(server.port()) + target;
         r.body = body;
+        if (by)
+            announce_body(token, target, r);
         if (by)
             r.headers.set(std::string(caller_header), sign_caller(token, {method, target, body}, *by));
         return testkit::run(loop, [&] { return web.send(r); }).value();
@@ -181,6 +189,44 @@ TEST_CASE("nobody but web-gateway is answered")
     other.url = "http://127.0.0.1:" + std::to_string(d.server.port()) + "/v1/guests";
     other.headers.set(std::string(caller_header), sign_caller(token, {"GET", "/guests", ""}, anna()));
     CHECK(testkit::run(d.loop, [&] { return d.web.send(other); }).value().status == 401);
+}
+
+TEST_CASE("a daemon reads more than 4 KB only where web-gateway has announced them")
+{
+    guest_list d;
+    for (const auto& r : declared().routes) {
+        INFO(r.path);
+        const auto target = r.path.substr(0, r.path.find('{')) + (r.path.ends_with('}') ? "north" : "");
+        CHECK(d.ask(r.method, target, std::string(5000, 'a'), std::nullopt).status == 413);
+    }
+    const std::string door = "/hooks/door/north";
+    const std::string long_body(300'000, 'a');
+    CHECK(d.ask("POST", door, long_body, caller{}).body.size() == long_body.size() + 9);
+
+    const auto announced = [&](const base::secret& key, const std::string& target, std::size_t bytes,
+                               int age) {
+        http::client_request r;
+        r.method = "POST";
+        r.url = "http://127.0.0.1:" + std::to_string(d.server.port()) + door;
+        r.body = std::string(bytes, 'b');
+        announce_body(key, target, r, base::now() - std::chrono::seconds(age));
+        r.body = std::string(long_body.size(), 'b');
+        r.headers.set(std::string(caller_header), sign_caller(token, {"POST", door, long_body}, anna()));
+        return testkit::run(d.loop, [&] { return d.web.send(r); }).value().status;
+    };
+    CHECK(announced(token, door, long_body.size(), 0) == 401); // read, and not the body that was signed
+    CHECK(announced(token, door, long_body.size(), 120) == 413);
+    CHECK(announced(token, door, 5000, 0) == 413);
+    CHECK(announced(token, "/guests", long_body.size(), 0) == 413);
+    CHECK(announced(base::secret("the-token-of-another-daemon"), door, long_body.size(), 0) == 413);
+}
+
+TEST_CASE("a daemon tells web-gateway, and nobody else, whether a provider's address is valid")
+{
+    guest_list d;
+    CHECK(d.ask("OPTIONS", "/hooks/door/north", {}, caller{}).status == 204);
+    CHECK(d.ask("OPTIONS", "/hooks/door/south", {}, caller{}).status == 404);
+    CHECK(d.ask("OPTIONS", "/hooks/door/north", {}, std::nullopt).status == 401);
 }
 
 TEST_CASE("a daemon serves what its slice.json says, no more and no less")

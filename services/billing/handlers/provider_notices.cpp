@@ -34,12 +34,22 @@ async::task<http::response> take_notice(const context& d, http::request& request
     co_return http::response::json(200, {{"ok", true}});
 }
 
+async::task<bool> is_notice_address(const context& d, http::request& request)
+{
+    const auto& in_path = request.path_parameters;
+    auto look_up = [&](db::transaction& tx) {
+        return find_account(tx, d.keys, in_path.at("provider"), in_path.at("secret_token")).has_value();
+    };
+    co_return co_await d.db.transact(look_up);
+}
+
 } // namespace
 
 std::vector<site::inner_route> provider_notices(const context& d)
 {
     return {{"POST", "/billing/notices/{provider}/{secret_token}",
-        [&d](http::request& request, const visitor&) { return take_notice(d, request); }}};
+        [&d](http::request& request, const visitor&) { return take_notice(d, request); },
+        [&d](http::request& request) { return is_notice_address(d, request); }}};
 }
 
 } // namespace coursegate::billing

@@ -42,6 +42,19 @@ TEST_CASE("a notice whose id no database can keep is refused", "[payments]")
     CHECK(t.tell("yookassa", n) == 403);
 }
 
+TEST_CASE("web-gateway learns whether an address for notices is one of ours", "[payments]")
+{
+    till t;
+    const auto secret =
+        t.one("select notice_token from billing.provider_accounts where provider = 'yookassa'");
+    const auto status_of = [&](const std::string& rest) {
+        return t.gateway.call({}, "OPTIONS", "/billing/notices/" + rest).status;
+    };
+    CHECK(status_of("yookassa/" + secret) == 204);
+    CHECK(status_of("yookassa/" + secret + "0") == 404);
+    CHECK(status_of("transfer/" + secret) == 404);
+}
+
 TEST_CASE("an answer that was lost makes no second payment", "[payments]")
 {
     till t;

@@ -111,6 +111,10 @@ TEST_CASE("Telegram calls the webhook, and nobody else does")
             forged.headers.set("X-Telegram-Bot-Api-Secret-Token", given);
             const auto response = co_await one.web.send(forged);
             CHECK(response->status == status);
+            auto large = forged; // the same update again, which changes nothing
+            large.body += std::string(5000, ' ');
+            const auto to_large = co_await one.web.send(large);
+            CHECK(to_large->status == (status == 200 ? 200 : 413));
         }
         CHECK(p.number("select count(*) from telegram.updates where update_id = 1") == 1);
         co_await profile.stop();

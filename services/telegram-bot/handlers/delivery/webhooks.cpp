@@ -12,6 +12,20 @@ namespace {
 constexpr std::size_t calls_in_a_transaction = 100;
 constexpr std::size_t largest_update = 256 * 1024; // two texts of 4096 characters with all their markup
 
+bool brings_secret(const http::request& r, const std::string& secret)
+{
+    return base::equal_in_constant_time(
+        r.headers.get("X-Telegram-Bot-Api-Secret-Token").value_or(""), secret);
+}
+
+async::task<http::admission> admit_telegram(const http::request& r, const std::string& secret)
+{
+    http::admission out;
+    if (!brings_secret(r, secret))
+        out.refusal = http::body_too_large(http::unchecked_body);
+    co_return out;
+}
+
 } // namespace
 
 std::string webhook_secret(const base::keyring& keys, const std::string& bot)
@@ -28,16 +42,18 @@ webhooks::webhooks(
 std::vector<http::route> webhooks::routes()
 {
     std::vector<http::route> out;
-    for (const auto& [bot, secret] : secrets_)
+    for (const auto& [bot, secret] : secrets_) {
         out.push_back({"POST", "/telegram/" + bot,
             [this, &name = bot](http::request& r) { return hear(name, r); }, largest_update});
+        out.back().admit = [&wanted = secret](
+                               http::request& r, std::size_t) { return admit_telegram(r, wanted); };
+    }
     return out;
 }
 
 async::task<http::response> webhooks::hear(const std::string& bot, const http::request& r)
 {
-    const auto secret = r.headers.get("X-Telegram-Bot-Api-Secret-Token").value_or("");
-    if (!base::equal_in_constant_time(secret, secrets_.at(bot)))
+    if (!brings_secret(r, secrets_.at(bot)))
         co_return http::response::error(401, "not_authenticated", "This is for Telegram.");
     std::vector<received> all;
     try {

@@ -30,6 +30,7 @@ struct signed_request
     std::string_view method; // "POST"
     std::string_view target; // as it is sent to the daemon: "/admin/webhooks?page=2"
     std::string_view body;
+    std::string_view body_hash{}; // base::sha256(body), if another thread has computed it already
 };
 
 // The header's value: <base64url(json)>.<base64url(HMAC-SHA256)>.

@@ -42,6 +42,9 @@ struct inner_route
     std::string method;
     std::string path; // as in slice.json
     inner_use use;
+    // For a route of `providers`: true if the secret in the request's address is a valid one. The request has
+    // no body. web-gateway asks this before it reads more than 4 KB; without it the route gets 4 KB.
+    std::function<async::task<bool>(http::request&)> knows_address{};
 };
 
 // For handlers that take what they work with first: `const auto by = with_context(d);`, then `by(handler)` is the use that

@@ -4,6 +4,7 @@
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/http/client.hpp"
+#include "coursegate/site/body_notice.hpp"
 #include "coursegate/site/caller.hpp"
 #include "coursegate/site/inner_server.hpp"
 #include "coursegate/site/part.hpp"
@@ -58,6 +59,7 @@ public:
         const site::caller by{who, "203.0.113.7", base::to_string(base::new_uuid())};
         r.headers.set(
             std::string(site::caller_header), site::sign_caller(token_, {method, target, body}, by));
+        site::announce_body(token_, target, r);
         auto got = run(loop_, [&] { return web_.send(r); });
         REQUIRE(got.has_value());
         answer out{got->status, got->headers, std::move(got->body)};
