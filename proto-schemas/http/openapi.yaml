@@ -22,8 +22,10 @@ info:
       for itself.
     * **Sizes.** A body has at most 16 KB; a list of lessons, or a lesson's videos, 64 KB; a table of students or of videos 1 MB.
       What is larger is refused before it is read (413, `body_too_large`), and so is JSON of more than 32 levels (400).
-    * **At the same time** two requests of one person are worked on, one search or import, and ten streams of a kind: others
-      wait, and of the streams the oldest ends.
+      Without a valid key or token more than 4 KB get that 413, too, and not 401.
+    * **At the same time** two requests of one person are worked on, one search or import, and ten streams of a kind,
+      whatever keys that person uses: others wait, and of the streams the oldest ends. A person has two downloads at a time,
+      and files travel at 4 MB a second after the first 12 MB.
     * **Strict input.** A field that does not exist, has the wrong type or a wrong value is refused by name, and nothing
       is changed. Errors look like `{"error": "<slug>", "message": "…", "field": "…"}`; `field` is left out where none is
       to blame.

@@ -12,7 +12,8 @@ paths:
       summary: Take tasks
       description: >-
         The tasks are yours until `leased_until`; then somebody else gets them. Without any, the answer waits up to `wait` seconds for one to come up. The
-        worker is the key; `worker` is what people call it.
+        worker is the key; `worker` is what people call it. Eight such calls of one person run at a time, whatever the keys; a further
+        one that finds no turn within 4 seconds gets 503 and `Retry-After`.
       requestBody:
         content:
           application/json:

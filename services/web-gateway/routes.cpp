@@ -4,6 +4,7 @@
 // subject.
 #include "routes.hpp"
 
+#include "handlers/boundary/body_admission.hpp"
 #include "handlers/boundary/more_proof.hpp"
 #include "handlers/boundary/own_answers.hpp"
 #include "handlers/boundary/site.hpp"
@@ -80,7 +81,7 @@ namespace {
 // ---- Body size limits: a line of the table that gives none gets its boundary's limit ----
 
 constexpr std::size_t kilobyte = 1024;
-constexpr std::size_t by_strangers = 4 * kilobyte;
+constexpr std::size_t by_strangers = http::unchecked_body; // on every route, whatever its limit
 constexpr std::size_t by_people = 16 * kilobyte;
 constexpr std::size_t a_list = 64 * kilobyte;    // of lessons or of a lesson's videos
 constexpr std::size_t a_table = 1024 * kilobyte; // of students or of a course's videos
@@ -319,7 +320,7 @@ std::vector<http::route> routes(gateway& g)
         {"GET", "/app/lessons/{id}", open(app_shell)},
         {"GET", "/app/watch/{id}/{part}", open(app_shell)},
         {"GET", "/app/profile", open(app_shell)},
-        {"POST", "/app/session", open(app_session_route), 2 * by_strangers},
+        {"POST", "/app/session", open(app_session_route)},
         {"POST", "/app/session/end", for_app(g, app_sign_out_form)},
         {"GET", "/app/parts/dashboard", for_app(g, app_courses_part)},
         {"GET", "/app/parts/lessons/{id}", for_app(g, app_lesson_part)},
@@ -385,7 +386,7 @@ std::vector<http::route> routes(gateway& g)
         {"GET", "/login/password/letter", open(password_letter_page)},
         {"POST", "/login/password/letter", guessed(password_letter_form)},
         {"GET", "/login/password/set", open(set_password_page)},
-        {"POST", "/login/password/set", open(set_password_form), 2 * by_strangers},
+        {"POST", "/login/password/set", open(set_password_form)},
         {"GET", "/profile/password", for_visitor(g, own_password_page)},
         {"POST", "/profile/password", for_visitor(g, set_own_password_form)},
         {"POST", "/profile/password/letter", for_visitor(g, own_password_letter_form)},
@@ -418,8 +419,8 @@ std::vector<http::route> routes(gateway& g)
     };
     std::vector<http::route> out;
     for (const auto& [method, pattern, way, body_limit] : table)
-        out.push_back(
-            {method, pattern, way.handler, body_limit > 0 ? body_limit : way.body_limit, way.deadline});
+        out.push_back({method, pattern, way.handler, body_limit > 0 ? body_limit : way.body_limit,
+            way.deadline, admit_known(g)});
     return out;
 }
 

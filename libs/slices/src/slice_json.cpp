@@ -104,7 +104,7 @@ audience read_audience(const members& m)
 
 route read_route(const members& m)
 {
-    m.are_among({"method", "path", "for", "scope", "body_limit", "app", "fresh"});
+    m.are_among({"method", "path", "for", "scope", "body_limit", "waits", "app", "fresh"});
     route out;
     out.method = m.text("method", method_form);
     out.path = m.text("path", path_form);
@@ -120,6 +120,9 @@ route read_route(const members& m)
     out.body_limit = static_cast<std::size_t>(m.number("body_limit", 0));
     if (out.body_limit > 0 && out.method == "GET")
         m.wrong("body_limit", "belongs to a method that brings a body");
+    out.waits = m.flag("waits");
+    if (out.waits && !is_api)
+        m.wrong("waits", "is for tools");
     out.app = m.flag("app");
     const bool is_students = out.open_to == audience::students || out.open_to == audience::anybody;
     if (out.app && (!is_students || (out.method != "GET" && out.method != "POST")))

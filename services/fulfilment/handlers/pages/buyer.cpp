@@ -245,23 +245,28 @@ unit_wish sent_unit(const http::request& request, const package& p)
 answer use_form(const context& d, http::request& request, const visitor& who)
 {
     const auto package_id = site::path_uuid(request, "package");
-    auto look = [&](db::transaction& tx) { return find_package(tx, package_id); };
-    const auto p = co_await d.db.read_once(look);
-    if (!p)
-        throw no_such_package();
-    const auto wish = sent_unit(request, *p);
+    // The form is parsed on the database's thread: a file of 5 MB would hold up the loop.
+    auto read = [&](db::transaction& tx) {
+        const auto p = find_package(tx, package_id);
+        if (!p)
+            throw no_such_package();
+        return sent_unit(request, *p);
+    };
+    auto wish = co_await d.db.read_once(read);
     const auto by = who.acting(request);
     used_unit used;
     auto work = [&]() -> async::task<void> {
         auto body = [&](db::transaction& tx) { return use_unit(tx, by, buyer_of(who), wish); };
         used = co_await d.db.transact(body);
     };
-    typed_unit typed{wish.said};
+    typed_unit typed;
     typed.wrong = co_await site::find_fault(d.pages, who, work());
     if (used.made)
         co_return http::response::redirect(path_of_own_task(used.made->task_id));
     if (typed.wrong.empty())
         typed.wrong.sentence = d.pages.text(who.language, say("Nothing is left for today."));
+    typed.said = std::move(wish.said);
+    typed.said.file.clear(); // the page can't show it again, and would copy it
     wanted_page same;
     same.package_id = package_id;
     co_return co_await show_work(d, who, same, typed);

@@ -1,6 +1,7 @@
 #include "handlers/boundary/api_caller.hpp"
 
 #include "domain/refused.hpp"
+#include "handlers/boundary/key_lookup.hpp"
 #include "storage/accounts/users.hpp"
 
 #include "coursegate/base/encoding.hpp"
@@ -73,8 +74,7 @@ async::task<std::optional<key_caller>> find_key_caller(gateway& g, const http::r
         co_return std::nullopt;
     key_caller out;
     out.key_hash = base::sha256(bearer);
-    auto look = [&](db::transaction& tx) { return find_api_key(tx, out.key_hash); };
-    auto owner = co_await g.db.transact(look);
+    auto owner = co_await look_up_key(g, request, out.key_hash);
     if (!owner)
         co_return std::nullopt;
     out.owner = std::move(*owner);

@@ -201,13 +201,7 @@ async::task<http::response> served(
     name_caller(request, c.by.through ? c.by.who + " by " + *c.by.through : c.by.who);
     must_be_in_reach(n, c, key);
     const person_limits::work answer = [&] { return tried(g, c, n, u); };
-    const auto person = person_of(c);
-    auto place = u.place_of(person);
-    // A program that waits for work at a daemon must not block the person's other programs, so each key has
-    // its own slots there.
-    if (place != person && c.who.api_key_id)
-        place += " " + base::to_string(*c.who.api_key_id);
-    co_return co_await g.person_limits.serve(place, request, answer);
+    co_return co_await g.person_limits.serve(u.place_of(person_of(c)), request, answer, u.waits());
 }
 
 } // namespace

@@ -1,5 +1,7 @@
 #include "handlers/boundary/person_limits.hpp"
 
+#include "coursegate/http/network.hpp"
+
 #include <algorithm>
 #include <chrono>
 #include <list>
@@ -27,7 +29,17 @@ fair_queue::limits each(
     return out;
 }
 
+bool is_event_stream(const http::response& r)
+{
+    return r.headers.get("Content-Type").value_or("").starts_with("text/event-stream");
+}
+
 } // namespace
+
+std::string caller_network(const http::request& request)
+{
+    return http::networks_of(request.remote_address).back().name;
+}
 
 struct person_limits::followed
 {
@@ -81,33 +93,56 @@ struct person_limits::followed
 
 person_limits::person_limits()
     : looks_back(each(1, 0, 20'000, std::chrono::minutes(10))),
-      tries(each(2, 0, 2000, sign_in_pace::longest)), requests_(each(2, 0, 100, std::chrono::seconds(20))),
-      files_(each(1, 0, 10, std::chrono::minutes(10))), alone_(each(1, 2, 100, std::chrono::seconds(20))),
-      readers_({"reading", 1, 64, true}), streams_(std::make_shared<followed>())
+      tries(each(2, 0, 2000, sign_in_pace::longest)), key_lookups(each(2, 0, 2000, std::chrono::seconds(10))),
+      requests_(each(2, 0, 100, std::chrono::seconds(20))),
+      // A long poll takes up to 25 s of the handler's 30 s.
+      long_polls_(each(8, 0, 100, std::chrono::seconds(4))), files_(each(2, 0, 10, std::chrono::seconds(6))),
+      alone_(each(1, 2, 100, std::chrono::seconds(20))), readers_({"reading", 1, 64, true}),
+      streams_(std::make_shared<followed>())
 {}
 
-async::task<http::response> person_limits::serve(std::string person, const http::request& request, work w)
+async::task<http::response> person_limits::serve(
+    std::string person, const http::request& request, work w, bool waits)
 {
     if (person.empty())
         co_return co_await w();
-    const auto place = co_await requests_.take(person);
+    auto& turns = waits ? long_polls_ : requests_;
+    const auto place = co_await turns.take(person);
     auto out = co_await w();
     if (!out.stream)
         co_return out;
+    if (!is_event_stream(out))
+        co_return co_await with_file_turn(person, std::move(out));
     auto tell = std::move(out.stream);
-    if (out.headers.get("Content-Type").value_or("").starts_with("text/event-stream"))
-        out.stream = [all = streams_, name = person + request.path, tell = std::move(tell)](
-                         http::stream_writer& to) -> async::task<void> {
-            followed::seat mine(all, name);
-            followed::writer until_then(to, mine);
-            co_await tell(until_then);
-        };
-    else
-        out.stream = [this, person, tell = std::move(tell)](http::stream_writer& to) -> async::task<void> {
-            const auto turn = co_await files_.take(person);
-            co_await tell(to);
-        };
+    out.stream = [all = streams_, name = person + request.path, tell = std::move(tell)](
+                     http::stream_writer& to) -> async::task<void> {
+        followed::seat mine(all, name);
+        followed::writer until_then(to, mine);
+        co_await tell(until_then);
+    };
     co_return out;
+}
+
+async::task<http::response> person_limits::serve_stranger(std::string daemon, std::string network, work w)
+{
+    auto at = strangers_.find(daemon);
+    if (at == strangers_.end())
+        at = strangers_.emplace(daemon, each(2, 8, 2000, std::chrono::seconds(20))).first;
+    const auto place = co_await at->second.take(network);
+    auto out = co_await w();
+    if (!out.stream || is_event_stream(out))
+        co_return out;
+    co_return co_await with_file_turn(network, std::move(out));
+}
+
+// The turn ends when the response is destroyed, also if its stream never runs.
+async::task<http::response> person_limits::with_file_turn(std::string caller, http::response file)
+{
+    auto turn = co_await files_.take(std::move(caller));
+    auto tell = std::move(file.stream);
+    file.stream = [turn = std::move(turn), tell = std::move(tell)](
+                      http::stream_writer& to) { return tell(to); };
+    co_return file;
 }
 
 async::task<fair_queue::place> person_limits::alone(std::string person)

@@ -2,19 +2,25 @@
 // take the slots, the database or the processor from everybody else. The limits are per process.
 #pragma once
 
+#include "domain/boundary/byte_pace.hpp"
 #include "domain/sign_in/sign_in_pace.hpp"
+#include "handlers/boundary/body_budget.hpp"
 #include "handlers/boundary/fair_queue.hpp"
 
 #include "coursegate/async/workers.hpp"
 #include "coursegate/http/server.hpp"
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <type_traits>
 #include <utility>
 
 namespace coursegate::web_gateway {
+
+// What counts as one stranger: the IPv4 address, or the IPv6 /48.
+std::string caller_network(const http::request& request);
 
 // Runs on the server's executor and outlives every request.
 class person_limits
@@ -25,9 +31,16 @@ public:
     person_limits();
 
     // Runs `w` once fewer than two other requests of this person are in progress, and returns its response. A
-    // person has at most ten live streams per path: the eleventh ends the oldest. A person's file downloads
-    // run one at a time. `person` is empty for tools with the admin token, which have no limit. Throws busy.
-    async::task<http::response> serve(std::string person, const http::request& request, work w);
+    // person has at most ten live streams per path: the eleventh ends the oldest. A person has two file downloads;
+    // a third waits briefly before its first byte, and keeps its request's turn meanwhile. So a person's slow
+    // readers hold four connections to a daemon at most. Long polls (`waits`) have eight turns of their own.
+    // `person` is empty for tools with the admin token, which have no limit. Throws busy.
+    async::task<http::response> serve(
+        std::string person, const http::request& request, work w, bool waits = false);
+
+    // The same for a stranger's request to `daemon`: two at a time of one `network`, and eight of all
+    // strangers, which leaves most connections to the daemon for people. Throws busy.
+    async::task<http::response> serve_stranger(std::string daemon, std::string network, work w);
 
     // A slot for a search or an import, held until the result is destroyed. One slot per person and two in
     // all, which leaves database connections for other work. Throws busy.
@@ -55,11 +68,19 @@ public:
     fair_queue tries;
     sign_in_pace pace;
 
+    fair_queue key_lookups; // per network
+    body_budget bodies;
+    byte_pace downloads; // of daemons' files
+
 private:
     static constexpr std::size_t read_at_once = 16 * 1024;
     struct followed;
 
+    async::task<http::response> with_file_turn(std::string caller, http::response file);
+
     fair_queue requests_;
+    fair_queue long_polls_;
+    std::map<std::string, fair_queue> strangers_; // by daemon
     fair_queue files_;
     fair_queue alone_;
     async::workers readers_;

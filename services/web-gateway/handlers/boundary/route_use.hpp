@@ -17,10 +17,10 @@ class route_use
 public:
     using function = std::function<async::task<http::response>(Args...)>;
 
-    // `by`: the daemon that serves the route; empty for web-gateway.
+    // `by`: the daemon that serves the route; empty for web-gateway. `waits`: as slices::route::waits.
     template <class F>
-    requires std::is_constructible_v<function, F> route_use(F f, std::string by = {})
-        : does_(std::move(f)), by_(std::move(by))
+    requires std::is_constructible_v<function, F> route_use(F f, std::string by = {}, bool waits = false)
+        : does_(std::move(f)), by_(std::move(by)), waits_(waits)
     {}
 
     async::task<http::response> operator()(Args... args) const { return does_(std::forward<Args>(args)...); }
@@ -32,9 +32,13 @@ public:
         return person.empty() || by_.empty() ? person : person + " " + by_;
     }
 
+    const std::string& daemon() const { return by_; }
+    bool waits() const { return waits_; }
+
 private:
     function does_;
     std::string by_;
+    bool waits_;
 };
 
 } // namespace coursegate::web_gateway

@@ -87,13 +87,18 @@ std::string local_path(std::string path)
     return is_local ? path : "/";
 }
 
+bool wants_page(const http::request& request)
+{
+    const auto& path = request.path;
+    const bool is_for_machines =
+        path == "/healthz" || path == "/v1" || path.starts_with("/v1/") || path.starts_with("/api/");
+    return !is_for_machines &&
+           request.headers.get("Accept").value_or("").find("text/html") != std::string::npos;
+}
+
 void word_refusal(const pages& site, const http::request& request, http::response& answer)
 {
-    const auto is_for_machines = [&](std::string_view path) {
-        return path == "/healthz" || path == "/v1" || path.starts_with("/v1/") || path.starts_with("/api/");
-    };
-    if (is_for_machines(request.path) ||
-        request.headers.get("Accept").value_or("").find("text/html") == std::string::npos)
+    if (!wants_page(request))
         return;
     try {
         auto page = site.problem(answer.status, reader_of(request));

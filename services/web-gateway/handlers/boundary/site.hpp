@@ -20,6 +20,9 @@ async::task<http::response> language_route(gateway& g, http::request& request);
 // guess the secret from the lengths of many such responses.
 http::response made_small(const http::request& request, http::response answer);
 
+// True if a browser asks for a page, and no program for JSON.
+bool wants_page(const http::request& request);
+
 // For http::server_settings::word_refusal: turns the server's own error response to a browser into a page in
 // the reader's language. API responses stay unchanged.
 void word_refusal(const pages& site, const http::request& request, http::response& answer);

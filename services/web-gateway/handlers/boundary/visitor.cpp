@@ -108,7 +108,8 @@ async::task<http::response> page_for_anybody(gateway& g, http::request& request,
     if (!who) {
         visitor stranger;
         stranger.language = reader_of(request).language;
-        co_return co_await u(g, request, stranger);
+        const person_limits::work open_page = [&] { return u(g, request, stranger); };
+        co_return co_await g.person_limits.serve_stranger(u.daemon(), caller_network(request), open_page);
     }
     name_caller(request, who->name());
     const person_limits::work page = [&] { return u(g, request, *who); };

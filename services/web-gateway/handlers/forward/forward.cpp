@@ -1,8 +1,10 @@
 #include "handlers/forward/forward.hpp"
 
 #include "domain/refused.hpp"
+#include "handlers/boundary/body_admission.hpp"
 #include "handlers/boundary/boundary.hpp"
 #include "handlers/boundary/more_proof.hpp"
+#include "handlers/boundary/person_limits.hpp"
 #include "handlers/boundary/staff.hpp"
 #include "handlers/forward/inner_answer.hpp"
 #include "handlers/forward/inner_daemons.hpp"
@@ -10,11 +12,13 @@
 #include "handlers/student/app.hpp"
 #include "handlers/student/app_visitor.hpp"
 
+#include "coursegate/base/encoding.hpp"
 #include "coursegate/site/pages.hpp"
 #include "coursegate/site/role.hpp"
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <memory>
 #include <stdexcept>
 
@@ -22,8 +26,8 @@ namespace coursegate::web_gateway {
 namespace {
 
 constexpr std::size_t from_people = 16 * 1024;
-constexpr std::size_t from_strangers = 4 * 1024;
-constexpr std::size_t from_providers = 256 * 1024;
+constexpr std::size_t from_strangers = http::unchecked_body;
+constexpr std::size_t from_providers = 64 * 1024;
 
 // One route of a daemon.
 struct destination
@@ -34,15 +38,16 @@ struct destination
 };
 using destination_ptr = std::shared_ptr<const destination>;
 
-async::task<inner_answer> ask(
-    gateway& g, const http::request& request, const visitor& who, const destination& to)
+async::task<inner_answer> ask(gateway& g, http::request& request, const visitor& who, const destination& to)
 {
     auto onward = onward_request(request, to.route);
     site::caller by;
     by.who = who;
     by.address = who.through ? std::string() : request.remote_address;
     by.request_id = request.request_id;
-    auto answer = co_await to.all.ask(to.daemon, std::move(onward), by);
+    auto hash = [&] { return base::sha256(onward.body); };
+    auto body_hash = co_await g.person_limits.apart(onward.body.size(), hash);
+    auto answer = co_await to.all.ask(to.daemon, std::move(onward), by, std::move(body_hash));
     co_return co_await take_answer(g, std::move(answer), who);
 }
 
@@ -56,7 +61,7 @@ reader who_reads(const http::request& request, const visitor& who)
 }
 
 async::task<inner_answer> ask_or_say(
-    gateway& g, const http::request& request, const visitor& who, const destination& to, wording failed)
+    gateway& g, http::request& request, const visitor& who, const destination& to, wording failed)
 {
     inner_answer out;
     try {
@@ -126,7 +131,7 @@ http::response say_to_program(const gateway&, int status, const reader&)
 }
 
 async::task<http::response> to_program(
-    gateway& g, const http::request& request, const visitor& who, const destination& to)
+    gateway& g, http::request& request, const visitor& who, const destination& to)
 {
     auto answer = co_await ask_or_say(g, request, who, to, say_to_program);
     if (answer.part)
@@ -134,16 +139,45 @@ async::task<http::response> to_program(
     co_return std::move(answer.rest);
 }
 
+// Providers are strangers with turns of their own, so that their notices don't wait for pages.
+std::string provider_as_caller(const http::request& request)
+{
+    return "provider " + caller_network(request);
+}
+
+async::task<http::response> ask_for_provider(gateway& g, http::request& request, const destination& to)
+{
+    const visitor nobody;
+    const person_limits::work answer = [&] { return to_program(g, request, nobody, to); };
+    co_return co_await g.person_limits.serve_stranger(to.daemon.name, provider_as_caller(request), answer);
+}
+
 // The daemon itself authenticates a provider, by the request's signature.
 async::task<http::response> to_provider(gateway& g, http::request& request, destination_ptr to)
 {
-    const visitor nobody;
     try {
-        co_return co_await to_program(g, request, nobody, *to);
+        co_return co_await ask_for_provider(g, request, *to);
     }
     catch (const refused& no) {
         co_return http::response::error(400, no.slug(), no.message(), no.field());
     }
+    catch (const async::busy& e) {
+        throw base::dependency_down(e.what()); // 503, so that the provider sends again
+    }
+}
+
+// Only the daemon knows whether the secret in a provider's address is valid. It answers OPTIONS at that
+// address with 204 or 404 (site::inner_route::knows_address), and changes nothing.
+async::task<std::optional<std::string>> known_provider(gateway& g, http::request& request, destination_ptr to)
+{
+    auto asking = *to;
+    asking.route.method = "OPTIONS";
+    const auto answer = co_await to_provider(g, request, std::make_shared<const destination>(asking));
+    if (answer.status == 204)
+        co_return provider_as_caller(request);
+    if (answer.status == 400 || answer.status == 404)
+        co_return std::nullopt;
+    throw base::dependency_down(to->daemon.name + " does not say whether it knows a provider's address");
 }
 
 // ---- The table ----
@@ -177,7 +211,7 @@ http::handler handler_of(gateway& g, const destination_ptr& to)
         return for_roles(g, {role::admin}, show);
     case slices::audience::tools: {
         const use answer([to](gateway& gate, call& c) { return to_program(gate, c.request, c.who, *to); },
-            to->daemon.name);
+            to->daemon.name, to->route.waits);
         return for_tools(g, {to->route.scope, reach_of(to->route)}, answer);
     }
     case slices::audience::providers:
@@ -188,11 +222,18 @@ http::handler handler_of(gateway& g, const destination_ptr& to)
 
 std::size_t body_limit_of(const slices::route& r)
 {
+    if (r.open_to == slices::audience::providers)
+        return r.body_limit > 0 ? std::min(r.body_limit, from_providers) : from_providers;
     if (r.body_limit > 0)
         return r.body_limit;
-    if (r.open_to == slices::audience::providers)
-        return from_providers;
     return r.open_to == slices::audience::anybody ? from_strangers : from_people;
+}
+
+http::body_check admission_to(gateway& g, const destination_ptr& to)
+{
+    if (to->route.open_to != slices::audience::providers)
+        return admit_known(g);
+    return admit_senders(g, [&g, to](http::request& request) { return known_provider(g, request, to); });
 }
 
 // Adds two routes: the app's shell at the page's address, and the part that the shell shows there.
@@ -204,9 +245,10 @@ void add_to_app(gateway& g, const destination_ptr& to, std::vector<http::route>&
     const auto& r = to->route;
     const bool is_page = r.method == "GET";
     if (is_page)
-        out.push_back(
-            {"GET", "/app" + r.path, [&g](http::request& request) { return app_shell(g, request); }});
+        out.push_back({"GET", "/app" + r.path, [&g](http::request& request) { return app_shell(g, request); },
+            from_strangers});
     out.push_back({r.method, (is_page ? "/app/parts" : "/app") + r.path, for_app(g, show), body_limit_of(r)});
+    out.back().admit = admit_known(g);
 }
 
 void must_be_free(const std::vector<http::route>& own, const inner_daemon& daemon, const slices::route& r)
@@ -227,6 +269,7 @@ std::vector<http::route> with_inner_routes(gateway& g, inner_daemons& d, std::ve
             must_be_free(own, daemon, r);
             const auto to = std::make_shared<const destination>(destination{d, daemon, r});
             out.push_back({r.method, r.path, handler_of(g, to), body_limit_of(r)});
+            out.back().admit = admission_to(g, to);
             if (r.app)
                 add_to_app(g, to, out);
         }

@@ -1,11 +1,13 @@
 #include "handlers/forward/inner_answer.hpp"
 
 #include "handlers/boundary/live_pages.hpp"
+#include "handlers/boundary/person_limits.hpp"
 #include "handlers/boundary/site.hpp"
 #include "handlers/boundary/student_state.hpp"
 #include "handlers/forward/inner_daemons.hpp"
 
 #include <array>
+#include <charconv>
 #include <chrono>
 #include <memory>
 #include <stdexcept>
@@ -47,6 +49,18 @@ async::task<bool> read_up_to(http::open_response& from, std::size_t most, std::s
         body += *bytes;
     }
     co_return false;
+}
+
+// The daemon has fetched the whole file before it answers. So the whole length counts for the caller's pace,
+// however little of the file the caller reads.
+std::chrono::microseconds pause_before_file(gateway& g, const http::open_response& from, const visitor& who)
+{
+    const auto declared = from.headers.get("Content-Length").value_or("");
+    std::uint32_t bytes = 0;
+    std::from_chars(declared.data(), declared.data() + declared.size(), bytes);
+    if (who.user_id.is_nil())
+        return {};
+    return g.person_limits.downloads.take(base::to_string(who.user_id), bytes, byte_pace::clock::now());
 }
 
 // Passes on a file whose beginning, `begun`, has already been read.
@@ -108,6 +122,9 @@ async::task<inner_answer> take_answer(gateway& g, http::open_response from, cons
         body.clear();
     }
     else if (!is_whole) {
+        const auto pause = pause_before_file(g, from, who);
+        if (pause.count() > 0)
+            co_await async::sleep_for(pause);
         auto held = std::make_shared<http::open_response>(std::move(from));
         out.rest.stream = [held, begun = std::move(body)](
                               http::stream_writer& to) { return pass_on(held, begun, to); };

@@ -20,7 +20,7 @@ struct inner_answer
 
 // Only a few headers pass, never a cookie or a policy, and a redirect only to a path of this site. Short
 // answers are buffered, so a truncated answer is a failure and not half a page. Long answers and event
-// streams are passed on as they come, at the reader's speed. A stream ends with the session of `who`, and
+// streams are passed on as they come, at the reader's speed; a person's long answers begin at that person's pace (byte_pace). A stream ends with the session of `who`, and
 // after ten minutes; the client then reconnects and passes all checks again. Throws no_inner_answer.
 async::task<inner_answer> take_answer(gateway& g, http::open_response from, const visitor& who);
 

@@ -1,6 +1,7 @@
 #include "handlers/forward/inner_daemons.hpp"
 
 #include "coursegate/base/error.hpp"
+#include "coursegate/site/body_notice.hpp"
 
 #include <algorithm>
 
@@ -74,10 +75,12 @@ inner_daemons::inner_daemons(
 {}
 
 async::task<http::open_response> inner_daemons::ask(
-    const inner_daemon& daemon, http::client_request request, const site::caller& by)
+    const inner_daemon& daemon, http::client_request request, const site::caller& by, std::string body_hash)
 {
-    const site::signed_request what{request.method, request.url, request.body};
+    site::signed_request what{request.method, request.url, request.body};
+    what.body_hash = body_hash;
     request.headers.set(std::string(site::caller_header), site::sign_caller(daemon.token, what, by));
+    site::announce_body(daemon.token, request.url, request);
     request.url = daemon.url + request.url;
     request.upstream = daemon.name;
     request.deadline = patience_;

@@ -60,13 +60,13 @@ public:
 
     const std::vector<inner_daemon>& all() const { return all_; }
 
-    // `request` comes from onward_request(). Returns when the head of the answer has arrived. Throws
+    // `request` comes from onward_request(), and `body_hash` is the SHA-256 of its body. Returns when the head of the answer has arrived. Throws
     // base::dependency_down if the daemon can't have seen the request, else no_inner_answer.
     //
     // If a crash follows the send, the daemon may have done the work, and the caller can't tell. The caller
     // retries with the same Idempotency-Key, which the daemon also received.
-    async::task<http::open_response> ask(
-        const inner_daemon& daemon, http::client_request request, const site::caller& by);
+    async::task<http::open_response> ask(const inner_daemon& daemon, http::client_request request,
+        const site::caller& by, std::string body_hash);
 
 private:
     std::vector<inner_daemon> all_;

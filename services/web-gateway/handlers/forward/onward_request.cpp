@@ -110,7 +110,7 @@ std::string onward_target(const http::request& request, std::string_view pattern
 
 } // namespace
 
-http::client_request onward_request(const http::request& request, const slices::route& route)
+http::client_request onward_request(http::request& request, const slices::route& route)
 {
     if (route.method == "GET" && !request.body.empty())
         throw invalid({}, "A request that only looks has no body.");
@@ -118,7 +118,7 @@ http::client_request onward_request(const http::request& request, const slices::
     out.method = route.method; // a HEAD is forwarded as its route's GET
     out.url = onward_target(request, route.path);
     out.headers = onward_headers(request, route.open_to == slices::audience::providers);
-    out.body = request.body;
+    out.body = std::move(request.body);
     return out;
 }
 

@@ -33,7 +33,9 @@ async function ask(path, form) {
   const hasFile = form instanceof FormData && [...form.values()].some((value) => value instanceof File);
   const answer = await request(path, form && { method: 'POST', body: hasFile ? form : new URLSearchParams(form) });
   if (answer.ok) return answer;
-  throw new Refused(answer.status, await answer.text());
+  // A large form is refused before it is read: with 413 where the session has ended, and in JSON where there is no room.
+  if (answer.status === 503 && answer.headers.get('Content-Type')?.includes('json')) throw new TypeError('no room');
+  throw new Refused(answer.headers.has('WWW-Authenticate') ? 401 : answer.status, await answer.text());
 }
 
 async function signIn() {

@@ -31,6 +31,7 @@ struct route
     std::size_t body_limit = 0; // bytes; 0: web-gateway's default for such callers
     bool app = false;           // the Mini App has the page, too, below /app
     bool fresh = false;         // requires a sign-in within the last ten minutes
+    bool waits = false;         // a long poll: it takes none of its caller's ordinary turns
 };
 
 struct navigation_entry
