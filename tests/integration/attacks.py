@@ -1,18 +1,23 @@
 #!/usr/bin/python3
 """Attacks that once stopped the site, each as one connection makes it: an attack is begun with a Target and sends one request a step.
 
-    attacks.py NAME CONNECTIONS SECONDS <target.json     that many at once, each as fast as it is answered; prints how many requests
+    attacks.py NAME CONNECTIONS SECONDS <target.json     that many at once, each as fast as it is answered; prints how
+                                                         often each status came, as JSON
 
 Everybody else must not notice; tests/bench/attack measures that."""
+import collections
+import functools
 import http.client
 import json
 import os
 import random
 import re
+import select
 import socket
 import sys
 import threading
 import time
+import uuid
 from dataclasses import dataclass
 
 
@@ -23,6 +28,12 @@ class Target:
     student_cookie: str
     student_key: str  # scope "me"
     author_key: str   # scopes "people", "read" and "courses", of an author of another course
+    file_keys: list   # scope "tasks", twelve of the same author
+    package: str      # takes files; the student has bought it, and it is the author's
+    task: str         # of that package, with a file of 5 MB
+
+
+answered = collections.Counter()  # by status; 0: cut
 
 
 class Line:
@@ -32,17 +43,140 @@ class Line:
         self.connection = http.client.HTTPConnection("127.0.0.1", target.port, timeout=60)
 
     def ask(self, method, path, body=None, **headers):
-        """Status, headers and text; 0 where the connection was cut."""
+        """Status, headers and the beginning of the text; 0 where the connection was cut."""
         try:
             self.connection.request(method, path, body, {k.replace("_", "-"): v for k, v in headers.items()})
             answer = self.connection.getresponse()
-            return answer.status, answer.headers, answer.read().decode("utf-8", "replace")
+            content = answer.read()
+            answered[answer.status] += 1
+            return answer.status, answer.headers, content[:200_000].decode("utf-8", "replace")
         except (OSError, http.client.HTTPException):
             self.connection.close()
+            answered[0] += 1
             return 0, {}, ""
 
 
 FORM = "application/x-www-form-urlencoded"
+
+
+@functools.cache
+def noise(size):
+    return os.urandom(size)
+
+
+def hold(target, sent, seconds):
+    """Sends these pieces, reads nothing, and hangs up after `seconds`."""
+    with socket.socket() as s:
+        s.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
+        s.settimeout(seconds)
+        try:
+            s.connect(("127.0.0.1", target.port))
+            answered["held"] += 1
+            for piece in sent:
+                s.sendall(piece)
+        except OSError:
+            return
+        select.select([], [], [], seconds)
+
+
+class Buyer:
+    """The student at the page of a package."""
+
+    def __init__(self, target):
+        self.line, self.cookie = Line(target), target.student_cookie
+        self.csrf = re.search(r'name="csrf" value="([^"]+)"', self.line.ask("GET", "/profile", Cookie=self.cookie)[2])[1]
+
+    def upload(self, package, once, size=5_000_000):
+        """The status. `once` becomes the id of the task."""
+        part = '--cut\r\nContent-Disposition: form-data; name="{}"{}\r\n\r\n'.format
+        before = f"{part('csrf', '')}{self.csrf}\r\n{part('once', '')}{once}\r\n" + part("file", '; filename="work.bin"')
+        pieces = (before.encode(), noise(size), b"\r\n--cut--\r\n")
+        return self.line.ask("POST", f"/work/{package}", pieces, Cookie=self.cookie, Content_Type="multipart/form-data; boundary=cut",
+                             Content_Length=str(sum(map(len, pieces))))[0]
+
+    def cancel(self, task):
+        self.line.ask("POST", f"/work/{task}/cancel", f"csrf={self.csrf}", Cookie=self.cookie, Content_Type=FORM)
+
+
+def large_bodies(target):
+    """A stranger sends 5.2 MB: no cookie, no csrf field, no such package."""
+    line = Line(target)
+    return lambda: line.ask("POST", f"/work/{uuid.uuid4()}", noise(5_200_000), Content_Type=FORM)
+
+
+def large_uploads(target):
+    """A student does the same, with a csrf field."""
+    buyer = Buyer(target)
+    return lambda: buyer.upload(uuid.uuid4(), uuid.uuid4(), 5_200_000)
+
+
+def all_but_the_last_byte(target, who=""):
+    head = f"POST /work/{target.package} HTTP/1.1\r\nHost: x\r\n{who}Content-Type: {FORM}\r\nContent-Length: 5200001\r\n\r\n"
+    return lambda: hold(target, (head.encode(), noise(5_200_000)), 13)
+
+
+def unfinished_bodies(target):
+    """A stranger's 5.2 MB lack their last byte."""
+    return all_but_the_last_byte(target)
+
+
+def unfinished_uploads(target):
+    """A student's 5.2 MB lack their last byte."""
+    return all_but_the_last_byte(target, f"Cookie: {target.student_cookie}\r\n")
+
+
+def uploads_and_cancels(target):
+    """A buyer sends a file of 5 MB, and cancels it to get the unit back."""
+    buyer = Buyer(target)
+
+    def step():
+        once = uuid.uuid4()
+        buyer.upload(target.package, once)
+        buyer.cancel(once)
+    return step
+
+
+def unread_files(target):
+    """An author asks for a file of 5 MB with twelve keys, and reads nothing."""
+    asked = "GET /v1/tasks/{}/file HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer {}\r\n\r\n"
+    return lambda: hold(target, [asked.format(target.task, random.choice(target.file_keys)).encode()], 13)
+
+
+def files_without_end(target):
+    """The same author reads that file again and again."""
+    line = Line(target)
+    return lambda: line.ask("GET", f"/v1/tasks/{target.task}/file", Authorization=f"Bearer {random.choice(target.file_keys)}")
+
+
+def shop(target):
+    """A stranger reloads a page that billing reads from the database."""
+    line = Line(target)
+    return lambda: line.ask("GET", "/shop")
+
+
+def status(target):
+    """The same at monitor."""
+    line = Line(target)
+    return lambda: line.ask("GET", "/status")
+
+
+def forged_notices(target):
+    """A stranger tells of payments at an address that is none: short notices, long ones, and too long ones."""
+    line = Line(target)
+    return lambda: line.ask("POST", f"/billing/notices/yookassa/{random.randbytes(16).hex()}", noise(random.choice((4000, 64_000, 256_000))),
+                            Content_Type="application/json")
+
+
+def wrong_keys(target):
+    """Each is looked up."""
+    line = Line(target)
+    return lambda: line.ask("GET", "/v1/me", Authorization=f"Bearer cgk_{random.randbytes(32).hex()}")
+
+
+def key_over_its_limit(target):
+    """A student's program takes no notice of 429."""
+    line = Line(target)
+    return lambda: line.ask("GET", "/v1/me/dashboard", Authorization=f"Bearer {target.student_key}")
 
 
 def many_fields(target):
@@ -65,6 +199,7 @@ def many_streams(target):
         s = socket.create_connection(("127.0.0.1", target.port), timeout=60)
         s.sendall(f"GET /dashboard/moves HTTP/1.1\r\nHost: x\r\nCookie: {target.student_cookie}\r\n\r\n".encode())
         s.recv(4096)
+        answered["held"] += 1
         open_ones.append(s)
         if len(open_ones) > 500:
             open_ones.pop(0).close()
@@ -89,6 +224,19 @@ def tables_of_codes(target):
         start = random.randrange(100_000_000, 999_900_000)
         table = "email,boom_code\n" + "".join(f"x{i}@a.io,{start + i}\n" for i in range(9900))
         line.ask("POST", "/v1/imports", json.dumps({"table": table}), Authorization=f"Bearer {target.author_key}")
+    return step
+
+
+def tables_of_phones(target):
+    """The same with phone numbers, and a look at the rows."""
+    line = Line(target)
+
+    def step():
+        start = random.randrange(380_500_000_000, 380_509_990_000)
+        table = "email,phone\n" + "".join(f"x{i}@a.io,+{start + i}\n" for i in range(9900))
+        made = line.ask("POST", "/v1/imports", json.dumps({"table": table}), Authorization=f"Bearer {target.author_key}")[2]
+        if found := re.search(r'"import_id": ?"([^"]+)"', made):
+            line.ask("GET", f"/v1/imports/{found[1]}/rows", Authorization=f"Bearer {target.author_key}")
     return step
 
 
@@ -117,32 +265,32 @@ def deaf_daemon(target):
     return lambda: line.ask("GET", "/v1/webhooks", Authorization=f"Bearer {target.author_key}")
 
 
-ALL = {a.__name__: a for a in (many_fields, deep_json, many_streams, columns_without_end, tables_of_codes, wrong_passwords,
-                               searches_for_nobody, deaf_daemon)}
+# They reach fulfilment, or try to: others' /work must not notice either.
+AT_WORK = (large_bodies, large_uploads, unfinished_bodies, unfinished_uploads, uploads_and_cancels, unread_files, files_without_end)
+ALL = {a.__name__: a for a in (*AT_WORK, shop, status, forged_notices, wrong_keys, key_over_its_limit, many_fields, deep_json, many_streams,
+                               columns_without_end, tables_of_codes, tables_of_phones, wrong_passwords, searches_for_nobody, deaf_daemon)}
 
 
 def run(name, target, connections, seconds):
-    """How many requests were sent."""
+    """How often each status came."""
     until = time.monotonic() + seconds
-    counts = [0] * connections
 
-    def attack(me):
+    def attack():
         try:
             step = ALL[name](target)
             while time.monotonic() < until:
                 step()
-                counts[me] += 1
         except OSError:
             pass  # refused for good
-    all_of_them = [threading.Thread(target=attack, args=(n,), daemon=True) for n in range(connections)]
+    all_of_them = [threading.Thread(target=attack, daemon=True) for _ in range(connections)]
     for t in all_of_them:
         t.start()
     for t in all_of_them:
         t.join(max(0, until - time.monotonic()))
-    return sum(counts)
+    return dict(answered)
 
 
 if __name__ == "__main__":
     os.nice(10)  # the attacker's own work is not what is measured
-    print(run(sys.argv[1], Target(**json.load(sys.stdin)), int(sys.argv[2]), float(sys.argv[3])), flush=True)
+    print(json.dumps(run(sys.argv[1], Target(**json.load(sys.stdin)), int(sys.argv[2]), float(sys.argv[3]))), flush=True)
     os._exit(0)  # some still wait for an answer
