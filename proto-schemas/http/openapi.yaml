@@ -638,6 +638,11 @@ paths:
         `token` of a link that was opened (made on the profile, or by staff as an invitation), the `code` that was mailed, or the
         `phone` number that Telegram vouches for, as long as the person has not signed in yet. A proof works once; who brings it
         again is known already. What is linked to somebody else stays so.
+
+        A phone number brings all accounts with it that nobody has entered (10 at most), joined into one. With `ask`, a token or
+        phone links nothing yet: the answer 202 names the accounts and who made them, and the person's yes comes as `question`
+        within half an hour. Linking ends the first code and what staff handed out; an e-mail that staff wrote lets nobody in by
+        letter until its owner confirms it.
       security: &by_daemon_itself
         - daemonToken: []
         - adminToken: []
@@ -657,6 +662,8 @@ paths:
                 token: {type: string}
                 phone: {type: string}
                 code: {type: string, description: 'Blanks and hyphens in it do not matter.'}
+                ask: {type: boolean, description: 'With token or phone: say whose account it is, and link nothing yet.'}
+                question: {type: string, format: uuid, description: Of an answer 202 to which the person has said yes.}
             example: {telegram_id: 424242, username: ann, phone: '+380 50 123 45 67'}
       responses:
         '200':
@@ -672,6 +679,30 @@ paths:
                   first_name: {type: string}
                   is_new: {type: boolean, description: 'False: it was linked already.'}
               example: {user_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e8f, first_name: Anna, is_new: true}
+        '202':
+          description: Nothing is linked until the person says that these accounts are theirs.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [question, accounts]
+                properties:
+                  question: {type: string, format: uuid}
+                  accounts:
+                    type: array
+                    items:
+                      type: object
+                      additionalProperties: false
+                      required: [name, email, made_by, is_self_made]
+                      properties:
+                        name: {type: string}
+                        email: {type: string, description: 'Empty: the account has none.'}
+                        made_by: {type: string, description: 'Name and e-mail of a person of the staff. Empty: the operator, or nobody.'}
+                        is_self_made: {type: boolean, description: Its holder signed up without staff.}
+              example:
+                question: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e90
+                accounts: [{name: Anna Bell, email: anna@example.org, made_by: 'Clara Ross, clara@example.net', is_self_made: false}]
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
@@ -799,7 +830,10 @@ paths:
       x-scope: people
       summary: Create a user
       description: |
-        The e-mail is unique whatever its case. Without `boom_code` a first code is generated and returned in this answer
+        An e-mail (whatever its case) or Stepik id is refused only if an account that the caller sees has it. About anybody
+        else an author gets the answer for a newcomer: the new account is then an invitation, which is joined into its owner's
+        account when the owner proves the address. A Stepik id that an author gives counts once one of the author's courses
+        lists it. Phone numbers need not be unique. Without `boom_code` a first code is generated and returned in this answer
         only: with the e-mail it signs the person in until they have another way. Emits `account_linked`.
       parameters:
         - $ref: '#/components/parameters/Actor'
@@ -852,7 +886,7 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '409':
           description: |
-            `duplicate`: the e-mail, Stepik account or phone belongs to another user (`field` says which).
+            `duplicate`: the e-mail or Stepik account belongs to another user whom the caller sees (`field` says which).
             `idempotency_key_reused`.
           content:
             application/json:
@@ -985,7 +1019,7 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '404': {$ref: '#/components/responses/UserNotFound'}
         '409':
-          description: '`duplicate`: the e-mail, or the account at Stepik or Telegram, belongs to another user.'
+          description: '`duplicate`: the e-mail, or the account at Stepik or Telegram, belongs to another user whom the caller sees.'
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Error'}
@@ -1678,7 +1712,7 @@ paths:
         Says what would become of each row, and creates nobody: `/v1/imports/{id}/start` does. Columns are known by their
         names: email, first_name, last_name, stepik_user_id, boom_code, locale, phone, and what spreadsheets, forms and
         schools call them in three languages; the one with the e-mails needs no name. What is wrong with a row costs that
-        row. At most 10,000 rows.
+        row. At most 10,000 rows. Somebody whom the importer does not see is `new`, as in `POST /v1/users`.
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -1755,7 +1789,7 @@ paths:
                     items:
                       type: object
                       required: [line, email, first_name, last_name, outcome, fills, at_stepik]
-                      description: One that is refused has `error`, `field` and `message`; so has one whose phone is left out because somebody else has it.
+                      description: One that is refused has `error`, `field` and `message`; so has one whose phone is left out because an earlier row has it.
                       properties:
                         line: {type: integer, minimum: 1, description: Of the table.}
                         email: {type: string, description: As it was written.}
@@ -4460,7 +4494,6 @@ components:
             - module_not_found
             - no_stepik_account
             - not_found
-            - others_student
             - outcome_unknown
             - outdated
             - proof_not_found

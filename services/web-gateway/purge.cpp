@@ -6,6 +6,7 @@
 #include "storage/accounts/sessions.hpp"
 #include "storage/accounts/stepik_arrivals.hpp"
 #include "storage/accounts/telegram_links.hpp"
+#include "storage/accounts/telegram_questions.hpp"
 #include "storage/accounts/way_in_notices.hpp"
 #include "storage/event_log/feed.hpp"
 #include "storage/people/imports.hpp"
@@ -51,6 +52,7 @@ async::task<void> purge(db::pool& db)
     co_await purge_one(db, "telegram_consents", purge_consents);
     co_await purge_one(db, "telegram_links", purge_telegram_links);
     co_await purge_one(db, "telegram_codes", purge_telegram_codes);
+    co_await purge_one(db, "telegram_questions", purge_telegram_questions);
     co_await purge_one(db, "mini_app_sign_ins", purge_app_sign_ins);
     co_await purge_one(db, "stepik_proofs", purge_stepik_proofs);
     co_await purge_one(db, "left_chats", purge_left_chats);

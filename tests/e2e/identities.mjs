@@ -136,14 +136,14 @@ const { stepik, newcomer } = JSON.parse((await lines.next()).value);
 const dashboard = (page) => assert.equal(page.url, `${site}/dashboard`, page.text);
 const says = (page, words) => assert.ok(page.text.includes(words), `${page.url} does not say "${words}":\n${page.text}`);
 
-// Anna has an account here. Google's word about her e-mail alone does not open it.
+// Anna uses an account here. Google's word about her e-mail alone does not open it.
+const anna = new Browser();
+await anna.signInByCode('anna@example.org', '123456789');
 google.as = 'g-anna';
 says(await new Browser().signIn('google'), 'Somebody here has the e-mail of this Google account');
 telegram.as = 't-anna';
 says(await new Browser().signIn('telegram'), 'No account here is linked to this Telegram account');
 
-const anna = new Browser();
-await anna.signInByCode('anna@example.org', '123456789');
 for (const way of ['google', 'telegram', 'stepik']) {
   const page = await anna.link(way, stepik);
   assert.equal(page.url, `${site}/profile/identities`, page.text);

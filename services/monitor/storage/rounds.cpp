@@ -29,7 +29,7 @@ constexpr db::statement insert_round{"monitor.begin_round", R"(
     from accounts.v_emails e join accounts.v_students s using (user_id)
     join learning.v_enrolments n on n.stepik_user_id = s.stepik_user_id and n.left_at is null
     join catalog.v_course_heads c on c.course_id = n.course_id and c.state = 'connected'
-    where lower(e.email) = lower($2)
+    where lower(e.email) = lower($2) and not e.shares_email
       and not exists (select from monitor.rounds r where r.ended_at is null and r.began_at > now() - interval '3 minutes')
     order by (select max(r.began_at) from monitor.rounds r where r.course_id = c.course_id) nulls first, c.course_id limit 1
     returning user_id, course_id, lesson_id, (select stepik_user_id from accounts.v_students v where v.user_id = rounds.user_id))"};
@@ -38,7 +38,7 @@ constexpr db::statement insert_round{"monitor.begin_round", R"(
 constexpr db::statement select_nobody{"monitor.is_canary_nobody", R"(
     select not exists (select from accounts.v_emails e join accounts.v_students s using (user_id)
       join learning.v_enrolments n on n.stepik_user_id = s.stepik_user_id and n.left_at is null
-      where lower(e.email) = lower($1))
+      where lower(e.email) = lower($1) and not e.shares_email)
     and exists (select from learning.v_course_health where last_good_sweep_at is not null) as is_nobody)"};
 
 constexpr db::statement mark_opened{

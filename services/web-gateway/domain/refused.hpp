@@ -23,7 +23,6 @@ inline constexpr std::string_view has_another_account = "has_another_account";
 inline constexpr std::string_view lesson_not_found = "lesson_not_found";
 inline constexpr std::string_view module_not_found = "module_not_found";
 inline constexpr std::string_view no_stepik_account = "no_stepik_account";
-inline constexpr std::string_view others_student = "others_student";
 inline constexpr std::string_view proof_not_found = "proof_not_found";
 inline constexpr std::string_view request_not_found = "request_not_found";
 inline constexpr std::string_view rule_not_found = "rule_not_found";
@@ -34,13 +33,9 @@ inline constexpr std::string_view user_not_found = "user_not_found";
 inline constexpr std::string_view wrong_code = "wrong_code";
 
 inline constexpr std::array own{course_ambiguous, given_by_environment, has_another_account, lesson_not_found,
-    module_not_found, no_stepik_account, others_student, proof_not_found, request_not_found, rule_not_found,
+    module_not_found, no_stepik_account, proof_not_found, request_not_found, rule_not_found,
     single_subscription, structure_unknown, too_many_keys, user_not_found, wrong_code};
 } // namespace slug
-
-// Refuses a stepik_user_id that an author enters for an account, because that student also learns in another
-// author's course.
-refused others_student();
 
 // The refusal for a lesson id that more than one course contains.
 inline refused several_courses(const std::vector<std::int64_t>& ids)

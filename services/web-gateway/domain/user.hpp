@@ -29,6 +29,14 @@ struct user
     bool has_code = false;
     int code_version = 1;
     base::time_point created_at{};
+    std::optional<std::int64_t>
+        waiting_stepik_id{}; // in place of stepik_user_id (storage/accounts/stepik_notes)
+
+    // The id that staff wrote or the owner proved, whether or not it counts yet.
+    std::optional<std::int64_t> written_stepik_id() const
+    {
+        return stepik_user_id ? stepik_user_id : waiting_stepik_id;
+    }
 };
 
 struct new_user
@@ -42,6 +50,7 @@ struct new_user
     bool is_code_given = true;                // the code is shown to somebody who passes it on
     std::string locale = "ru";
     bool is_locale_given = false; // chosen explicitly; else the browser may set it
+    bool is_email_proved = false; // by the person; then others' notes of the address are no obstacle
 };
 
 // What to change; an empty optional keeps the current value.
@@ -54,6 +63,7 @@ struct user_changes
     std::optional<std::optional<std::int64_t>> telegram_id{};    // the same
     std::optional<std::optional<std::string>> phone{};
     std::optional<std::string> locale{};
+    bool is_email_proved = false; // as in new_user
 
     bool empty() const
     {
@@ -62,7 +72,8 @@ struct user_changes
     // Whether the changes affect who can sign in to the account.
     bool changes_ways_in(const user& now) const
     {
-        return (email && *email != now.email) || (stepik_user_id && *stepik_user_id != now.stepik_user_id) ||
+        return (email && *email != now.email) ||
+               (stepik_user_id && *stepik_user_id != now.written_stepik_id()) ||
                (telegram_id && *telegram_id != now.telegram_id) || (phone && *phone != now.phone);
     }
 };

@@ -19,6 +19,8 @@ struct student_scope
     std::string creator; // the author's name in the audit log
 };
 
+inline const student_scope whole_school{true, {}, {}};
+
 student_scope scope_of(const staff_member& who);
 
 } // namespace coursegate::web_gateway

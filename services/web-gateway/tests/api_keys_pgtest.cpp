@@ -249,11 +249,12 @@ TEST_CASE("an author's key sees and changes the author's course and nobody else'
     // It would show everybody who has an account.
     CHECK(o.by(key, "PUT", "/v1/courses/6/rules", R"({"scope": "course", "rule": "always"})").refusal() ==
           "403 forbidden rule");
-    // Anna learns in a course of somebody else's: an account of the author's with her Stepik id would see
-    // what she sees.
+    // Anna learns in a course of somebody else's: an account of the author's with her Stepik id sees
+    // nothing of it, and the answer does not tell.
     REQUIRE(o.g.call("PATCH", "/v1/users/" + o.anna, R"({"stepik_user_id": null})").status == 200);
-    CHECK(o.by(key, "POST", "/v1/users", R"({"email": "x@example.net", "stepik_user_id": 900})").refusal() ==
-          "409 others_student stepik_user_id");
+    CHECK(o.by(key, "POST", "/v1/users", R"({"email": "x@example.net", "stepik_user_id": 900})")
+              .at("/stepik_user_id") == "900");
+    CHECK(o.g.count("accounts.v_students where stepik_user_id = 900") == 0);
     REQUIRE(o.g.call("PATCH", "/v1/users/" + o.anna, R"({"stepik_user_id": 900})").status == 200);
 
     CHECK(o.by(key, "PUT", "/v1/courses/6/rules", rule).status == 200);

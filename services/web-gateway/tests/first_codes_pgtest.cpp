@@ -2,6 +2,8 @@
 // by them.
 #include "elsewhere.hpp"
 
+#include "storage/accounts/stepik_notes.hpp"
+
 #include "coursegate/base/encoding.hpp"
 
 #include <fstream>
@@ -37,6 +39,10 @@ struct school : site_with_providers
         g.sql(
             "insert into fixture.v_enrolments (course_id, stepik_user_id, first_seen_at, in_first_sweep) values (" +
             std::to_string(course) + ", " + std::to_string(number) + ", now(), false)");
+        g.run([this]() -> async::task<void> { // as student_enrolled does
+            auto body = [](db::transaction& tx) { count_waiting_stepik_ids(tx); };
+            co_await g.db().transact(body);
+        });
     }
 
     // By an author on the site; the code that is shown.
@@ -306,7 +312,8 @@ TEST_CASE("a Stepik number that an author wrote down shows that author's courses
         const auto said = s.g.call("PATCH", "/v1/users/" + id, R"({"stepik_user_id": 900})");
         CHECK(said.status == 200);
         CHECK(s.g.last_event("account_linked").at("/data/stepik_user_id") == "900");
-        CHECK(thief.get("/lessons/501?course=5").status == 200);
+        CHECK(s.g.count("accounts.v_stepik_notes") == 0);
+        CHECK_FALSE(thief.is_signed_in()); // Felix knows the code, and the account shows Clara's course now
         CHECK(s.visitor().sign_in("vera@example.org", code).says(more));
     }
     SECTION("who proves it ends what was set before")

@@ -223,6 +223,8 @@ TEST_CASE(
         {"given_name", "Vera"}, {"family_name", "Petrova"}};
     w.elsewhere.people["mallory"] = {
         {"sub", "g-mallory"}, {"email", "new@example.org"}, {"email_verified", false}};
+    auto desk = w.visitor();
+    desk.sign_in("anna@example.org", "123456789"); // else Google's word would claim the account
     auto b = w.visitor();
     auto before = w.g.everything();
     const auto known = w.sign_in("google", b, "anna");
@@ -253,8 +255,6 @@ TEST_CASE(
     CHECK(w.g.count("accounts.users") == 2);
 
     // Anna proves both sides; from then on Google is hers.
-    auto desk = w.visitor();
-    desk.sign_in("anna@example.org", "123456789");
     CHECK(w.link("google", desk, "anna").status == 303);
     CHECK(desk.get("/profile/identities").says("Anna@Example.org"));
     CHECK(w.sign_in("google", b, "anna").status == 303);

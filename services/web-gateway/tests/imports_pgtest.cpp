@@ -24,6 +24,8 @@ struct office : classroom
     {
         clara = member("clara@example.net", "333333333", R"({"role": "author", "course_id": 5})");
         REQUIRE(author.sign_in("clara@example.net", "333333333").status == 303);
+        g.sql(
+            "insert into fixture.v_enrolments (course_id, stepik_user_id, first_seen_at) values (5, 901, now())");
     }
 
     static seen_page upload(browser& by, const std::string& table, const std::string& csrf)
@@ -123,7 +125,7 @@ TEST_CASE("a table learns nothing of others' codes, and leaves its trace")
     CHECK(o.g.count("accounts.audit_log where what = 'import.upload'") == 8);
 }
 
-TEST_CASE("an import brings phone numbers along, and leaves out one that somebody has")
+TEST_CASE("an import brings phone numbers along, and leaves out one that an earlier row has")
 {
     office o;
     REQUIRE(o.g.call("PATCH", "/v1/users/" + o.anna, R"({"phone": "+380501234567"})").status == 200);
@@ -135,11 +137,11 @@ TEST_CASE("an import brings phone numbers along, and leaves out one that somebod
     REQUIRE(o.start(path).status == 303);
     o.carry_out();
     const auto result = o.author.get(path + "/csv").text;
-    CHECK(result.find(said) != result.rfind(said)); // of both
+    CHECK(result.find(said) != result.npos);
+    CHECK(result.find(said) == result.rfind(said)); // of Olga alone
     CHECK(o.g.one("select phone from accounts.users where email = 'nina@example.org'") == "79161234567");
-    CHECK(
-        o.g.count(
-            "accounts.users where email in ('oleg@example.org', 'olga@example.org') and phone is null") == 2);
+    CHECK(o.g.count("accounts.users where phone = '380501234567'") == 2);
+    CHECK(o.g.count("accounts.users where email = 'olga@example.org' and phone is null") == 1);
 }
 
 TEST_CASE("a started import creates who is new, once, and tells what became of the rest")
@@ -266,8 +268,10 @@ TEST_CASE("an import that stops in the middle goes on where it was, and creates 
     o.g.run(dies);
     CHECK(o.people() == users + 4);
 
-    // Meanwhile somebody made one of them by hand.
-    REQUIRE(o.g.call("POST", "/v1/users", R"({"email": "S7@example.org"})").status == 201);
+    // Meanwhile Clara made one of them by hand.
+    REQUIRE(
+        o.by(o.key_of(o.clara, {"people"}), "POST", "/v1/users", R"({"email": "S7@example.org"})").status ==
+        201);
     o.carry_out();
     CHECK(o.people() == users + 10);
     CHECK(o.g.count("accounts.import_rows where outcome = 'known' and email = 's7@example.org'") == 1);

@@ -415,14 +415,9 @@ TEST_CASE("an account gets the e-mail whose letters its person reads, and the ol
     const auto old_link = m.link(reader);
     m.g.sql("delete from accounts.mail_queue");
     CHECK(m.b.get("/profile").says("href=\"/profile/email\""));
-    for (const auto& [typed, sentence] :
-        std::map<std::string, std::string>{{"no address", "An e-mail address has an @ in it"},
-            {"anna@example.org", "This is the e-mail of your account already."}})
-    {
-        const auto no = mailing::ask_for_email(m.b, typed);
-        CHECK(no.status == 422);
-        CHECK(no.says(sentence));
-    }
+    const auto no = mailing::ask_for_email(m.b, "no address");
+    CHECK(no.status == 422);
+    CHECK(no.says("An e-mail address has an @ in it"));
     CHECK(m.g.count("accounts.mail_queue") == 0);
 
     CHECK(
@@ -462,7 +457,10 @@ TEST_CASE("an account gets the e-mail whose letters its person reads, and the ol
     CHECK(told->account_email == "anna@example.net");
     CHECK(reader.get(old_link).status == 404); // what was mailed to the old one opens nothing any more
     CHECK(m.b.get(path).says("The e-mail of this account is anna@example.net.")); // the letter opened again
-    CHECK(stranger.sign_in("anna@example.net", "123456789").status == 303);
+    CHECK(stranger.sign_in("anna@example.net", "123456789").status == 422);       // the letter was a proof
+    const auto same = mailing::ask_for_email(m.b, "anna@example.net");
+    CHECK(same.status == 422);
+    CHECK(same.says("This is the e-mail of your account already."));
 }
 
 TEST_CASE("the page does not tell whether somebody has an e-mail, the letter does")

@@ -103,7 +103,10 @@ TEST_CASE_METHOD(roster, "what is linked, changed or not ours to link stays as i
             "' where email = 'ann@example.org';"
             "insert into learning.enrolments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep,"
             " found_by) values (6, 900, now(), now(), true, gen_random_uuid())");
-        CHECK(find(900) == "others_student");
+        CHECK(find(900) ==
+              "linked"); // the outcome does not tell of the other course, and the number opens nothing there
+        CHECK(one("select courses from accounts.v_stepik_notes") == "{5}");
+        return;
     }
     SECTION("somebody of the staff")
     {

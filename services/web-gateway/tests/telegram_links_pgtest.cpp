@@ -310,8 +310,6 @@ TEST_CASE("a phone number that staff wrote down and Telegram vouches for is a pr
     const auto set = w.g.call("PATCH", "/v1/users/" + w.anna, R"({"phone": "+38 (050) 123-45-67"})");
     CHECK(set.at("/phone") == "380501234567");
     CHECK(w.bot("POST", "/v1/telegram-links/pages", R"({"telegram_id": 42})").at("/by_phone") == "true");
-    CHECK(w.g.call("PATCH", "/v1/users/" + w.boris, R"({"phone": "380501234567"})").refusal() ==
-          "409 duplicate phone");
     CHECK(w.g.call("PATCH", "/v1/users/" + w.boris, R"({"phone": "050 123 45 67"})").refusal() ==
           "400 invalid_value phone");
     CHECK(w.bot("PATCH", "/v1/me", R"({"phone": "380501234568"})", w.anna).refusal() ==

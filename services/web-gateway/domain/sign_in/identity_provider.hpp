@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace coursegate::web_gateway {
 
@@ -48,8 +49,8 @@ struct identity
     identity_provider provider = identity_provider::google;
     std::string subject; // Google's `sub`; the number of the Telegram or Stepik account in decimal
     std::string shown;   // Google's e-mail or Telegram's user name, for display; may be empty
-    // The person's e-mail, if the provider has verified it (Google).
-    std::optional<std::string> verified_email{};
+    // The person's e-mails that the provider has verified: one at most at Google, none at Telegram.
+    std::vector<std::string> verified_emails{};
     std::string first_name;
     std::string last_name;
 };

@@ -1,5 +1,9 @@
 #include "handlers/event_log/on_event.hpp"
 
+#include "storage/accounts/stepik_notes.hpp"
+
+#include "coursegate/events/student_enrolled.hpp"
+
 #include <nlohmann/json.hpp>
 
 namespace coursegate::web_gateway {
@@ -29,12 +33,26 @@ std::optional<base::uuid> uuid_in(const nlohmann::json& data, const char* name)
     return *id;
 }
 
+// An author may have noted these Stepik ids before their owners enrolled. Idempotent.
+void follow_enrolments(db::transaction& tx, const std::vector<feed_record>& all)
+{
+    std::vector<std::int64_t> enrolled;
+    for (const auto& r : all)
+        if (r.type == events::student_enrolled::type && r.stepik_user_id)
+            enrolled.push_back(*r.stepik_user_id);
+    if (!enrolled.empty())
+        count_waiting_stepik_ids(tx, enrolled);
+}
+
 } // namespace
 
 on_event::on_event(async::executor ex, db::pool& db)
     : records_(std::move(ex), events_in_a_transaction,
           [&db](std::vector<feed_record> all) -> async::task<void> {
-              auto body = [&all](db::transaction& tx) { append_to_feed(tx, all); };
+              auto body = [&all](db::transaction& tx) {
+                  append_to_feed(tx, all);
+                  follow_enrolments(tx, all);
+              };
               co_await db.transact(body);
           },
           {.pause = gathering, .isolate_failures = true})

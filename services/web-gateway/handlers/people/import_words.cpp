@@ -26,8 +26,6 @@ std::string import_words::reason(const row_fault& f) const
     if (f.reason == twice_in_file)
         return text(say("{field}: an earlier line has the same."),
             {{"field", field_label(pages_, language(), f.column)}});
-    if (f.reason == slug::others_student)
-        return fault_sentence(pages_, language(), others_student());
     return f.said.empty() ? fault_sentence(pages_, language(), f.reason, f.column)
                           : said_in(pages_, language(), f.said);
 }
@@ -65,7 +63,7 @@ std::string import_words::at_stepik(const std::string& state) const
             say("Stepik finds several people by this e-mail. Choose the right one on the student's page."));
     if (state == "somebody_elses")
         return text(say("This person's Stepik account is linked to another account here."));
-    if (state == "others_student")
+    if (state == "others_student") // found before notes were confined to their author's courses
         return text(say(
             "This person learns in somebody else's course, too: they link Stepik themselves by signing in "
             "with it, or an admin does."));

@@ -34,6 +34,7 @@ async::task<http::response> invite_to_bot_form(gateway& g, http::request& reques
     link.user_id = id;
     link.token_hash = base::sha256(token);
     link.lasts = invitation_lasts;
+    link.handed_out_by = by.who;
     link.only_newcomer = !rights_of(who).changes_all;
     auto body = [&](db::transaction& tx) {
         must_let_in(tx, member_of(who), id);

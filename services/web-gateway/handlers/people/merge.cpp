@@ -4,8 +4,8 @@
 #include "handlers/boundary/staff.hpp"
 #include "handlers/people/student_accounts.hpp"
 #include "handlers/people/student_page.hpp"
+#include "storage/accounts/merges.hpp"
 #include "storage/accounts/users.hpp"
-#include "storage/people/merges.hpp"
 #include "storage/people/students.hpp"
 
 #include "coursegate/site/input.hpp"

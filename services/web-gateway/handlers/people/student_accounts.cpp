@@ -1,6 +1,7 @@
 #include "handlers/people/student_accounts.hpp"
 
 #include "domain/refused.hpp"
+#include "storage/accounts/profile.hpp"
 #include "storage/catalog/catalog.hpp"
 #include "storage/learning.hpp"
 #include "storage/people/request_batches.hpp"
@@ -29,6 +30,7 @@ void must_give_code(db::transaction& tx, const staff_member& who, const base::uu
 void must_change_account(
     db::transaction& tx, const staff_member& who, const base::uuid& id, const user_changes& wish)
 {
+    lock_person(tx, id); // a proof of the owner is seen here, or comes after the change
     const auto found = student_named(tx, scope_of(who), id);
     if (!who.may_change_account(found.is_staff, found.created_by))
         throw refused(refusal::forbidden, slug::forbidden,

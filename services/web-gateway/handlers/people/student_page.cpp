@@ -185,7 +185,8 @@ async::task<http::response> show_student(
     data["email"] = shown_email(u.email);
     data["first_name"] = u.first_name;
     data["last_name"] = u.last_name;
-    data["stepik_user_id"] = u.stepik_user_id ? std::to_string(*u.stepik_user_id) : std::string();
+    data["stepik_user_id"] = u.written_stepik_id() ? std::to_string(*u.written_stepik_id()) : std::string();
+    data["stepik_waits"] = u.waiting_stepik_id.has_value();
     const auto telegram_id = u.telegram_id ? std::to_string(*u.telegram_id) : std::string();
     data["telegram_id"] = telegram_id;
     data["telegram"] =

@@ -6,6 +6,7 @@
 #include "handlers/catalog/course_pages.hpp"
 #include "handlers/people/student_page.hpp"
 #include "handlers/sign_in/telegram_links.hpp"
+#include "storage/accounts/stepik_notes.hpp"
 #include "storage/accounts/users.hpp"
 #include "storage/catalog/catalog.hpp"
 #include "storage/people/leavers.hpp"
@@ -264,6 +265,9 @@ async::task<http::response> create_student_form(gateway& g, http::request& reque
 
 async::task<void> look_for_people_in_need(gateway& g)
 {
+    // In case an enrolment's event got lost, or an author has got one more course.
+    auto catch_up = [](db::transaction& tx) { count_waiting_stepik_ids(tx); };
+    co_await g.db.transact(catch_up);
     auto list = [](db::transaction& tx) { return all_courses(tx); };
     const auto courses = co_await g.db.transact(list);
     for (const auto id : courses) {

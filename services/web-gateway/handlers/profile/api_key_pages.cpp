@@ -3,6 +3,7 @@
 #include "handlers/boundary/boundary.hpp"
 #include "handlers/boundary/more_proof.hpp"
 #include "handlers/boundary/staff.hpp"
+#include "handlers/sign_in/permanent_method.hpp"
 #include "handlers/sign_in/session_start.hpp"
 #include "storage/accounts/api_keys.hpp"
 
@@ -133,6 +134,9 @@ async::task<http::response> api_keys_page(gateway& g, http::request& request, co
 async::task<http::response> create_api_key_form(gateway& g, http::request& request, const visitor& who)
 {
     require_fresh_sign_in(who);
+    auto elsewhere = co_await lead_to_own_way(g, who, "/profile/api-keys");
+    if (elsewhere)
+        co_return std::move(*elsewhere);
     kept_response made;
     auto work = [&]() -> async::task<void> {
         auto f = sent_form(request);

@@ -7,9 +7,11 @@
 #include "handlers/sign_in/session_start.hpp"
 #include "storage/accounts/emails.hpp"
 #include "storage/accounts/letters.hpp"
+#include "storage/accounts/owner_proofs.hpp"
 #include "storage/accounts/users.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/base/text.hpp"
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/pages.hpp"
@@ -35,10 +37,19 @@ struct page_notice
     std::string typed{};
 };
 
-http::response show(const gateway& g, const visitor& who, const page_notice& s, int status = 200)
+async::task<addressee> own_address(gateway& g, const visitor& who)
+{
+    auto body = [&](db::transaction& tx) { return addressee_of(tx, who.email, who.user_id); };
+    co_return co_await g.db.transact(body);
+}
+
+http::response show(
+    const gateway& g, const visitor& who, const addressee& own, const page_notice& s, int status = 200)
 {
     nlohmann::json data;
     data["email"] = shown_email(who.email);
+    data["is_proved"] = own.is_proved;
+    data["opens"] = own.opens;
     data["error"] = s.error;
     data["done"] = s.done;
     data["typed"] = s.typed;
@@ -53,7 +64,8 @@ std::optional<std::chrono::seconds> ask_for_letter(db::transaction& tx, const ga
     if (const auto wait = must_wait(s.failures, s.now))
         return wait;
     note_failure(tx, keys); // each letter counts, so nobody can flood other people's mailboxes
-    if (s.user_id && *s.user_id != who.user_id)
+    const bool is_own = base::lowered(email) == base::lowered(who.email);
+    if (!is_email_available(tx, email, who.user_id) && !is_own && s.user_id)
         write_letter(tx, g.keys, *s.user_id, "email_taken");
     else {
         remember_email_link(tx, who.user_id, email, base::sha256(token));
@@ -63,25 +75,32 @@ std::optional<std::chrono::seconds> ask_for_letter(db::transaction& tx, const ga
 }
 
 // False: the link is used up or expired.
-bool change_email(db::transaction& tx, const gateway& g, const actor& by, const base::uuid& user_id,
-    const std::string& hash)
+bool confirm_email(
+    db::transaction& tx, const gateway& g, const actor& by, const visitor& who, const std::string& hash)
 {
-    user_changes wish;
-    wish.email = take_email_link(tx, user_id, hash);
-    if (!wish.email)
+    const auto email = take_email_link(tx, who.user_id, hash);
+    if (!email)
         return false;
-    write_letter(tx, g.keys, user_id, "email_changed"); // to the old address
-    change_user(tx, by, user_id, wish);
+    owner_proof proof;
+    proof.way = by_letter;
+    proof.emails = {*email};
+    proof.changes_email = *email != who.email;
+    proof.session_id = who.session_id;
+    // An old address that lets nobody in may be an author's, who is not told the new one.
+    if (proof.changes_email && addressee_of(tx, who.email, who.user_id).opens)
+        write_letter(tx, g.keys, who.user_id, "email_changed");
+    accept_proof(tx, by, who.user_id, proof);
     return true;
 }
 
 // Most often the link was just opened again, so the page shows the account's current e-mail.
-http::response gone(const gateway& g, const visitor& who)
+async::task<http::response> gone(gateway& g, const visitor& who)
 {
     page_notice above;
     above.done = is_nobodys(who.email) ? g.pages.text(who.language, link_is_gone_and_no_email)
                                        : g.pages.text(who.language, link_is_gone, {{"email", who.email}});
-    return show(g, who, above);
+    const auto own = co_await own_address(g, who);
+    co_return show(g, who, own, above);
 }
 
 http::response taken(const gateway& g, const visitor& who)
@@ -98,7 +117,8 @@ async::task<http::response> own_email_page(gateway& g, http::request& request, c
     page_notice above;
     if (request.query.get("changed"))
         above.done = g.pages.text(who.language, say("Saved."));
-    co_return show(g, who, above);
+    const auto own = co_await own_address(g, who);
+    co_return show(g, who, own, above);
 }
 
 // A crash before COMMIT stores nothing, and the person asks again. After COMMIT the timer of any gateway
@@ -119,10 +139,11 @@ async::task<http::response> own_email_form(gateway& g, http::request& request, c
     catch (const refused& no) {
         above.error = fault_sentence(g.pages, who.language, no);
     }
-    if (above.error.empty() && email == who.email)
+    const auto own = co_await own_address(g, who);
+    if (above.error.empty() && email == who.email && own.is_proved)
         above.error = g.pages.text(who.language, say("This is the e-mail of your account already."));
     if (!above.error.empty())
-        co_return show(g, who, above, 422);
+        co_return show(g, who, own, above, 422);
     // The limit is keyed by the person who asks, so it is the same whatever address they type.
     const auto keys = attempt_keys_of(g, request, base::to_string(who.user_id), "email_letter");
     const auto token = new_token();
@@ -135,7 +156,7 @@ async::task<http::response> own_email_form(gateway& g, http::request& request, c
     }
     above.typed.clear();
     above.done = g.pages.text(who.language, say("A letter is on its way to {email}."), {{"email", email}});
-    co_return show(g, who, above);
+    co_return show(g, who, own, above);
 }
 
 async::task<http::response> confirm_email_page(gateway& g, http::request& request, const visitor& who)
@@ -147,11 +168,11 @@ async::task<http::response> confirm_email_page(gateway& g, http::request& reques
     auto body = [&](db::transaction& tx) { return email_of_link(tx, who.user_id, hash); };
     const auto email = co_await g.db.transact(body);
     if (!email)
-        co_return gone(g, who);
+        co_return co_await gone(g, who);
     nlohmann::json data;
     data["token"] = token;
     data["new_email"] = *email;
-    data["email"] = shown_email(who.email);
+    data["email"] = *email == who.email ? std::string() : shown_email(who.email);
     co_return g.pages.show("confirm_email", data, reader_of(who));
 }
 
@@ -165,10 +186,12 @@ async::task<http::response> confirm_email_form(gateway& g, http::request& reques
     const auto hash = base::sha256(f.text("token"));
     f.finish();
     const auto by = who.acting(request);
-    auto body = [&](db::transaction& tx) { return change_email(tx, g, by, who.user_id, hash); };
+    auto body = [&](db::transaction& tx) { return confirm_email(tx, g, by, who, hash); };
     try {
         const bool done = co_await g.db.transact(body);
-        co_return done ? http::response::redirect(std::string(address) + "?changed=1") : gone(g, who);
+        if (done)
+            co_return http::response::redirect(std::string(address) + "?changed=1");
+        co_return co_await gone(g, who);
     }
     catch (const refused& no) { // another user got the address after the letter was written
         if (no.kind() != refusal::conflict)

@@ -10,6 +10,7 @@
 #include "handlers/sign_in/password.hpp"
 #include "handlers/sign_in/providers.hpp"
 #include "handlers/sign_in/session_start.hpp"
+#include "storage/accounts/emails.hpp"
 #include "storage/accounts/identities.hpp"
 #include "storage/accounts/passwords.hpp"
 #include "storage/accounts/sessions.hpp"
@@ -130,7 +131,11 @@ async::task<http::response> set_own_password_form(gateway& g, http::request& req
     session.user_id = who.user_id;
     session.factor_at = who.shown.factor_at;
     const auto by = who.acting(request);
+    owner_proof alone;
+    alone.way = by_password;
+    alone.session_id = who.session_id;
     auto body = [&](db::transaction& tx) {
+        accept_proof(tx, by, who.user_id, alone);
         set_password(tx, by, who.user_id, hash);
         end_ways_but(tx, by, who.user_id, wish.kept);
         start_session(tx, by, session);
@@ -148,8 +153,14 @@ async::task<http::response> own_password_letter_form(gateway& g, http::request& 
     f.finish();
     const auto keys = attempt_keys_of(g, request, who.email, "password_letter");
     const auto token = new_token();
-    auto body = [&](db::transaction& tx) { return ask_for_password_letter(tx, g, keys, who.email, token); };
+    bool opens = false;
+    auto body = [&](db::transaction& tx) {
+        opens = addressee_of(tx, who.email, who.user_id).opens;
+        return opens ? ask_for_password_letter(tx, g, keys, who.email, token, who.user_id) : std::nullopt;
+    };
     const auto wait = co_await g.db.transact(body);
+    if (!opens) // that page says that the address has to be confirmed first
+        co_return http::response::redirect("/profile/email");
     if (wait) {
         auto out = g.pages.problem(429, reader_of(who));
         out.headers.set("Retry-After", std::to_string(wait->count()));

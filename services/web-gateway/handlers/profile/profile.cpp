@@ -4,6 +4,7 @@
 #include "handlers/boundary/browser_settings.hpp"
 #include "handlers/boundary/more_proof.hpp"
 #include "handlers/sign_in/own_passwords.hpp"
+#include "storage/accounts/emails.hpp"
 #include "storage/accounts/roles.hpp"
 #include "storage/accounts/sessions.hpp"
 #include "storage/accounts/users.hpp"
@@ -50,6 +51,7 @@ struct facts
     notice_settings notices;
     std::vector<listed_session> sessions;
     std::optional<std::string> phone{};
+    bool email_opens = true;
 };
 
 nlohmann::json page_data(const gateway& g, const visitor& who, const page_words& words, const facts& f)
@@ -58,6 +60,7 @@ nlohmann::json page_data(const gateway& g, const visitor& who, const page_words&
     out["email"] = shown_email(who.email);
     out["phone"] = f.phone ? "+" + *f.phone : std::string();
     out["mails"] = g.passwords.mails();
+    out["is_unconfirmed"] = !f.email_opens && g.passwords.mails_to(who.email);
     out["first_name"] = who.first_name;
     out["last_name"] = who.last_name;
     out["own_languages"] = {option("ru", "Русский", who.language == "ru"),
@@ -102,6 +105,8 @@ async::task<http::response> show(gateway& g, const visitor& who, int status, std
         out.sessions = sessions_of(tx, who.user_id);
         if (auto u = find_user(tx, who.user_id))
             out.phone = std::move(u->phone);
+        if (g.passwords.mails_to(who.email))
+            out.email_opens = addressee_of(tx, who.email, who.user_id).opens;
         return out;
     };
     const auto found = co_await g.db.transact(body);

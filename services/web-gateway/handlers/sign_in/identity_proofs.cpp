@@ -21,11 +21,11 @@ identity of_google(const id_token_claims& c)
     out.subject = c.subject;
     if (c.email_verified) {
         try {
-            out.verified_email = checked_email(c.email, "email");
-            out.shown = *out.verified_email;
+            out.shown = checked_email(c.email, "email");
+            out.verified_emails = {out.shown};
         }
         catch (const refused&) {
-            out.verified_email.reset(); // the address fails our validation
+            out.verified_emails.clear(); // the address fails our validation
         }
     }
     const auto name = [](const std::string& text) {
@@ -140,10 +140,12 @@ async::task<base::result<identity>> prove(
     if (leads_to_widget(g, w))
         co_return co_await prove_by_widget(g, request);
     if (w == identity_provider::stepik) {
-        const auto came = co_await prove_by_stepik(g, request);
+        auto came = co_await prove_by_stepik(g, request);
         if (!came.has_value())
             co_return came.error();
-        co_return identity_of(came->who);
+        const std::vector<std::int64_t> no_courses;
+        const auto with_emails = co_await g.providers.stepik->look_closer(std::move(*came), no_courses);
+        co_return identity_of(with_emails);
     }
     const auto code = code_in(request);
     if (!code.has_value())

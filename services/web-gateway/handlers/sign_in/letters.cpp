@@ -48,6 +48,12 @@ letter_words words_of(std::string_view kind)
             say("Somebody, hopefully you, wants to use this e-mail address for another account. "
                 "It belongs to yours, and nothing has changed."),
             say("Sign in to the account that has it:"), "/login"};
+    if (kind == "email_unconfirmed")
+        return {say("This address does not sign you in yet"),
+            say("Somebody, hopefully you, asked to sign in by this e-mail address. The staff of a course wrote it "
+                "down, and nobody has confirmed it, so a letter alone does not open the account."),
+            say("Sign in with Stepik, Telegram, Google or your code, and confirm the address in your profile:"),
+            "/login"};
     if (kind == "email_changed")
         return {say("Your e-mail was changed"),
             say("The e-mail address of your account is {email} from now on. "

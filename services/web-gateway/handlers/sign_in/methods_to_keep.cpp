@@ -5,6 +5,7 @@
 #include "handlers/boundary/more_proof.hpp"
 #include "handlers/sign_in/own_passwords.hpp"
 #include "handlers/sign_in/sign_in.hpp"
+#include "storage/accounts/emails.hpp"
 #include "storage/accounts/sessions.hpp"
 
 #include "coursegate/site/page_form.hpp"
@@ -105,7 +106,8 @@ async::task<http::response> end_all_sessions_form(gateway& g, http::request& req
     const auto by = who.acting(request);
     auto body = [&](db::transaction& tx) {
         auto kept = wish;
-        if (!keep_one(sign_in_methods(tx, who.user_id), kept, who, g.passwords.mails()))
+        const bool mails = g.passwords.mails() && addressee_of(tx, who.email, who.user_id).opens;
+        if (!keep_one(sign_in_methods(tx, who.user_id), kept, who, mails))
             return false;
         end_ways_but(tx, by, who.user_id, kept);
         end_all_sessions(tx, by, who.user_id);

@@ -11,6 +11,7 @@
 #include "storage/accounts/identities.hpp"
 #include "storage/accounts/known_person.hpp"
 #include "storage/accounts/letters.hpp"
+#include "storage/accounts/owner_proofs.hpp"
 #include "storage/accounts/passwords.hpp"
 
 #include "coursegate/base/encoding.hpp"
@@ -108,18 +109,18 @@ http::response must_come_later(const gateway& g, const http::request& request, s
 struct looked_up
 {
     std::optional<std::chrono::seconds> wait{};
-    std::optional<base::uuid> user_id{};
-    std::string hash; // empty: no such user, or no password
+    std::vector<kept_password> passwords{}; // of the accounts with this e-mail
+    std::optional<kept_password> fitting{};
 };
 
 looked_up look_up(db::transaction& tx, const attempt_keys& keys, const std::string& email)
 {
     looked_up out;
-    const auto s = sign_in_standing_of(tx, keys, email);
+    const auto s = sign_in_standing_of(tx, keys, "");
     out.wait = must_wait(s.failures, s.now);
-    out.user_id = s.user_id;
-    // Run the same statement whether or not the user exists.
-    out.hash = password_hash_of(tx, s.user_id.value_or(base::uuid{})).value_or("");
+    out.passwords = passwords_of_email(tx, email);
+    if (out.passwords.empty()) // an empty hash costs the same work and fits nothing
+        out.passwords.emplace_back();
     return out;
 }
 
@@ -132,20 +133,19 @@ struct tried
 // Guesses that were hashed concurrently are counted one after the other. Once the limit is reached, even a
 // right guess is refused.
 tried settle(db::transaction& tx, const http::request& request, const attempt_keys& keys,
-    const looked_up& who, bool fits, new_session session)
+    const looked_up& who, new_session session)
 {
     tried out;
     const auto s = sign_in_standing_of(tx, keys, "");
     out.wait = must_wait(s.failures, s.now);
     if (out.wait)
         return out;
-    if (!fits || !who.user_id || !still_has_password(tx, *who.user_id, who.hash)) {
+    if (!who.fitting || !still_has_password(tx, who.fitting->user_id, who.fitting->hash)) {
         note_failure(tx, keys);
         return out;
     }
     visitor signing;
-    signing.user_id = *who.user_id;
-    session.user_id = *who.user_id;
+    signing.user_id = session.user_id = who.fitting->user_id;
     start_session(tx, signing.acting(request), session);
     out.fits = true;
     return out;
@@ -184,10 +184,17 @@ async::task<http::response> try_password(gateway& g, http::request& request, con
         co_return must_come_later(g, request, sign_in_purpose, "password", s, *who.wait);
     }
     const base::secret password(s.password);
-    const bool fits = co_await fits_password(g.passwords, password, who.hash, mine.network, mine.is_known);
+    for (const auto& kept : who.passwords) {
+        const bool fits =
+            co_await fits_password(g.passwords, password, kept.hash, mine.network, mine.is_known);
+        if (fits) {
+            who.fitting = kept;
+            break;
+        }
+    }
     const auto token = new_token();
     const auto session = session_for(request, token, "password");
-    auto decide = [&](db::transaction& tx) { return settle(tx, request, keys, who, fits, session); };
+    auto decide = [&](db::transaction& tx) { return settle(tx, request, keys, who, session); };
     const auto done = co_await g.db.transact(decide);
     if (done.wait) {
         sign_in_failed(g, request, "password", "must_wait", s.email);
@@ -199,7 +206,7 @@ async::task<http::response> try_password(gateway& g, http::request& request, con
         co_return show(g, request, sign_in_purpose, "password", s, in_words(g, request, wrong), 422);
     }
     count_sign_in("signed_in");
-    co_await renew(g, *who.user_id, who.hash, password);
+    co_await renew(g, who.fitting->user_id, who.fitting->hash, password);
     auto answer = signed_in_answer(token, s.next);
     remember_browser(g, s.email, answer);
     co_return answer;
@@ -208,10 +215,10 @@ async::task<http::response> try_password(gateway& g, http::request& request, con
 // ---- Letters ----
 
 // One transaction stores the link, its letter, and the count for the limit.
-void send_link(db::transaction& tx, const gateway& g, const base::uuid& user_id, const std::string& token)
+void send_link(db::transaction& tx, const gateway& g, const addressee& to, const std::string& token)
 {
-    remember_password_link(tx, user_id, base::sha256(token));
-    write_letter(tx, g.keys, user_id, "password_link", base::secret(token));
+    remember_password_link(tx, to.opened(), base::sha256(token));
+    write_way_in(tx, g.keys, to, "password_link", base::secret(token));
 }
 
 // ---- Setting ----
@@ -226,6 +233,7 @@ std::optional<base::uuid> use_link(db::transaction& tx, const http::request& req
     visitor who;
     who.user_id = *user_id;
     const auto by = who.acting(request);
+    accept_letter(tx, by, *user_id);
     set_password(tx, by, *user_id, hash);
     end_ways_but(tx, by, *user_id, s.kept);
     session.user_id = *user_id;
@@ -345,13 +353,14 @@ async::task<http::response> show_set(gateway& g, http::request& request, const s
 } // namespace
 
 std::optional<std::chrono::seconds> ask_for_password_letter(db::transaction& tx, const gateway& g,
-    const attempt_keys& keys, const std::string& email, const std::string& token)
+    const attempt_keys& keys, const std::string& email, const std::string& token,
+    const std::optional<base::uuid>& only)
 {
-    const auto s = sign_in_standing_of(tx, keys, email);
+    const auto s = sign_in_standing_of(tx, keys, "");
     if (const auto wait = must_wait(s.failures, s.now))
         return wait;
     note_failure(tx, keys); // each letter counts as a failed try, so nobody can flood a mailbox
-    send_link(tx, g, s.user_id.value_or(base::uuid{}), token); // same statements for an unknown e-mail
+    send_link(tx, g, addressee_of(tx, email, only), token); // same statements for an unknown e-mail
     return std::nullopt;
 }
 

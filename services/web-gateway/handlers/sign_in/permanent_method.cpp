@@ -3,9 +3,11 @@
 #include "domain/sign_in/session.hpp"
 #include "domain/user.hpp"
 #include "handlers/boundary/more_proof.hpp"
+#include "handlers/sign_in/own_passwords.hpp"
 #include "handlers/sign_in/providers.hpp"
 #include "handlers/sign_in/telegram_links.hpp"
 #include "storage/accounts/first_codes.hpp"
+#include "storage/accounts/owner_proofs.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/pages.hpp"
@@ -24,15 +26,28 @@ std::string path_to_lasting_way(const std::string& next)
                : "/profile/way-in?next=" + base::percent_encode(wanted);
 }
 
+async::task<std::optional<http::response>> lead_to_own_way(gateway& g, const visitor& who, std::string next)
+{
+    auto body = [&](db::transaction& tx) { return lender_of(tx, who.session_id).has_value(); };
+    const bool is_lent = co_await g.db.transact(body);
+    if (!is_lent)
+        co_return std::nullopt;
+    co_return http::response::redirect("/profile/way-in?needed=1&next=" + base::percent_encode(next));
+}
+
 async::task<http::response> lasting_way_page(gateway& g, http::request& request, const visitor& who)
 {
     const auto next = safe_next(request.query.get("next").value_or(""));
-    auto body = [&](db::transaction& tx) { return has_lasting_way(tx, who.user_id); };
+    auto body = [&](db::transaction& tx) {
+        return has_lasting_way(tx, who.user_id) && !lender_of(tx, who.session_id);
+    };
     const bool has_one = co_await g.db.transact(body);
     if (has_one)
         co_return http::response::redirect(next);
     nlohmann::json data;
     data["next"] = next;
+    data["is_needed"] = request.query.get("needed").has_value();
+    data["by_letter"] = g.passwords.mails();
     data["ways"] = nlohmann::json::array();
     for (const auto w : providers_that_are_on(g)) {
         nlohmann::json one;

@@ -1,14 +1,20 @@
-// /profile/way-in: a person who signed in with the first code chooses a permanent sign-in method.
+// /profile/way-in: a person who signed in with the first code, or by an author's link, chooses a sign-in method
+// of their own.
 #pragma once
 
 #include "handlers/boundary/visitor.hpp"
 
+#include <optional>
 #include <string>
 
 namespace coursegate::web_gateway {
 
 // The path of that page, which then leads on to `next`.
 std::string path_to_lasting_way(const std::string& next);
+
+// For what would outlive a lent session, such as a key or a second factor: a redirect to that page, which leads
+// back to `next`. Nothing if the session is the owner's own.
+async::task<std::optional<http::response>> lead_to_own_way(gateway& g, const visitor& who, std::string next);
 
 async::task<http::response> lasting_way_page(gateway& g, http::request& request, const visitor& who);
 

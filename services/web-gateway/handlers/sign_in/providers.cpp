@@ -10,7 +10,9 @@
 #include "handlers/sign_in/sign_in_links.hpp"
 #include "handlers/sign_in/stepik_sign_in.hpp"
 #include "handlers/sign_in/telegram_links.hpp"
+#include "storage/accounts/emails.hpp"
 #include "storage/accounts/identities.hpp"
+#include "storage/accounts/invitations.hpp"
 #include "storage/accounts/newcomers.hpp"
 #include "storage/accounts/owner_proofs.hpp"
 #include "storage/accounts/users.hpp"
@@ -117,34 +119,55 @@ async::task<http::response> send_away(
 enum class sign_in_result
 {
     signed_in,
-    email_known,
+    email_known, // an account that somebody uses has the address
+    email_noted, // the same, but nobody has shown that the address is that account's
     nobody,
 };
 
-// Never matches an account by e-mail: the address may have a new owner by now. A verified e-mail only creates
-// a new account, and only if no user has it (self sign-up).
-sign_in_result sign_in(db::transaction& tx, const gateway& g, const http::request& request,
-    const identity& who, const std::string& next, new_session session)
+// A verified e-mail claims the account that waits for its owner, or gets a new one. It never opens an account
+// that somebody uses: the address may have a new owner by now. Nothing: such an account has the address.
+std::optional<base::uuid> account_by_email(db::transaction& tx, const gateway& g,
+    const http::request& request, const identity& who, bool starts_anew)
 {
-    visitor signing;
-    auto owner = owner_of(tx, who);
-    if (!owner && who.verified_email) {
-        if (find_user_by_email(tx, *who.verified_email))
-            return sign_in_result::email_known;
-        actor by = signing.acting(request);
-        by.who = "sign-in/" + std::string(name_of(who.provider));
+    const auto& email = who.verified_emails.front();
+    actor by = visitor().acting(request);
+    by.who = "sign-in/" + std::string(name_of(who.provider));
+    base::uuid id;
+    if (const auto known = find_user_by_email(tx, email); known && is_waiting_for_owner(tx, known->id))
+        id = known->id;
+    else if (known && !(starts_anew && release_email(tx, email)))
+        return std::nullopt;
+    else {
         new_user wish;
-        wish.email = *who.verified_email;
+        wish.email = email;
         wish.first_name = who.first_name;
         wish.last_name = who.last_name;
         wish.locale = reader_of(request).language;
         wish.is_code_given = false;
-        owner = create_user(tx, g.keys, by, wish).user.id;
-        link_identity(tx, by, *owner, who);
+        wish.is_email_proved = true;
+        id = create_user(tx, g.keys, by, wish).user.id;
+    }
+    return link_identity(tx, by, id, who) == linking::linked ? std::optional(id) : std::nullopt;
+}
+
+sign_in_result sign_in(db::transaction& tx, const gateway& g, const http::request& request,
+    const identity& who, const sign_in_attempt& a, new_session session)
+{
+    visitor signing;
+    auto owner = owner_of(tx, who);
+    if (owner && !who.verified_emails.empty()) { // known already, but the address is proved anew
+        signing.user_id = *owner;
+        link_identity(tx, signing.acting(request), *owner, who);
+    }
+    if (!owner && !who.verified_emails.empty()) {
+        owner = account_by_email(tx, g, request, who, a.replaces);
+        if (!owner)
+            return is_email_available(tx, who.verified_emails.front()) ? sign_in_result::email_noted
+                                                                       : sign_in_result::email_known;
     }
     // Telegram gives no e-mail, and most people with an unknown Telegram account already have an account here
     // that is not linked yet. So create an account only for a public page.
-    if (!owner && who.provider == identity_provider::telegram && is_for_strangers(next)) {
+    if (!owner && who.provider == identity_provider::telegram && is_for_strangers(a.next)) {
         actor by = signing.acting(request);
         by.who = "sign-in/telegram";
         new_user wish;
@@ -163,26 +186,42 @@ sign_in_result sign_in(db::transaction& tx, const gateway& g, const http::reques
     return sign_in_result::signed_in;
 }
 
+http::response ask_for_own_way(const gateway& g, const http::request& request, identity_provider w,
+    const std::string& next, bool may_begin)
+{
+    const auto who = reader_of(request);
+    const auto onward = "next=" + base::percent_encode(safe_next(next));
+    nlohmann::json data;
+    data["sentence"] = g.pages.text(who.language, email_known, {{"way", std::string(title_of(w))}});
+    data["sign_in"] = "/login?" + onward;
+    data["anew"] = may_begin ? path_to_provider(w, "") + "?anew=1&" + onward : std::string();
+    auto out = g.pages.show("email_known", data, who, 403);
+    out.headers.set("Cache-Control", "no-store");
+    return out;
+}
+
 // A crash before COMMIT stores nothing, and the attempt is used up: the person starts again.
 async::task<http::response> sign_in_answer(
     gateway& g, http::request& request, const identity& who, const sign_in_attempt& a)
 {
     const auto token = new_token(); // never reuse a token that the browser brought
     const auto session = session_for(request, token, name_of(who.provider));
-    auto body = [&](db::transaction& tx) { return sign_in(tx, g, request, who, a.next, session); };
+    auto body = [&](db::transaction& tx) { return sign_in(tx, g, request, who, a, session); };
     const auto done = co_await g.db.transact(body);
     if (done == sign_in_result::signed_in) {
         count_sign_in("signed_in");
         co_return signed_in_answer(token, a.next);
     }
     sign_in_failed(g, request, name_of(who.provider), "unknown",
-        who.verified_email.value_or(std::string(name_of(who.provider)) + "/" + who.subject));
+        who.verified_emails.empty() ? std::string(name_of(who.provider)) + "/" + who.subject
+                                    : who.verified_emails.front());
     if (who.provider == identity_provider::telegram) {
         const telegram_account nobodys{std::stoll(who.subject), who.shown};
         co_return co_await nobodys_telegram(g, request, nobodys, token);
     }
-    co_return say_why(g, reader_of(request), 403, not_signed_in,
-        done == sign_in_result::email_known ? email_known : nobody, "/login", title_of(who.provider));
+    if (done != sign_in_result::nobody)
+        co_return ask_for_own_way(g, request, who.provider, a.next, done == sign_in_result::email_noted);
+    co_return say_why(g, reader_of(request), 403, not_signed_in, nobody, "/login", title_of(who.provider));
 }
 
 // Both sides are proved: the external account by the round trip, and our account by the session that started
@@ -194,12 +233,10 @@ async::task<http::response> link_answer(
     if (!here || here->session_id != *a.session_id)
         co_return say_why(g, reader_of(request), 403, not_linked, session_over, "/login");
     const auto by = here->acting(request);
-    const auto replaces = a.replaces ? std::optional(here->session_id) : std::nullopt;
+    owner_proof shown;
+    shown.session_id = here->session_id;
     auto body = [&](db::transaction& tx) {
-        const auto out = link_identity(tx, by, here->user_id, who, replaces);
-        if (out == linking::linked && who.provider == identity_provider::stepik)
-            end_ways_of_others(tx, by, here->user_id, here->session_id);
-        return out;
+        return link_identity(tx, by, here->user_id, who, shown, a.replaces);
     };
     const auto done = co_await g.db.transact(body);
     if (done == linking::linked || done == linking::known) {
@@ -339,6 +376,7 @@ async::task<http::response> start_provider_page(gateway& g, http::request& reque
     sign_in_attempt a;
     if (const auto next = request.query.get("next"))
         a.next = safe_next(*next);
+    a.replaces = request.query.get("anew").has_value();
     try {
         co_return co_await send_away(g, request, *w, a);
     }

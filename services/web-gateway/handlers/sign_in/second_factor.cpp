@@ -4,6 +4,7 @@
 #include "domain/user.hpp"
 #include "handlers/boundary/more_proof.hpp"
 #include "handlers/sign_in/device_codes.hpp"
+#include "handlers/sign_in/permanent_method.hpp"
 #include "storage/accounts/second_factors.hpp"
 #include "storage/accounts/sessions.hpp"
 #include "storage/accounts/users.hpp"
@@ -103,6 +104,9 @@ async::task<http::response> second_factor_page(gateway& g, http::request&, const
 async::task<http::response> turn_on_factor_form(gateway& g, http::request& request, const visitor& who)
 {
     require_fresh_sign_in(who, address);
+    auto elsewhere = co_await lead_to_own_way(g, who, address);
+    if (elsewhere)
+        co_return std::move(*elsewhere);
     auto f = sent_form(request);
     const auto call = once_per_form(who, request, f);
     const auto typed = input::ungrouped(f.text("code"));

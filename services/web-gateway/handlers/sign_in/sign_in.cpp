@@ -10,6 +10,7 @@
 #include "handlers/sign_in/providers.hpp"
 #include "handlers/sign_in/session_start.hpp"
 #include "handlers/sign_in/stepik_sign_in.hpp"
+#include "storage/accounts/emails.hpp"
 #include "storage/accounts/first_codes.hpp"
 #include "storage/accounts/letters.hpp"
 #include "storage/accounts/sessions.hpp"
@@ -164,7 +165,8 @@ bool is_over(const gateway& g, const sign_in_standing& s)
 tried try_once(db::transaction& tx, const gateway& g, const http::request& request, attempt a)
 {
     tried out;
-    const auto s = sign_in_standing_of(tx, a.keys, a.email);
+    const auto whose = owner_of_first_code(tx, g.keys, a.email, a.code);
+    const auto s = sign_in_standing_of(tx, a.keys, a.email, whose);
     if (const auto wait = must_wait(s.failures, s.now)) {
         out.result = try_result::must_wait;
         out.wait = *wait;
@@ -199,15 +201,15 @@ tried try_once(db::transaction& tx, const gateway& g, const http::request& reque
 } // namespace
 
 std::optional<std::chrono::seconds> mail_link(db::transaction& tx, const gateway& g, const attempt_keys& keys,
-    const std::string& email, const std::string& token)
+    const std::string& email, const std::string& token, const std::optional<base::uuid>& only)
 {
-    const auto s = sign_in_standing_of(tx, keys, email);
+    const auto s = sign_in_standing_of(tx, keys, "");
     if (const auto wait = must_wait(s.failures, s.now))
         return wait;
     note_failure(tx, keys);
-    const auto user_id = s.user_id.value_or(base::uuid{});
-    remember_mailed_link(tx, user_id, base::sha256(token));
-    write_letter(tx, g.keys, user_id, "sign_in_link", base::secret(token));
+    const auto to = addressee_of(tx, email, only);
+    remember_mailed_link(tx, to.opened(), base::sha256(token));
+    write_way_in(tx, g.keys, to, "sign_in_link", base::secret(token));
     return std::nullopt;
 }
 

@@ -25,7 +25,7 @@ async::task<http::response> end_session_form(gateway& g, http::request& request,
 // Each letter counts as a failed try, so nobody can flood a mailbox. The same statements run for an unknown
 // e-mail.
 std::optional<std::chrono::seconds> mail_link(db::transaction& tx, const gateway& g, const attempt_keys& keys,
-    const std::string& email, const std::string& token);
+    const std::string& email, const std::string& token, const std::optional<base::uuid>& only = {});
 
 // Redirects to the sign-in page, and makes the browser drop the session cookie and all that pages have
 // stored.

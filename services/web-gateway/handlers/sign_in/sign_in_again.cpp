@@ -12,6 +12,7 @@
 #include "handlers/sign_in/session_start.hpp"
 #include "handlers/sign_in/sign_in.hpp"
 #include "handlers/sign_in/telegram_links.hpp"
+#include "storage/accounts/emails.hpp"
 #include "storage/accounts/identities.hpp"
 #include "storage/accounts/passwords.hpp"
 
@@ -28,6 +29,7 @@ struct own_ways
 {
     bool has_password = false;
     std::map<identity_provider, std::string> linked;
+    bool by_letter = false;
 };
 
 // Telegram alone is not enough for staff without a second factor.
@@ -43,6 +45,7 @@ async::task<http::response> show(
         own_ways out;
         out.has_password = password_hash_of(tx, who.user_id).has_value();
         out.linked = identities_of(tx, who.user_id);
+        out.by_letter = addressee_of(tx, who.email, who.user_id).opens;
         return out;
     };
     const auto own = co_await g.db.transact(body);
@@ -62,7 +65,7 @@ async::task<http::response> show(
     data["bot"] = by_bot ? g.addresses.bot_link() + "?start=site" : std::string();
     data["email"] = shown_email(who.email);
     data["has_password"] = own.has_password;
-    data["mails"] = g.passwords.mails_to(who.email);
+    data["mails"] = own.by_letter && g.passwords.mails_to(who.email);
     data["not_by_telegram"] = !is_telegram_enough(who) && is_telegrams_word(who.shown.signed_in_by);
     data["error"] = std::move(error);
     data["is_mailed"] = is_mailed;
@@ -127,7 +130,7 @@ async::task<http::response> sign_in_again_letter_form(gateway& g, http::request&
         co_return g.pages.problem(404, reader_of(who));
     const auto keys = attempt_keys_of(g, request, who.email, "password_letter");
     const auto token = new_token();
-    auto body = [&](db::transaction& tx) { return mail_link(tx, g, keys, who.email, token); };
+    auto body = [&](db::transaction& tx) { return mail_link(tx, g, keys, who.email, token, who.user_id); };
     const auto wait = co_await g.db.transact(body);
     if (wait)
         co_return must_wait_for(

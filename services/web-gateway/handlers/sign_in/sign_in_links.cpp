@@ -76,6 +76,9 @@ std::optional<sign_in_link> use_link(
     who.user_id = link->user_id;
     session.user_id = link->user_id;
     session.signed_in_by = link->signed_in_by;
+    session.handed_out_by = link->handed_out_by;
+    if (link->signed_in_by == "mail_link")
+        accept_letter(tx, who.acting(request), link->user_id);
     start_session(tx, who.acting(request), session);
     return link;
 }

@@ -8,8 +8,10 @@
 #include "handlers/sign_in/providers.hpp"
 #include "handlers/sign_in/session_start.hpp"
 #include "storage/accounts/identities.hpp"
+#include "storage/accounts/invitations.hpp"
 #include "storage/accounts/letters.hpp"
 #include "storage/accounts/telegram_links.hpp"
+#include "storage/accounts/telegram_questions.hpp"
 #include "storage/accounts/users.hpp"
 #include "storage/audit_log.hpp"
 #include "storage/sign_in/sign_in.hpp"
@@ -74,12 +76,14 @@ telegram_account telegram_in(body_reader& body)
     return out;
 }
 
-// Exactly one field is set.
+// Exactly one of the first four is set.
 struct given_proof
 {
     std::optional<std::string> token{};
     std::optional<std::string> phone{};
     std::optional<std::string> code{};
+    std::optional<base::uuid> question{}; // to which the person has said yes
+    bool asks = false;                    // a token or phone links nothing yet: the person is asked first
 };
 
 given_proof proof_in(body_reader& body)
@@ -89,8 +93,12 @@ given_proof proof_in(body_reader& body)
     if (const auto phone = body.optional_text("phone"))
         out.phone = checked_phone(*phone, "phone");
     out.code = body.optional_text("code");
-    if (out.token.has_value() + out.phone.has_value() + out.code.has_value() != 1)
-        throw refused(refusal::invalid, slug::missing_field, "Give one of token, phone and code.", "token");
+    if (const auto question = body.optional_text("question"))
+        out.question = checked_uuid(*question, "question");
+    out.asks = body.optional_flag("ask").value_or(false);
+    if (out.token.has_value() + out.phone.has_value() + out.code.has_value() + out.question.has_value() != 1)
+        throw refused(
+            refusal::invalid, slug::missing_field, "Give one of token, phone, code and question.", "token");
     return out;
 }
 
@@ -114,24 +122,31 @@ nlohmann::json linked_json(db::transaction& tx, const base::uuid& user_id, bool 
     return out;
 }
 
-// For a proof that is no longer valid, brought by a Telegram account that is already linked. Most often that
-// person has used the proof before.
-std::optional<kept_response> known_already(db::transaction& tx, const telegram_account& telegram)
+// For a proof that is no longer valid. If a Telegram account brings it that is already linked, that person has
+// most often used the proof before.
+kept_response known_or_refused(
+    db::transaction& tx, const telegram_account& telegram, const char* field, std::string why)
 {
-    const auto whose = user_of_telegram(tx, telegram.id);
-    return whose ? std::optional(json_response(200, linked_json(tx, *whose, false))) : std::nullopt;
+    if (const auto whose = user_of_telegram(tx, telegram.id))
+        return json_response(200, linked_json(tx, *whose, false));
+    throw not_proved(field, std::move(why));
 }
 
 // The audit log names the person as the actor: the person has just proved both sides.
-kept_response link(
-    db::transaction& tx, const call& c, const base::uuid& user_id, const telegram_account& telegram)
+actor owner_acting(const call& c, const base::uuid& user_id)
 {
     actor by = c.by;
     if (!c.daemon.empty()) {
         by.who = name_in_log(user_id);
         by.through = c.daemon;
     }
-    const auto done = link_identity(tx, by, user_id, identity_of(telegram));
+    return by;
+}
+
+kept_response link(db::transaction& tx, const call& c, const base::uuid& user_id,
+    const telegram_account& telegram, const owner_proof& how)
+{
+    const auto done = link_identity(tx, owner_acting(c, user_id), user_id, identity_of(telegram), how);
     if (done == linking::somebody_elses)
         throw refused(refusal::conflict, slug::duplicate,
             "This Telegram account is linked to another person here.", "telegram_id");
@@ -142,32 +157,75 @@ kept_response link(
     return json_response(200, linked_json(tx, user_id, done == linking::linked));
 }
 
+kept_response ask(db::transaction& tx, const telegram_account& telegram, const telegram_question& q)
+{
+    nlohmann::json out;
+    out["question"] = base::to_string(remember_telegram_question(tx, telegram.id, q));
+    for (const auto& a : offered_accounts(tx, q.user_ids))
+        out["accounts"].push_back(
+            {{"name", a.name}, {"email", a.email}, {"made_by", a.made_by}, {"is_self_made", a.is_self_made}});
+    return json_response(202, out);
+}
+
+kept_response link_by_token(db::transaction& tx, const call& c, const telegram_account& telegram,
+    const std::string& token_hash, bool asks)
+{
+    // A Telegram account that is linked stays where it is, so there is nothing to ask.
+    const bool only_asks = asks && !user_of_telegram(tx, telegram.id);
+    const auto opened = (only_asks ? find_telegram_invitation : take_telegram_invitation)(tx, token_hash);
+    if (!opened)
+        return known_or_refused(tx, telegram, "token", "This link was used already, or is too old.");
+    if (only_asks)
+        return ask(tx, telegram, {token_hash, {opened->user_id}});
+    owner_proof how;
+    how.handed_out_by = opened->handed_out_by;
+    how.is_by_own_link = !opened->handed_out_by;
+    return link(tx, c, opened->user_id, telegram, how);
+}
+
+// The person gets all of `accounts` that still wait: joined into the account that has this Telegram account, or
+// else into the first of them.
+kept_response link_by_phone(db::transaction& tx, const call& c, const telegram_account& telegram,
+    std::vector<base::uuid> accounts, bool asks)
+{
+    const auto own = user_of_telegram(tx, telegram.id);
+    std::erase_if(accounts, [&](const base::uuid& id) { return id == own || !is_waiting_for_owner(tx, id); });
+    if (accounts.empty())
+        return known_or_refused(tx, telegram, "phone", "Nobody here has this phone number.");
+    if (asks)
+        return ask(tx, telegram, {std::nullopt, accounts});
+    const auto stays = own.value_or(accounts.front());
+    for (const auto& id : accounts)
+        if (id != stays)
+            join_waiting_account(tx, owner_acting(c, stays), stays, id);
+    link(tx, c, stays, telegram, {});
+    return json_response(200, linked_json(tx, stays, true));
+}
+
 kept_response link_by(db::transaction& tx, const gateway& g, const call& c, const given_proof& p,
     const telegram_account& telegram)
 {
-    if (p.token) {
-        const auto whose = take_telegram_invitation(tx, base::sha256(*p.token));
-        if (const auto known = whose ? std::nullopt : known_already(tx, telegram))
-            return *known;
-        if (!whose)
-            throw not_proved("token", "This link was used already, or is too old.");
-        return link(tx, c, *whose, telegram);
-    }
-    if (p.phone) {
-        const auto whose = user_of_phone(tx, *p.phone);
-        if (const auto known = whose ? std::nullopt : known_already(tx, telegram))
-            return *known;
-        if (!whose)
-            throw not_proved("phone", "Nobody here has this phone number.");
-        return link(tx, c, *whose, telegram);
+    if (p.token)
+        return link_by_token(tx, c, telegram, base::sha256(*p.token), p.asks);
+    if (p.phone)
+        return link_by_phone(tx, c, telegram, waiting_accounts_of_phone(tx, *p.phone), p.asks);
+    if (p.question) {
+        const auto asked = take_telegram_question(tx, telegram.id, *p.question);
+        if (!asked)
+            return known_or_refused(
+                tx, telegram, "question", "This question was answered already, or is too old.");
+        return asked->token_hash ? link_by_token(tx, c, telegram, *asked->token_hash, false)
+                                 : link_by_phone(tx, c, telegram, asked->user_ids, false);
     }
     const auto tried = try_telegram_code(tx, telegram.id, code_hmac(g, telegram.id, *p.code));
-    if (tried.user_id)
-        return link(tx, c, *tried.user_id, telegram);
-    if (const auto known = tried.is_open ? std::nullopt : known_already(tx, telegram))
-        return *known;
+    if (tried.user_id) {
+        owner_proof how; // the code came by a letter
+        how.emails = {find_user(tx, *tried.user_id).value().email};
+        return link(tx, c, *tried.user_id, telegram, how);
+    }
     if (!tried.is_open)
-        throw not_proved("code", "No code is open for this account: it is too old, or was tried too often.");
+        return known_or_refused(
+            tx, telegram, "code", "No code is open for this account: it is too old, or was tried too often.");
     // Return a response and do not throw: the transaction must commit, so that the try counts.
     const auto no =
         http::response::error(409, std::string(slug::wrong_code), "This is not the code.", "code");
@@ -194,7 +252,7 @@ kept_response mail_code(db::transaction& tx, const gateway& g, std::int64_t tele
     const std::string& email, const std::string& language, std::optional<std::chrono::seconds>& wait)
 {
     const auto limits = limits_of(g, email, telegram_id);
-    const auto to = sign_in_standing_of(tx, limits.mailbox, email);
+    const auto to = sign_in_standing_of(tx, limits.mailbox, "");
     const auto by = sign_in_standing_of(tx, limits.asking, "");
     wait = std::max(must_wait(to.failures, to.now), must_wait(by.failures, by.now));
     if (wait) {
@@ -205,9 +263,10 @@ kept_response mail_code(db::transaction& tx, const gateway& g, std::int64_t tele
     note_failure(tx, limits.mailbox);
     note_failure(tx, limits.asking);
     const auto code = base::random_digits(code_digits);
-    const auto until = remember_telegram_code(tx, telegram_id, to.user_id, code_hmac(g, telegram_id, code));
-    write_letter(tx, g.keys, to.user_id.value_or(base::uuid{}), "telegram_code", base::secret(code),
-        std::nullopt, language);
+    const auto reader = addressee_of(tx, email);
+    const auto until = remember_telegram_code(
+        tx, telegram_id, reader.opens ? reader.user_id : std::nullopt, code_hmac(g, telegram_id, code));
+    write_way_in(tx, g.keys, reader, "telegram_code", base::secret(code), language);
     return json_response(202, {{"expires_at", base::to_iso8601(until)}});
 }
 
@@ -267,7 +326,7 @@ async::task<http::response> link_telegram_route(gateway& g, call& c)
     };
     try {
         auto out = co_await write(g, c, work);
-        if (out.status != 200)
+        if (out.status >= 400)
             failed();
         co_return out;
     }
@@ -344,7 +403,10 @@ async::task<http::response> own_bot_link_form(gateway& g, http::request& request
     link.user_id = who.user_id;
     link.token_hash = base::sha256(token);
     link.lasts = own_link_lasts;
-    auto body = [&](db::transaction& tx) { invite_to_telegram(tx, by, link); };
+    auto body = [&](db::transaction& tx) {
+        link.handed_out_by = lender_of(tx, who.session_id);
+        invite_to_telegram(tx, by, link);
+    };
     co_await g.db.transact(body);
     nlohmann::json data;
     data["link"] = address_in_bot(g, token);
@@ -380,7 +442,9 @@ async::task<http::response> confirm_telegram_form(gateway& g, http::request& req
         const auto telegram = telegram_of_page(tx, hash);
         if (!telegram)
             return std::nullopt;
-        return std::optional(link_identity(tx, by, who.user_id, identity_of(*telegram)));
+        owner_proof how;
+        how.session_id = who.session_id;
+        return std::optional(link_identity(tx, by, who.user_id, identity_of(*telegram), how));
     };
     const auto done = co_await g.db.transact(body);
     if (!done)

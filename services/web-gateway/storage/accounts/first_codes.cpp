@@ -11,6 +11,11 @@ namespace {
 constexpr db::statement hold_code{"accounts.hold_first_code",
     "select 1 from accounts.users where id = $1 and first_code_hmac = $2 for share"};
 
+// The newest first: a code that its maker chose opens that account, and is no guess at an older one.
+constexpr db::statement select_codes{"accounts.first_codes_of_email", R"(
+    select u.id, coalesce(u.first_code_hmac, '') as kept from (select) one left join accounts.users u
+      on lower(u.email) = lower($1) and coalesce(u.first_code_until > now(), true) order by u.id desc)"};
+
 // Courses with the same authors count as one.
 constexpr db::statement select_needs_more{"accounts.needs_more_than_code", R"(
     with me as (select id, created_by from accounts.users where id = $1),
@@ -28,7 +33,7 @@ constexpr db::statement end_code{"accounts.end_first_code",
 
 constexpr db::statement select_lasting{"accounts.has_lasting_way", R"(
     select 1 from accounts.users u where id = $1 and (google_sub is not null or stepik_proved_at is not null
-      or (telegram_id is not null and telegram_proved_at is not null)
+      or (telegram_id is not null and telegram_proved_at is not null) or email_proved_at is not null
       or exists (select from accounts.password_hashes p where p.user_id = u.id)))"};
 
 } // namespace
@@ -47,6 +52,17 @@ bool fits_first_code(
     const bool is_from_before =
         base::equal_in_constant_time(keys.hmac("boom_code", typed.expose()), expected);
     return !kept.empty() && (is_own || is_from_before);
+}
+
+std::optional<base::uuid> owner_of_first_code(
+    db::transaction& tx, const base::keyring& keys, const std::string& email, const base::secret& typed)
+{
+    for (const auto& r : tx.exec(select_codes, email)) {
+        const auto id = db::get_optional<base::uuid>(r, "id");
+        if (fits_first_code(keys, id.value_or(base::uuid{}), typed, db::get_bytes(r, "kept")))
+            return id;
+    }
+    return std::nullopt;
 }
 
 bool still_has_first_code(db::transaction& tx, const base::uuid& user_id, const std::string& kept)

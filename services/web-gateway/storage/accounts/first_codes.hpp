@@ -11,6 +11,7 @@
 #include "coursegate/db/pool.hpp"
 
 #include <chrono>
+#include <optional>
 #include <string>
 
 namespace coursegate::web_gateway {
@@ -23,6 +24,10 @@ std::string first_code_hmac(const base::keyring& keys, const base::uuid& user_id
 // `kept`: the stored HMAC; empty if there is none. Takes the same time whatever the result.
 bool fits_first_code(
     const base::keyring& keys, const base::uuid& user_id, const base::secret& typed, const std::string& kept);
+
+// Which of the accounts with this e-mail has the code. Does the same work for an unknown e-mail.
+std::optional<base::uuid> owner_of_first_code(
+    db::transaction& tx, const base::keyring& keys, const std::string& email, const base::secret& typed);
 
 // True if `kept` is still the user's code. Locks the row until the transaction ends: a concurrent end of the
 // code either is visible here, or finds and ends the session that this transaction starts.

@@ -1,8 +1,8 @@
 #include "storage/accounts/identities.hpp"
 
 #include "domain/refused.hpp"
-#include "storage/accounts/first_codes.hpp"
 #include "storage/accounts/sessions.hpp"
+#include "storage/accounts/users.hpp"
 #include "storage/accounts/way_in_notices.hpp"
 #include "storage/audit_log.hpp"
 
@@ -51,7 +51,7 @@ constexpr db::statement update_telegram{"accounts.set_telegram",
     "update accounts.users set telegram_id = $2::bigint, telegram_username = $3,"
     " telegram_proved_at = case when $2::bigint is not null then now() end, changed_at = now() where id = $1"};
 constexpr db::statement update_stepik{"accounts.set_stepik",
-    "update accounts.users set stepik_user_id = $2::bigint, stepik_courses = null,"
+    "update accounts.users set stepik_user_id = $2::bigint, stepik_courses = null, waiting_stepik_id = null,"
     " stepik_proved_at = case when $2::bigint is not null then now() end, changed_at = now() where id = $1"};
 
 constexpr db::statement forget_proof{"accounts.forget_stepik_proof",
@@ -183,9 +183,8 @@ void forget_stepik_note(
 }
 
 linking link_identity(db::transaction& tx, const actor& by, const base::uuid& user_id, const identity& who,
-    const std::optional<base::uuid>& replaces_but_keeps)
+    owner_proof shown, bool replaces)
 {
-    const bool is_stepik = who.provider == identity_provider::stepik;
     auto owner = owner_of(tx, who);
     if (!owner || *owner != user_id) {
         forget_note(tx, by, who, user_id);
@@ -196,28 +195,28 @@ linking link_identity(db::transaction& tx, const actor& by, const base::uuid& us
     const auto before = held(tx, user_id);
     const auto other = before.subjects.find(who.provider);
     const bool has_other = other != before.subjects.end() && other->second != who.subject;
-    if (owner && before.is_proved(who.provider))
+    shown.way = name_of(who.provider);
+    shown.emails.insert(shown.emails.end(), who.verified_emails.begin(), who.verified_emails.end());
+    shown.is_repeated = owner && before.is_proved(who.provider);
+    if (shown.is_repeated) {
+        accept_proof(tx, by, user_id, shown);
         return linking::known;
+    }
     if (has_other && before.is_proved(who.provider)) {
-        if (!replaces_but_keeps)
+        if (!replaces)
             return linking::has_another;
-        end_sessions_by_way(tx, user_id, who.provider, replaces_but_keeps);
+        end_sessions_by_way(tx, user_id, who.provider, shown.session_id);
     }
     tell_of_way_in(tx, user_id, has_other ? way_in::changed : way_in::added,
         texts::say("An account was linked that opens yours: {way} {account}"),
         {{"way", std::string(title_of(who.provider))}, {"account", who.shown}});
+    accept_proof(tx, by, user_id, shown);
     set(tx, user_id, who.provider, who.subject, who.shown);
-    end_first_code(tx, user_id);
     write_audit(tx, by, "identity.link", name_in_log(user_id),
         has_other ? audit_view(who.provider, other->second) : nlohmann::json(),
         audit_view(who.provider, who.subject));
-    if (is_stepik && !owner)
-        tell_linked(tx, by, user_id, std::stoll(who.subject));
-    if (who.provider == identity_provider::telegram) { // the Stepik id stays
-        const auto stepik = before.subjects.find(identity_provider::stepik);
-        tell_linked(tx, by, user_id,
-            stepik == before.subjects.end() ? std::nullopt : std::optional(std::stoll(stepik->second)));
-    }
+    if (who.provider != identity_provider::google) // a Stepik id that was a note counts in more courses now
+        tell_linked(tx, by, user_id, find_user(tx, user_id)->stepik_user_id);
     return linking::linked;
 }
 

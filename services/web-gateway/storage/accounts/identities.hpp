@@ -5,6 +5,7 @@
 
 #include "domain/names.hpp"
 #include "domain/sign_in/identity_provider.hpp"
+#include "storage/accounts/owner_proofs.hpp"
 
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
@@ -31,10 +32,11 @@ enum class linking
     has_another,    // the user has another account at this provider: nothing changed
 };
 // If the id was only noted, on any account, the note is removed in favour of the person who proved the id.
-// With `replaces_but_keeps`, the new account also replaces the user's other account at this provider, and the
-// sessions begun with that account end, except the given session.
+// Linking is a proof, so it calls accept_proof: `shown` says where it was shown, and gets its way and e-mails
+// from `who`. With `replaces`, the new account also replaces the user's other account at this provider, and the
+// sessions begun with that account end, except the session of `shown`.
 linking link_identity(db::transaction& tx, const actor& by, const base::uuid& user_id, const identity& who,
-    const std::optional<base::uuid>& replaces_but_keeps = {});
+    owner_proof shown = {}, bool replaces = false);
 
 // Removes an unproved Stepik id from the account where it was noted, unless that account is `keeps`.
 void forget_stepik_note(db::transaction& tx, const actor& by, std::int64_t stepik_user_id,

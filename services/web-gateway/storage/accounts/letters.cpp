@@ -47,6 +47,13 @@ void write_letter(db::transaction& tx, const base::keyring& keys, const base::uu
     mail::put(tx, out);
 }
 
+void write_way_in(db::transaction& tx, const base::keyring& keys, const addressee& to,
+    const std::string& kind, const base::secret& token, const std::optional<std::string>& language)
+{
+    write_letter(tx, keys, to.user_id.value_or(base::uuid{}), to.opens ? kind : "email_unconfirmed",
+        to.opens ? std::optional(token) : std::nullopt, std::nullopt, language);
+}
+
 base::secret token_in(const base::keyring& keys, const mail::queued_letter& l)
 {
     if (l.secret_box.empty())

@@ -2,6 +2,8 @@
 // written when the letter is sent (handlers/sign_in/letters.hpp).
 #pragma once
 
+#include "storage/accounts/emails.hpp"
+
 #include "coursegate/base/keyring.hpp"
 #include "coursegate/base/secret.hpp"
 #include "coursegate/base/uuid.hpp"
@@ -14,13 +16,17 @@
 namespace coursegate::web_gateway {
 
 // `kind`: password_link, email_link, sign_in_link (with the token of their link), email_taken, email_changed,
-// let_in_again, telegram_code (the code is the token), ways_in_changed (with the changes; only
+// email_unconfirmed, let_in_again, telegram_code (the code is the token), ways_in_changed (with the changes; only
 // storage/accounts/way_in_notices writes it). The letter goes to the person's e-mail in the person's
 // language, unless `to` and `language` are given. Nothing is queued if the person does not exist or has no
 // e-mail. A letter with a token expires after an hour.
 void write_letter(db::transaction& tx, const base::keyring& keys, const base::uuid& user_id,
     const std::string& kind, const std::optional<base::secret>& token = {},
     const std::optional<std::string>& to = {}, const std::optional<std::string>& language = {});
+
+// A letter with a way in, of `kind`. Where a letter alone may not let in, it has no token and says what to do.
+void write_way_in(db::transaction& tx, const base::keyring& keys, const addressee& to,
+    const std::string& kind, const base::secret& token, const std::optional<std::string>& language = {});
 
 // Empty if the letter has no token. Throws runtime_error if SECRET_KEY does not decrypt it.
 base::secret token_in(const base::keyring& keys, const mail::queued_letter& l);

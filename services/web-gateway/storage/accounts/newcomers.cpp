@@ -1,5 +1,6 @@
 #include "storage/accounts/newcomers.hpp"
 
+#include "storage/accounts/emails.hpp"
 #include "storage/accounts/users.hpp"
 
 #include "coursegate/base/encoding.hpp"
@@ -15,7 +16,7 @@ constexpr db::statement set_buyer_email{
 std::string free_email(db::transaction& tx, const newcomer& n)
 {
     for (const auto& email : n.emails)
-        if (!find_user_by_email(tx, email))
+        if (release_email(tx, email))
             return email;
     const auto plain = n.known_as + "@no-mail.invalid";
     return find_user_by_email(tx, plain) ? n.known_as + "-" + base::random_digits(6) + "@no-mail.invalid"
@@ -29,6 +30,7 @@ base::uuid create_newcomer(
 {
     wish.email = free_email(tx, n);
     wish.is_code_given = false;
+    wish.is_email_proved = true;
     const auto id = create_user(tx, keys, by, wish).user.id;
     tx.exec(set_buyer_email, id, base::to_string(id) + "@" + n.mail_domain);
     return id;

@@ -16,6 +16,11 @@ namespace {
 constexpr db::statement select_hash{
     "accounts.password_hash", "select hash from accounts.password_hashes where user_id = $1"};
 
+// The newest first: a password that somebody has just set is no guess at an older account's.
+constexpr db::statement select_hashes{"accounts.passwords_of_email", R"(
+    select user_id, hash from (select p.* from accounts.password_hashes p join accounts.users u on u.id = p.user_id
+      where lower(u.email) = lower($1) order by u.shares_email, p.set_at limit 3) p order by set_at desc)"};
+
 constexpr db::statement hold_hash{"accounts.hold_password",
     "select 1 from accounts.password_hashes where user_id = $1 and hash = $2 for share"};
 
@@ -63,6 +68,14 @@ std::optional<std::string> password_hash_of(db::transaction& tx, const base::uui
 {
     const auto rows = tx.exec(select_hash, user_id);
     return rows.empty() ? std::nullopt : std::optional(db::get<std::string>(rows[0], "hash"));
+}
+
+std::vector<kept_password> passwords_of_email(db::transaction& tx, const std::string& email)
+{
+    std::vector<kept_password> out;
+    for (const auto& r : tx.exec(select_hashes, email))
+        out.push_back({db::get<base::uuid>(r, "user_id"), db::get<std::string>(r, "hash")});
+    return out;
 }
 
 bool still_has_password(db::transaction& tx, const base::uuid& user_id, const std::string& hash)

@@ -12,6 +12,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace coursegate::web_gateway {
 
@@ -19,6 +20,14 @@ inline constexpr std::chrono::minutes password_link_lasts{60};
 
 // Nothing: there is no password.
 std::optional<std::string> password_hash_of(db::transaction& tx, const base::uuid& user_id);
+
+// The passwords of the accounts that have this e-mail: nearly always one at most, never more than three.
+struct kept_password
+{
+    base::uuid user_id{};
+    std::string hash;
+};
+std::vector<kept_password> passwords_of_email(db::transaction& tx, const std::string& email);
 
 // True if this is still the user's hash. Locks the row until the transaction ends.
 bool still_has_password(db::transaction& tx, const base::uuid& user_id, const std::string& hash);

@@ -55,7 +55,7 @@ constexpr db::statement select_all{"accounts.all_about", R"(
         'made_at', now(),
           'user', (select jsonb_build_object('id', id, 'email', case when email not like '%.invalid' then email end, 'first_name', first_name, 'last_name',
               last_name,
-              'stepik_user_id', stepik_user_id, 'telegram_id', telegram_id, 'google_sub', google_sub,
+              'stepik_user_id', coalesce(stepik_user_id, waiting_stepik_id), 'email_proved_at', email_proved_at, 'telegram_id', telegram_id, 'google_sub', google_sub,
               'telegram_username', telegram_username, 'google_email', google_email, 'phone', phone,
               'language', locale,
               'time_zone', time_zone, 'has_password',
@@ -114,7 +114,7 @@ constexpr db::statement empty_user{"accounts.empty_user", R"(
       code_version = code_version + 1, first_code_hmac = null,
       first_code_until = null, telegram_proved_at = null, stepik_courses = null, stepik_user_id = null,
       stepik_proved_at = null, buyer_email = null, telegram_id = null, google_sub = null, phone = null, telegram_username = '', google_email = '',
-      role = 'student',
+      role = 'student', email_proved_at = null, email_closed_at = null, shares_email = false, waiting_stepik_id = null,
       locale = 'ru', time_zone = 'UTC',
       notice_telegram = false, notice_email = false, quiet_from = null, quiet_to = null,
       changed_at = now(), deleted_at = now() where id = $1)"};
@@ -126,12 +126,16 @@ constexpr db::statement select_named_in{"accounts.named_in", R"(
     where id = $1 and length(word) > 2 and word in (select btrim(said, '.-')
       from regexp_split_to_table(lower($2), '[^[:alnum:]@._+-]+') as said) limit 1)"};
 
-// The rows stay, so that an import still reports how many it had.
+// The rows stay, so that an import still reports how many it had. What one author wrote to an account, another
+// may have written of somebody else: it empties only that author's rows.
 constexpr db::statement empty_import_rows{"accounts.empty_import_rows_of", R"(
     update accounts.import_rows r set email = '', first_name = '', last_name = '', phone = null, code_box = null,
       outcome = case when r.outcome in ('new', 'fills') then 'known' else r.outcome end
-    from accounts.users u where u.id = $1
-      and (lower(r.email) = lower(u.email) or r.phone = u.phone or r.stepik_user_id = u.stepik_user_id))"};
+    from accounts.users u, accounts.imports i where u.id = $1 and i.import_id = r.import_id
+      and (lower(r.email) = lower(u.email) or r.phone = u.phone or r.stepik_user_id = u.stepik_user_id)
+      and (u.created_by = 'user/' || i.user_id or not accounts.acts_as_author(u.created_by)
+        or (u.email_proved_at is not null and lower(r.email) = lower(u.email))
+        or (u.stepik_proved_at is not null and r.stepik_user_id = u.stepik_user_id)))"};
 
 // Events hold reasons and messages to the student.
 constexpr db::statement delete_events{"accounts.delete_events_of",

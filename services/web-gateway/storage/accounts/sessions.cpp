@@ -1,7 +1,6 @@
 #include "storage/accounts/sessions.hpp"
 
 #include "storage/accounts/known_person_columns.hpp"
-#include "storage/accounts/owner_proofs.hpp"
 #include "storage/accounts/passwords.hpp"
 #include "storage/accounts/stepik_arrivals.hpp"
 #include "storage/accounts/telegram_links.hpp"
@@ -18,10 +17,13 @@ BOOST_DESCRIBE_STRUCT(
 
 namespace {
 
+// Whoever made the account has handed out its code.
 constexpr db::statement insert_session{"accounts.start_session", R"(
     insert into accounts.sessions (session_id, token_hash, user_id, signed_in_by, user_agent, address,
-        expires_at, factor_at)
-    values ($1, $2, $3, $4, $5, $6, now() + make_interval(hours => $7), $8))"};
+        expires_at, factor_at, lent_by)
+    values ($1, $2, $3, $4, $5, $6, now() + make_interval(hours => $7), $8,
+      (select giver from (select case when $4 = 'code' then created_by else $9 end as giver from accounts.users where id = $3) u
+       where giver is not null and accounts.is_only_author(giver))))"};
 
 constexpr db::statement delete_by_token{
     "accounts.replace_session", "delete from accounts.sessions where token_hash = $1 returning session_id"};
@@ -29,7 +31,8 @@ constexpr db::statement delete_by_token{
 constexpr db::statement select_live{"accounts.find_session", R"(
     select s.session_id, s.signed_in_by, s.created_at, s.factor_at, s.last_seen_at,
       statement_timestamp() as now, u.* from accounts.sessions s join accounts.known_people u using (user_id)
-    where s.expires_at > statement_timestamp() and s.token_hash = $1)"};
+    where s.expires_at > statement_timestamp() and s.token_hash = $1
+      and (s.lent_by is null or accounts.may_lend(s.lent_by, s.user_id)))"};
 
 constexpr db::statement select_live_of_link{"accounts.find_app_session_of_link", R"(
     select s.token_hash, s.session_id, s.signed_in_by, s.created_at, s.factor_at, s.last_seen_at,
@@ -104,14 +107,12 @@ void start_session(db::transaction& tx, const actor& by, const new_session& s)
             after["replaces"] = base::to_string(db::get<base::uuid>(gone[0], "session_id"));
     }
     tx.exec(insert_session, s.session_id, db::bytes(s.token_hash), s.user_id, s.signed_in_by, s.user_agent,
-        s.address, s.lasts.count(), s.factor_at);
+        s.address, s.lasts.count(), s.factor_at, s.handed_out_by);
     write_audit(tx, by, "session.start", name_in_log(s.user_id), nullptr, after);
     if (!s.language.empty() || !s.time_zone.empty())
         tx.exec(settle_in, s.user_id, s.language, s.time_zone);
-    if (s.stepik_proof) {
-        link_proved_stepik(tx, by, s.user_id, *s.stepik_proof);
-        end_ways_of_others(tx, by, s.user_id, s.session_id);
-    }
+    if (s.stepik_proof)
+        link_proved_stepik(tx, by, s.user_id, s.session_id, *s.stepik_proof);
 }
 
 std::optional<live_session> find_session(db::transaction& tx, const std::string& token_hash)

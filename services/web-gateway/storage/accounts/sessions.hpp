@@ -38,7 +38,10 @@ struct new_session
     std::optional<std::string> stepik_proof{};
     // When the second factor was given in the session that this one continues.
     std::optional<base::time_point> factor_at{};
+    std::optional<std::string> handed_out_by{}; // who of the staff made the link that begins the session
 };
+// A session that an author's code or link begins is lent: it ends as soon as the account has a role or a course
+// of somebody else's, unless its holder has proved to be the owner by then (owner_proofs.hpp).
 void start_session(db::transaction& tx, const actor& by, const new_session& s);
 
 // A session and its user.

@@ -3,7 +3,7 @@
 #include "domain/user.hpp"
 #include "storage/accounts/identities.hpp"
 #include "storage/accounts/newcomers.hpp"
-#include "storage/accounts/sessions.hpp"
+#include "storage/accounts/owner_proofs.hpp"
 #include "storage/accounts/users.hpp"
 #include "storage/audit_log.hpp"
 #include "storage/requests.hpp"
@@ -13,8 +13,6 @@
 #include "coursegate/base/text.hpp"
 #include "coursegate/db/rows.hpp"
 
-#include <nlohmann/json.hpp>
-
 #include <algorithm>
 
 namespace coursegate::web_gateway {
@@ -23,20 +21,23 @@ namespace {
 constexpr db::statement select_proved{"accounts.is_proved_stepik_account",
     "select 1 from accounts.users where stepik_user_id = $1 and stepik_proved_at is not null"};
 
-// A match by id comes first, then matches by e-mail in Stepik's order.
+// What the person has proved comes first: the id, then an address. Then what staff wrote: the id, an address in
+// Stepik's order, and an id that still waits.
 constexpr db::statement select_account{"accounts.account_of_stepik", R"(
     select u.id, u.email, u.stepik_user_id = $1 and u.stepik_proved_at is not null as is_proved,
-      lower(u.email) = any ($2::text[]) as has_its_email, u.stepik_courses is not null as is_authors_note,
+      lower(u.email) = any ($2::text[]) as has_its_email,
+      u.stepik_courses is not null or u.stepik_user_id is distinct from $1 as is_authors_note,
       accounts.has_come_in(u.id),
       exists (select from accounts.user_roles r where r.user_id = u.id) as has_role
-    from accounts.users u where u.deleted_at is null
-      and (u.stepik_user_id = $1 or lower(u.email) = any ($2::text[]))
-    order by u.stepik_user_id is distinct from $1, array_position($2::text[], lower(u.email)) limit 1)"};
+    from accounts.users u where u.deleted_at is null and (u.stepik_user_id = $1 or lower(u.email) = any ($2::text[])
+      or (u.waiting_stepik_id = $1 and not accounts.has_come_in(u.id)))
+    order by u.stepik_user_id is not distinct from $1 and u.stepik_proved_at is not null desc,
+      lower(u.email) = any ($2::text[]) and u.email_proved_at is not null and u.stepik_proved_at is null desc,
+      u.stepik_user_id is distinct from $1, array_position($2::text[], lower(u.email)), u.shares_email, u.id limit 1)"};
 
 constexpr db::statement claim_account{"accounts.claim_by_stepik", R"(
     update accounts.users set stepik_user_id = $2, stepik_proved_at = now(), stepik_courses = null,
-      first_code_hmac = null, first_code_until = null, telegram_id = null, telegram_username = '',
-      telegram_proved_at = null,
+      waiting_stepik_id = null, telegram_id = null, telegram_username = '', telegram_proved_at = null,
       first_name = case when first_name || last_name = '' then $3 else first_name end,
       last_name = case when first_name || last_name = '' then $4 else last_name end, changed_at = now()
     where id = $1)"};
@@ -108,15 +109,20 @@ stepik_arrival arrival_at(const found_account& a)
     return out;
 }
 
-// Invalidates the codes, links and invitations that other people got for the account, and removes a Telegram
-// id that they noted.
+void accept_stepik(db::transaction& tx, const actor& by, const base::uuid& id, const stepik_account& who)
+{
+    owner_proof proof;
+    proof.way = name_of(identity_provider::stepik);
+    proof.emails = who.emails;
+    accept_proof(tx, by, id, proof);
+}
+
+// Also removes a Telegram id that staff noted.
 void claim(db::transaction& tx, const actor& by, const base::uuid& id, const stepik_account& who)
 {
     forget_stepik_note(tx, by, who.id, id);
+    accept_stepik(tx, by, id, who);
     tx.exec(claim_account, id, who.id, who.first_name, who.last_name);
-    end_all_sessions(tx, by, id);
-    write_audit(tx, by, "identity.claim", name_in_log(id), nullptr,
-        {{"way", name_of(identity_provider::stepik)}, {"subject", std::to_string(who.id)}});
     tell_linked(tx, by, id, who.id);
 }
 
@@ -131,6 +137,7 @@ base::uuid create(db::transaction& tx, const base::keyring& keys, const actor& b
     wish.locale = n.language;
     const auto id =
         create_newcomer(tx, keys, by, wish, {who.emails, "stepik-" + std::to_string(who.id), n.mail_domain});
+    accept_stepik(tx, by, id, who);
     tx.exec(prove_account, id);
     return id;
 }
@@ -166,6 +173,7 @@ identity identity_of(const stepik_account& who)
     out.provider = identity_provider::stepik;
     out.subject = std::to_string(who.id);
     out.shown = out.subject;
+    out.verified_emails = who.emails;
     return out;
 }
 
@@ -227,15 +235,17 @@ bool is_proved_owner(db::transaction& tx, const base::uuid& user_id, const std::
     return account && account->id == user_id && arrival_at(*account).is_theirs;
 }
 
-void link_proved_stepik(
-    db::transaction& tx, const actor& by, const base::uuid& user_id, const std::string& cookie_hash)
+void link_proved_stepik(db::transaction& tx, const actor& by, const base::uuid& user_id,
+    const base::uuid& session_id, const std::string& cookie_hash)
 {
     const auto proof = proof_in(tx.exec(take_proof, db::bytes(cookie_hash)));
     if (!proof)
         return;
     const auto account = account_of(tx, proof->who);
+    owner_proof shown;
+    shown.session_id = session_id;
     if (account && account->id == user_id)
-        link_identity(tx, by, user_id, identity_of(proof->who));
+        link_identity(tx, by, user_id, identity_of(proof->who), shown);
 }
 
 int purge_stepik_proofs(db::transaction& tx, int most)

@@ -74,8 +74,8 @@ bool is_proved_owner(db::transaction& tx, const base::uuid& user_id, const std::
 
 // Called when somebody signs in as `user_id` in that browser. Links the Stepik account only if the proof
 // matches this account, so another person at the same computer gets nothing.
-void link_proved_stepik(
-    db::transaction& tx, const actor& by, const base::uuid& user_id, const std::string& cookie_hash);
+void link_proved_stepik(db::transaction& tx, const actor& by, const base::uuid& user_id,
+    const base::uuid& session_id, const std::string& cookie_hash);
 
 // Whether a course here lists this Stepik id among its students.
 bool is_listed(db::transaction& tx, std::int64_t stepik_user_id);

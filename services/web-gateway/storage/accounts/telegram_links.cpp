@@ -14,13 +14,14 @@ constexpr db::statement delete_invitations{
     "accounts.forget_telegram_links", "delete from accounts.telegram_links where user_id = $1"};
 
 constexpr db::statement insert_invitation{"accounts.invite_to_telegram",
-    "insert into accounts.telegram_links (token_hash, user_id, only_newcomer, expires_at)"
-    " values ($1, $2, $3, now() + make_interval(mins => $4))"};
+    "insert into accounts.telegram_links (token_hash, user_id, only_newcomer, expires_at, handed_out_by)"
+    " values ($1, $2, $3, now() + make_interval(mins => $4), $5)"};
 
-constexpr db::statement take_invitation{"accounts.take_telegram_invitation", R"(
-    delete from accounts.telegram_links l using accounts.users u where l.token_hash = $1
-      and l.expires_at > now() and u.id = l.user_id and u.deleted_at is null
-      and not (l.only_newcomer and accounts.has_come_in(u.id)) returning l.user_id)"};
+constexpr db::statement select_invitation{"accounts.find_telegram_invitation", R"(
+    select l.user_id, l.handed_out_by from accounts.telegram_links l join accounts.users u on u.id = l.user_id
+    where l.token_hash = $1 and l.expires_at > now() and u.deleted_at is null
+      and not (l.only_newcomer and accounts.has_come_in(u.id)) and accounts.may_lend(l.handed_out_by, u.id)
+    for update of l)"};
 
 constexpr db::statement insert_page{"accounts.remember_telegram_page", R"(
     insert into accounts.telegram_links (token_hash, telegram_id, telegram_username, expires_at)
@@ -48,10 +49,6 @@ constexpr db::statement delete_code{
 constexpr db::statement delete_codes{
     "accounts.forget_telegram_codes_of", "delete from accounts.telegram_codes where user_id = $1"};
 
-// Somebody else wrote it down, perhaps their own: it lets in whoever has not come yet, and nobody afterwards.
-constexpr db::statement select_by_phone{"accounts.user_by_phone", R"(
-    select id from accounts.users where phone = $1 and deleted_at is null and not accounts.has_come_in(id))"};
-
 constexpr db::statement select_any_phone{"accounts.has_phones",
     "select exists (select 1 from accounts.users where phone is not null) as there_are"};
 
@@ -78,15 +75,27 @@ std::optional<telegram_account> account_in(const pqxx::result& rows)
 void invite_to_telegram(db::transaction& tx, const actor& by, const telegram_invitation& i)
 {
     tx.exec(delete_invitations, i.user_id);
-    tx.exec(insert_invitation, db::bytes(i.token_hash), i.user_id, i.only_newcomer, i.lasts.count());
+    tx.exec(insert_invitation, db::bytes(i.token_hash), i.user_id, i.only_newcomer, i.lasts.count(),
+        i.handed_out_by);
     write_audit(
         tx, by, "telegram_link.create", name_in_log(i.user_id), nullptr, {{"minutes", i.lasts.count()}});
 }
 
-std::optional<base::uuid> take_telegram_invitation(db::transaction& tx, const std::string& token_hash)
+std::optional<opened_invitation> find_telegram_invitation(db::transaction& tx, const std::string& token_hash)
 {
-    const auto rows = tx.exec(take_invitation, db::bytes(token_hash));
-    return rows.empty() ? std::nullopt : std::optional(db::get<base::uuid>(rows[0], "user_id"));
+    const auto rows = tx.exec(select_invitation, db::bytes(token_hash));
+    if (rows.empty())
+        return std::nullopt;
+    return opened_invitation{
+        db::get<base::uuid>(rows[0], "user_id"), db::get_optional<std::string>(rows[0], "handed_out_by")};
+}
+
+std::optional<opened_invitation> take_telegram_invitation(db::transaction& tx, const std::string& token_hash)
+{
+    auto out = find_telegram_invitation(tx, token_hash);
+    if (out)
+        tx.exec(delete_invitations, out->user_id);
+    return out;
 }
 
 base::time_point remember_telegram_page(
@@ -120,12 +129,6 @@ tried_code try_telegram_code(db::transaction& tx, std::int64_t telegram_id, cons
     if (out.user_id)
         tx.exec(delete_code, telegram_id);
     return out;
-}
-
-std::optional<base::uuid> user_of_phone(db::transaction& tx, const std::string& phone)
-{
-    const auto rows = tx.exec(select_by_phone, phone);
-    return rows.empty() ? std::nullopt : std::optional(db::get<base::uuid>(rows[0], "id"));
 }
 
 bool has_phones(db::transaction& tx)

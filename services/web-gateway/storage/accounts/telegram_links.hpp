@@ -30,11 +30,20 @@ struct telegram_invitation
     std::string token_hash;
     std::chrono::minutes lasts{};
     bool only_newcomer = false; // invalid once the person has signed in otherwise
+    // Who of the staff made the link, or lent the session that made it. Nothing: the owner made it.
+    std::optional<std::string> handed_out_by{};
 };
 // Replaces the person's earlier invitations.
 void invite_to_telegram(db::transaction& tx, const actor& by, const telegram_invitation& i);
-// Consumes the invitation and returns its user.
-std::optional<base::uuid> take_telegram_invitation(db::transaction& tx, const std::string& token_hash);
+
+struct opened_invitation
+{
+    base::uuid user_id{};
+    std::optional<std::string> handed_out_by{};
+};
+// The second consumes the invitation.
+std::optional<opened_invitation> find_telegram_invitation(db::transaction& tx, const std::string& token_hash);
+std::optional<opened_invitation> take_telegram_invitation(db::transaction& tx, const std::string& token_hash);
 
 // ---- A link of the bot, which is opened on the site ----
 
@@ -62,9 +71,8 @@ struct tried_code
 // Each try counts, so the caller must commit whatever the result.
 tried_code try_telegram_code(db::transaction& tx, std::int64_t telegram_id, const std::string& code_hmac);
 
-// ---- A phone number, which Telegram vouches for ----
+// ---- A phone number, which Telegram vouches for (invitations.hpp has its accounts) ----
 
-std::optional<base::uuid> user_of_phone(db::transaction& tx, const std::string& phone);
 bool has_phones(db::transaction& tx); // whether any user has a phone number
 
 // ----

@@ -5,11 +5,13 @@
 #include "storage/accounts/identities.hpp"
 #include "storage/accounts/passwords.hpp"
 #include "storage/accounts/sessions.hpp"
+#include "storage/accounts/stepik_notes.hpp"
 #include "storage/accounts/telegram_links.hpp"
 #include "storage/accounts/way_in_notices.hpp"
 #include "storage/audit_log.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/base/text.hpp"
 #include "coursegate/db/rows.hpp"
 #include "coursegate/events/boom_code_rotated.hpp"
 #include "coursegate/outbox/outbox.hpp"
@@ -25,16 +27,18 @@ namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(user, (),
     (id, email, first_name, last_name, stepik_user_id, telegram_id, phone, role, locale, has_code,
-        code_version, created_at))
+        code_version, created_at, waiting_stepik_id))
 
 namespace {
 
+// $13: the account may share its e-mail with one that its maker does not see.
 constexpr db::statement insert_user{"accounts.insert_user", R"(
     insert into accounts.users (id, email, first_name, last_name, stepik_user_id, locale, created_by, phone,
-        locale_known, first_code_hmac, first_code_until, stepik_courses)
+        locale_known, first_code_hmac, first_code_until, stepik_courses, waiting_stepik_id, shares_email)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, now() + make_interval(days => $11),
-      case when $5::bigint is not null then accounts.courses_of_note($7) end) on conflict do nothing
-    returning *, deleted_at is null as has_code)"};
+      case when $5::bigint is not null then accounts.courses_of_note($7) end, $12,
+      $13 and exists (select from accounts.users where lower(email) = lower($2) and not shares_email))
+    on conflict do nothing returning *, deleted_at is null as has_code)"};
 
 constexpr db::statement select_user{
     "accounts.user_by_id", "select *, deleted_at is null as has_code from accounts.users where id = $1"};
@@ -42,8 +46,15 @@ constexpr db::statement select_user{
 constexpr db::statement select_user_for_change{"accounts.user_for_change",
     "select *, deleted_at is null as has_code from accounts.users where id = $1 for update"};
 
-constexpr db::statement select_user_by_email{"accounts.user_by_email",
-    "select *, deleted_at is null as has_code from accounts.users where lower(email) = lower($1)"};
+// The person who asks counts as seen. An account that is not seen takes the same way as no account.
+constexpr db::statement select_user_by_email{"accounts.seen_user_by_email", R"(
+    select *, deleted_at is null as has_code from accounts.users u
+    where lower(email) = lower($4) and id is distinct from $5 and ($1 or 'user/' || id = $3
+      or exists (select from accounts.students_in_scope(false, $2, $3) s where s.id = u.id))
+    order by shares_email, email_proved_at is null, id limit 1)"};
+
+constexpr db::statement select_scope{"accounts.scope_of_actor",
+    "select not accounts.is_only_author($1) as everybody, coalesce(accounts.courses_of_note($1), '{}') as courses"};
 
 constexpr db::statement select_user_by_stepik_id{"accounts.user_by_stepik_id",
     "select *, deleted_at is null as has_code from accounts.users where stepik_user_id = $1"};
@@ -51,11 +62,14 @@ constexpr db::statement select_user_by_stepik_id{"accounts.user_by_stepik_id",
 constexpr db::statement select_user_by_telegram_id{"accounts.user_by_telegram_id",
     "select *, deleted_at is null as has_code from accounts.users where telegram_id = $1"};
 
-constexpr db::statement select_user_by_phone{"accounts.whole_user_by_phone",
-    "select *, deleted_at is null as has_code from accounts.users where phone = $1"};
-
+// $11 as $13 of insert_user. An address that staff writes is a note, whatever the earlier one was; $12: the owner
+// has proved it.
 constexpr db::statement update_user{"accounts.update_user", R"(
-    update accounts.users set email = $2, first_name = $3, last_name = $4, stepik_user_id = $5,
+    update accounts.users u set email = $2, first_name = $3, last_name = $4, stepik_user_id = $5, waiting_stepik_id = $10,
+      email_proved_at = case when lower(email) = lower($2) then email_proved_at when $12 then now() end,
+      email_closed_at = case when lower(email) = lower($2) then email_closed_at end,
+      shares_email = case when lower(email) = lower($2) then shares_email
+        else $11 and exists (select from accounts.users o where lower(o.email) = lower($2) and not o.shares_email) end,
       stepik_proved_at = case when stepik_user_id = $5 then stepik_proved_at end,
       stepik_courses = case when stepik_user_id = $5 then stepik_courses
         when $5::bigint is not null then accounts.courses_of_note($9) end,
@@ -63,6 +77,9 @@ constexpr db::statement update_user{"accounts.update_user", R"(
       telegram_username = case when telegram_id is not distinct from $7 then telegram_username else '' end,
       telegram_proved_at = case when telegram_id = $7 then telegram_proved_at end,
       telegram_id = $7, phone = $8, changed_at = now() where id = $1 returning *, deleted_at is null as has_code)"};
+
+constexpr db::statement select_holder{"accounts.holder_of_email",
+    "select from accounts.users where lower(email) = lower($1) and not shares_email and id is distinct from $2"};
 
 constexpr db::statement update_code{"accounts.update_code", R"(
     update accounts.users set code_version = code_version + 1, first_code_hmac = $2, first_code_until = null,
@@ -88,13 +105,6 @@ constexpr db::statement widen_notes{"accounts.widen_stepik_notes",
 constexpr db::statement end_sessions_by_code{"accounts.end_sessions_by_code",
     "delete from accounts.sessions where user_id = $1 and signed_in_by = 'code'"};
 
-// If an author entered the Stepik id of another author's student for an account that the first author
-// created, that account would show what the student has opened elsewhere.
-constexpr db::statement select_others_students{"accounts.others_students", R"(
-    select distinct e.stepik_user_id from learning.v_enrolments e where e.stepik_user_id = any ($2::bigint[])
-      and $1 like 'user/%' and not exists (select from accounts.user_roles r where 'user/' || r.user_id = $1
-        and (r.role = 'admin' or (r.role = 'author' and r.course_id = e.course_id))))"};
-
 // It survives a spreadsheet, which takes zeros away from the front.
 base::secret new_code()
 {
@@ -106,7 +116,7 @@ base::secret new_code()
 nlohmann::json audit_view(const user& u)
 {
     return {{"email", u.email}, {"first_name", u.first_name}, {"last_name", u.last_name},
-        {"stepik_user_id", u.stepik_user_id ? nlohmann::json(*u.stepik_user_id) : nlohmann::json()},
+        {"stepik_user_id", u.written_stepik_id() ? nlohmann::json(*u.written_stepik_id()) : nlohmann::json()},
         {"telegram_id", u.telegram_id ? nlohmann::json(*u.telegram_id) : nlohmann::json()},
         {"phone", u.phone ? nlohmann::json(*u.phone) : nlohmann::json()}, {"locale", u.locale},
         {"code_version", u.code_version}};
@@ -131,22 +141,45 @@ refused duplicate(const std::string& field)
         {"email", "Another user has this e-mail."},
         {"stepik_user_id", "Another user is linked to this Stepik account."},
         {"telegram_id", "Another user is linked to this Telegram account."},
-        {"phone", "Another user has this phone number."},
     };
     return refused(refusal::conflict, slug::duplicate, sentences.at(field), field);
 }
 
-// Throws the refusal that says which field of `wish` conflicts with an existing row.
-[[noreturn]] void explain_taken(db::transaction& tx, const new_user& wish)
+std::optional<user> seen_user(db::transaction& tx, const student_scope& scope, const std::string& email,
+    const std::optional<base::uuid>& other_than)
 {
-    if (find_user_by_email(tx, wish.email))
+    return db::read_first<user>(
+        tx.exec(select_user_by_email, scope.everybody, scope.courses, scope.creator, email, other_than));
+}
+
+// Refuses an address only for an account that the writer sees; to its owner, only for an account that holds it.
+// Returns whether the address may be shared with an account that the writer does not see.
+bool check_email(db::transaction& tx, const actor& by, const std::string& email, bool is_proved,
+    const std::optional<base::uuid>& own)
+{
+    if (is_proved) {
+        if (!tx.exec(select_holder, email, own).empty())
+            throw duplicate("email");
+        return false;
+    }
+    const auto row = tx.exec(select_scope, by.name())[0];
+    const student_scope scope{
+        db::get<bool>(row, "everybody"), db::get<std::vector<std::int64_t>>(row, "courses"), by.name()};
+    if (seen_user(tx, scope, email, own))
         throw duplicate("email");
-    if (wish.stepik_user_id && find_user_by_stepik_id(tx, *wish.stepik_user_id))
+    return !scope.everybody;
+}
+
+// Puts the id where it belongs in `u`, or refuses it.
+void write_stepik_id(db::transaction& tx, const actor& by, user& u, const std::optional<std::int64_t>& id)
+{
+    u.stepik_user_id = u.waiting_stepik_id = std::nullopt;
+    if (!id)
+        return;
+    const auto verdict = judge_stepik_notes(tx, by.name(), {*id}, u.id).at(*id);
+    if (verdict == stepik_note::duplicate)
         throw duplicate("stepik_user_id");
-    if (wish.phone && !tx.exec(select_user_by_phone, *wish.phone).empty())
-        throw duplicate("phone");
-    throw refused(
-        refusal::conflict, slug::duplicate, "Somebody was changed at this moment: try again.", "email");
+    (verdict == stepik_note::waits ? u.waiting_stepik_id : u.stepik_user_id) = id;
 }
 
 // When an admin enters the id that an author had noted, the admin confirms it.
@@ -159,38 +192,31 @@ void confirm_stepik_note(
     tell_linked(tx, by, id, stepik_user_id);
 }
 
-void must_be_own_student(
-    db::transaction& tx, const actor& by, const std::optional<std::int64_t>& stepik_user_id)
-{
-    if (stepik_user_id && !others_students(tx, by.name(), {*stepik_user_id}).empty())
-        throw others_student();
-}
-
 } // namespace
-
-std::set<std::int64_t> others_students(
-    db::transaction& tx, const std::string& actor, const std::vector<std::int64_t>& stepik_user_ids)
-{
-    std::set<std::int64_t> out;
-    for (const auto& r : tx.exec(select_others_students, actor, stepik_user_ids))
-        out.insert(db::get<std::int64_t>(r, "stepik_user_id"));
-    return out;
-}
 
 created_user create_user(
     db::transaction& tx, const base::keyring& keys, const actor& by, const new_user& wish)
 {
-    must_be_own_student(tx, by, wish.stepik_user_id);
     const auto id = base::new_uuid();
+    user numbers;
+    numbers.id = id;
+    const auto check = [&] {
+        const bool may_share = check_email(tx, by, wish.email, wish.is_email_proved, std::nullopt);
+        write_stepik_id(tx, by, numbers, wish.stepik_user_id);
+        return may_share;
+    };
+    const bool may_share = check();
     const auto code = first_code_of(wish);
     const auto days = wish.first_code ? std::optional(known_codes_last.count()) : std::nullopt;
-    // Insert first and explain a conflict afterwards: the insert waits for a concurrent insert of the same
-    // values.
-    const auto inserted = tx.exec(insert_user, id, wish.email, wish.first_name, wish.last_name,
-        wish.stepik_user_id, wish.locale, by.name(), wish.phone,
-        wish.is_locale_given || wish.locale != new_user().locale, kept_code(keys, id, code), days);
-    if (inserted.empty())
-        explain_taken(tx, wish);
+    const auto inserted =
+        tx.exec(insert_user, id, wish.email, wish.first_name, wish.last_name, numbers.stepik_user_id,
+            wish.locale, by.name(), wish.phone, wish.is_locale_given || wish.locale != new_user().locale,
+            kept_code(keys, id, code), days, numbers.waiting_stepik_id, may_share);
+    if (inserted.empty()) {
+        check(); // the insert has waited for a concurrent one, which the checks see now
+        throw refused(
+            refusal::conflict, slug::duplicate, "Somebody was changed at this moment: try again.", "email");
+    }
     created_user out;
     out.user = db::read<user>(inserted[0]);
     if (!wish.first_code)
@@ -210,37 +236,31 @@ user change_user(db::transaction& tx, const actor& by, const base::uuid& id, con
     wish.email = changes.email.value_or(before->email);
     wish.first_name = changes.first_name.value_or(before->first_name);
     wish.last_name = changes.last_name.value_or(before->last_name);
-    wish.stepik_user_id = changes.stepik_user_id.value_or(before->stepik_user_id);
+    if (changes.stepik_user_id &&
+        (!*changes.stepik_user_id || *changes.stepik_user_id != before->stepik_user_id))
+        write_stepik_id(tx, by, wish, *changes.stepik_user_id);
     wish.telegram_id = changes.telegram_id.value_or(before->telegram_id);
     wish.phone = changes.phone.value_or(before->phone);
     wish.locale = changes.locale.value_or(before->locale);
-    if (audit_view(wish) == audit_view(*before)) {
+    if (audit_view(wish) == audit_view(*before) && wish.stepik_user_id == before->stepik_user_id) {
         if (changes.stepik_user_id && *changes.stepik_user_id)
             confirm_stepik_note(tx, by, id, **changes.stepik_user_id);
         return *before;
     }
 
-    if (const auto other = find_user_by_email(tx, wish.email); other && other->id != id)
-        throw duplicate("email");
-    if (wish.stepik_user_id != before->stepik_user_id)
-        must_be_own_student(tx, by, wish.stepik_user_id);
-    if (wish.stepik_user_id)
-        if (const auto other = find_user_by_stepik_id(tx, *wish.stepik_user_id); other && other->id != id)
-            throw duplicate("stepik_user_id");
+    const bool may_share = base::lowered(wish.email) != base::lowered(before->email) &&
+                           check_email(tx, by, wish.email, changes.is_email_proved, id);
     if (wish.telegram_id)
         if (const auto other = db::read_first<user>(tx.exec(select_user_by_telegram_id, *wish.telegram_id));
             other && other->id != id)
             throw duplicate("telegram_id");
-    if (wish.phone)
-        if (const auto other = db::read_first<user>(tx.exec(select_user_by_phone, *wish.phone));
-            other && other->id != id)
-            throw duplicate("phone");
 
     if (wish.email != before->email && by.who != name_in_log(id)) // a user who changes it gets another letter
         tell_of_way_in(tx, id, way_in::added, texts::say("Your account was given another e-mail: {email}"),
             {{"email", wish.email}});
     const auto after = db::read<user>(tx.exec(update_user, id, wish.email, wish.first_name, wish.last_name,
-        wish.stepik_user_id, wish.locale, wish.telegram_id, wish.phone, by.name())[0]);
+        wish.stepik_user_id, wish.locale, wish.telegram_id, wish.phone, by.name(), wish.waiting_stepik_id,
+        may_share, changes.is_email_proved)[0]);
     write_audit(tx, by, "user.change", name_in_log(id), audit_view(*before), audit_view(after));
     // Revoke the access that the old e-mail or the old external account gave.
     if (after.email != before->email) {
@@ -298,9 +318,10 @@ std::optional<user> find_user(db::transaction& tx, const base::uuid& id)
     return db::read_first<user>(tx.exec(select_user, id));
 }
 
-std::optional<user> find_user_by_email(db::transaction& tx, const std::string& email)
+std::optional<user> find_user_by_email(
+    db::transaction& tx, const std::string& email, const student_scope& scope)
 {
-    return db::read_first<user>(tx.exec(select_user_by_email, email));
+    return seen_user(tx, scope, email, std::nullopt);
 }
 
 std::optional<user> find_user_by_stepik_id(db::transaction& tx, std::int64_t stepik_user_id)
@@ -308,13 +329,14 @@ std::optional<user> find_user_by_stepik_id(db::transaction& tx, std::int64_t ste
     return db::read_first<user>(tx.exec(select_user_by_stepik_id, stepik_user_id));
 }
 
-user user_named(db::transaction& tx, const std::string& who, const std::string& field)
+user user_named(
+    db::transaction& tx, const std::string& who, const std::string& field, const student_scope& scope)
 {
     std::optional<user> found;
     if (const auto id = base::parse_uuid(who); id.has_value())
         found = find_user(tx, *id);
     else if (who.find('@') != who.npos)
-        found = find_user_by_email(tx, checked_email(who, field));
+        found = find_user_by_email(tx, checked_email(who, field), scope);
     else
         throw invalid(field, "A user is named by id or by e-mail.");
     if (!found)
@@ -324,14 +346,12 @@ user user_named(db::transaction& tx, const std::string& who, const std::string& 
 
 std::optional<std::string> field_of_constraint(const std::string& constraint)
 {
-    if (constraint == "users_email_key")
+    if (constraint == "users_email_key" || constraint == "users_noted_email_key")
         return "email";
     if (constraint == "users_stepik_user_id_key")
         return "stepik_user_id";
     if (constraint == "users_telegram_id_key")
         return "telegram_id";
-    if (constraint == "users_phone_key")
-        return "phone";
     return std::nullopt;
 }
 

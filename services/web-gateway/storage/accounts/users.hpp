@@ -2,6 +2,7 @@
 #pragma once
 
 #include "domain/user.hpp"
+#include "storage/student_scope.hpp"
 
 #include "coursegate/base/keyring.hpp"
 #include "coursegate/db/pool.hpp"
@@ -9,9 +10,7 @@
 
 #include <cstdint>
 #include <optional>
-#include <set>
 #include <string>
-#include <vector>
 
 namespace coursegate::web_gateway {
 
@@ -21,18 +20,14 @@ struct created_user
     std::optional<base::secret> generated_code{}; // the first code, if we generated it: shown only once
 };
 
-// Throws `refused`: duplicate naming email, stepik_user_id or phone; others_student naming stepik_user_id.
+// Throws `refused` (duplicate, naming email or stepik_user_id) only for an account that `by` sees. For
+// anybody else the result is as for a newcomer: see invitations.hpp and stepik_notes.hpp.
 created_user create_user(
     db::transaction& tx, const base::keyring& keys, const actor& by, const new_user& wish);
 
-// The ids that `actor`, an author, may not enter for an account, because those students learn in other
-// authors' courses.
-std::set<std::int64_t> others_students(
-    db::transaction& tx, const std::string& actor, const std::vector<std::int64_t>& stepik_user_ids);
-
 // Changing an e-mail or an external account also ends what the old value gave access to: mailed links, and
-// sessions begun with that account. Throws `refused`: user_not_found (id); duplicate naming the field. If
-// nothing differs, it writes no audit row and no event.
+// sessions begun with that account. Throws `refused`: user_not_found (id); duplicate naming the field, as
+// create_user does. If nothing differs, it writes no audit row and no event.
 user change_user(db::transaction& tx, const actor& by, const base::uuid& id, const user_changes& changes);
 
 // ---- Stepik ids that an author noted: they count only in that author's courses ----
@@ -54,11 +49,14 @@ created_user rotate_code(
     db::transaction& tx, const base::keyring& keys, const actor& by, const base::uuid& id);
 
 std::optional<user> find_user(db::transaction& tx, const base::uuid& id);
-std::optional<user> find_user_by_email(db::transaction& tx, const std::string& email);
+// Several accounts may have one address; this is the first that `scope` has, by who holds the address.
+std::optional<user> find_user_by_email(
+    db::transaction& tx, const std::string& email, const student_scope& scope = whole_school);
 std::optional<user> find_user_by_stepik_id(db::transaction& tx, std::int64_t stepik_user_id);
 
-// `who` is a user's id or e-mail. Throws `refused`: user_not_found or invalid_value naming `field`.
-user user_named(db::transaction& tx, const std::string& who, const std::string& field);
+// `who` is a user's id, or an e-mail that is looked up in `scope`. Throws `refused`: user_not_found or invalid_value naming `field`.
+user user_named(db::transaction& tx, const std::string& who, const std::string& field,
+    const student_scope& scope = whole_school);
 
 // For a race lost between check and write: the field that the check would have refused. Nothing if
 // `constraint` is not about a person's input.

@@ -9,10 +9,12 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// $4: notify even a user who had no sign-in method before.
+// $4: notify even a user who had no sign-in method before. A closed address may be somebody else's, so Telegram
+// goes before it.
 constexpr db::statement insert_notice{"accounts.tell_of_way_in", R"(
     insert into accounts.way_in_notices as n (notice_id, user_id, email, telegram_id, language, changes, due_at)
-    select $1, u.id, case when u.email not like '%.invalid' then u.email end,
+    select $1, u.id, case when u.email not like '%.invalid'
+        and (u.email_closed_at is null or u.telegram_proved_at is null) then u.email end,
       case when u.telegram_proved_at is not null then u.telegram_id end, u.locale,
       jsonb_build_array($3::jsonb), greatest(now() + interval '5 seconds',
         (select max(told_at) + interval '10 minutes' from accounts.way_in_notices o where o.user_id = u.id))

@@ -28,7 +28,8 @@ constexpr db::statement select_rows{"accounts.find_audit_rows", R"(
     false}; // planned per call
 
 constexpr db::statement select_id{"accounts.id_of_email",
-    "select 'user/' || id as target from accounts.users where lower(email) = lower($1)"};
+    "select 'user/' || id as target from accounts.users where lower(email) = lower($1)"
+    " order by created_by is distinct from $2, shares_email, id limit 1"}; // $2 has made that one
 
 constexpr db::statement select_emails{
     "accounts.emails_of", "select id::text as id, email from accounts.users where id = any ($1::uuid[])"};
@@ -75,7 +76,7 @@ std::vector<audit_row> find_audit_rows(
     limit_search(tx);
     auto target = f.target;
     if (target && target->find('@') != std::string::npos) {
-        const auto rows = tx.exec(select_id, *target);
+        const auto rows = tx.exec(select_id, *target, f.own);
         if (!rows.empty())
             target = db::get<std::string>(rows[0], "target");
     }

@@ -1,6 +1,7 @@
 #include "storage/people/imports.hpp"
 
 #include "domain/refused.hpp"
+#include "storage/accounts/stepik_notes.hpp"
 #include "storage/accounts/users.hpp"
 #include "storage/audit_log.hpp"
 #include "storage/people/lacking_accounts.hpp"
@@ -45,12 +46,6 @@ constexpr db::statement insert_rows{"accounts.keep_import_rows", R"(
         $9::text[], $10::text[], $11::text[], $12::text[], $13::text[], $14::text[]) as t (line, email, first_name, last_name,
         stepik_user_id, code_box, locale, outcome, fault_column, fault_reason, phone, fault_said, fills))"};
 
-constexpr db::statement select_stepik_ids{"accounts.stepik_ids_that_are_taken",
-    "select stepik_user_id from accounts.users where stepik_user_id = any ($1::bigint[])"};
-
-constexpr db::statement select_phones{
-    "accounts.phones_that_are_taken", "select phone from accounts.users where phone = any ($1::text[])"};
-
 // A person who corrects a table uploads it several times, so the older previews are deleted.
 constexpr db::statement delete_left{"accounts.drop_left_imports", R"(
     delete from accounts.imports where import_id in (select import_id from accounts.imports
@@ -80,8 +75,8 @@ constexpr db::statement select_rows{"accounts.rows_of_import", R"(
     order by r.line limit $4)"};
 
 constexpr db::statement select_staff_lines{"accounts.staff_of_import", R"(
-    select distinct r.line from accounts.import_rows r join accounts.users u
-      on lower(u.email) = lower(r.email)
+    select distinct r.line from accounts.import_rows r join accounts.imports i using (import_id)
+    join accounts.users u on lower(u.email) = lower(r.email) and u.created_by = 'user/' || i.user_id
     join accounts.user_roles s on s.user_id = u.id where r.import_id = $1)"};
 
 constexpr db::statement update_started{"accounts.start_import",
@@ -145,36 +140,27 @@ input::sentence told_again(const std::optional<std::string>& text)
     return out;
 }
 
-// The values of a table that existing accounts already have.
+// The values of a table that accounts have which the importer sees.
 struct taken
 {
     std::map<std::string, lacking_account> accounts; // by lower-case e-mail
-    std::set<std::int64_t> stepik_ids;
-    std::set<std::int64_t> others_students;
-    std::set<std::string> phones;
+    std::map<std::int64_t, stepik_note> stepik_ids;
 };
 
 taken look_up(db::transaction& tx, const staff_member& by, const student_table& table)
 {
     std::vector<std::string> emails;
     std::vector<std::int64_t> ids;
-    std::vector<std::string> phones;
     for (const auto& r : table.rows) {
         if (r.fault)
             continue;
         emails.push_back(r.wish.email);
         if (r.wish.stepik_user_id)
             ids.push_back(*r.wish.stepik_user_id);
-        if (r.wish.phone)
-            phones.push_back(*r.wish.phone);
     }
     taken out;
     out.accounts = accounts_with(tx, by, emails);
-    for (const auto& r : tx.exec(select_stepik_ids, ids))
-        out.stepik_ids.insert(db::get<std::int64_t>(r, "stepik_user_id"));
-    out.others_students = others_students(tx, by.name, ids);
-    for (const auto& r : tx.exec(select_phones, phones))
-        out.phones.insert(db::get<std::string>(r, "phone"));
+    out.stepik_ids = judge_stepik_notes(tx, by.name, ids);
     return out;
 }
 
@@ -185,17 +171,16 @@ struct verdict
     std::string fills{}; // "phone,last_name"
 };
 
-// The fault if another user has this Stepik id, or the importer may not link it.
+// The fault if another user whom the importer sees has this Stepik id.
 std::optional<row_fault> clash_of(const taken& others, const std::optional<std::int64_t>& stepik_user_id)
 {
-    if (stepik_user_id && others.stepik_ids.contains(*stepik_user_id))
+    if (stepik_user_id && others.stepik_ids.at(*stepik_user_id) == stepik_note::duplicate)
         return row_fault{"stepik_user_id", std::string(slug::duplicate)};
-    if (stepik_user_id && others.others_students.contains(*stepik_user_id))
-        return row_fault{"stepik_user_id", std::string(slug::others_student)};
     return std::nullopt;
 }
 
-// A family may share a phone, but a phone identifies one account, so the later account gets none.
+// A family may share a phone. Whoever proves it would get all their accounts joined, so only the first row of
+// a table keeps it.
 row_fault without_phone()
 {
     return {"phone", std::string(slug::duplicate),
@@ -204,14 +189,10 @@ row_fault without_phone()
 
 verdict verdict_for(const taken& others, const lacking_account& known, const new_user& wish)
 {
-    auto changes = gaps_filled(known, wish);
+    const auto changes = gaps_filled(known, wish);
     verdict out{"fills"};
-    if (const auto phone = changes.phone.value_or(std::nullopt); phone && others.phones.contains(*phone)) {
-        changes.phone.reset();
-        out.fault = without_phone();
-    }
     if (changes.empty())
-        return {"known", out.fault};
+        return {"known"};
     if (auto clash = clash_of(others, changes.stepik_user_id.value_or(std::nullopt)))
         return {"refused", std::move(*clash)};
     for (const auto& field : fields_of(changes))
@@ -227,7 +208,7 @@ verdict verdict_of(const taken& others, const student_row& r)
         return verdict_for(others, known->second, r.wish);
     if (auto clash = clash_of(others, r.wish.stepik_user_id))
         return {"refused", std::move(*clash)};
-    if (r.is_phone_taken || (r.wish.phone && others.phones.contains(*r.wish.phone)))
+    if (r.is_phone_taken)
         return {"new", without_phone()};
     return {"new"};
 }

@@ -29,7 +29,7 @@ struct new_import
     std::string file_name;
     student_table table;
 };
-// Stores the table with the expected outcome of each row: known (the e-mail has an account), fills (the row
+// Stores the table with the expected outcome of each row: known (the importer sees an account with the e-mail), fills (the row
 // has something that this account lacks), refused (for example, another user has the Stepik id), or new. It
 // changes no account. Only the newest few of a person's unstarted imports are kept. Writes an audit row.
 void keep_import(db::transaction& tx, const base::keyring& keys, const actor& by, const new_import& i);

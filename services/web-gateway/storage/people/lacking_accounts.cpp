@@ -12,11 +12,15 @@
 namespace coursegate::web_gateway {
 namespace {
 
+// Of several accounts with one address the importer's own comes first.
 constexpr db::statement select_accounts{"accounts.accounts_with_emails", R"(
-    select u.id, lower(u.email) as email, u.first_name, u.last_name, u.stepik_user_id, u.phone,
+    select distinct on (lower(u.email)) u.id, lower(u.email) as email, u.first_name, u.last_name,
+      coalesce(u.stepik_user_id, u.waiting_stepik_id) as stepik_user_id, u.phone,
       coalesce(u.created_by, '') as created_by,
       exists (select 1 from accounts.user_roles r where r.user_id = u.id) as is_staff, accounts.has_come_in(u.id)
-    from accounts.users u where lower(u.email) in (select lower(e) from unnest($1::text[]) as e))"};
+    from accounts.users u where lower(u.email) in (select lower(e) from unnest($4::text[]) as e)
+      and ($1 or 'user/' || u.id = $3 or exists (select from accounts.students_in_scope(false, $2, $3) s where s.id = u.id))
+    order by lower(u.email), not $1 and u.created_by is distinct from $3, u.shares_email, u.id)"};
 
 } // namespace
 
@@ -24,7 +28,8 @@ std::map<std::string, lacking_account> accounts_with(
     db::transaction& tx, const staff_member& by, const std::vector<std::string>& emails)
 {
     std::map<std::string, lacking_account> out;
-    for (const auto& r : tx.exec(select_accounts, emails)) {
+    const auto scope = scope_of(by);
+    for (const auto& r : tx.exec(select_accounts, scope.everybody, scope.courses, scope.creator, emails)) {
         lacking_account one;
         one.who.id = db::get<base::uuid>(r, "id");
         one.who.email = db::get<std::string>(r, "email");

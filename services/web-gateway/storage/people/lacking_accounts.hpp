@@ -21,7 +21,7 @@ struct lacking_account
     bool takes_ways_in = false; // phone and Stepik id
 };
 
-// By lower-case e-mail.
+// By lower-case e-mail; only accounts that `by` sees.
 std::map<std::string, lacking_account> accounts_with(
     db::transaction& tx, const staff_member& by, const std::vector<std::string>& emails);
 

@@ -7,11 +7,12 @@
 namespace coursegate::web_gateway {
 namespace {
 
+// An author reads the outcome, so only the author's own accounts make it "unclear".
 constexpr db::statement select_found{"accounts.found_on_stepik", R"(
-    select coalesce(u.created_by, '') as created_by,
-      exists (select 1 from accounts.users o where o.stepik_user_id = $2) as is_taken,
-      exists (select 1 from accounts.users o where o.id <> u.id and position(lower(u.email) in lower(o.email)) > 0)
-        as is_part_of_another,
+    select exists (select 1 from accounts.users o where o.stepik_user_id = $2) as is_taken,
+      exists (select 1 from accounts.users o where lower(o.email) <> lower(u.email)
+        and position(lower(u.email) in lower(o.email)) > 0
+        and (o.created_by = u.created_by or not accounts.is_only_author(u.created_by))) as is_part_of_another,
       exists (select 1 from learning.v_email_lookups l
         where l.user_id = u.id and l.course_id = $4 and l.stepik_user_id = $2) as is_written_down
     from accounts.users u
@@ -24,12 +25,10 @@ constexpr db::statement upsert_find{"accounts.note_find", R"(
     on conflict (user_id) do update set course_id = excluded.course_id, stepik_user_id = excluded.stepik_user_id,
       outcome = excluded.outcome, found_at = now())"};
 
-std::string outcome_of(db::transaction& tx, const pqxx::row& account, std::int64_t stepik_user_id)
+std::string outcome_of(const pqxx::row& account)
 {
     if (db::get<bool>(account, "is_taken"))
         return "somebody_elses";
-    if (!others_students(tx, db::get<std::string>(account, "created_by"), {stepik_user_id}).empty())
-        return "others_student";
     return db::get<bool>(account, "is_part_of_another") ? "unclear" : "linked";
 }
 
@@ -43,7 +42,7 @@ std::string take_find(db::transaction& tx, const events::stepik_account_found& f
         return "";
     if (!db::get<bool>(accounts[0], "is_written_down"))
         return "unwritten";
-    const auto outcome = outcome_of(tx, accounts[0], found.stepik_user_id);
+    const auto outcome = outcome_of(accounts[0]);
     if (outcome == "linked") {
         actor by;
         by.who = "stepik-sync";

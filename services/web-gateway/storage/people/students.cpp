@@ -21,9 +21,9 @@ constexpr db::statement select_matching{"accounts.search_students", R"(
       or exists (select from access.v_grants g where g.user_id = u.id
         and g.course_id = any ($2) and g.entitled_by is null and g.cause not in ('manual', 'always')) as is_own
     from (select * from accounts.students_in_scope($1, $2, $3) u
-      where ($4::text is null or accounts.words_of(u) ilike $4 or u.stepik_user_id = $5)
-        and ($6::text is null or lower(u.email) = lower($6)) and ($7::bigint is null or u.stepik_user_id = $7)
-        and ($8::uuid is null or u.id < $8) and ($10::uuid is null or u.id = $10) order by u.id desc limit $9) u,
+      where ($4::text is null or accounts.words_of(u) ilike $4 or u.stepik_user_id = $5 or (not $1 and u.waiting_stepik_id = $5))
+        and ($6::uuid is null or u.id = $6) and ($7::bigint is null or u.stepik_user_id = $7 or (not $1 and u.waiting_stepik_id = $7))
+        and ($8::uuid is null or u.id < $8) order by u.id desc limit $9) u,
       lateral (select array(select e.course_id from learning.v_enrolments e where e.stepik_user_id = u.stepik_user_id
         and (u.stepik_courses is null or e.course_id = any (u.stepik_courses))
         and ($1 or e.course_id = any ($2)) order by 1) as courses) e
@@ -83,6 +83,7 @@ found_student read_student(const pqxx::row& r)
     out.is_own = db::get<bool>(r, "is_own");
     if (out.is_own) {
         out.user.stepik_user_id = db::get_optional<std::int64_t>(r, "stepik_user_id");
+        out.user.waiting_stepik_id = db::get_optional<std::int64_t>(r, "waiting_stepik_id");
         out.user.telegram_id = db::get_optional<std::int64_t>(r, "telegram_id");
         out.user.phone = db::get_optional<std::string>(r, "phone");
         out.telegram_username = db::get<std::string>(r, "telegram_username");
@@ -122,9 +123,14 @@ std::vector<found_student> search_students(
     if (!filter.words.empty())
         limit_search(tx);
     std::vector<found_student> out;
+    // Programs act on the first account that an e-mail finds, so it must never be an invitation beside its owner.
+    const auto named = filter.email ? find_user_by_email(tx, *filter.email, scope) : std::nullopt;
+    if (filter.email && !named)
+        return out;
     for (const auto& r : tx.exec(select_matching, scope.everybody, scope.courses, scope.creator,
              pattern_of(filter.words), input::stepik_id_in(filter.words, input::stepik_thing::user).value,
-             filter.email, filter.stepik_user_id, filter.before, filter.limit, std::nullopt))
+             named ? std::optional(named->id) : std::nullopt, filter.stepik_user_id, filter.before,
+             filter.limit))
         out.push_back(read_student(r));
     return out;
 }
@@ -132,8 +138,8 @@ std::vector<found_student> search_students(
 std::optional<found_student> student_in(db::transaction& tx, const student_scope& scope, const base::uuid& id)
 {
     constexpr auto any = std::nullopt;
-    const auto rows = tx.exec(
-        select_matching, scope.everybody, scope.courses, scope.creator, any, any, any, any, any, 1, id);
+    const auto rows =
+        tx.exec(select_matching, scope.everybody, scope.courses, scope.creator, any, any, id, any, any, 1);
     return rows.empty() ? std::nullopt : std::optional(read_student(rows[0]));
 }
 
@@ -153,7 +159,7 @@ bool is_shared(db::transaction& tx, const student_scope& scope, const base::uuid
 user student_named(
     db::transaction& tx, const student_scope& scope, const std::string& who, const std::string& field)
 {
-    auto found = user_named(tx, who, field);
+    auto found = user_named(tx, who, field, scope);
     if (!scope.everybody && !student_in(tx, scope, found.id))
         throw refused(refusal::not_found, slug::user_not_found, "There is no such user.", field);
     return found;

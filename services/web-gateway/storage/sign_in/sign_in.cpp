@@ -20,7 +20,8 @@ constexpr db::statement select_standing{"accounts.sign_in_standing", R"(
       u.id, case when coalesce(u.first_code_until > now(), true) then u.first_code_hmac end as first_code,
       u.google_sub is not null as by_google, u.stepik_proved_at is not null as by_stepik,
       u.telegram_id is not null and u.telegram_proved_at is not null as by_telegram
-    from (select) one left join accounts.users u on lower(u.email) = lower($2))"};
+    from (select) one left join accounts.users u on lower(u.email) = lower($2) and ($5::uuid is null or u.id = $5)
+    order by u.shares_email, u.id limit 1)"};
 
 constexpr db::statement insert_failure{"accounts.note_sign_in_failure",
     "insert into accounts.sign_in_failures (account_hmac, at) values ($1, statement_timestamp())"};
@@ -40,12 +41,13 @@ int lock_of(const std::string& hmac)
 
 } // namespace
 
-sign_in_standing sign_in_standing_of(db::transaction& tx, const attempt_keys& keys, const std::string& email)
+sign_in_standing sign_in_standing_of(db::transaction& tx, const attempt_keys& keys, const std::string& email,
+    const std::optional<base::uuid>& user_id)
 {
     // Take the lock in its own statement, so that the read below sees what earlier lock holders committed.
     tx.exec(take_turn, account_locks, lock_of(keys.account));
-    const auto r = tx.exec(
-        select_standing, db::bytes(keys.account), email, failures_count_for.count(), failures_per_account)[0];
+    const auto r = tx.exec(select_standing, db::bytes(keys.account), email, failures_count_for.count(),
+        failures_per_account, user_id)[0];
     sign_in_standing out;
     out.now = db::get<base::time_point>(r, "now");
     out.failures.of_account = db::get<int>(r, "of_account");

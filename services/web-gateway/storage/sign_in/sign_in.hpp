@@ -30,8 +30,10 @@ struct sign_in_standing
 };
 
 // Locks the account's tries until the transaction ends, so a hundred concurrent guesses count like a hundred
-// in a row. `email` is case-insensitive and may be empty (no user).
-sign_in_standing sign_in_standing_of(db::transaction& tx, const attempt_keys& keys, const std::string& email);
+// in a row. `email` is case-insensitive and may be empty (no user). `user_id` says which of the
+// accounts with this e-mail is meant; nothing: the one that holds the address.
+sign_in_standing sign_in_standing_of(db::transaction& tx, const attempt_keys& keys, const std::string& email,
+    const std::optional<base::uuid>& user_id = {});
 
 void note_failure(db::transaction& tx, const attempt_keys& keys);
 

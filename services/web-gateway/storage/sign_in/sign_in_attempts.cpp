@@ -26,16 +26,19 @@ constexpr db::statement delete_attempt{"accounts.take_attempt",
     " returning session_id, next, replaces, expires_at <= now() as is_late"};
 
 constexpr db::statement insert_link{"accounts.remember_link", R"(
-    insert into accounts.sign_in_links (token_hash, user_id, signed_in_by, expires_at, forget_at)
-    select $1::bytea, id, $3::text, now() + make_interval(mins => $4), now() + interval '2 days'
+    insert into accounts.sign_in_links (token_hash, user_id, signed_in_by, expires_at, forget_at, handed_out_by)
+    select $1::bytea, id, $3::text, now() + make_interval(mins => $4), now() + interval '2 days',
+      case when $3 = 'staff_link' then $5 end
     from accounts.users where id = $2 and deleted_at is null returning expires_at)"};
 
 constexpr db::statement select_link{"accounts.is_link_good",
-    "select 1 from accounts.sign_in_links where token_hash = $1 and used_at is null and expires_at > now()"};
+    "select 1 from accounts.sign_in_links where token_hash = $1 and used_at is null and expires_at > now()"
+    " and accounts.may_lend(handed_out_by, user_id)"};
 
 constexpr db::statement use_link{"accounts.take_link",
     "update accounts.sign_in_links set used_at = now()"
-    " where token_hash = $1 and used_at is null and expires_at > now() returning user_id, signed_in_by"};
+    " where token_hash = $1 and used_at is null and expires_at > now() and accounts.may_lend(handed_out_by, user_id)"
+    " returning user_id, signed_in_by, handed_out_by"};
 
 constexpr db::statement insert_consent{"accounts.take_telegram_consent",
     "insert into accounts.telegram_consents (proof_hash, forget_at)"
@@ -76,8 +79,8 @@ std::optional<sign_in_attempt> take_attempt(
 
 std::optional<base::time_point> remember_link(db::transaction& tx, const actor& by, const sign_in_link& l)
 {
-    const auto made = tx.exec(
-        insert_link, db::bytes(l.token_hash), l.user_id, l.signed_in_by, static_cast<int>(l.lasts.count()));
+    const auto made = tx.exec(insert_link, db::bytes(l.token_hash), l.user_id, l.signed_in_by,
+        static_cast<int>(l.lasts.count()), by.who);
     if (made.empty())
         return std::nullopt;
     write_audit(
@@ -95,7 +98,7 @@ void tell_link_given(db::transaction& tx, const actor& by, const base::uuid& use
 void remember_mailed_link(db::transaction& tx, const base::uuid& user_id, const std::string& token_hash)
 {
     tx.exec(insert_link, db::bytes(token_hash), user_id, std::string("mail_link"),
-        static_cast<int>(mailed_link_lasts.count()));
+        static_cast<int>(mailed_link_lasts.count()), std::nullopt);
 }
 
 bool is_link_good(db::transaction& tx, const std::string& token_hash)
@@ -112,6 +115,7 @@ std::optional<sign_in_link> take_link(db::transaction& tx, const std::string& to
     out.token_hash = token_hash;
     out.user_id = db::get<base::uuid>(used[0], "user_id");
     out.signed_in_by = db::get<std::string>(used[0], "signed_in_by");
+    out.handed_out_by = db::get_optional<std::string>(used[0], "handed_out_by");
     return out;
 }
 

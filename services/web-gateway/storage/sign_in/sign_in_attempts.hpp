@@ -26,7 +26,7 @@ struct sign_in_attempt
     std::string cookie_hash; // 32 raw bytes
     identity_provider provider = identity_provider::google;
     std::optional<base::uuid> session_id{}; // set if a signed-in person wants to link
-    bool replaces = false;                  // replace the account that is linked now
+    bool replaces = false; // replace the linked account; without a session: begin a new account
     std::string next;
     bool is_late = false; // set by take_attempt: the attempt has expired
 };
@@ -43,6 +43,7 @@ struct sign_in_link
     base::uuid user_id{};
     std::string signed_in_by; // "bot_link", "telegram", "staff_link", "mail_link"
     std::chrono::minutes lasts = link_lasts;
+    std::optional<std::string> handed_out_by{}; // set by take_link: who made a "staff_link"
 };
 // Also writes the audit row. Returns the link's expiry; nothing if the user was deleted.
 std::optional<base::time_point> remember_link(db::transaction& tx, const actor& by, const sign_in_link& l);

@@ -1,4 +1,4 @@
-#include "storage/people/merges.hpp"
+#include "storage/accounts/merges.hpp"
 
 #include "domain/refused.hpp"
 #include "storage/accounts/first_codes.hpp"
@@ -26,7 +26,8 @@ constexpr db::statement lock_both{"accounts.lock_for_merge",
     "select id from accounts.users where id in ($1, $2) and deleted_at is null order by id for update"};
 
 constexpr db::statement select_belongings{"accounts.belongings_of", R"(
-    select email, stepik_user_id, stepik_proved_at is not null as is_stepik_proved, stepik_courses, telegram_id,
+    select email, email_proved_at, email_closed_at, shares_email, stepik_user_id,
+      stepik_proved_at is not null as is_stepik_proved, stepik_courses, telegram_id,
       telegram_username, telegram_proved_at is not null as is_telegram_proved, google_sub, google_email, phone,
       accounts.has_come_in(id), accounts.acts_as_author(created_by) as is_authors,
       array(select r.course_id from accounts.user_roles r where 'user/' || r.user_id = u.created_by and r.role = 'author') as makers_courses,
@@ -52,6 +53,10 @@ constexpr db::statement select_closed{"accounts.closed_in_other", R"(
 // A NULL parameter means that the value does not move.
 constexpr db::statement move_in{"accounts.move_belongings", R"(
     update accounts.users set email = coalesce($2, email),
+      email_proved_at = case when $2::text is null then email_proved_at else $14 end,
+      email_closed_at = case when $2::text is null then email_closed_at else $15 end,
+      shares_email = case when $2::text is null then shares_email else $16 end,
+      waiting_stepik_id = case when $3::bigint is null then waiting_stepik_id end,
       stepik_user_id = coalesce($3::bigint, stepik_user_id),
       stepik_proved_at = case when $3::bigint is null then stepik_proved_at when $4::boolean then now() end,
       stepik_courses = case when $3::bigint is null then stepik_courses else $12::bigint[] end,
@@ -90,6 +95,9 @@ constexpr db::statement move_watching{"accounts.move_watching", R"(
 struct belongings
 {
     std::optional<std::string> email{};
+    std::optional<base::time_point> email_proved_at{};
+    std::optional<base::time_point> email_closed_at{};
+    bool shares_email = false;
     std::optional<std::int64_t> stepik{};
     bool is_stepik_proved = false;
     std::optional<std::vector<std::int64_t>> stepik_courses{}; // where an unproved id counts
@@ -107,8 +115,9 @@ struct belongings
     bool has_factor = false;
 };
 BOOST_DESCRIBE_STRUCT(belongings, (),
-    (email, is_stepik_proved, stepik_courses, is_telegram_proved, telegram_username, google_email, phone,
-        sessions, has_come_in, is_authors, makers_courses, has_factor))
+    (email, email_proved_at, email_closed_at, shares_email, is_stepik_proved, stepik_courses,
+        is_telegram_proved, telegram_username, google_email, phone, sessions, has_come_in, is_authors,
+        makers_courses, has_factor))
 
 belongings belongings_of(db::transaction& tx, const base::uuid& id)
 {
@@ -256,7 +265,8 @@ merge_plan merge_accounts(
     tx.exec(note_joined, leaves, stays);
     tx.exec(move_in, stays, theirs.email, theirs.stepik, theirs.is_stepik_proved, theirs.telegram,
         theirs.telegram_username, theirs.google, theirs.google_email, theirs.phone, out.leaves.first_name,
-        out.leaves.last_name, theirs.stepik_courses, theirs.is_telegram_proved);
+        out.leaves.last_name, theirs.stepik_courses, theirs.is_telegram_proved, theirs.email_proved_at,
+        theirs.email_closed_at, theirs.shares_email);
     if (theirs.password)
         tx.exec(move_password, stays, *theirs.password);
     if (has_lasting_way(tx, stays))

@@ -1,0 +1,75 @@
+#include "storage/accounts/invitations.hpp"
+
+#include "storage/accounts/emails.hpp"
+#include "storage/accounts/merges.hpp"
+#include "storage/accounts/profile.hpp"
+
+#include "coursegate/db/rows.hpp"
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr db::statement select_waits{"accounts.is_waiting_for_owner", R"(
+    select from accounts.users u where id = $1 and deleted_at is null and not accounts.has_come_in(id)
+      and not exists (select from accounts.user_roles r where r.user_id = u.id))"};
+
+// Only one Stepik number can stay, so an account with a number that counts goes first.
+constexpr db::statement select_by_phone{"accounts.waiting_accounts_of_phone", R"(
+    select id from (
+      select id, stepik_user_id, created_by from accounts.users u
+      where phone = $1 and deleted_at is null and not accounts.has_come_in(id)
+        and not exists (select from accounts.user_roles r where r.user_id = u.id)
+      order by row_number() over (partition by created_by order by id), id limit $2) u
+    order by stepik_user_id is null, accounts.acts_as_author(created_by), id)"};
+
+// An address that another account holds and has proved brings its invitations there.
+constexpr db::statement select_invitations{"accounts.invitations_of_emails", R"(
+    select u.id from accounts.users u
+    where lower(u.email) = any (array(select lower(e) from unnest($2::text[]) as e)) and u.id <> $1
+      and u.deleted_at is null and accounts.acts_as_author(u.created_by) and not accounts.has_come_in(u.id)
+      and not exists (select from accounts.user_roles r where r.user_id = u.id)
+      and not exists (select from accounts.users o where lower(o.email) = lower(u.email) and o.id <> $1
+        and not o.shares_email and o.email_proved_at is not null)
+    order by u.id limit $3)"};
+
+// A number of the author's course would make the owner that author's student, whom the author may let in again.
+constexpr db::statement drop_note{"accounts.drop_note_of_invitation",
+    "update accounts.users set stepik_user_id = null, stepik_courses = null"
+    " where id = $1 and stepik_user_id is not null and accounts.has_come_in($2)"};
+
+} // namespace
+
+bool is_waiting_for_owner(db::transaction& tx, const base::uuid& user_id)
+{
+    lock_person(tx, user_id);
+    return !tx.exec(select_waits, user_id).empty();
+}
+
+std::vector<base::uuid> waiting_accounts_of_phone(db::transaction& tx, const std::string& phone)
+{
+    return db::column<base::uuid>(tx.exec(select_by_phone, phone, most_waiting_accounts), "id");
+}
+
+void take_up_invitations(
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const std::vector<std::string>& emails)
+{
+    if (emails.empty())
+        return;
+    for (const auto& id :
+        db::column<base::uuid>(tx.exec(select_invitations, user_id, emails, most_waiting_accounts), "id"))
+    {
+        if (!is_waiting_for_owner(tx, id))
+            continue; // somebody has just entered it
+        tx.exec(drop_note, id, user_id);
+        join_waiting_account(tx, by, user_id, id);
+    }
+}
+
+void join_waiting_account(db::transaction& tx, actor by, const base::uuid& stays, const base::uuid& leaves)
+{
+    by.why = "Its owner has come.";
+    close_email(tx, leaves);
+    merge_accounts(tx, by, stays, leaves, false);
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,38 @@
+// Accounts that staff made and that wait for their owner: nobody has entered them, and they have no role.
+//
+// An author who enters an address gets such an account whether or not somebody whom the author does not see
+// has the address, so no answer tells the two cases apart. In the second case the row is an invitation and no
+// more: it has the author, the address and the author's courses, and it leads into nobody's account. It takes
+// effect when the owner proves the address (decision 58).
+#pragma once
+
+#include "domain/names.hpp"
+
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+#include "coursegate/site/principal.hpp"
+
+#include <string>
+#include <vector>
+
+namespace coursegate::web_gateway {
+
+// How many accounts one proof takes at most. Each author's first one goes before anybody's second.
+inline constexpr int most_waiting_accounts = 10;
+
+// Locks the account until the transaction ends.
+bool is_waiting_for_owner(db::transaction& tx, const base::uuid& user_id);
+
+// The waiting accounts with this phone number (digits); the one that should stay comes first.
+std::vector<base::uuid> waiting_accounts_of_phone(db::transaction& tx, const std::string& phone);
+
+// Joins the waiting accounts that authors made for these addresses into `user_id`, whose owner has just proved
+// the addresses. Lessons, gifts and places on guest lists come along. Nothing comes along that would let an
+// author in, or make the owner an author's student.
+void take_up_invitations(
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const std::vector<std::string>& emails);
+
+// Joins the waiting account `leaves` into `stays`. An address that comes along is closed.
+void join_waiting_account(db::transaction& tx, actor by, const base::uuid& stays, const base::uuid& leaves);
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,373 @@
+// A proof takes along only what it proves: whatever an author has written, handed out or entered, the author is out when
+// the owner comes, and never holds an account together with its owner and another author's course.
+#include "elsewhere.hpp"
+
+#include <fstream>
+#include <iterator>
+
+using namespace coursegate;
+using namespace coursegate::web_gateway;
+using namespace coursegate::web_gateway::tests;
+
+namespace {
+
+// All ways in are on. Alice is the author of course 5, Bob of course 6, where Vera learns as number 900.
+struct rival_authors : site_with_providers
+{
+    std::string alice = author("alice", 5);
+    std::string bob = author("bob", 6);
+
+    rival_authors()
+    {
+        mail::settings nowhere;
+        nowhere.url = base::secret("smtp://127.0.0.1:1");
+        nowhere.from = "site@example.org";
+        site.wiring().passwords.mail = nowhere;
+        site.wiring().addresses.telegram_bot = "course_bot";
+        g.sql(
+            "insert into fixture.v_enrolments (course_id, stepik_user_id, first_seen_at) values (6, 900, now())");
+        elsewhere.people["vera"] = {
+            {"sub", "g-vera"}, {"id", 42}, {"email", "vera@example.org"}, {"email_verified", true}};
+        elsewhere.people["bob"] = {{"sub", "g-bob"}};
+    }
+
+    // The author's key is the name.
+    std::string author(const std::string& name, int course)
+    {
+        const auto id = make(name + "@example.net", "333333333");
+        g.add_course(course);
+        g.sql("insert into accounts.user_roles (user_id, role, course_id) values ('" + id + "', 'author', " +
+              std::to_string(course) + ")");
+        g.sql(
+            "insert into accounts.api_keys (key_id, user_id, name, hint, key_hash, scopes) values (gen_random_uuid(), '" +
+            id + "', 'x', 'cgk_', sha256('" + key_of(name) + "'), '{people}')");
+        return id;
+    }
+    static std::string key_of(const std::string& name) { return "cgk_" + base::to_hex(base::sha256(name)); }
+
+    // An account with the code 777777777.
+    std::string writes(const std::string& name, const std::string& email, const std::string& more = {})
+    {
+        const auto made = g.call("POST", "/v1/users",
+            R"({"boom_code": "777777777", "locale": "en", "email": ")" + email + "\"" + more + "}",
+            {{"Authorization", "Bearer " + key_of(name)}}, false);
+        REQUIRE(made.status == 201);
+        return made.at("/id");
+    }
+
+    seen_page as_bob(const std::string& path)
+    {
+        auto b = visitor();
+        REQUIRE(b.sign_in_by_link("bob@example.net").status == 303);
+        return b.post(path, {{"csrf", b.csrf()}, {"once", base::to_string(base::new_uuid())}});
+    }
+    static std::string after(const seen_page& page, const std::string& before, std::size_t length)
+    {
+        INFO(page.text);
+        REQUIRE(page.says(before));
+        return page.text.substr(page.text.find(before) + before.size(), length);
+    }
+    std::string bobs_link(const std::string& id)
+    {
+        return after(as_bob("/admin/students/" + id + "/sign-in-link"), "/login/link?token=", 64);
+    }
+
+    static bool opens(browser& b, const std::string& link)
+    {
+        const auto page = b.get("/login/link?token=" + link);
+        return page.status == 200 &&
+               b.post("/login/link", {{"csrf", page.hidden("csrf")}, {"token", link}}).status == 303;
+    }
+
+    // The token of the letter that `ask` causes; empty if the letter has none.
+    template <class F>
+    std::string mailed(F ask)
+    {
+        g.sql("delete from accounts.mail_queue");
+        ask();
+        const auto due = g.take_letter();
+        return due ? due->token : std::string();
+    }
+    std::string letter_to(const std::string& email, const std::string& form = "/login/letter")
+    {
+        return mailed([&] {
+            auto b = visitor();
+            const bool is_link = form == "/login/letter";
+            fields sent{{"csrf", b.get(is_link ? "/login" : form).hidden("csrf")}, {"email", email}};
+            if (is_link)
+                sent.emplace_back("code", "");
+            CHECK(b.post(form, sent).status == 200);
+        });
+    }
+    bool by_letter(browser& b, const std::string& email)
+    {
+        const auto link = letter_to(email);
+        return !link.empty() && opens(b, link);
+    }
+    void confirms(browser& b, const std::string& email)
+    {
+        const auto link = mailed([&] { b.post("/profile/email", {{"csrf", b.csrf()}, {"email", email}}); });
+        REQUIRE(b.post("/profile/email/confirm", {{"csrf", b.csrf()}, {"token", link}}).status == 303);
+    }
+
+    reply bot(const std::string& members, int telegram_id = 42)
+    {
+        return g.call("POST", "/v1/telegram-links",
+            R"({"telegram_id": )" + std::to_string(telegram_id) + ", " + members + "}",
+            {{"Authorization", std::string("Bearer ") + token_of_bot}}, false);
+    }
+    reply says_yes(const reply& asked, int telegram_id = 42)
+    {
+        REQUIRE(asked.status == 202);
+        return bot(R"("question": ")" + asked.at("/question") + "\"", telegram_id);
+    }
+
+    std::string whose(browser& b)
+    {
+        return g.one("select user_id from accounts.sessions where token_hash = sha256('" + b.token() + "')");
+    }
+    void buys_from_alice(const std::string& id)
+    {
+        g.sql("create or replace view fulfilment.v_personal_data as select '" + id +
+              "'::uuid as user_id, '{}'::jsonb as data, array[5::bigint] as courses");
+    }
+};
+
+const std::string veras_numbers = R"(, "phone": "79061234567", "stepik_user_id": 900)";
+const std::string shares_phone = R"("phone": "79061234567", "ask": true)";
+
+} // namespace
+
+TEST_CASE("whichever way the owner comes, what an author wrote or handed out lets the author in no more")
+{
+    rival_authors s;
+    const std::string way = GENERATE("phone", "invitation", "stepik", "google", "letter");
+    INFO(way);
+    const bool by_address = way == "google" || way == "letter";
+    const std::string email = by_address ? "vera@example.org" : "mine@bob.example";
+    const auto trap = s.writes("bob", email, veras_numbers);
+    const auto kept_link = s.bobs_link(trap);
+    const auto kept_letter = s.letter_to(email);
+    const auto invitation = s.after(s.as_bob("/admin/students/" + trap + "/invitation"), "?start=link_", 32);
+    const auto opens_invitation = R"("ask": true, "token": ")" + invitation + "\"";
+
+    auto vera = s.visitor();
+    if (way == "phone" || way == "invitation") {
+        const auto asked = s.bot(way == "phone" ? shares_phone : opens_invitation);
+        CHECK(asked.at("/accounts/0/email") == "mine@bob.example");
+        CHECK(asked.at("/accounts/0/made_by") == "bob@example.net");
+        CHECK(s.g.count("accounts.users where telegram_id is not null") == 0); // until she says yes
+        CHECK(s.says_yes(asked, 43).refusal() == "404 proof_not_found question");
+        CHECK(s.says_yes(asked).at("/user_id") == trap);
+        s.sign_in("telegram", vera, "vera");
+    }
+    else if (way == "letter")
+        CHECK(s.opens(vera, kept_letter));
+    else
+        s.sign_in(way, vera, way == "stepik" ? "900" : "vera");
+    REQUIRE(s.whose(vera) == trap);
+
+    auto bob = s.visitor();
+    CHECK(bob.sign_in(email, "777777777").status == 422);
+    CHECK_FALSE(s.opens(bob, kept_link));
+    CHECK_FALSE(s.opens(bob, kept_letter));
+    CHECK(s.bot(opens_invitation, 66).status == 404);
+    CHECK(s.bot(shares_phone, 66).status == 404);
+    CHECK(s.letter_to(email).empty() == !by_address);
+    CHECK(s.letter_to(email, "/login/password/letter").empty() == !by_address);
+    CHECK(s.g.one("select by_email from accounts.v_notice_settings where user_id = '" + trap + "'") ==
+          (by_address ? "t" : "f"));
+    if (way == "phone") { // if the address is hers after all
+        s.confirms(vera, email);
+        CHECK(s.by_letter(bob, email));
+    }
+}
+
+TEST_CASE("an author who has entered an account is out when its owner proves anything in it")
+{
+    rival_authors s;
+    const auto trap = s.writes("bob", "mine@bob.example", veras_numbers);
+    auto bob = s.visitor();
+    const std::string how = GENERATE("code", "letter", "google");
+    INFO(how);
+    if (how == "letter")
+        REQUIRE(s.by_letter(bob, "mine@bob.example"));
+    else
+        REQUIRE(bob.sign_in("mine@bob.example", "777777777").status == 303);
+    if (how == "google")
+        REQUIRE(s.link("google", bob, "bob").status == 303);
+    CHECK(s.bot(shares_phone).refusal() == "404 proof_not_found phone"); // no proof claims it any more
+
+    auto vera = s.visitor();
+    REQUIRE(s.opens(vera, s.bobs_link(trap)));
+    CHECK(s.g.count("accounts.v_lent_sessions") ==
+          (how == "code" ? 2 : 1)); // billing sells nothing of Alice's there
+    CHECK(vera.post("/profile/api-keys", {{"csrf", vera.csrf()}})
+              .header("Location")
+              .starts_with("/profile/way-in"));
+    REQUIRE(s.link("telegram", vera, "vera").status == 303);
+    CHECK(s.g.count("accounts.v_lent_sessions") == 0);
+    CHECK_FALSE(bob.is_signed_in());
+    CHECK_FALSE(s.by_letter(bob, "mine@bob.example"));
+    CHECK(s.sign_in("google", bob, "bob").status == 403);
+    s.buys_from_alice(trap);
+    CHECK(vera.is_signed_in());
+}
+
+TEST_CASE("what an author's link has begun ends when the owner buys from somebody else")
+{
+    rival_authors s;
+    auto vera = s.visitor();
+    s.sign_in("stepik", vera, "900");
+    const auto id = s.whose(vera);
+    auto bob = s.visitor();
+    REQUIRE(s.opens(bob, s.bobs_link(id)));
+    const auto kept_link = s.bobs_link(id);
+    const auto kept_for_bot =
+        s.after(bob.post("/profile/identities/telegram/bot", {{"csrf", bob.csrf()}}), "?start=link_", 32);
+    s.buys_from_alice(id);
+    CHECK_FALSE(bob.is_signed_in());
+    CHECK_FALSE(s.opens(bob, kept_link));
+    CHECK(s.bot(R"("token": ")" + kept_for_bot + "\"", 66).status == 404);
+    CHECK(vera.is_signed_in());
+}
+
+TEST_CASE("who proves a phone gets the accounts with it that nobody has entered, joined into one")
+{
+    rival_authors s;
+    const std::string phone = R"(, "phone": "79061234567")";
+    const auto alices = s.writes("alice", "vera@example.org", phone);
+    const auto bobs = s.writes("bob", "mine@bob.example", veras_numbers);
+    s.writes("alice", "entered@example.org", phone);
+    REQUIRE(s.visitor().sign_in("entered@example.org", "777777777").status == 303);
+    s.g.sql("insert into fixture.v_grants (user_id, course_id, lesson_id, state, cause) values ('" + alices +
+            "', 5, 501, 'confirmed', 'on_pass')");
+    const auto asked = s.bot(shares_phone);
+    CHECK(asked.all("/accounts", "made_by") ==
+          std::vector<std::string>{"bob@example.net", "alice@example.net"});
+    const auto late = s.writes("bob", "late@bob.example", phone); // she was not asked about this one
+    CHECK(s.says_yes(asked).at("/user_id") == bobs);
+    CHECK(s.g.one("select string_agg(user_id::text, ' ') from accounts.v_joined_accounts") == alices);
+    CHECK(s.g.count(
+              "accounts.requests where kind = 'grant' and course_id = 5 and user_id = '" + bobs + "'") == 1);
+    CHECK(s.as_bob("/admin/students/" + bobs + "/sign-in-link").status == 403); // it has Alice's lessons now
+    CHECK(s.says_yes(s.bot(shares_phone)).at("/user_id") == bobs);
+    CHECK(s.g.one("select joined_to from accounts.users where id = '" + late + "'") == bobs);
+}
+
+TEST_CASE("an invitation leads into nobody's account, and takes effect when its owner proves the address")
+{
+    rival_authors s;
+    auto vera = s.visitor();
+    s.sign_in("google", vera, "vera");
+    const auto id = s.whose(vera);
+    const auto invitation = s.writes("bob", "Vera@example.org", veras_numbers);
+    CHECK(s.g.call("GET", "/v1/users?email=vera%40example.org").all("/users", "id") ==
+          std::vector<std::string>{id});
+    s.g.sql("insert into fixture.v_grants (user_id, course_id, lesson_id, state, cause) values ('" +
+            invitation + "', 6, 501, 'confirmed', 'on_pass')");
+    const auto entered = s.writes("alice", "vera@example.org");
+    auto alice = s.visitor();
+    REQUIRE(alice.sign_in("vera@example.org", "777777777").status == 303);
+    CHECK(s.whose(alice) == entered);
+
+    auto again = s.visitor();
+    REQUIRE(s.by_letter(again, "vera@example.org"));
+    CHECK(s.whose(again) == id);
+    CHECK(s.g.one("select string_agg(user_id::text, ' ') from accounts.v_joined_accounts") == invitation);
+    CHECK(s.g.count("accounts.requests where kind = 'grant' and user_id = '" + id + "'") == 1);
+    CHECK(
+        s.g.one("select concat(stepik_user_id, phone) from accounts.users where id = '" + id + "'").empty());
+    CHECK(s.whose(alice) == entered);
+}
+
+TEST_CASE("an author who sits in an account with somebody's address does not keep its owner out")
+{
+    rival_authors s;
+    const auto trap = s.writes("bob", "vera@example.org");
+    auto bob = s.visitor();
+    REQUIRE(bob.sign_in("vera@example.org", "777777777").status == 303);
+    REQUIRE(s.link("google", bob, "bob").status == 303);
+    auto vera = s.visitor();
+    CHECK(s.sign_in("google", vera, "vera").says("href=\"/login/google?anew=1"));
+    REQUIRE(s.come_back("google", vera.get("/login/google?anew=1"), vera, "vera").status == 303);
+    const auto id = s.whose(vera);
+    CHECK(id != trap);
+    auto again = s.visitor();
+    REQUIRE(s.by_letter(again, "vera@example.org"));
+    CHECK(s.whose(again) == id);
+}
+
+TEST_CASE(
+    "after addresses were sorted into notes and proofs, the owner of each kind of account still gets in")
+{
+    rival_authors s;
+    struct kind
+    {
+        std::string name;
+        std::string columns;
+        std::string history; // rows of the audit log: what, before, after
+        bool by_letter;
+    };
+    const std::string by_code = R"(('session.start', null, '{"signed_in_by": "code"}'))";
+    const std::vector<kind> kinds{
+        {"never-came", "", "", true},
+        {"code", "", by_code, true},
+        {"shared", ", stepik_user_id = 905, stepik_courses = null", by_code, false},
+        {"letter", ", telegram_id = 71, telegram_proved_at = now()",
+            R"(('session.start', null, '{"signed_in_by": "mail_link"}'))", true},
+        {"own-address", ", telegram_id = 72, telegram_proved_at = now()",
+            R"(('user.change', '{"email": "old@example.org"}', '{"email": "own-address@example.org"}'))",
+            true},
+        {"password-by-letter", ", telegram_id = 73, telegram_proved_at = now()",
+            "('password.set', null, null)", true},
+        {"password", "", by_code + ", ('password.set', null, null)", true},
+        {"google-same", ", google_sub = 'g-same', google_email = email", "", true},
+        {"self-made", ", created_by = 'sign-in/stepik', stepik_user_id = 906, stepik_proved_at = now()", "",
+            true},
+        {"role", ", created_by = 'admin-token', telegram_id = 74, telegram_proved_at = now()", "", true},
+        {"google", ", google_sub = 'g-bob'", "", false},
+        {"stepik", ", stepik_user_id = 900, stepik_proved_at = now()", "", false},
+        {"phone", ", telegram_id = 42, telegram_proved_at = now()", "", false},
+    };
+    std::map<std::string, std::string> ids;
+    for (const auto& k : kinds) {
+        const auto id = ids[k.name] = s.writes("bob", k.name + "@example.org");
+        s.g.sql("update accounts.users set changed_at = now()" + k.columns + " where id = '" + id + "'");
+        if (!k.history.empty())
+            s.g.sql(
+                "insert into accounts.audit_log (who, target, request_id, what, before, after) select 'user/" +
+                id + "', 'user/" + id + "', 'x', what, before::jsonb, after::jsonb from (values " +
+                k.history + ") as h (what, before, after)");
+    }
+    s.g.sql("insert into fixture.v_enrolments (course_id, stepik_user_id) values (5, 905), (6, 905);"
+            "insert into accounts.user_roles (user_id, role) values ('" +
+            ids["role"] + "', 'support')");
+    auto by_old_code = s.visitor();
+    REQUIRE(by_old_code.sign_in("code@example.org", "777777777").status == 303);
+    auto by_old_link = s.visitor();
+    REQUIRE(s.opens(by_old_link, s.bobs_link(ids["stepik"])));
+    s.g.sql("update accounts.sessions set lent_by = null");
+
+    std::ifstream in("services/web-gateway/migrations/accounts/0311_sort_addresses_and_sessions.sql");
+    REQUIRE(in);
+    s.g.sql("set search_path = accounts; " + std::string{std::istreambuf_iterator<char>(in), {}} +
+            "; reset search_path");
+
+    CHECK(by_old_code.is_signed_in());
+    CHECK(by_old_link.is_signed_in());
+    CHECK(s.g.count("accounts.sessions where lent_by = 'user/" + s.bob + "'") == 2);
+    for (const auto& k : kinds) {
+        INFO(k.name);
+        auto b = s.visitor();
+        const auto email = k.name + "@example.org";
+        CHECK(s.by_letter(b, email) == k.by_letter);
+        if (k.name == "shared") // code and letter count together
+            s.opens(b, s.mailed([&] { b.sign_in(email, "777777777"); }));
+        else if (k.name == "phone")
+            s.sign_in("telegram", b, "vera");
+        else if (!k.by_letter)
+            s.sign_in(k.name, b, k.name == "google" ? "bob" : "900");
+        CHECK(s.whose(b) == ids[k.name]);
+    }
+}
