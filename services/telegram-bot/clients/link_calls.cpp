@@ -28,7 +28,7 @@ gateway_call post(std::string path, const person& who, std::string key)
 
 std::string_view name_of(proof p)
 {
-    return p == proof::token ? "token" : p == proof::code ? "code" : "phone";
+    return p == proof::token ? "token" : p == proof::code ? "code" : p == proof::phone ? "phone" : "question";
 }
 
 linking outcome_of(const gateway_answer& a)
@@ -88,10 +88,20 @@ async::task<linked_account> link_account(
     auto call = post("/v1/telegram-links", who, std::move(key));
     call.body["username"] = who.username;
     call.body[std::string(name_of(by))] = value;
+    if (by == proof::token || by == proof::phone)
+        call.body["ask"] = true;
     const auto a = co_await gateway.ask(std::move(call));
     linked_account out;
     if (!a.is_ok()) {
         out.how = outcome_of(a);
+        co_return out;
+    }
+    if (a.status == 202) {
+        out.how = linking::asks;
+        out.question = a.body.value("question", "");
+        for (const auto& one : a.body.value("accounts", nlohmann::json::array()))
+            out.offered.push_back({one.value("name", ""), one.value("email", ""), one.value("made_by", ""),
+                one.value("is_self_made", false)});
         co_return out;
     }
     out.how = a.body.value("is_new", true) ? linking::linked : linking::known;

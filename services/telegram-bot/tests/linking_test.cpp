@@ -207,6 +207,22 @@ TEST_CASE("a link and a phone number are proofs, and every no says what to do")
     pressed.update.data = "link_phone";
     CHECK(buttons(c.says(offer_linking, pressed)) == list{"contact"});
 
+    // Neither links anything before the person has heard whose account it is, and who made it.
+    c.answers["/v1/telegram-links"] =
+        http::response::json(202, nlohmann::json::parse(R"({"question": "q1", "accounts": [
+        {"name": "<Vera>", "email": "mine@bob.example", "made_by": "Bob, bob@example.net", "is_self_made": false}]})"));
+    for (const auto& question : {c.says(link_by_token, by_link), c.says(link_by_phone, by_phone)}) {
+        CHECK(has(question.html, "&lt;Vera&gt;"));
+        CHECK(has(question.html, "It was made by Bob"));
+        CHECK(buttons(question) == list{"link_yes_q1", "link"});
+    }
+    for (const auto& call : c.asked)
+        CHECK(nlohmann::json::parse(call.body).at("ask") == true);
+    c.answers["/v1/telegram-links"] = http::response::json(200, {{"first_name", "Vera"}, {"is_new", true}});
+    pressed.update.data = "link_yes_q1";
+    CHECK(has(c.says(offer_linking, pressed).html, "Done, Vera"));
+    CHECK(nlohmann::json::parse(c.asked.back().body).at("question") == "q1");
+
     c.refuses("/v1/telegram-links", 404, "proof_not_found");
     CHECK(has(c.says(link_by_token, by_link).html, "used already"));
     CHECK(nlohmann::json::parse(c.asked.back().body).at("token") == "5f0c");

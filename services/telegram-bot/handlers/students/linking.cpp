@@ -17,6 +17,7 @@ using texts::say;
 constexpr std::string_view asks_email = "link.email";
 constexpr std::string_view asks_code = "link.code";
 constexpr std::string_view before_token = "link_";
+constexpr std::string_view before_question = "link_yes_";
 constexpr auto asks_for_email = say("Write me the e-mail address of your account, and I send a code there.");
 
 button other_options(const turn& t)
@@ -111,6 +112,27 @@ response ask_for_phone(const turn& t)
     return response(std::move(m));
 }
 
+// Somebody else has written the number down or sent the link, and may want the person in an account of their own.
+message question_message(const turn& t, const linked_account& done)
+{
+    message m{
+        t.voice.text(done.offered.size() == 1 ? say("Is this your account?")
+                                              : say("Are these your accounts? I will join them into one."))};
+    for (const auto& a : done.offered) {
+        const auto both = a.name.empty() || a.email.empty() ? a.name + a.email : a.name + ", " + a.email;
+        const auto maker = a.is_self_made      ? say("Its holder has signed up here.")
+                           : a.made_by.empty() ? say("The school has made it.")
+                                               : say("It was made by {who}.");
+        m.html += "\n\n" + (both.empty() ? std::string() : "<b>" + escaped(both) + "</b>\n") +
+                  t.voice.text(maker, {{"who", escaped(a.made_by)}});
+    }
+    m.html += "\n\n" + t.voice.text(say(
+                           "Say yes only if you know it: your lessons and purchases will be kept there."));
+    m.rows.push_back({press(t.voice.text(say("Yes, mine")), std::string(before_question) + done.question)});
+    m.rows.push_back({press(t.voice.text(say("No, not mine")), "link")});
+    return m;
+}
+
 // ---- Results ----
 
 response linking_result(const tools& with, const turn& t, const linked_account& done, proof by)
@@ -123,6 +145,9 @@ response linking_result(const tools& with, const turn& t, const linked_account& 
                      : t.voice.text(say("Done, {name}, now I know you. I will write when a video opens."),
                            {{"name", escaped(done.first_name)}});
         m.rows.push_back(to_courses(t));
+        break;
+    case linking::asks:
+        m = question_message(t, done);
         break;
     case linking::known:
         m = known_already(with, t);
@@ -138,6 +163,9 @@ response linking_result(const tools& with, const turn& t, const linked_account& 
             m.html =
                 t.voice.text(say("Nobody new here has this number. If you have been on the site already, "
                                  "link Telegram there; if not, ask your teacher to write the number down."));
+        else if (by == proof::question)
+            m.html =
+                t.voice.text(say("This question is too old. Open the link or share your number once more."));
         else if (by == proof::code) {
             m.html = t.voice.text(say("This code does not work any more. Ask for another letter."));
             m.rows.push_back({press(t.voice.text(say("Another letter")), "link_email")});
@@ -213,6 +241,12 @@ async::task<response> offer_linking(tools& with, const turn& t)
 {
     if (t.update.is_group)
         co_return in_private(t);
+    if (t.update.data.starts_with(before_question)) {
+        const auto question = t.update.data.substr(before_question.size());
+        const auto done =
+            co_await link_account(with.gateway, t.update.from, proof::question, question, t.key());
+        co_return linking_result(with, t, done, proof::question);
+    }
     if (t.known)
         co_return settled(t, known_already(with, t));
     if (t.update.data == "link_email")
