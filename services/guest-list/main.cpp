@@ -18,6 +18,8 @@ try {
         [&inner](runtime::environment& env) { inner = site::read_inner_settings(env); }};
     auto& db = daemon.database();
     runtime::follow_accounts(daemon, {.join = follow_account, .forget = forget_guest, .changed = recognise});
+    daemon.every(std::chrono::minutes(1), "invited",
+        [&db]() -> async::task<void> { co_await db.transact(recognise_all); });
 
     const site::pages pages;
     auto routes = guest_pages(db, pages);

@@ -99,6 +99,6 @@ components:
         guest_id: {type: string, format: uuid}
         course_id: {type: integer, format: int64}
         email: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Email'}
-        has_account: {type: boolean, description: Whether somebody here has this e-mail.}
+        has_account: {type: boolean, description: 'Whether the invitation has taken effect: at once for somebody whom the inviter sees, else when the owner proves the address or accepts. False does not say whether somebody here has the e-mail.'}
         until: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/MaybeTime'}
         invited_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Time'}

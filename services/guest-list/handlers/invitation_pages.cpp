@@ -22,19 +22,20 @@ async::task<http::response> show_own(db::pool& db, const site::pages& pages, con
     const site::page_words say_it(pages, who);
     nlohmann::json data{{"none", found.empty()}, {"invitations", nlohmann::json::array()}};
     for (const auto& one : found)
-        data["invitations"].push_back({{"course_title", one.course},
+        data["invitations"].push_back({{"course_title", one.course}, {"waits", one.waits},
             {"until", one.until ? say_it.day(last_day(*one.until)) : std::string()},
             {"path", own_path + ("/" + base::to_string(one.guest_id))}});
     co_return answer_of(pages.draw("invitations", data, reader_of(who)));
 }
 
-// A crash before COMMIT changes nothing. After COMMIT, a resent form finds no such invitation.
-async::task<http::response> decline_form(db::pool& db, http::request& request, const visitor& who)
+// A crash before COMMIT changes nothing. After COMMIT, a resent form finds the invitation accepted, or gone.
+async::task<http::response> answer_form(
+    db::pool& db, http::request& request, const visitor& who, bool accepts)
 {
     const auto id = site::path_uuid(request, "id");
     site::sent_form(request).finish();
     const auto by = who.acting(request);
-    auto body = [&](db::transaction& tx) { decline(tx, by, who.user_id, id); };
+    auto body = [&](db::transaction& tx) { (accepts ? accept : decline)(tx, by, who.user_id, id); };
     co_await db.transact(body);
     co_return http::response::redirect(own_path);
 }
@@ -46,7 +47,9 @@ std::vector<site::inner_route> invitation_pages(db::pool& db, const site::pages&
     return {
         {"GET", own_path, [&](http::request&, const visitor& who) { return show_own(db, pages, who); }},
         {"POST", "/invitations/{id}/decline",
-            [&](http::request& request, const visitor& who) { return decline_form(db, request, who); }},
+            [&](http::request& request, const visitor& who) { return answer_form(db, request, who, false); }},
+        {"POST", "/invitations/{id}/accept",
+            [&](http::request& request, const visitor& who) { return answer_form(db, request, who, true); }},
     };
 }
 

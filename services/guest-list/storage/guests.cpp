@@ -11,6 +11,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
+
 namespace coursegate::guest_list {
 
 namespace {
@@ -30,14 +32,27 @@ constexpr db::statement upsert_guest{"guests.invite", R"(
     on conflict (course_id, lower(email)) do update set until = excluded.until, invited_by = excluded.invited_by
     returning guest_id, course_id, email, user_id, user_id is not null as has_account, until, invited_at)"};
 
-constexpr db::statement select_person{
-    "guests.who_has_email", "select user_id from accounts.v_emails where lower(email) = lower($1)"};
-
+// Looks at the waiting invitations of the account $1, or at the invitation $2, or at all. `is_owner`: the address
+// is not merely another author's word. `opens`: the inviter sees the person anyway, or the person has proved the
+// address since. With $2 the inviter waits for the answer, so nothing is written about a person who is hidden.
 constexpr db::statement recognise_guests{"guests.recognise", R"(
-    update guests.guests g set address_of = p.user_id,
-      user_id = case when p.written_by is null or p.written_by = g.invited_by then p.user_id end
-    from accounts.v_emails p where p.user_id = $1 and g.user_id is null and lower(g.email) = lower(p.email)
-    returning g.guest_id, g.course_id, g.user_id is not null as is_guest)"};
+    update guests.guests g set address_of = m.user_id, user_id = case when m.opens then m.user_id end
+    from (select distinct on (w.guest_id) w.guest_id, p.user_id, t.is_owner, o.opens
+      from guests.guests w join accounts.v_emails p on lower(p.email) = lower(w.email)
+      cross join lateral (select p.written_by is null or p.written_by = w.invited_by as is_owner) t
+      cross join lateral (select t.is_owner and (w.invited_by not like 'user/%'
+        or w.invited_by in (p.made_by, 'user/' || p.user_id) or p.proved_at >= w.invited_at
+        or exists (select from accounts.v_roles r where 'user/' || r.user_id = w.invited_by and (r.role <> 'author'
+          or exists (select from accounts.v_students s join learning.v_enrolments e using (stepik_user_id)
+            where s.user_id = p.user_id and e.course_id = r.course_id and not exists (select from accounts.v_stepik_notes n
+              where n.user_id = s.user_id and e.course_id <> all (n.courses)))))) is true as opens) o
+      where w.user_id is null and (o.opens or not p.shares_email) and ($2::uuid is null or w.guest_id = $2)
+        and ($1::uuid is null or lower(w.email) = (select lower(email) from accounts.v_emails where user_id = $1))
+      order by w.guest_id, o.opens desc, p.shares_email) m
+    where g.guest_id = m.guest_id and g.user_id is null
+      and (m.opens or ($2::uuid is null and g.address_of is distinct from m.user_id))
+    returning g.guest_id, g.course_id, m.user_id, m.opens, m.is_owner and coalesce(g.until > now(), true) as may_accept)",
+    false}; // planned for what is asked
 
 constexpr db::statement delete_guest{"guests.remove", "delete from guests.guests where guest_id = $1"};
 
@@ -49,12 +64,18 @@ constexpr db::statement delete_left{
     "guests.forget_who_left", "delete from guests.guests where coalesce(user_id, address_of) = $1"};
 
 constexpr db::statement select_own{"guests.invitations_of", R"(
-    select g.guest_id, g.course_id, coalesce(c.title, '') as title, g.until
+    select g.guest_id, g.course_id, coalesce(c.title, '') as title, g.until, g.user_id is null as waits
     from guests.guests g left join catalog.v_course_heads c using (course_id)
-    where g.user_id = $1 and (g.until is null or g.until > now()) order by 3, 2)"};
+    where coalesce(g.user_id, g.address_of) = $1 and (g.until is null or g.until > now())
+      and (g.user_id is not null or exists (select from accounts.v_emails p
+        where p.user_id = $1 and lower(p.email) = lower(g.email) and p.written_by is null)) order by 3, 2)"};
+
+constexpr db::statement accept_own{"guests.accept", R"(
+    update guests.guests set user_id = $2 where guest_id = $1 and user_id is null
+    returning guest_id, course_id, email, user_id, user_id is not null as has_account, until, invited_at)"};
 
 constexpr db::statement delete_own{"guests.decline", R"(
-    delete from guests.guests where guest_id = $1 and user_id = $2
+    delete from guests.guests where guest_id = $1
     returning guest_id, course_id, email, user_id, user_id is not null as has_account, until, invited_at)"};
 
 constexpr db::statement select_title{
@@ -103,6 +124,48 @@ void welcome(
     tell(tx, user_id, course_id, {});
 }
 
+// The notice names no course by its id, so nothing of it reaches that course's authors.
+void ask_to_accept(
+    db::transaction& tx, const base::uuid& user_id, const base::uuid& guest_id, std::int64_t course_id)
+{
+    using texts::say;
+    const auto found = tx.exec(select_title, course_id);
+    const auto title = found.empty() ? std::string() : db::get<std::string>(found[0], "title");
+    events::notice_wanted asks(user_id, "invited/" + base::to_string(guest_id),
+        say("You are invited to “{course}”"),
+        say("If you accept, its videos open to you, and its author sees your name."),
+        {{"course", shown(course_id, title)}});
+    asks.leads_to("/invitations", say("To the invitation"));
+    outbox::add(tx, service, asks);
+}
+
+// Returns an account that has become a guest.
+std::optional<base::uuid> match(
+    db::transaction& tx, const std::optional<base::uuid>& user_id, const std::optional<base::uuid>& guest_id)
+{
+    std::optional<base::uuid> out;
+    for (const auto& r : tx.exec(recognise_guests, user_id, guest_id)) {
+        const auto whose = db::get<base::uuid>(r, "user_id");
+        const auto id = db::get<base::uuid>(r, "guest_id");
+        const auto course_id = db::get<std::int64_t>(r, "course_id");
+        if (db::get<bool>(r, "opens")) {
+            welcome(tx, whose, id, course_id);
+            out = whose;
+        }
+        else if (db::get<bool>(r, "may_accept"))
+            ask_to_accept(tx, whose, id, course_id);
+    }
+    return out;
+}
+
+void must_be_own(db::transaction& tx, const base::uuid& user_id, const base::uuid& guest_id)
+{
+    tx.exec(select_guest, guest_id); // locks it
+    const auto own = invitations_of(tx, user_id);
+    if (std::ranges::find(own, guest_id, &own_invitation::guest_id) == own.end())
+        throw site::not_found("There is no such invitation.", "id");
+}
+
 } // namespace
 
 std::vector<guest> guests(db::transaction& tx, const site::staff_rights& may)
@@ -120,11 +183,9 @@ guest invite(db::transaction& tx, const site::actor& by, const invitation& i)
     auto account = db::get_optional<base::uuid>(row, "user_id");
     if (account)
         tell(tx, *account, out.course_id, site::cause_of(by));
-    else if (const auto person = tx.exec(select_person, i.email); !person.empty()) {
-        const auto id = db::get<base::uuid>(person[0], "user_id");
-        out.has_account = recognise(tx, id);
-        if (out.has_account)
-            account = id;
+    else {
+        account = match(tx, std::nullopt, out.guest_id);
+        out.has_account = account.has_value();
     }
     auto noted = account_of(account);
     noted["until"] = site::json_of(out.until);
@@ -153,30 +214,42 @@ std::vector<own_invitation> invitations_of(db::transaction& tx, const base::uuid
     for (const auto& r : tx.exec(select_own, user_id))
         out.push_back({db::get<base::uuid>(r, "guest_id"),
             shown(db::get<std::int64_t>(r, "course_id"), db::get<std::string>(r, "title")),
-            db::get_optional<base::time_point>(r, "until")});
+            db::get_optional<base::time_point>(r, "until"), db::get<bool>(r, "waits")});
     return out;
+}
+
+void accept(db::transaction& tx, const site::actor& by, const base::uuid& user_id, const base::uuid& guest_id)
+{
+    must_be_own(tx, user_id, guest_id);
+    for (const auto& g : db::read_all<guest>(tx.exec(accept_own, guest_id, user_id))) {
+        site::write_audit(tx, service, by, "guest.accept", target_of(g), nullptr, account_of(user_id));
+        tell(tx, user_id, g.course_id, site::cause_of(by));
+    }
 }
 
 void decline(
     db::transaction& tx, const site::actor& by, const base::uuid& user_id, const base::uuid& guest_id)
 {
-    const auto gone = tx.exec(delete_own, guest_id, user_id);
-    if (gone.empty())
-        throw site::not_found("There is no such invitation.", "id");
-    const auto g = db::read<guest>(gone[0]);
+    must_be_own(tx, user_id, guest_id);
+    const auto g = db::read<guest>(tx.exec(delete_own, guest_id)[0]);
+    if (!g.has_account) { // the course's authors read the row, and this person has never come to them
+        site::actor nobody;
+        nobody.who = service;
+        site::write_audit(tx, service, nobody, "guest.decline", target_of(g), account_of({}), nullptr);
+        return;
+    }
     site::write_audit(tx, service, by, "guest.decline", target_of(g), account_of(user_id), nullptr);
     tell(tx, user_id, g.course_id, site::cause_of(by));
 }
 
-bool recognise(db::transaction& tx, const base::uuid& user_id)
+void recognise(db::transaction& tx, const base::uuid& user_id)
 {
-    bool is_guest = false;
-    for (const auto& r : tx.exec(recognise_guests, user_id))
-        if (db::get<bool>(r, "is_guest")) {
-            welcome(tx, user_id, db::get<base::uuid>(r, "guest_id"), db::get<std::int64_t>(r, "course_id"));
-            is_guest = true;
-        }
-    return is_guest;
+    match(tx, user_id, std::nullopt);
+}
+
+void recognise_all(db::transaction& tx)
+{
+    match(tx, std::nullopt, std::nullopt);
 }
 
 void follow_account(db::transaction& tx, const base::uuid& from, const base::uuid& to)

@@ -1,5 +1,7 @@
-// guests.guests: the guests of each course. An author invites an e-mail address. The account that has this
-// address, now or later, sees the course's videos until the end that the author set.
+// guests.guests: the guests of each course. An author invites an e-mail address. A person whom the author
+// sees anyway is a guest at once. For anybody else, here or not, the invitation waits until its owner proves the
+// address or accepts, so the author does not learn who is here. A guest sees the course's videos until the end
+// that the author set.
 //
 // Each change is one transaction together with its effects: entitlement_changed for boomstream-grant, one
 // notice to the guest (notice_wanted), and the audit row. A crash before COMMIT leaves nothing; after COMMIT
@@ -26,7 +28,7 @@ struct guest
     base::uuid guest_id{};
     std::int64_t course_id = 0;
     std::string email;
-    bool has_account = false;
+    bool has_account = false;                // the invitation has taken effect
     std::optional<base::time_point> until{}; // nothing: without end
     base::time_point invited_at{};
 };
@@ -62,18 +64,23 @@ struct own_invitation
     base::uuid guest_id{};
     std::string course; // its title
     std::optional<base::time_point> until{};
+    bool waits = false; // for the user to accept
 };
 // The user's invitations that have not ended.
 std::vector<own_invitation> invitations_of(db::transaction& tx, const base::uuid& user_id);
 
-// The guest gives up the invitation. Throws `refused` (not_found) if the invitation is not this user's.
+// Both throw `refused` (not_found) if the invitation is not this user's. Accepting twice changes nothing.
+void accept(
+    db::transaction& tx, const site::actor& by, const base::uuid& user_id, const base::uuid& guest_id);
 void decline(
     db::transaction& tx, const site::actor& by, const base::uuid& user_id, const base::uuid& guest_id);
 
 // Links the account to the invitations of its e-mail address; call it when an account or its address is new.
 // An address that an author entered for the account counts only for invitations by the same author.
-// Idempotent. True: the account has become a guest.
-bool recognise(db::transaction& tx, const base::uuid& user_id);
+// A person whose invitation goes on waiting is told of it. Idempotent.
+void recognise(db::transaction& tx, const base::uuid& user_id);
+// The same for all accounts. A timer calls it: if `invite` told a hidden person, its time would show that.
+void recognise_all(db::transaction& tx);
 
 // Two accounts were merged: moves the invitations of `from` to `to`.
 void follow_account(db::transaction& tx, const base::uuid& from, const base::uuid& to);

@@ -50,6 +50,30 @@ public:
             made_by + "')");
         return id;
     }
+    // Somebody whom Clara sees: Stepik lists them in her course.
+    std::string add_student(const std::string& email)
+    {
+        const auto id = add_user(email);
+        sql("update accounts.users set stepik_user_id = 900 where id = '" + id +
+            "';"
+            "insert into accounts.users (id, email) values ('" +
+            base::to_string(clara.user_id) +
+            "', 'clara@example.net');"
+            "insert into accounts.user_roles (user_id, role, course_id) values ('" +
+            base::to_string(clara.user_id) +
+            "', 'author', 5);"
+            "insert into learning.enrolments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, found_by)"
+            " values (5, 900, now(), now(), true, gen_random_uuid())");
+        return id;
+    }
+    void proves_address(const std::string& user_id)
+    {
+        sql("update accounts.users set email_proved_at = now() where id = '" + user_id + "'");
+    }
+    void a_minute_passes()
+    {
+        testkit::run(loop, [&]() -> async::task<void> { co_await pool.transact(recognise_all); });
+    }
     auto invite(const std::string& email, const std::string& until = "", const std::string& course = "5")
     {
         return gateway.post(clara, "/admin/guests", {{"course", course}, {"email", email}, {"until", until}});
@@ -98,7 +122,7 @@ private:
 TEST_CASE("a guest has the course until the author removes them, and hears of it once")
 {
     course_office o;
-    const auto anna = o.add_user("Anna@example.org");
+    const auto anna = o.add_student("Anna@example.org");
     const std::string entitled =
         "select user_id::text from access.v_entitlements where course_id = 5 and slice = 'guest-list'";
     CHECK(o.invite("anna@example.org").status == 303);
@@ -126,16 +150,54 @@ TEST_CASE("who is invited before they have an account is let in when there is on
     CHECK(o.invite("boris@example.org").status == 303);
     CHECK(o.events("entitlement_changed") == "0");
     const auto boris = o.add_user("boris@example.org");
+    o.proves_address(boris);
     o.changes(boris);
     o.changes(boris); // the event comes twice
     CHECK(o.events("entitlement_changed") == "1");
     CHECK(o.events("notice_wanted") == "1");
 }
 
+TEST_CASE("an invitation does not tell who is here: it waits until its owner accepts or proves the address")
+{
+    course_office o;
+    site::visitor anna;
+    const auto id = o.add_user("anna@example.org");
+    anna.user_id = base::parse_uuid(id).value();
+    anna.language = "en";
+    anna.time_zone = "UTC";
+    o.proves_address(id); // long before
+    for (const std::string email : {"anna@example.org", "nobody@example.org"}) {
+        const auto made =
+            o.gateway.call(o.clara, "POST", "/v1/guests", R"({"course_id": 5, "email": ")" + email + "\"}");
+        CHECK(nlohmann::json::parse(made.text).at("has_account") == false);
+    }
+    CHECK(o.one("select string_agg(type, ' ') from guests.outbox") == "audit_noted audit_noted");
+    CHECK(o.one("select count(*) from guests.outbox where body like '%" + id + "%'") == "0");
+    o.a_minute_passes();
+    o.a_minute_passes();
+    CHECK(o.events("notice_wanted") == "1");
+    CHECK(o.one("select count(*) from guests.v_entitlements") == "0");
+    CHECK(o.gateway.call(o.clara, "GET", "/v1/guests").text.find("true") == std::string::npos);
+
+    const auto path =
+        "/invitations/" + o.one("select guest_id from guests.guests where email like 'anna%'") + "/accept";
+    CHECK(o.gateway.get(anna, "/invitations").text.find(path) != std::string::npos);
+    CHECK(o.gateway.post(o.clara, path, {}).status == 404);
+    if (GENERATE(true, false))
+        for (int i = 0; i < 2; ++i) // pressed twice
+            CHECK(o.gateway.post(anna, path, {}).status == 303);
+    else {
+        o.proves_address(id);
+        o.changes(id);
+    }
+    CHECK(o.one("select user_id from guests.v_entitlements") == id);
+    CHECK(o.events("entitlement_changed") == "1");
+}
+
 TEST_CASE("guests see in their own data whose guests they are, and who leaves is forgotten")
 {
     course_office o;
-    const auto anna = o.add_user("anna@example.org");
+    const auto anna = o.add_student("anna@example.org");
     CHECK(o.invite("anna@example.org").status == 303);
     o.changes(anna);
     CHECK(
@@ -155,7 +217,7 @@ TEST_CASE("a guest sees until when they are invited, and may decline; nobody dec
 {
     course_office o;
     site::visitor anna;
-    anna.user_id = base::parse_uuid(o.add_user("anna@example.org")).value();
+    anna.user_id = base::parse_uuid(o.add_student("anna@example.org")).value();
     anna.language = "en";
     anna.time_zone = "UTC";
     CHECK(o.invite("anna@example.org", "2090-01-31").status == 303);
@@ -174,7 +236,9 @@ TEST_CASE("an e-mail that another author wrote to an account makes no guest of i
     course_office o;
     const auto vera = o.add_user("vera@example.org", "user/" + base::to_string(base::new_uuid()));
     CHECK(o.invite("vera@example.org").status == 303);
+    o.a_minute_passes();
     CHECK(o.events("entitlement_changed") == "0");
+    CHECK(o.events("notice_wanted") == "0");
     o.sql("update accounts.users set email = 'deleted', deleted_at = now() where id = '" + vera + "'");
     o.changes(vera);
     CHECK(o.one("select count(*) from guests.guests") == "0"); // the invitation leaves with the address
