@@ -302,6 +302,10 @@ paths:
       operationId: giveProduct
       x-scope: sales
       summary: Give somebody a product without money
+      description: |
+        An order needs an account, so the answer tells whether somebody has the address. An author therefore has 10 such
+        answers in 24 hours about addresses that are none of the author's students or buyers, then 429; each leaves an
+        audit row. An address that another author wrote down counts once its owner has proved it.
       parameters:
         - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
       requestBody:

@@ -6,6 +6,7 @@
 #include "storage/order_cleanup.hpp"
 #include "storage/payments.hpp"
 #include "storage/sale_notices.hpp"
+#include "storage/strangers.hpp"
 
 #include "coursegate/log/log.hpp"
 #include "coursegate/metrics/metrics.hpp"
@@ -68,6 +69,8 @@ void start_timers(runtime::slice_daemon& daemon, int years)
     daemon.every(
         10min, "missed-sales", [&db]() -> async::task<void> { co_await db.transact(tell_of_missed_orders); });
     daemon.every(1h, "purge-tries", [&db]() -> async::task<void> { co_await db.autocommit(purge_tries); });
+    daemon.every(
+        1h, "purge-lookups", [&db]() -> async::task<void> { co_await db.autocommit(purge_gift_lookups); });
     daemon.every(1h, "purge", [&db, years] {
         return in_slices(
             db, [years](db::transaction& tx) { return purge_orders(tx, years, in_one_transaction); });

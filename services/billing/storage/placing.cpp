@@ -78,9 +78,12 @@ constexpr db::statement insert_order{"billing.place_order", R"(
 constexpr db::statement take_use{
     "billing.take_use", "update billing.codes set taken = taken + 1 where code_id = $1"};
 
+// An address that another author wrote down may lead to that author. The giver's own account of the person goes
+// first: it tells the giver nothing, and the gift follows when the person proves the address.
 constexpr db::statement select_person_to_give{"billing.person_to_give", R"(
-    select user_id, email from accounts.v_emails where user_id = $1 or lower(email) = lower($2)
-    order by (user_id = $1) desc limit 1)"};
+    select user_id, email from accounts.v_emails where user_id = $1
+      or (lower(email) = lower($2) and (written_by is null or written_by = $3))
+    order by (user_id = $1) desc, made_by is distinct from $3, shares_email limit 1)"};
 
 // A product as it is offered to one buyer. The defaults describe a product that does not exist.
 struct product_offer
@@ -190,7 +193,7 @@ quote quoted(db::transaction& tx, const order_wish& wish)
 
 order give(db::transaction& tx, const site::actor& by, const order_wish& wish)
 {
-    const auto person = tx.exec(select_person_to_give, wish.user_id, wish.email);
+    const auto person = tx.exec(select_person_to_give, wish.user_id, wish.email, by.who);
     if (person.empty())
         throw wrong("email", texts::say("Nobody here has this e-mail yet. Ask the buyer to sign in once."));
     auto w = wish;

@@ -108,6 +108,26 @@ std::string text_of_pdf(const std::string& pdf)
 
 } // namespace
 
+TEST_CASE(
+    "in a session that another author has lent, the buyer first chooses a way in of their own", "[buyer]")
+{
+    shop_front s;
+    const auto bob = base::to_string(s.somebody("bob@example.net").user_id);
+    s.anna.session_id = base::new_uuid();
+    s.anna.shown.signed_in_by = "code";
+    s.sql(
+        "insert into accounts.user_roles (user_id, role, course_id) values ('" + bob +
+        "', 'author', 6);"
+        "insert into accounts.sessions (session_id, token_hash, user_id, signed_in_by, expires_at, lent_by) values ('" +
+        base::to_string(s.anna.session_id) + "', sha256('x'), '" + base::to_string(s.anna.user_id) +
+        "', 'code', now() + interval '1 hour', 'user/" + bob + "')");
+    const auto page = s.shown("/shop?course=5&lesson=501");
+    CHECK(s.buys(page).starts_with("/profile/way-in?needed=1&next=%2Fshop%2F"));
+    CHECK(s.one("select count(*) from billing.orders") == "0");
+    s.sql("update accounts.user_roles set course_id = 5"); // the seller's own code
+    CHECK(s.buys(page).ends_with("?pay=1"));
+}
+
 TEST_CASE("a buyer is led to the provider, pays, and finds the videos open on the way back", "[buyer]")
 {
     shop_front s;

@@ -1,4 +1,5 @@
 #include "storage/sale_notices.hpp"
+#include "storage/strangers.hpp"
 #include "tests/till.hpp"
 
 #include "coursegate/testkit/openapi.hpp"
@@ -104,6 +105,34 @@ bool has(const std::string& page, std::string_view text)
 }
 
 } // namespace
+
+TEST_CASE(
+    "gifts tell an author of few strangers a day, each with an audit row, and go to no other author's note",
+    "[seller]")
+{
+    back_office o;
+    const auto product = back_office::new_id();
+    REQUIRE(o.saves_product(product) == 303);
+    const auto gives = [&](const std::string& email) {
+        const nlohmann::json wish{{"product_id", product}, {"email", email}};
+        return o.gateway.call(o.author, "POST", "/v1/orders", wish.dump()).status;
+    };
+    o.sql(
+        "insert into accounts.users (id, email, created_by) values (gen_random_uuid(), 'trap@example.org', '" +
+        o.egor.name() + "'), (gen_random_uuid(), 'own@example.org', '" + o.author.name() + "')");
+    CHECK(gives("trap@example.org") == 400);
+    for (int i = 1; i < gift_lookups_a_day; ++i)
+        CHECK(gives("nobody@example.org") == 400);
+    CHECK(gives("nobody@example.org") == 429);
+    CHECK(gives("egor@example.org") == 429);
+    CHECK(o.post(o.author, "/orders",
+              {{"seller", base::to_string(o.seller)}, {"email", "egor@example.org"}, {"product", product},
+                  {"once", back_office::new_id()}}) == 422);
+    CHECK(o.one("select count(*) from billing.outbox where body like '%order.look_up%'") == "10");
+    CHECK(gives("own@example.org") == 201);
+    o.sql("update billing.gift_lookups set asked_at = asked_at - interval '1 day'");
+    CHECK(gives("egor@example.org") == 201);
+}
 
 TEST_CASE("an author begins to sell, and each step to the first sale ticks itself", "[seller]")
 {

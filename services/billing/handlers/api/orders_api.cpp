@@ -5,6 +5,7 @@
 #include "storage/payments.hpp"
 #include "storage/refunds.hpp"
 #include "storage/sales.hpp"
+#include "storage/strangers.hpp"
 
 #include "coursegate/site/idempotency.hpp"
 #include "coursegate/site/input.hpp"
@@ -99,6 +100,13 @@ async::task<http::response> give_route(const context& d, http::request& request,
     gift.email = site::checked_email(body.text("email"), "email");
     body.finish();
     const auto by = who.acting(request);
+    auto count = [&](db::transaction& tx) {
+        return may_address_gift(tx, by, site::rights_of(who), gift.product_id, gift.email);
+    };
+    const bool may_ask = co_await d.db.transact(count);
+    if (!may_ask)
+        co_return http::response::error(
+            429, std::string(site::slug::too_many_requests), too_many_strangers().message(), "email");
     auto work = [&](db::transaction& tx) {
         const auto p = find_product(tx, gift.product_id);
         if (!p)

@@ -5,6 +5,7 @@
 #include "handlers/buyer_pages/shop.hpp"
 #include "storage/orders.hpp"
 #include "storage/payments.hpp"
+#include "storage/strangers.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/input.hpp"
@@ -46,6 +47,15 @@ async::task<http::response> lead_to_payment(const context& d, base::uuid order_i
     co_return http::response::redirect(path_of_purchase(order_id) + "?pay=1");
 }
 
+// Whoever else holds the account would get the purchase, too. Only a code or a link of staff begins such a session.
+async::task<bool> needs_own_way(const context& d, const visitor& who, base::uuid product_id)
+{
+    if (who.shown.signed_in_by != "code" && who.shown.signed_in_by != "staff_link")
+        co_return false;
+    auto look = [&](db::transaction& tx) { return is_lent_by_another(tx, who.session_id, product_id); };
+    co_return co_await d.db.read_once(look);
+}
+
 std::string_view slug_of(order_refusal r)
 {
     switch (r) {
@@ -76,6 +86,11 @@ async::task<http::response> order_form(const context& d, http::request& request,
     f.finish();
     if (!way)
         co_return co_await show_product(d, who, product_id, typed);
+
+    const bool is_lent = co_await needs_own_way(d, who, product_id);
+    if (is_lent)
+        co_return http::response::redirect(
+            "/profile/way-in?needed=1&next=" + base::percent_encode(path_of_product(product_id)));
 
     const auto chosen = offered_way::from(*way);
     order_wish wish;

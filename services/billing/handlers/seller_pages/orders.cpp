@@ -4,6 +4,7 @@
 #include "handlers/seller_pages/pages.hpp"
 #include "handlers/seller_pages/shop.hpp"
 #include "storage/products.hpp"
+#include "storage/strangers.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/input.hpp"
@@ -134,7 +135,14 @@ async::task<http::response> give_form(const context& d, http::request& request, 
         gift.email = email;
         give(tx, by, gift);
     };
-    typed.fault = co_await site::find_fault(d.pages, who, d.db.transact(body));
+    auto count = [&](db::transaction& tx) {
+        if (!may_address_gift(tx, by, site::rights_of(who), site::checked_uuid(typed.given, "product"),
+                site::checked_email(typed.given_to, "email")))
+            throw too_many_strangers();
+    };
+    typed.fault = co_await site::find_fault(d.pages, who, d.db.transact(count));
+    if (typed.fault.empty())
+        typed.fault = co_await site::find_fault(d.pages, who, d.db.transact(body));
     if (!typed.fault.empty())
         co_return co_await show_orders(d, who, typed);
     co_return http::response::redirect(path_of_order(order_id));
