@@ -14,9 +14,9 @@ info:
       key needs the scope that an operation names in `x-scope` (`none`: no key will do), and reaches as far as its
       owner's roles: authors see and change their courses and the people in them, support sees everything, ops repairs,
       an admin does all. What a caller does not see is not found (404), what it may not do is forbidden (403).
-    * **Daemons.** A daemon of Coursegate has a token of its own (`DAEMON_TOKENS`) and names in `X-Actor` the person it speaks
-      for, by user id: it may do what that person may by a key with all scopes, without its limit. Without `X-Actor` only
-      `/v1/telegram-links…` is open to it.
+    * **Daemons.** A daemon of Coursegate has a token of its own (`DAEMON_TOKENS`). The token opens the operations
+      that the daemon's `slice.json` lists under `calls`; all others are forbidden (403). The daemon names in `X-Actor` the person
+      it speaks for, by user id: the bot somebody who has linked Telegram, monitor its canary student. Your own programs use keys.
     * **Limits.** A key has a number of requests a minute; `RateLimit-Limit`, `RateLimit-Remaining` and `RateLimit-Reset`
       (seconds until all of them are back) come with each answer, `Retry-After` with a 429. Each gateway process counts
       for itself.

@@ -44,8 +44,8 @@ bool is_daemon_name(std::string_view text)
 std::vector<daemon_token> read_daemons(runtime::environment& env)
 {
     constexpr std::string_view between = ", \t\r\n";
-    const auto setting = env.secret(
-        "DAEMON_TOKENS", "tokens of daemons that speak for people: telegram-bot:<token>, …", false);
+    const auto setting =
+        env.secret("DAEMON_TOKENS", "each daemon's GATEWAY_TOKEN: telegram-bot:<token>, …", false);
     const std::string_view text = setting.expose();
     std::vector<daemon_token> out;
     int number = 0;
@@ -68,6 +68,11 @@ std::vector<daemon_token> read_daemons(runtime::environment& env)
         d.daemon = one.substr(0, colon);
         d.token = base::secret(std::string(one.substr(colon + 1)));
         log::never_print(d.token);
+        for (const auto& other : out)
+            if (other.daemon != d.daemon && other.token.expose() == d.token.expose())
+                log::warning(
+                    "two daemons have the same token in DAEMON_TOKENS: each can make the other's calls",
+                    {{"daemon", d.daemon}, {"other", other.daemon}});
         out.push_back(std::move(d));
     }
     return out;
@@ -267,6 +272,8 @@ config read_config(runtime::environment& env)
         env.fault(
             "ADMIN_API_TOKEN is too short: at least 16 characters, such as `openssl rand -hex 24` gives");
     out.daemons = read_daemons(env);
+    out.canary_student = env.text("CANARY_STUDENT",
+        "e-mail of a reserved account that tries the way from Stepik to an open video; empty: none", "");
     out.daemon_urls = read_daemon_urls(env, out.daemons);
     out.api_requests_per_minute = static_cast<int>(env.integer("API_REQUESTS_PER_MINUTE",
         "how many requests each personal API key may send to this process; 0: no limit", 0, 1'000'000, 600));

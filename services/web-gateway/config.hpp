@@ -18,7 +18,8 @@ namespace coursegate::web_gateway {
 struct config
 {
     base::secret admin_token;
-    std::vector<daemon_token> daemons;              // daemons that act for people
+    std::vector<daemon_token> daemons; // what each token opens stands in slice.json
+    std::string canary_student;        // the e-mail of the account that monitor speaks for; empty: none
     std::map<std::string, std::string> daemon_urls; // by daemon name: where its routes are forwarded
     int port = 0;
     std::vector<std::string> trusted_proxies; // addresses

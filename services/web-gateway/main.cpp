@@ -77,6 +77,7 @@ try {
     listener.on(std::string(session_channel), [&news] { news.look_at_sessions(); });
     gateway g{db, keys, feed, site, visitors, providers, passwords, letters, checks, api_limits, people,
         addresses_of(cfg.providers, cfg.play_url), cfg.admin_token, cfg.daemons, cfg.environment_course};
+    g.canary_student = cfg.canary_student;
     g.navigation = navigation_of(behind);
     g.pages_in_app = pages_in_app(behind);
     inner_daemons inner{daemon.executor(), behind};

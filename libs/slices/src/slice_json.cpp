@@ -60,6 +60,10 @@ constexpr form path_form{"/admin/webhooks/{id}", is_path};
 constexpr form icon_form{"M4 5h16v14H4z",
     [](std::string_view text) { return consists_of(text, "MmLlHhVvCcSsQqTtAaZz0123456789.- "); }};
 constexpr form scope_form{"courses", is_name};
+constexpr form acting_form{"student",
+    [](std::string_view text) { return text == "itself" || text == "student" || text == "staff"; }};
+constexpr form represented_form{
+    "telegram_users", [](std::string_view text) { return text == "telegram_users" || text == "canary"; }};
 constexpr form title_form{"Webhooks", [](std::string_view text) { return !text.empty(); }};
 constexpr form reader_form{"author",
     [](std::string_view text) { return text == "author" || text == "support" || text == "operator"; }};
@@ -131,6 +135,30 @@ route read_route(const members& m)
     if (out.fresh && (out.open_to == audience::anybody || out.open_to == audience::providers || is_api))
         m.wrong("fresh", "is for people who are signed in");
     return out;
+}
+
+api_call read_call(const members& m, const slice& owner)
+{
+    m.are_among({"method", "path", "as"});
+    api_call out{m.text("method", method_form), m.text("path", path_form)};
+    if (!out.path.starts_with("/v1/"))
+        m.wrong("path", "must be below /v1");
+    const auto is_same = [&](const api_call& c) { return c.method == out.method && c.path == out.path; };
+    if (std::any_of(owner.calls.begin(), owner.calls.end(), is_same))
+        m.wrong("path", fmt::format("'{}' is there twice", out.path));
+    if (const auto as = m.text("as", acting_form); as != "itself")
+        out.as = as == "staff" ? acting_as::staff : acting_as::student;
+    if (out.as != acting_as::itself && owner.speaks_for == represented::nobody)
+        m.wrong("as", "needs 'speaks_for': which people the daemon may name");
+    return out;
+}
+
+void read_calls(const members& m, slice& out)
+{
+    if (m.has("speaks_for"))
+        out.speaks_for = m.text("speaks_for", represented_form) == "canary" ? represented::canary
+                                                                            : represented::telegram_users;
+    m.each("calls", [&](const members& c) { out.calls.push_back(read_call(c, out)); });
 }
 
 void read_navigation(const members& m, slice& out)
@@ -254,7 +282,7 @@ slice read_slice(const std::string& file, const std::string& folder, std::string
     const members m(file, "", json);
     m.are_among({"service", "schemas", "reads", "append_only", "publishes", "works", "queues", "routes",
         "navigation", "scopes", "entitles", "reserves", "goods", "personal_data", "faults", "fault_kinds",
-        "boxes", "redrives"});
+        "boxes", "redrives", "speaks_for", "calls"});
     slice out;
     out.service = m.text("service", service_form);
     if (out.service != folder)
@@ -279,6 +307,7 @@ slice read_slice(const std::string& file, const std::string& folder, std::string
     m.each("routes", [&](const members& r) { out.routes.push_back(read_route(r)); });
     m.each("navigation", [&](const members& n) { read_navigation(n, out); });
     m.each("scopes", [&](const members& s) { out.scopes.push_back(read_scope(s)); });
+    read_calls(m, out);
     out.entitles = read_own_view(m, "entitles", out);
     out.reserves = read_own_view(m, "reserves", out);
     out.goods = read_own_view(m, "goods", out);

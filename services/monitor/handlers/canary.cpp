@@ -151,6 +151,11 @@ async::task<canary::outcome> canary::look_at_site(const round& r)
     out.piece = "web-gateway";
     if (!got.has_value())
         out.detail = got.error().detail;
+    else if (r.lesson_id && got->status == 403) {
+        // The site works. A compose.yaml of an earlier version gives the setting to monitor alone.
+        log::warning("web-gateway does not know the canary student: give it CANARY_STUDENT, too");
+        out.piece.clear();
+    }
     else if (got->status != 200)
         out.detail = "it answers " + std::to_string(got->status);
     else if (const auto page = nlohmann::json::parse(got->body, nullptr, false);

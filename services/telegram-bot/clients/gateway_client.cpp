@@ -1,8 +1,11 @@
 #include "clients/gateway_client.hpp"
 
 #include "coursegate/base/error.hpp"
+#include "coursegate/slices/slices.hpp"
 
+#include <algorithm>
 #include <chrono>
+#include <stdexcept>
 
 namespace coursegate::telegram_bot {
 namespace {
@@ -10,6 +13,20 @@ namespace {
 // Short, because a person waits in a chat, and a failed turn is retried anyway.
 constexpr std::chrono::seconds answers_within{10};
 constexpr int tries_after_the_first = 2;
+
+// web-gateway would answer 403. The check here makes a forgotten declaration fail the bot's own tests, whose
+// gateway is played.
+void must_be_declared(const gateway_call& c)
+{
+    const auto path = c.path.substr(0, c.path.find('?'));
+    const auto& declared = slices::find("telegram-bot").calls;
+    const auto is_it = [&](const slices::api_call& one) {
+        return one.method == c.method && slices::meet(one.path, path) &&
+               (one.as != slices::acting_as::itself) == c.for_whom.has_value();
+    };
+    if (std::none_of(declared.begin(), declared.end(), is_it))
+        throw std::logic_error("`calls` of services/telegram-bot/slice.json lacks " + c.method + " " + path);
+}
 
 http::client_request request_of(const gateway_settings& s, const gateway_call& c)
 {
@@ -37,6 +54,7 @@ http::client_request request_of(const gateway_settings& s, const gateway_call& c
 // returns its earlier answer.
 async::task<gateway_answer> gateway_client::ask(gateway_call c)
 {
+    must_be_declared(c);
     auto request = request_of(settings_, c);
     const auto response = co_await web_.send(std::move(request));
     if (!response.has_value())

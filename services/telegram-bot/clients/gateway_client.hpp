@@ -45,7 +45,8 @@ public:
     gateway_client(http::client& web, gateway_settings s) : web_(web), settings_(std::move(s)) {}
 
     // Returns 2xx and 4xx answers. Any other answer, or none, throws base::dependency_down: a write may or
-    // may not have happened, and a retry with the same key finds out.
+    // may not have happened, and a retry with the same key finds out. A call that `calls` of slice.json lacks
+    // throws std::logic_error.
     async::task<gateway_answer> ask(gateway_call c);
 
 private:

@@ -483,8 +483,10 @@ TEST_CASE("the example of every write works, and is done once under its Idempote
             const bool by_key = operation["x-scope"] != "none";
             const auto key = !by_key ? std::string(is_own ? token_of_bot : token) : is_own ? annas : admins;
             header_list once{{"Idempotency-Key", name}};
-            if (is_own && !by_key)
+            if (is_own && !by_key) {
+                o.link_telegram(o.anna);
                 once.emplace_back("X-Actor", o.anna);
+            }
             if (name == "resetSecondFactor")
                 o.g.sql("insert into accounts.second_factors (user_id, secret_box, confirmed_at) values ('" +
                         o.anna + "', 'x', now())");
@@ -497,6 +499,10 @@ TEST_CASE("the example of every write works, and is done once under its Idempote
             CHECK(again.status == first.status);
             CHECK(again.text == first.text);
             CHECK(o.g.everything() == before);
+            if (is_own && !by_key) // else her code would not let her in again
+                o.g.sql(
+                    "update accounts.users set telegram_id = null, telegram_proved_at = null where id = '" +
+                    o.anna + "'");
             ++seen;
         }
     CHECK(seen > 25);

@@ -116,6 +116,14 @@ struct classroom
     {
         REQUIRE(g.call("PUT", "/v1/users/" + user + "/roles", role).status == 200);
     }
+    // The bot speaks for people who have linked Telegram.
+    void link_telegram(const std::string& user)
+    {
+        g.sql(
+            "update accounts.users set telegram_id = (select coalesce(max(telegram_id), 0) + 7000 from accounts.users),"
+            " telegram_proved_at = now() where telegram_proved_at is null and id = '" +
+            user + "'");
+    }
     browser signed_in(const std::string& email, const std::string& code)
     {
         browser out(g);

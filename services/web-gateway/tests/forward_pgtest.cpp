@@ -117,7 +117,7 @@ TEST_CASE("whoever is signed in is taken for no stranger while the database is a
         std::chrono::seconds(20), [&] { return h.student.get("/open/1").status == 200; }));
 }
 
-TEST_CASE("a daemon's API is for keys with its scope, for the admin token and for daemons")
+TEST_CASE("a daemon's API is for keys with its scope and for the admin token")
 {
     house h;
     const auto ask = [&](const std::string& path, const header_list& headers) {
@@ -142,12 +142,8 @@ TEST_CASE("a daemon's API is for keys with its scope, for the admin token and fo
     CHECK(ask("/v1/guests/own", annas) == 200);
     CHECK(ask("/v1/guests", bearer(token)) == 200);
     CHECK(who().name() == "admin-token");
-    CHECK(ask("/v1/guests/daemons", bearer(token_of_bot)) == 200);
-    CHECK(who().name() == "telegram-bot");
-    auto for_clara = bearer(token_of_bot);
-    for_clara.emplace_back("X-Actor", h.clara);
-    CHECK(ask("/v1/guests", for_clara) == 200);
-    CHECK(who().through == "telegram-bot");
+    CHECK(ask("/v1/guests/daemons", bearer(token)) == 200);
+    CHECK(ask("/v1/guests/daemons", bearer(token_of_bot)) == 403); // the bot does not declare it
 
     auto once = claras;
     once.emplace_back("Idempotency-Key", "seven");

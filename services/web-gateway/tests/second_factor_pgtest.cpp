@@ -126,6 +126,7 @@ TEST_CASE("whoever has the bot's token, or somebody's Telegram, gets no rights o
     const auto emil = o.member("emil@example.net", "admin");
     const auto dora = o.member("dora@example.net", "support");
     for (const auto& who : {emil, dora}) {
+        o.link_telegram(who);
         const auto made = o.by_bot(who, "POST", "/v1/me/sign-in-links");
         REQUIRE(made.status == 201);
         browser thief(o.g);

@@ -77,21 +77,22 @@ std::string token_on(const seen_page& page)
 
 } // namespace
 
-TEST_CASE("a daemon speaks for a person, as far as a key of theirs would reach")
+TEST_CASE("the bot speaks for a person, with the rights that the person has at that moment")
 {
     world w;
     w.g.limit_keys(1); // not for daemons
+    w.sign_in();       // her code ends when she has Telegram
+    for (const auto& who : {w.anna, w.clara, w.emil})
+        w.link_telegram(who);
     CHECK(w.bot("GET", "/v1/me", {}, w.anna).at("/email") == "anna@example.org");
-    CHECK(w.bot("GET", "/v1/me/dashboard", {}, w.anna).size("/courses") == 1);
     CHECK(w.bot("PATCH", "/v1/me", R"({"locale": "uk"})", w.anna).at("/locale") == "uk");
     auto row = w.g.last_audit();
     CHECK(row.at("/who") == "user/" + w.anna);
     CHECK(row.at("/through") == "telegram-bot");
     CHECK(row.at("/address") == "null"); // is the bot's
 
-    CHECK(w.bot("GET", "/v1/courses", {}, w.anna).refusal() == "403 forbidden ");
-    CHECK(w.bot("GET", "/v1/courses", {}, w.clara).all("/courses", "course_id") ==
-          std::vector<std::string>{"5"});
+    CHECK(w.bot("GET", "/v1/users", {}, w.anna).refusal() == "403 forbidden ");
+    CHECK(w.bot("GET", "/v1/users/" + w.anna, {}, w.clara).at("/email") == "anna@example.org");
     CHECK(w.bot("PUT", "/v1/users/" + w.clara + "/roles", R"({"role": "admin"})", w.emil).refusal() ==
           "403 forbidden "); // nor by any key
     const auto asked = w.bot("POST", "/v1/grants",
@@ -101,11 +102,11 @@ TEST_CASE("a daemon speaks for a person, as far as a key of theirs would reach")
     const auto log = w.g.call("GET", "/v1/audit-log?what=grant");
     CHECK(log.at("/rows/0/through") == "telegram-bot");
     REQUIRE(w.g.call("DELETE", "/v1/users/" + w.clara + "/roles?role=author&course_id=5").status == 200);
-    CHECK(w.bot("GET", "/v1/courses", {}, w.clara).refusal() == "403 forbidden ");
+    CHECK(w.bot("GET", "/v1/users", {}, w.clara).refusal() == "403 forbidden ");
 
     const auto before = w.g.everything();
     CHECK(w.bot("GET", "/v1/me").refusal() == "403 forbidden ");
-    CHECK(w.bot("GET", "/v1/courses").refusal() == "403 forbidden ");
+    CHECK(w.bot("GET", "/v1/users").refusal() == "403 forbidden ");
     CHECK(w.bot("GET", "/v1/me", {}, "anna@example.org").refusal() == "401 unauthorized ");
     CHECK(w.bot("GET", "/v1/me", {}, base::to_string(base::new_uuid())).refusal() == "401 unauthorized ");
     CHECK(w.by(std::string(token_of_bot) + "x", "GET", "/v1/me", {}, {{"X-Actor", w.anna}}).refusal() ==
@@ -114,7 +115,6 @@ TEST_CASE("a daemon speaks for a person, as far as a key of theirs would reach")
           "403 forbidden ");
     CHECK(w.g.everything() == before);
 
-    w.sign_in();
     REQUIRE(w.b.post("/profile/delete", {{"csrf", w.b.csrf()}, {"email", "anna@example.org"}}).status == 200);
     CHECK(w.bot("GET", "/v1/me", {}, w.anna).refusal() == "401 unauthorized ");
 }
@@ -123,6 +123,7 @@ TEST_CASE("the bot gets a link that signs its person in on the site; a key gets 
 {
     world w;
     CHECK(w.by(w.key_of(w.anna, {"me"}), "POST", "/v1/me/sign-in-links").refusal() == "403 forbidden ");
+    w.link_telegram(w.anna);
     const auto made = w.bot("POST", "/v1/me/sign-in-links", "{}", w.anna);
     REQUIRE(made.status == 201);
     CHECK(made.at("/url") == "https://watch.example.org" + made.at("/path"));
@@ -209,8 +210,9 @@ TEST_CASE("an author invites a student whose account the author made, until the 
 {
     world w;
     auto author = w.signed_in("clara@example.net", "333333333");
+    const auto claras = w.key_of(w.clara, {"people"});
     const auto made =
-        w.bot("POST", "/v1/users", R"({"email": "nina@example.net", "boom_code": "777777777"})", w.clara);
+        w.by(claras, "POST", "/v1/users", R"({"email": "nina@example.net", "boom_code": "777777777"})");
     REQUIRE(made.status == 201);
     const auto nina = made.at("/id");
     const auto page = "/admin/students/" + nina;
@@ -240,10 +242,10 @@ TEST_CASE("an author invites a student whose account the author made, until the 
 
     // Who came by the bot has come in, too.
     const auto other =
-        w.bot("POST", "/v1/users", R"({"email": "oleg@example.net", "boom_code": "888888888"})", w.clara)
+        w.by(claras, "POST", "/v1/users", R"({"email": "oleg@example.net", "boom_code": "888888888"})")
             .at("/id");
     REQUIRE(w.link(51, "token", token_on(invite(author, other))).status == 200);
-    CHECK(w.bot("PATCH", "/v1/users/" + other, R"({"telegram_id": 66})", w.clara).refusal() ==
+    CHECK(w.by(claras, "PATCH", "/v1/users/" + other, R"({"telegram_id": 66})").refusal() ==
           "403 forbidden id");
 }
 
@@ -312,7 +314,7 @@ TEST_CASE("a phone number that staff wrote down and Telegram vouches for is a pr
     CHECK(w.bot("POST", "/v1/telegram-links/pages", R"({"telegram_id": 42})").at("/by_phone") == "true");
     CHECK(w.g.call("PATCH", "/v1/users/" + w.boris, R"({"phone": "050 123 45 67"})").refusal() ==
           "400 invalid_value phone");
-    CHECK(w.bot("PATCH", "/v1/me", R"({"phone": "380501234568"})", w.anna).refusal() ==
+    CHECK(w.by(w.key_of(w.anna, {"me"}), "PATCH", "/v1/me", R"({"phone": "380501234568"})").refusal() ==
           "400 unknown_field phone");
     auto admin = w.signed_in("emil@example.net", "555555555");
     CHECK(admin.get("/admin/students/" + w.anna).says("+380501234567"));

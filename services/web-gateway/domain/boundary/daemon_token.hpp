@@ -1,4 +1,5 @@
-// A daemon of ours that calls the API on behalf of its users: an entry of DAEMON_TOKENS.
+// The secret that web-gateway shares with one daemon: an entry of DAEMON_TOKENS. In the API it opens only the
+// `calls` of the daemon's slice.json.
 #pragma once
 
 #include "coursegate/base/secret.hpp"

@@ -1,6 +1,7 @@
 #include "handlers/boundary/api_caller.hpp"
 
 #include "domain/refused.hpp"
+#include "handlers/boundary/daemon_caller.hpp"
 #include "handlers/boundary/key_lookup.hpp"
 #include "storage/accounts/users.hpp"
 
@@ -24,36 +25,6 @@ async::task<http::response> worked(const api_work& work, std::optional<allowance
     }
 }
 
-// The name of the daemon with this token, or empty. Compares with all tokens, in constant time.
-std::string daemon_with(const gateway& g, const std::string& bearer)
-{
-    std::string out;
-    for (const auto& d : g.daemons)
-        if (base::equal_in_constant_time(bearer, d.token.expose()))
-            out = d.daemon;
-    return out;
-}
-
-async::task<key_caller> speaking_for(gateway& g, std::string daemon, std::optional<std::string> actor)
-{
-    key_caller out;
-    out.daemon = std::move(daemon);
-    out.is_for_itself = !actor;
-    if (!actor)
-        co_return out;
-    const auto id = base::parse_uuid(*actor);
-    std::optional<known_person> person;
-    if (id.has_value()) {
-        auto look = [&](db::transaction& tx) { return find_person(tx, *id); };
-        person = co_await g.db.read_once(look);
-    }
-    if (!person)
-        throw refused(refusal::unauthorized, slug::unauthorized,
-            "X-Actor names nobody who is here: a daemon speaks for a person by user id.");
-    out.owner.who = std::move(*person);
-    co_return out;
-}
-
 } // namespace
 
 std::optional<std::string> bearer_of(const http::request& request)
@@ -68,8 +39,9 @@ std::optional<std::string> bearer_of(const http::request& request)
 async::task<std::optional<key_caller>> find_key_caller(gateway& g, const http::request& request)
 {
     const auto bearer = bearer_of(request).value_or("");
-    if (auto daemon = daemon_with(g, bearer); !daemon.empty())
-        co_return co_await speaking_for(g, std::move(daemon), request.headers.get("X-Actor"));
+    auto daemon = co_await find_daemon_caller(g, request, bearer);
+    if (daemon)
+        co_return daemon;
     if (!is_api_key(bearer))
         co_return std::nullopt;
     key_caller out;

@@ -18,8 +18,8 @@ namespace coursegate::web_gateway {
 // The token in "Authorization: Bearer …"; nothing without that header.
 std::optional<std::string> bearer_of(const http::request& request);
 
-// A program with a personal API key, or a daemon. A daemon that acts for a person has the rights of that
-// person's key with all scopes.
+// A program with a personal API key, or a daemon. A daemon needs no scope: its slice.json names its routes
+// (daemon_caller.hpp).
 struct key_caller
 {
     api_key_owner owner;
@@ -33,7 +33,7 @@ struct key_caller
 
 // Identifies the caller by the bearer token of `request`. Returns nothing for an unknown or no longer valid
 // token or key. A key's last use is stored at most every five minutes; a crash before that loses only this
-// timestamp. Throws `refused` (unauthorized) if a daemon names an unknown user.
+// timestamp. Throws `refused` as find_daemon_caller() does.
 async::task<std::optional<key_caller>> find_key_caller(gateway& g, const http::request& request);
 
 // 429 with Retry-After.

@@ -51,7 +51,8 @@ struct gateway
     std::vector<daemon_token> daemons{};                 // DAEMON_TOKENS
     std::optional<course_settings> environment_course{}; // the course that STEPIK_COURSE_ID and the rest give
     std::vector<slices::navigation_entry> navigation{};  // of daemons that have pages behind this one
-    std::string pages_in_app{}; // the daemons' pages in the Mini App: "/guests /guests/{id}"
+    std::string pages_in_app{};   // the daemons' pages in the Mini App: "/guests /guests/{id}"
+    std::string canary_student{}; // CANARY_STUDENT: the e-mail of the one account that monitor speaks for
     std::shared_ptr<log::repeats> failed_sign_ins = std::make_shared<log::repeats>(30); // see sign_in_log.hpp
 };
 

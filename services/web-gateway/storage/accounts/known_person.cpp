@@ -12,7 +12,8 @@ BOOST_DESCRIBE_STRUCT(
 namespace {
 
 constexpr db::statement select_person{"accounts.find_person", R"(
-    select u.*, exists (select from accounts.v_locked_staff l where l.user_id = u.user_id) as is_locked
+    select u.*, exists (select from accounts.v_locked_staff l where l.user_id = u.user_id) as is_locked,
+      exists (select from accounts.v_students s where s.user_id = u.user_id and s.telegram_id is not null) as has_telegram
     from accounts.known_people u where u.user_id = $1 and u.deleted_at is null)"};
 
 } // namespace
@@ -33,6 +34,7 @@ std::optional<known_person> find_person(db::transaction& tx, const base::uuid& u
     if (rows.empty())
         return std::nullopt;
     auto out = read_person(rows[0]);
+    out.has_telegram = db::get<bool>(rows[0], "has_telegram");
     if (db::get<bool>(rows[0], "is_locked")) {
         out.roles.clear();
         out.authors_of.clear();

@@ -23,10 +23,11 @@ struct known_person
     std::set<std::string> roles;       // as given
     std::set<std::int64_t> authors_of; // courses
     bool has_factor = false;           // has a second factor
+    bool has_telegram = false;         // has linked a Telegram account; only find_person() sets it
 };
 
-// Loads a person that a daemon acts for, with the rights that the daemon may use. Staff who need a second
-// factor and have not given it lately (accounts.v_locked_staff) get no roles. One statement. Returns nothing
+// Loads a person that a daemon acts for, with the rights that the daemon may use. Staff who have not opened
+// the bot's commands lately (accounts.v_locked_staff) get no roles. One statement. Returns nothing
 // for a deleted account.
 std::optional<known_person> find_person(db::transaction& tx, const base::uuid& user_id);
 

@@ -7,6 +7,7 @@
 
 #include "coursegate/amqp/topology.hpp"
 #include "coursegate/db/migrations.hpp"
+#include "coursegate/slices/calls.hpp"
 #include "coursegate/slices/faults.hpp"
 #include "coursegate/slices/routes.hpp"
 
@@ -47,6 +48,9 @@ struct slice
     std::vector<sealed_column> boxes;      // all of its tables', those that every slice has among them
     bool redrives = false;                 // it may read any service's dead letters, to show and redrive them
     std::vector<db::migration> migrations; // the migrations of its schemas, in order
+
+    std::vector<api_call> calls; // the routes of web-gateway that its token opens
+    represented speaks_for = represented::nobody;
 
     std::string role() const;         // "coursegate_stepik_sync": default login role
     std::string url_variable() const; // "STEPIK_SYNC": suffix of DATABASE_URL_… and AMQP_URL_…

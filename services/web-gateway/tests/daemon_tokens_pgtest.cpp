@@ -1,0 +1,174 @@
+// A daemon's token does what its slice.json declares and nothing else: every token on every route.
+#include "classroom.hpp"
+#include "played_daemon.hpp"
+
+#include "routes.hpp"
+
+#include "coursegate/slices/slices.hpp"
+
+#include <algorithm>
+#include <regex>
+
+using namespace coursegate;
+using namespace coursegate::web_gateway;
+using namespace coursegate::web_gateway::tests;
+
+namespace {
+
+std::string token_of_daemon(const std::string& service)
+{
+    return "test-token-of-" + service;
+}
+
+// The real routes of all daemons, which all lead to `one`.
+std::vector<inner_daemon> all_played_by(const played_daemon& one)
+{
+    std::vector<inner_daemon> out;
+    for (const auto& slice : slices::all()) {
+        out.push_back(one.declared());
+        out.back().name = slice.service;
+        out.back().routes = slice.routes;
+        out.back().navigation.clear();
+    }
+    return out;
+}
+
+// Emil is an admin, has linked Telegram, has opened the bot's commands, and is the canary: if a token is refused
+// in his name, the reason is the route.
+struct whole_site : classroom
+{
+    played_daemon behind{g.executor()};
+    second_gateway site{g, played{nullptr, {}, nullptr, all_played_by(behind)}};
+    browser program{g, site.port()};
+    std::string emil = member("emil@example.net", "555555555", R"({"role": "admin"})");
+
+    whole_site()
+    {
+        link_telegram(emil);
+        site.wiring().canary_student = "Emil@example.net";
+        site.wiring().daemons.clear();
+        for (const auto& slice : slices::all())
+            site.wiring().daemons.push_back({slice.service, base::secret(token_of_daemon(slice.service))});
+    }
+
+    // Method and pattern.
+    std::vector<std::pair<std::string, std::string>> every_route()
+    {
+        std::vector<std::pair<std::string, std::string>> out;
+        for (const auto& r : routes(site.wiring()))
+            out.emplace_back(r.method, r.pattern);
+        for (const auto& slice : slices::all())
+            for (const auto& r : slice.routes)
+                out.emplace_back(r.method, r.path);
+        return out;
+    }
+
+    seen_page ask(const std::string& bearer, const std::string& method, const std::string& path,
+        const std::string& actor)
+    {
+        header_list headers{{"Authorization", "Bearer " + bearer}, {"Content-Type", "application/json"}};
+        if (!actor.empty())
+            headers.emplace_back("X-Actor", actor);
+        program.cookies.clear();
+        behind.heard.clear();
+        // No route takes this body, so a declared call changes nothing either.
+        return program.send(method, path, method == "GET" ? "" : R"({"no_such_field": 1})", headers);
+    }
+};
+
+std::string path_for_pattern(const std::string& pattern)
+{
+    static const std::regex parameter(R"(\{[a-z_]+\})");
+    return std::regex_replace(pattern, parameter, "5");
+}
+
+bool is_of_the_api(const std::string& pattern)
+{
+    return pattern.starts_with("/v1/") || pattern.starts_with("/api/");
+}
+
+} // namespace
+
+TEST_CASE("a daemon's token opens the routes that its slice declares, and no other")
+{
+    whole_site s;
+    const auto all = s.every_route();
+    const auto before = s.g.everything();
+    for (const auto& slice : slices::all()) {
+        std::size_t opened = 0;
+        for (const auto& route : all) {
+            if (!is_of_the_api(route.second))
+                continue;
+            for (const auto& actor : {std::string(), s.emil}) {
+                const auto answer =
+                    s.ask(token_of_daemon(slice.service), route.first, path_for_pattern(route.second), actor);
+                INFO(slice.service << ": " << route.first << " " << route.second << " for '" << actor
+                                   << "' -> " << answer.status << " " << answer.text);
+                const auto is_it = [&](const slices::api_call& c) {
+                    return c.method == route.first && c.path == route.second &&
+                           (c.as == slices::acting_as::itself) == actor.empty();
+                };
+                if (std::any_of(slice.calls.begin(), slice.calls.end(), is_it)) {
+                    ++opened;
+                    CHECK(answer.status != 401);
+                    CHECK(answer.status != 403);
+                }
+                else {
+                    CHECK(answer.status == 403);
+                    CHECK(s.behind.heard.empty());
+                }
+            }
+        }
+        INFO(slice.service << " declares a call that is no route");
+        CHECK(opened == slice.calls.size());
+    }
+    CHECK(s.g.everything() == before);
+}
+
+TEST_CASE("outside the API a daemon's token is a stranger's word")
+{
+    whole_site s;
+    for (const auto& route : s.every_route()) {
+        if (is_of_the_api(route.second))
+            continue;
+        const auto path = path_for_pattern(route.second);
+        const auto strangers = s.ask("nobody-has-this-token", route.first, path, {}).status;
+        for (const auto& slice : slices::all())
+            for (const auto& actor : {std::string(), s.emil}) {
+                INFO(slice.service << ": " << route.first << " " << route.second << " for '" << actor << "'");
+                CHECK(s.ask(token_of_daemon(slice.service), route.first, path, actor).status == strangers);
+                for (const auto& passed_on : s.behind.heard) {
+                    CHECK(passed_on.by().value().who.user_id.is_nil());
+                    CHECK(passed_on.by().value().who.program.empty());
+                }
+            }
+    }
+}
+
+TEST_CASE("a daemon speaks for the people that its slice declares, and for nobody else")
+{
+    whole_site s;
+    const auto bot = token_of_daemon("telegram-bot");
+    const auto monitor = token_of_daemon("monitor");
+    const std::string lesson = "/v1/me/lessons/501?course=5";
+    s.g.sql("update accounts.users set telegram_id = 42 where id = '" + s.anna + "'"); // a note of the staff
+    CHECK(s.ask(bot, "GET", "/v1/me", s.anna).status == 403);
+    s.link_telegram(s.anna);
+    CHECK(s.ask(bot, "GET", "/v1/me", s.anna).status == 200);
+
+    CHECK(s.ask(monitor, "GET", lesson, s.anna).status == 403);
+    s.site.wiring().canary_student = "anna@example.org";
+    CHECK(s.ask(monitor, "GET", lesson, s.anna).status == 200);
+    s.site.wiring().canary_student.clear();
+    CHECK(s.ask(monitor, "GET", lesson, s.anna).status == 403);
+
+    // A call that is declared `as` a student has no roles, whoever the person is.
+    REQUIRE(s.ask(bot, "POST", "/v1/me/purchases", s.emil).status == 200);
+    const auto buyer = s.behind.heard.at(0).by().value().who;
+    CHECK(base::to_string(buyer.user_id) == s.emil);
+    CHECK(buyer.through == "telegram-bot");
+    CHECK(buyer.roles.empty());
+
+    s.site.wiring().daemons.push_back({"a-tool-without-a-slice", base::secret("test-token-of-a-tool")});
+    CHECK(s.ask("test-token-of-a-tool", "GET", "/v1/me", s.anna).status == 403);
+}
