@@ -11,6 +11,11 @@ def link_account(world, stepik_id, user_id):
     world.sql("update accounts.users set telegram_id = %s, telegram_proved_at = now() where id = %s", stepik_id + OFFSET, user_id)
 
 
+def open_staff_commands(world):
+    """As if all staff without a second factor had pressed the button for it on the site."""
+    world.sql("update accounts.user_roles set bot_until = now() + interval '12 hours'")
+
+
 def enrol_by_hand(world, stepik_ids):
     """Accounts and enrolments as the other daemons would have written them."""
     world.sql("insert into accounts.users (id, email, stepik_user_id, telegram_id, telegram_proved_at) "
@@ -79,6 +84,7 @@ class Phone:
 
 def begin_broadcast(world, phone, text):
     """Somebody who may writes to everybody in his only course; returns the message that tells how far it is."""
+    open_staff_commands(world)
     last = max([0, *(m["message_id"] for m in phone.messages())])
     phone.send("/admin")
     menu = phone.sees(after=last)

@@ -21,7 +21,7 @@ struct student
     std::set<std::string> roles;       // author, support, ops, admin; most have none
     std::set<std::int64_t> authors_of; // courses
     std::set<std::string> entitled_by; // slices where they bought something, or were given or won it
-    bool is_locked = false;            // the staff commands wait for a second factor, shown on the site
+    bool is_locked = false;            // the staff commands wait until the person opens them on the site
 
     bool is_staff() const { return !roles.empty(); }
 };

@@ -201,7 +201,7 @@ TEST_CASE("a student and a group are told that this is not for them, and what th
     });
 }
 
-TEST_CASE("an admin's commands wait for a second factor that is shown on the site")
+TEST_CASE("the staff's commands wait until they are opened on the site")
 {
     staff_world w;
     const auto me = base::to_string(w.add_staff(13, "admin"));
@@ -213,11 +213,14 @@ TEST_CASE("an admin's commands wait for a second factor that is shown on the sit
         const auto asked = w.calls.size();
         for (const auto* pressed : {"staff_today", "staff_find", "cast_new"}) {
             const auto closed = co_await w.press(13, pressed);
-            CHECK(has(staff_world::text_of(closed), "This needs your second factor."));
-            CHECK(staff_world::button_of(closed, "Show it") ==
+            CHECK(has(staff_world::text_of(closed), "Confirm on the site that it is you"));
+            CHECK(staff_world::button_of(closed, "Confirm on the site") ==
                   "https://school.example/profile/second-factor/bot");
         }
         CHECK(w.calls.size() == asked);
-        CHECK(has(staff_world::text_of(co_await w.write(12, "/admin")), "Today")); // needs none, and has none
+        CHECK(has(staff_world::text_of(co_await w.write(12, "/admin")), "Today")); // has no second factor
+        w.sql("update accounts.user_roles set bot_until = null");
+        CHECK(
+            has(staff_world::text_of(co_await w.write(12, "/admin")), "Confirm on the site that it is you"));
     });
 }

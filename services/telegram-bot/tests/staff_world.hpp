@@ -95,8 +95,9 @@ public:
     {
         const auto id =
             add_person(telegram_id, role + std::to_string(telegram_id) + "@example.org", language);
-        sql("insert into accounts.user_roles (user_id, role, course_id) values ('" + base::to_string(id) +
-            "', '" + role + "', " + (course_id == 0 ? "null" : std::to_string(course_id)) + ")");
+        sql("insert into accounts.user_roles (user_id, role, course_id, bot_until) values ('" +
+            base::to_string(id) + "', '" + role + "', " +
+            (course_id == 0 ? "null" : std::to_string(course_id)) + ", 'infinity')");
         if (role == "admin") // who has opened the commands on the site
             sql("insert into accounts.second_factors (user_id, secret_box, confirmed_at, bot_until) values ('" +
                 base::to_string(id) + "', '', now(), 'infinity')");

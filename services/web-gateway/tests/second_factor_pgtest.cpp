@@ -138,6 +138,7 @@ TEST_CASE("whoever has the bot's token, or somebody's Telegram, gets no rights o
         const auto before = o.g.everything();
         const auto closed = thief.get("/admin/students").header("Location");
         CHECK(closed == (who == emil ? "/profile/second-factor?for=staff" : "/login/again"));
+        CHECK(thief.post("/profile/second-factor/bot", {{"csrf", csrf}}).header("Location") == closed);
         // Nor may they give themselves another way in, or the factor.
         CHECK(thief.get("/profile/second-factor").header("Location") == "/login/again");
         CHECK(thief.get("/login/again").says("came by Telegram"));
@@ -151,8 +152,17 @@ TEST_CASE("whoever has the bot's token, or somebody's Telegram, gets no rights o
                   .status == 303);
         CHECK(o.g.everything() == before);
     }
-    // In the bot support has its commands, as it needs no second factor; an admin opens them on the site.
+    // All staff open the bot's commands on the site. Support needs no second factor for that, an admin does.
+    CHECK(o.by_bot(dora, "GET", "/v1/users").status == 403);
+    auto doras = o.signed_in("dora@example.net");
+    CHECK(doras
+              .post("/profile/second-factor/bot",
+                  {{"csrf", doras.get("/profile/second-factor/bot").hidden("csrf")}})
+              .says("They are open for twelve hours."));
     CHECK(o.by_bot(dora, "GET", "/v1/users").status == 200);
+    o.g.sql(
+        "update accounts.user_roles set bot_until = case when role = 'admin' then 'infinity' else now() end");
+    CHECK(o.by_bot(dora, "GET", "/v1/users").status == 403);
     CHECK(o.by_bot(emil, "GET", "/v1/users").status == 403);
     CHECK(o.by_bot(emil, "GET", "/v1/me").status == 200);
 

@@ -84,6 +84,7 @@ TEST_CASE("the bot speaks for a person, with the rights that the person has at t
     w.sign_in();       // her code ends when she has Telegram
     for (const auto& who : {w.anna, w.clara, w.emil})
         w.link_telegram(who);
+    w.g.sql("update accounts.user_roles set bot_until = 'infinity'"); // opened on the site
     CHECK(w.bot("GET", "/v1/me", {}, w.anna).at("/email") == "anna@example.org");
     CHECK(w.bot("PATCH", "/v1/me", R"({"locale": "uk"})", w.anna).at("/locale") == "uk");
     auto row = w.g.last_audit();

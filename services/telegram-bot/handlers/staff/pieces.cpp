@@ -15,11 +15,11 @@ std::optional<message> not_for_staff(const tools& with, const turn& t)
         out.html = t.voice.text(say("This is not for everybody's eyes. Write to me directly, please."));
     else if (t.known && t.known->is_locked) {
         out.html =
-            "🔐 " + t.voice.text(say("This needs your second factor. Show it on the site, and these commands "
-                                    "work for twelve hours."));
+            "🔐 " + t.voice.text(
+                       say("Confirm on the site that it is you, and these commands work for twelve hours."));
         if (!with.site.empty())
-            out.rows.push_back(
-                {link_to(t.voice.text(say("Show it")), with.site + "/profile/second-factor/bot")});
+            out.rows.push_back({link_to(
+                t.voice.text(say("Confirm on the site")), with.site + "/profile/second-factor/bot")});
     }
     else if (!t.known || !rights_in(t).is_staff())
         out.html =

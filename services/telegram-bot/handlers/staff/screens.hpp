@@ -45,7 +45,7 @@ async::task<response> show_request(tools& with, const turn& t, const callback_wo
 // --- Pieces ---
 
 // The admin area is for staff, in a private chat. Returns the refusal for other people and for staff who must
-// first show a second factor; nullopt if the caller may enter.
+// first open the commands on the site; nullopt if the caller may enter.
 std::optional<message> not_for_staff(const tools& with, const turn& t);
 // These rights only hide buttons that would lead to a refusal; the gateway authorises every call.
 site::staff_rights rights_in(const turn& t);

@@ -1,5 +1,6 @@
 // Asks for the second factor: at the end of a sign-in, in the admin area, and to unlock the bot's staff
 // commands.
+#include "domain/sign_in/proof.hpp"
 #include "domain/sign_in/sign_in.hpp"
 #include "handlers/boundary/more_proof.hpp"
 #include "handlers/boundary/sign_in_log.hpp"
@@ -13,11 +14,22 @@
 #include "coursegate/input/cleaned.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_words.hpp"
+#include "coursegate/site/role.hpp"
 
 #include <nlohmann/json.hpp>
 
 namespace coursegate::web_gateway {
 namespace {
+
+// Authors, support and ops need no second factor. Without one they need what the admin area wants: a sign-in
+// that is more than Telegram's word.
+void require_proof_for_bot(const visitor& who)
+{
+    if (who.shown.has_factor || who.has_role(role::admin) || who.roles.empty())
+        require_fresh_factor(who);
+    else if (const auto what = for_admin_area(who.shown, false); what != lacking::nothing)
+        throw more_proof_needed(what);
+}
 
 http::response show(const gateway& g, const visitor& who, std::string error, int status = 200)
 {
@@ -103,14 +115,14 @@ async::task<http::response> factor_code_form(gateway& g, http::request& request,
 
 async::task<http::response> bots_commands_page(gateway& g, http::request&, const visitor& who)
 {
-    require_fresh_factor(who);
+    require_proof_for_bot(who);
     co_return g.pages.show("bots_commands", nlohmann::json::object(), reader_of(who));
 }
 
 // A crash before COMMIT leaves the commands locked; sending the form again unlocks them.
 async::task<http::response> open_bots_commands_form(gateway& g, http::request& request, const visitor& who)
 {
-    require_fresh_factor(who);
+    require_proof_for_bot(who);
     auto f = sent_form(request);
     f.finish();
     const auto by = who.acting(request);

@@ -18,8 +18,8 @@ async::task<http::response> turn_on_factor_form(gateway& g, http::request& reque
 async::task<http::response> recovery_codes_form(gateway& g, http::request& request, const visitor& who);
 async::task<http::response> turn_off_factor_form(gateway& g, http::request& request, const visitor& who);
 
-// /profile/second-factor/bot: somebody who takes over a Telegram account also gets its chats. So staff who
-// need a second factor unlock the bot's staff commands here, for twelve hours.
+// /profile/second-factor/bot: somebody who takes over a Telegram account also gets its chats. So all staff
+// unlock the bot's staff commands here, for twelve hours: with their second factor, if they have or need one.
 async::task<http::response> bots_commands_page(gateway& g, http::request& request, const visitor& who);
 async::task<http::response> open_bots_commands_form(gateway& g, http::request& request, const visitor& who);
 

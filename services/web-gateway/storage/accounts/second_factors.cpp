@@ -46,8 +46,12 @@ constexpr db::statement update_session{
 constexpr db::statement select_session{"accounts.has_just_shown_factor",
     "select 1 from accounts.sessions where session_id = $1 and factor_at > now() - interval '1 minute'"};
 
-constexpr db::statement open_bot{"accounts.open_bots_staff_commands",
-    "update accounts.second_factors set bot_until = now() + make_interval(hours => $2) where user_id = $1"};
+// What a second factor has opened ends with that factor, so the roles keep the time only for people without one.
+constexpr db::statement open_bot{"accounts.open_bots_staff_commands", R"(
+    with by_factor as (update accounts.second_factors set bot_until = now() + make_interval(hours => $2)
+        where user_id = $1 and confirmed_at is not null returning user_id)
+    update accounts.user_roles set bot_until = now() + make_interval(hours => $2)
+    where user_id = $1 and not exists (select from by_factor))"};
 
 base::box_owner owner_of(const std::string& row)
 {
