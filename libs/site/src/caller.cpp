@@ -133,6 +133,15 @@ visitor visitor_in(const nlohmann::json& j)
 
 } // namespace
 
+std::string signed_headers(const http::headers& all)
+{
+    std::string out;
+    for (const auto* const name : {"Content-Type", "Idempotency-Key", "If-Match"})
+        if (const auto value = all.get(name); value && !value->empty())
+            out.append(name).append(": ").append(*value).append("\n");
+    return out;
+}
+
 std::string sign_caller(
     const base::secret& token, const signed_request& r, const caller& c, base::time_point now)
 {
@@ -141,6 +150,8 @@ std::string sign_caller(
     all["who"] = json_of(c.who);
     all["address"] = c.address;
     all["request_id"] = c.request_id;
+    // A member and no part of signature_of(), so that the daemons of the previous version accept the signature.
+    all["headers"] = url_base64(base::sha256(r.headers));
     const auto said = url_base64(all.dump());
     return said + "." + url_base64(signature_of(token, said, r));
 }
@@ -160,7 +171,12 @@ std::optional<caller> read_caller(
         const auto at = time_of(all.at("at").get<std::int64_t>());
         if (now - at > caller_lasts || at - now > caller_lasts)
             return std::nullopt;
+        // Temporary until 0.3.0: the previous gateway signs no headers. Nobody else can leave the member out.
+        if (const auto headers = find<std::string>(all, "headers");
+            headers && *headers != url_base64(base::sha256(r.headers)))
+            return std::nullopt;
         caller out;
+        out.signed_at = at;
         out.who = visitor_in(all.at("who"));
         out.address = all.at("address").get<std::string>();
         out.request_id = all.at("request_id").get<std::string>();

@@ -7,6 +7,7 @@
 #include "coursegate/site/body_notice.hpp"
 #include "coursegate/site/caller.hpp"
 #include "coursegate/site/idempotency.hpp"
+#include "coursegate/site/replay_guard.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -52,6 +53,7 @@ struct served_route
     base::secret token;
     inner_use use;
     bool is_for_programs = false;
+    std::shared_ptr<replay_guard> replays; // one for all routes
     std::shared_ptr<body_hashing> hashing{};
 };
 
@@ -81,12 +83,17 @@ async::task<http::response> served(const served_route& r, http::request& request
     std::string body_hash;
     if (request.body.size() > body_hashing::on_the_loop)
         body_hash = co_await r.hashing->hash(request.body);
-    signed_request asked{request.method, request.target, request.body};
+    signed_request asked{request.method, request.target, request.body, signed_headers(request.headers)};
     asked.body_hash = body_hash;
-    const auto by = read_caller(r.token, asked, request.headers.get(caller_header).value_or(""));
+    const auto header = request.headers.get(caller_header).value_or("");
+    const auto by = read_caller(r.token, asked, header);
     if (!by) {
         request.log.warning("somebody else than web-gateway has called, or its GATEWAY_TOKEN is another one");
         co_return http::response::error(401, std::string(slug::unauthorized), "This is for web-gateway.");
+    }
+    if (!r.replays->is_first(header, by->signed_at)) {
+        request.log.warning("a signed request has come a second time, or is older than this process");
+        co_return http::response::error(401, std::string(slug::unauthorized), "A request counts once.");
     }
     request.remote_address = by->address;
     request.request_id = by->request_id;
@@ -103,6 +110,7 @@ std::vector<http::route> routes_of(
     if (const auto wrong = difference(declared, table); !wrong.empty())
         throw std::logic_error(
             "the routes of " + declared.service + " are not those of its slice.json:\n" + wrong);
+    const auto replays = std::make_shared<replay_guard>();
     std::vector<http::route> out;
     const auto hashing = std::make_shared<body_hashing>();
     std::set<std::string> checked_paths;
@@ -110,7 +118,7 @@ std::vector<http::route> routes_of(
         const auto& said = *std::find_if(declared.routes.begin(), declared.routes.end(),
             [&](const slices::route& r) { return r.method == one.method && r.path == one.path; });
         const auto shared = std::make_shared<served_route>(
-            served_route{p, s.token, std::move(one.use), is_for_programs(said)});
+            served_route{p, s.token, std::move(one.use), is_for_programs(said), replays});
         shared->hashing = hashing;
         http::route r;
         r.method = one.method;

@@ -1,6 +1,7 @@
 #include "coursegate/site/caller.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/site/replay_guard.hpp"
 #include "coursegate/site/staff.hpp"
 
 #include <catch2/catch.hpp>
@@ -71,7 +72,7 @@ TEST_CASE("whoever changes a word of what the gateway signed is nobody")
     const auto dot = whole.find('.');
     const auto said = nlohmann::json::parse(base::from_base64(whole.substr(0, dot)).value());
     const auto changed = [&](nlohmann::json all) { return base::to_base64(all.dump()) + whole.substr(dot); };
-    CHECK(said.size() == 4);
+    CHECK(said.size() == 5);
     for (const auto& [name, value] : said.items()) {
         auto other = said;
         other[name] = "x";
@@ -106,4 +107,14 @@ TEST_CASE("a signature is good for a minute, whichever clock is ahead")
     CHECK(passes(post, header(), noon - 60s));
     CHECK_FALSE(passes(post, header(), noon + 61s));
     CHECK_FALSE(passes(post, header(), noon - 61s));
+}
+
+TEST_CASE("a signature counts once for as long as it is good, and not after a restart")
+{
+    replay_guard guard(noon);
+    CHECK(guard.is_first(header(), noon, noon));
+    CHECK(guard.is_first(header() + "x", noon, noon + 1s));
+    CHECK_FALSE(guard.is_first(header(), noon, noon + 60s));
+    CHECK(guard.is_first(header(), noon, noon + 63s)); // forgotten: read_caller() refuses it by now
+    CHECK_FALSE(replay_guard(noon + 1s).is_first(header(), noon, noon + 2s));
 }

@@ -229,6 +229,31 @@ TEST_CASE("a daemon tells web-gateway, and nobody else, whether a provider's add
     CHECK(d.ask("OPTIONS", "/hooks/door/north", {}, std::nullopt).status == 401);
 }
 
+TEST_CASE("whoever listens can neither change a header of a signed request nor send it again")
+{
+    guest_list d;
+    const auto status_of = [&](const http::client_request& r) {
+        return testkit::run(d.loop, [&] { return d.web.send(r); }).value().status;
+    };
+    http::client_request heard;
+    heard.url = "http://127.0.0.1:" + std::to_string(d.server.port()) + "/v1/guests";
+    heard.headers.set("Content-Type", "application/json");
+    heard.headers.set("Idempotency-Key", "seven");
+    heard.headers.set("If-Match", "\"1\"");
+    heard.headers.set(std::string(caller_header),
+        sign_caller(token, {"GET", "/v1/guests", "", signed_headers(heard.headers)}, anna()));
+    for (const auto* name : {"Content-Type", "Idempotency-Key", "If-Match"}) {
+        INFO(name);
+        auto changed = heard;
+        changed.headers.set(name, "another");
+        CHECK(status_of(changed) == 401);
+        changed.headers.remove(name);
+        CHECK(status_of(changed) == 401);
+    }
+    CHECK(status_of(heard) == 200);
+    CHECK(status_of(heard) == 401);
+}
+
 TEST_CASE("a daemon serves what its slice.json says, no more and no less")
 {
     CHECK(difference(declared(), table()).empty());

@@ -152,6 +152,7 @@ TEST_CASE("a daemon's API is for keys with its scope and for the admin token")
     CHECK(made.status == 201);
     CHECK(made.header("Idempotent-Replayed") == "true");
     CHECK(h.guests.heard.back().header("Idempotency-Key") == "seven");
+    CHECK(h.guests.heard.back().by()); // the signature covers it
 }
 
 TEST_CASE("a daemon hears what was understood, and nothing that only looks like the gateway's word")

@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include <sstream>
+
 namespace wire = coursegate::testkit::wire;
 
 namespace coursegate::web_gateway::tests {
@@ -45,7 +47,13 @@ std::string arrived::header(const std::string& name) const
 
 std::optional<site::caller> arrived::by() const
 {
-    return site::read_caller(shared_secret, {method, target, body}, header(std::string(site::caller_header)));
+    http::headers sent;
+    std::istringstream lines(head.substr(head.find('\n') + 1));
+    for (std::string line; std::getline(lines, line, '\r') && lines.ignore();)
+        if (const auto colon = line.find(": "); colon != line.npos)
+            sent.add(line.substr(0, colon), line.substr(colon + 2));
+    return site::read_caller(shared_secret, {method, target, body, site::signed_headers(sent)},
+        header(std::string(site::caller_header)));
 }
 
 std::string plain(int status, const std::string& body, const std::string& headers)

@@ -77,7 +77,8 @@ inner_daemons::inner_daemons(
 async::task<http::open_response> inner_daemons::ask(
     const inner_daemon& daemon, http::client_request request, const site::caller& by, std::string body_hash)
 {
-    site::signed_request what{request.method, request.url, request.body};
+    site::signed_request what{
+        request.method, request.url, request.body, site::signed_headers(request.headers)};
     what.body_hash = body_hash;
     request.headers.set(std::string(site::caller_header), site::sign_caller(daemon.token, what, by));
     site::announce_body(daemon.token, request.url, request);

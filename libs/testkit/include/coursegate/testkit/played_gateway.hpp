@@ -57,8 +57,8 @@ public:
         for (const auto& [name, value] : headers)
             r.headers.set(name, value);
         const site::caller by{who, "203.0.113.7", base::to_string(base::new_uuid())};
-        r.headers.set(
-            std::string(site::caller_header), site::sign_caller(token_, {method, target, body}, by));
+        r.headers.set(std::string(site::caller_header),
+            site::sign_caller(token_, {method, target, body, site::signed_headers(r.headers)}, by));
         site::announce_body(token_, target, r);
         auto got = run(loop_, [&] { return web_.send(r); });
         REQUIRE(got.has_value());
