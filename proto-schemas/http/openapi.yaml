@@ -4065,6 +4065,7 @@ paths:
         - {name: what, in: query, schema: {type: string}, description: 'grant.revoke, or grant for all that begin so.'}
         - {name: target, in: query, schema: {type: string}, description: 'To what: course/5 and all below it; an e-mail is that user.'}
         - {name: course, in: query, schema: {$ref: '#/components/schemas/StepikId'}, description: 'What was done about this course, its people included.'}
+        - {name: daemon, in: query, schema: {type: string}, description: 'What this daemon wrote, or what people did through it: guest-list.'}
         - {name: from, in: query, schema: {type: string, format: date-time}}
         - {name: to, in: query, schema: {type: string, format: date-time}, description: Not included.}
         - $ref: '#/components/parameters/Limit'
@@ -4082,7 +4083,7 @@ paths:
                     type: array
                     items:
                       type: object
-                      required: [id, at, who, on_behalf_of, what, target, course_id, before, after, why, request_id, address, api_key_id, through]
+                      required: [id, at, who, on_behalf_of, what, target, course_id, before, after, why, request_id, address, api_key_id, through, daemon, received_at]
                       properties:
                         id: {type: integer}
                         at: {type: string, format: date-time}
@@ -4098,6 +4099,14 @@ paths:
                         address: {type: string, nullable: true}
                         api_key_id: {type: string, format: uuid, nullable: true, description: The program of `who`.}
                         through: {type: string, nullable: true, description: 'The daemon that spoke for `who`: telegram-bot.'}
+                        daemon:
+                          type: string
+                          nullable: true
+                          description: |
+                            The daemon that wrote the row: web-gateway, or the one whose broker login sent it. The rest of the row is that
+                            daemon's word. `login/<name>` for a login that is no daemon's, `broker` for a message that was put into the
+                            queue by hand, null in rows that are older than this member.
+                        received_at: {type: string, format: date-time, nullable: true, description: When the row of another daemon arrived.}
                   next_cursor: {$ref: '#/components/schemas/NextCursor'}
               example:
                 rows:
@@ -4115,6 +4124,8 @@ paths:
                     address: 192.0.2.7
                     api_key_id: null
                     through: null
+                    daemon: web-gateway
+                    received_at: null
                 next_cursor: '4711'
         '400': {$ref: '#/components/responses/BadInput'}
         '304': {$ref: '#/components/responses/NotModified'}

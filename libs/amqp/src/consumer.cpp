@@ -80,9 +80,9 @@ struct outcome
 struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
 {
     impl(async::executor ex, settings s, topology t, const events::subscriptions& subs, publisher& p,
-        note_handled n)
-        : executor(ex), subscriptions(subs), copies(p), note(std::move(n)), waiting(ex), handlers(ex),
-          chores(ex), finished(ex), probe_now(ex), redrives({"redrives", 1, 16}),
+        note_handled n, sender_check c)
+        : executor(ex), subscriptions(subs), copies(p), note(std::move(n)), check_sender(std::move(c)),
+          waiting(ex), handlers(ex), chores(ex), finished(ex), probe_now(ex), redrives({"redrives", 1, 16}),
           thread(
               ex, std::move(s), std::move(t), subs.queues(),
               [this](std::vector<item_ptr> items) {
@@ -99,6 +99,7 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
     const events::subscriptions subscriptions;
     publisher& copies;
     const note_handled note;
+    const sender_check check_sender;
     pause waiting;
     async::gate handlers, chores;
     async::signal finished;  // a handler ended
@@ -163,8 +164,7 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
         auto parsed = events::parse_envelope(i->content.body);
         if (!parsed.has_value())
             co_return co_await park(i, "", attempt, parsed.error().detail, log_of(*i, attempt));
-        if (const auto key = came_by(i->content); !key.empty() && key != parsed->routing_key()) {
-            const auto reason = "it says that it is " + parsed->routing_key() + ", but came as " + key;
+        if (const auto reason = sign_of_forgery(i->content, *parsed); !reason.empty()) {
             metrics::get_counter("coursegate_forged_messages_total",
                 "Messages that nobody may have sent who sent them", {{"queue", from.full}})
                 .increment();
@@ -232,6 +232,15 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
         }
     }
 
+    // Compares the event's own word with what the broker has checked. Returns "" if they agree.
+    std::string sign_of_forgery(const message& m, const events::envelope& e) const
+    {
+        if (const auto key = came_by(m); !key.empty() && key != e.routing_key())
+            return "it says that it is " + e.routing_key() + ", but came as " + key;
+        const auto login = sent_by(m);
+        return login && check_sender ? check_sender(*login, e.source) : std::string();
+    }
+
     static bool is_wish_to_redrive(const item& i)
     {
         return i.content.props.type == redrive_type &&
@@ -295,6 +304,7 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
         out.envelope = std::move(e);
         out.queue = i.from->wanted.name;
         out.attempt = attempt;
+        out.sender = sent_by(i.content);
         out.redelivered = i.content.redelivered;
         out.log = log::logger{}.with(
             {{"event_id", out.envelope.id}, {"type", out.envelope.type}, {"attempt", attempt}});
@@ -519,8 +529,9 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
 };
 
 consumer::consumer(async::executor ex, settings s, topology t, const events::subscriptions& subs,
-    publisher& copies, note_handled note)
-    : impl_(std::make_shared<impl>(std::move(ex), std::move(s), std::move(t), subs, copies, std::move(note)))
+    publisher& copies, note_handled note, sender_check check_sender)
+    : impl_(std::make_shared<impl>(
+          std::move(ex), std::move(s), std::move(t), subs, copies, std::move(note), std::move(check_sender)))
 {}
 
 consumer::~consumer()

@@ -63,7 +63,8 @@ std::size_t inspector::publish_unheard(const std::set<std::string>& keys, std::s
     const auto again = [&](const message& m) -> std::optional<parcel> {
         if (!keys.contains(m.routing_key))
             return std::nullopt;
-        return parcel{events_exchange(prefix), m.routing_key, fresh_copy(m, "")};
+        // No daemon may write to this exchange, so consumers believe the copy's x-origin-user.
+        return parcel{listeners_exchange(prefix), m.routing_key, fresh_copy(m, "")};
     };
     return sort_out(impl_->configuration, unheard_exchange(prefix), limit, again);
 }

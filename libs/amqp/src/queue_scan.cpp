@@ -166,7 +166,7 @@ void sender::send(const parcel& p, std::function<void()> arrived)
     while (on_their_way_.full())
         wait_for_confirms();
     auto about = properties_of(p.content, link_->user());
-    if (p.exchange == events_exchange(settings_.prefix))
+    if (p.exchange == events_exchange(settings_.prefix) || p.exchange == listeners_exchange(settings_.prefix))
         about.headers[p.routing_key] = header_is_there;
     link_->publish(p.exchange, p.routing_key, about, p.content.body);
     on_their_way_.push({p.routing_key, std::move(arrived)});

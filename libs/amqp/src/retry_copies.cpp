@@ -32,6 +32,13 @@ bool is_no_copy(const message& m)
     return !m.exchange.empty() && !m.exchange.ends_with(".copies");
 }
 
+// Every daemon may publish to the events exchange, with whatever headers it likes. Only the queue's own daemon
+// and the administrator write to the other exchanges.
+bool is_from_its_publisher(const message& m)
+{
+    return m.exchange.ends_with(".events");
+}
+
 copy base_copy(const message& m, std::string queue)
 {
     copy c;
@@ -47,7 +54,9 @@ copy base_copy(const message& m, std::string queue)
     if (is_no_copy(m))
         c.headers[header::routing_key] = m.routing_key;
     // The first publisher: a copy of a copy keeps what the first copy noted.
-    if (!m.props.user_id.empty())
+    if (is_from_its_publisher(m))
+        c.headers[header::origin_user] = m.props.user_id;
+    else if (!m.props.user_id.empty())
         c.headers.emplace(header::origin_user, m.props.user_id);
     return c;
 }
@@ -84,6 +93,14 @@ std::string came_by(const message& m)
         return m.routing_key;
     const auto noted = m.props.headers.find(header::routing_key);
     return noted == m.props.headers.end() ? std::string() : noted->second;
+}
+
+std::optional<std::string> sent_by(const message& m)
+{
+    if (is_from_its_publisher(m))
+        return m.props.user_id;
+    const auto noted = m.props.headers.find(header::origin_user);
+    return noted == m.props.headers.end() ? std::nullopt : std::optional(noted->second);
 }
 
 std::chrono::milliseconds pause_after(int attempt)

@@ -9,6 +9,7 @@
 #include "coursegate/base/clock.hpp"
 
 #include <chrono>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -47,6 +48,11 @@ int attempt_of(const properties& p);
 // hand. The broker checks only which login publishes under which key, so a message is trusted only as the
 // event that its key names.
 std::string came_by(const message& m);
+
+// The login that first published an event, also if `m` is a copy. The broker refuses a user_id that is not the
+// publisher's login, but accepts a message without one: that gives "". Nothing for a message put into the
+// queue by hand.
+std::optional<std::string> sent_by(const message& m);
 
 // The delay before the attempt after `attempt` when the handler named no delay (it threw). Each attempt uses
 // the next longer delay.

@@ -52,9 +52,31 @@ TEST_CASE("every message is handled once and acked; the handler learns where it 
     CHECK(seen->attempt == 1);
     CHECK_FALSE(seen->redelivered);
     CHECK(seen->envelope.source == "/test");
+    CHECK(seen->sender == f.settings.addresses[0].user);
     const auto after =
         counted("coursegate_handler_total", {{"handler", "test.on_lesson_passed"}, {"outcome", "ack"}});
     CHECK(after - before == 300);
+}
+
+TEST_CASE("an event that its login can't have sent is a dead letter, and reaches no handler")
+{
+    fixture f;
+    int handled = 0;
+    f.handle([&](const events::lesson_passed&, events::message_context&) -> async::task<verdict> {
+        ++handled;
+        co_return verdict::ack();
+    });
+    f.check_sender = [](const std::string& login, const std::string& source) {
+        return login + " is not " + source;
+    };
+    f.run([&]() -> async::task<void> {
+        co_await f.publish(messages(1, 1));
+        const bool is_parked =
+            co_await testkit::eventually_async(20s, [&] { return f.depth(f.dead()) == 1; });
+        CHECK(is_parked);
+    });
+    CHECK(handled == 0);
+    CHECK(f.look().peek(f.dead(), 1).at(0).reason() == f.settings.addresses[0].user + " is not /test");
 }
 
 TEST_CASE("at most `prefetch` handlers run at once, and that many do")

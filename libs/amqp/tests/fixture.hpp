@@ -95,6 +95,7 @@ public:
     testkit::broker broker;
     amqp::settings settings; // what publisher and consumer get; a test may change it before run()
     events::subscriptions subscriptions;
+    sender_check check_sender;
     std::unique_ptr<amqp::publisher> out;
     std::unique_ptr<amqp::consumer> in;
 
@@ -114,7 +115,7 @@ public:
             co_await out->start();
             if (!subscriptions.queues().empty()) {
                 in = std::make_unique<amqp::consumer>(
-                    loop.get_executor(), settings, wanted, subscriptions, *out);
+                    loop.get_executor(), settings, wanted, subscriptions, *out, note_handled{}, check_sender);
                 co_await in->start();
             }
             std::exception_ptr failure;

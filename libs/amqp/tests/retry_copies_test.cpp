@@ -108,6 +108,23 @@ TEST_CASE("a retried message keeps who sent it and how it failed first, however 
                                   {"x-origin-user", "stepik-sync"}, {"x-origin-queue", "p.q"}});
 }
 
+TEST_CASE("the sender of an event is the broker's word, whatever headers the sender adds")
+{
+    const std::string login = GENERATE("guest-list", "");
+    auto forged = lesson_passed_message();
+    forged.exchange = "p.events";
+    forged.props.user_id = login;
+    forged.props.headers["x-origin-user"] = "billing";
+    CHECK(amqp::sent_by(forged) == login);
+    CHECK(
+        amqp::sent_by(received(amqp::retry_copy(forged, "p.q", 1s, 1, failed("x")), "web-gateway")) == login);
+    auto was_unheard = received(amqp::fresh_copy(forged, ""), "admin");
+    was_unheard.exchange = "p.listeners";
+    CHECK(amqp::sent_by(was_unheard) == login);
+    CHECK(amqp::sent_by(received(amqp::fresh_copy(was_unheard, "p.q"), "web-gateway")) == login);
+    CHECK_FALSE(amqp::sent_by(lesson_passed_message()).has_value()); // by hand
+}
+
 TEST_CASE("the story of a failure that quotes a secret travels without it")
 {
     log::never_print(base::secret("header-secret"));

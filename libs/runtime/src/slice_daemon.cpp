@@ -7,6 +7,7 @@
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/outbox/relay.hpp"
 #include "coursegate/slices/boxes.hpp"
+#include "coursegate/slices/senders.hpp"
 
 #include <optional>
 
@@ -143,8 +144,8 @@ int slice_daemon::run(const components& work, const components& ways_in)
         co_await p.notes.add(std::move(one));
     };
     if (!p.subscriptions.queues().empty())
-        all.push_back(p.consumer.emplace(
-            executor(), p.configuration.broker, p.topology, p.subscriptions, p.publisher, note));
+        all.push_back(p.consumer.emplace(executor(), p.configuration.broker, p.topology, p.subscriptions,
+            p.publisher, note, slices::fault_of_sender));
     all.insert(all.end(), ways_in.begin(), ways_in.end());
     if (p.keys.has_older_keys())
         every(between_sealings, "sealing",

@@ -2,8 +2,11 @@
 
 #include "coursegate/events/audit_noted.hpp"
 #include "coursegate/outbox/outbox.hpp"
+#include "coursegate/slices/slices.hpp"
 
 #include <nlohmann/json.hpp>
+
+#include <stdexcept>
 
 namespace coursegate::site {
 namespace {
@@ -25,6 +28,9 @@ std::optional<std::string> unless_empty(const std::string& text)
 void write_audit(db::transaction& tx, std::string_view service, const actor& by, std::string_view what,
     const std::string& target, const nlohmann::json& before, const nlohmann::json& after)
 {
+    if (const auto& slice = slices::find(std::string(service)); !slice.may_audit(what))
+        throw std::logic_error(
+            "`audits` of services/" + slice.service + "/slice.json lacks " + std::string(what));
     events::audit_noted e;
     e.who = by.who;
     e.on_behalf_of = by.on_behalf_of;

@@ -105,6 +105,13 @@ std::string replaced(std::string text, char from, char to)
 
 } // namespace
 
+bool slice::may_audit(std::string_view what) const
+{
+    const auto subject = what.substr(0, what.find('.'));
+    return std::any_of(
+        audits.begin(), audits.end(), [&](const std::string& one) { return one == what || one == subject; });
+}
+
 std::string slice::role() const
 {
     return "coursegate_" + replaced(service, '-', '_');

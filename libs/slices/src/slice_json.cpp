@@ -47,6 +47,8 @@ constexpr form column_form{"access.buyers.hash_box", [](std::string_view text) {
                                return is_name(schema) && is_name(table) && is_name(column);
                            }};
 constexpr form name_form{"buyer_id", is_name};
+constexpr form deed_form{
+    "guest", [](std::string_view text) { return is_name(text) || table_form.fits(text); }};
 constexpr form key_form{"lesson_passed.v1", is_key};
 constexpr form binding_form{
     "lesson_passed.v1", [](std::string_view text) { return text == every_event || is_key(text); }};
@@ -282,7 +284,7 @@ slice read_slice(const std::string& file, const std::string& folder, std::string
     const members m(file, "", json);
     m.are_among({"service", "schemas", "reads", "append_only", "publishes", "works", "queues", "routes",
         "navigation", "scopes", "entitles", "reserves", "goods", "personal_data", "faults", "fault_kinds",
-        "boxes", "redrives", "speaks_for", "calls"});
+        "boxes", "redrives", "speaks_for", "calls", "audits"});
     slice out;
     out.service = m.text("service", service_form);
     if (out.service != folder)
@@ -299,6 +301,9 @@ slice read_slice(const std::string& file, const std::string& folder, std::string
         if (!has(out.schemas, schema_of(table)))
             m.wrong("append_only", "names '" + table + "', which is another's");
     out.publishes = m.texts("publishes", key_form);
+    out.audits = m.texts("audits", deed_form);
+    if (out.audits.empty() == has(out.publishes, "audit_noted.v1"))
+        m.wrong("audits", "is there for each slice that publishes 'audit_noted.v1', and for no other");
     m.each("queues", [&](const members& q) { out.queues.push_back(read_queue(q, out.service)); });
     out.works = m.texts("works", key_form);
     for (const auto& key : out.works)
@@ -336,6 +341,8 @@ void join(std::vector<slice>& all)
             known.take(s, "schema", schema);
         for (const auto& scope : s.scopes)
             known.take(s, "scope", scope.name);
+        for (const auto& subject : s.audits)
+            known.take(s, "subject of the audit log", subject);
         for (const auto& kind : s.fault_kinds)
             known.take(s, "fault kind", kind.name);
         for (const auto& r : s.routes)

@@ -1,3 +1,4 @@
+#include "coursegate/slices/senders.hpp"
 #include "coursegate/slices/slices.hpp"
 
 #include <catch2/catch.hpp>
@@ -84,5 +85,19 @@ TEST_CASE("the whole topology is the sum of the services', each queue once")
     for (const auto& q : whole.queues) {
         CHECK(names.insert(q.name).second);
         CHECK(q.dead_letter_route);
+    }
+}
+
+TEST_CASE("a daemon's broker login publishes in its own name, and in no other daemon's")
+{
+    for (const auto& named : slices::all()) {
+        const auto source = "/" + named.service;
+        for (const auto& sender : slices::all()) {
+            INFO(sender.service << " as " << named.service);
+            CHECK(slices::fault_of_sender(sender.role(), source).empty() == (&sender == &named));
+            CHECK(slices::owner_of_login("school_" + sender.role()) == &sender);
+        }
+        CHECK_FALSE(slices::fault_of_sender("", source).empty());
+        CHECK(slices::fault_of_sender("coursegate_admin", source).empty());
     }
 }

@@ -95,6 +95,8 @@ TEST_CASE("a wrong slice.json is refused with the name of the file and the membe
         {"/schemas", "billing", "schemas must be a list of texts"},
         {"/publishes/0", "order_paid", "publishes 'order_paid' does not have the form of 'lesson_passed.v1'"},
         {"/publishes/1", "order_paid.v1", "publishes names 'order_paid.v1' twice"},
+        {"/audits", json::array({"order"}),
+            "audits is there for each slice that publishes 'audit_noted.v1', and for no other"},
         {"/works/0", "refund_made.v1", "works names 'refund_made.v1', which none of its queues hears"},
         {"/reads", json::array({"billing.v_orders"}),
             "reads names views of others, and 'billing.v_orders' is its own"},

@@ -10,13 +10,13 @@ namespace {
 
 constexpr db::statement insert_audit{"accounts.insert_audit", R"(
     insert into accounts.audit_log (who, on_behalf_of, what, target, before, after, why, request_id, address,
-        api_key_id, through)
-    values ($1, $2, $3, $4, $5::jsonb, $6::jsonb, $7, $8, nullif($9, ''), $10, $11))"};
+        api_key_id, through, daemon)
+    values ($1, $2, $3, $4, $5::jsonb, $6::jsonb, $7, $8, nullif($9, ''), $10, $11, 'web-gateway'))"};
 
 constexpr db::statement insert_noted{"accounts.insert_noted_audit", R"(
     insert into accounts.audit_log (who, on_behalf_of, what, target, before, after, why, request_id, address,
-        api_key_id, through, at)
-    values ($1, $2, $3, $4, $5::jsonb, $6::jsonb, $7, $8, $9, $10, $11, $12))"};
+        api_key_id, through, at, daemon, received_at)
+    values ($1, $2, $3, $4, $5::jsonb, $6::jsonb, $7, $8, $9, $10, $11, least($12::timestamptz, now()), $13, now()))"};
 
 constexpr db::statement select_download{"accounts.has_download", R"(
     select 1 from accounts.audit_log where at > now() - interval '10 minutes' and who = $1 and what = $2
@@ -67,11 +67,12 @@ void write_download(db::transaction& tx, const actor& by, std::string_view what,
         write_audit(tx, by, what, target, nullptr, after);
 }
 
-void write_noted(db::transaction& tx, const std::string& message_id, const events::audit_noted& e)
+void write_noted(db::transaction& tx, const std::string& message_id, const events::audit_noted& e,
+    const std::string& daemon)
 {
     if (outbox::first_time(tx, "web_gateway.on_audit_noted", message_id))
         tx.exec(insert_noted, e.who, e.on_behalf_of, e.what, e.target, e.before, e.after, e.why,
-            e.request_id.value_or(""), e.address, e.api_key_id, e.through, e.done_at);
+            e.request_id.value_or(""), e.address, e.api_key_id, e.through, e.done_at, daemon);
 }
 
 } // namespace coursegate::web_gateway

@@ -36,8 +36,9 @@ nlohmann::json audited_since(db::transaction& tx, std::int64_t last, const std::
 void write_download(db::transaction& tx, const actor& by, std::string_view what, const std::string& target,
     const nlohmann::json& after);
 
-// Logs a change that a person made in another daemon, with the time of the change. Idempotent per
-// `message_id`.
-void write_noted(db::transaction& tx, const std::string& message_id, const events::audit_noted& e);
+// Logs a change that a person made in another daemon, with the time of the change, but none in the
+// future. `daemon` is the sender as the broker has proved it. Idempotent per `message_id`.
+void write_noted(db::transaction& tx, const std::string& message_id, const events::audit_noted& e,
+    const std::string& daemon);
 
 } // namespace coursegate::web_gateway

@@ -594,7 +594,9 @@ TEST_CASE("the audit log tells who, what, when, why and from where; an author of
     CHECK_FALSE(shows(s.author, "person=dora").says("session.start"));
     CHECK(s.author.get("/admin/audit-log?course=5").status == 404);
     const auto csv = s.author.get("/admin/audit-log/csv");
-    CHECK(csv.text.starts_with("\xef\xbb\xbfWhen,Who,What,About,Why,From where,Before,After,Request\r\n"));
+    CHECK(csv.text.starts_with(
+        "\xef\xbb\xbfWhen,Who,What,About,Why,From where,Before,After,Request,Written by\r\n"));
+    CHECK(csv.says(",web-gateway\r\n"));
     CHECK(csv.says(",grant.grant,boris@example.net/course/6/lesson/501,was asked for,,"));
     CHECK_FALSE(csv.says("anna@"));
     CHECK(s.support.get("/admin/audit-log/csv?what=grant").says("127.0.0.1"));
@@ -612,6 +614,12 @@ TEST_CASE("the audit log tells who, what, when, why and from where; an author of
     CHECK_FALSE(second.says("was asked for"));
     const auto file = s.author.get("/admin/audit-log/csv?what=many"); // in several pieces
     CHECK(std::count(file.text.begin(), file.text.end(), '\n') == 1101);
+
+    s.g.sql(
+        "update accounts.audit_log set daemon = 'guest-list', received_at = now() where what = 'many.1100'");
+    CHECK(shows(s.author, "what=many").says("according to guest-list"));
+    CHECK(s.g.call("GET", "/v1/audit-log?daemon=guest-list").all("/rows", "what") ==
+          std::vector<std::string>{"many.1100"});
 
     auto reply = s.g.call("GET", "/v1/audit-log?what=many&limit=2");
     CHECK(reply.all("/rows", "what") == std::vector<std::string>{"many.1100", "many.1099"});

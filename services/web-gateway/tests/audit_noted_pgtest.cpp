@@ -3,6 +3,7 @@
 
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/site/audit.hpp"
+#include "coursegate/slices/slices.hpp"
 #include "coursegate/testkit/database.hpp"
 #include "coursegate/testkit/run.hpp"
 
@@ -20,7 +21,7 @@ events::envelope noted(testkit::database& database, const site::actor& by)
     db::session elsewhere(database.settings_as("telegram-bot"));
     elsewhere.transact([&](db::transaction& tx) {
         site::write_audit(
-            tx, "telegram-bot", by, "ticket.sell", "course/5/ticket/7", {{"price", 3}}, nullptr);
+            tx, "telegram-bot", by, "broadcast.send", "course/5/broadcast/7", {{"price", 3}}, nullptr);
     });
     return events::parse_envelope(database.one("select body from telegram.outbox")).value();
 }
@@ -39,6 +40,7 @@ TEST_CASE("what a person changes in another daemon is in the audit log once, wit
     by.through = "telegram-bot";
     events::message_context message;
     message.envelope = noted(database, by);
+    message.sender = "coursegate_telegram_bot";
     CHECK(message.envelope.traceparent == by.traceparent);
     CHECK(message.envelope.correlation_id == "r-1");
 
@@ -60,13 +62,59 @@ TEST_CASE("what a person changes in another daemon is in the audit log once, wit
     };
     testkit::run(loop, twice);
 
-    const auto row = nlohmann::json::parse(
-        database.one("select jsonb_agg(to_jsonb(a) - 'id' - 'at') from accounts.audit_log a"));
+    const auto row = nlohmann::json::parse(database.one(
+        "select jsonb_agg(to_jsonb(a) - 'id' - 'at' - 'received_at') from accounts.audit_log a"));
     CHECK(row ==
           nlohmann::json::parse(R"([{"who": "user/00000000-0000-0000-0000-00000000000a", "on_behalf_of": null,
-        "what": "ticket.sell", "target": "course/5/ticket/7", "course_id": 5, "before": {"price": 3}, "after": null,
+        "what": "broadcast.send", "target": "course/5/broadcast/7", "course_id": 5, "before": {"price": 3}, "after": null,
         "why": "it rains", "request_id": "r-1", "address": "203.0.113.7", "api_key_id": null,
-        "through": "telegram-bot"}])"));
+        "through": "telegram-bot", "daemon": "telegram-bot"}])"));
     CHECK(database.one("select a.at = (o.body::json->'data'->>'done_at')::timestamptz"
                        " from accounts.audit_log a, telegram.outbox o") == "t");
+}
+
+TEST_CASE("a daemon notes its own subjects alone, and the row names it by its broker login")
+{
+    testkit::database database;
+    boost::asio::io_context loop;
+    db::pool pool(loop.get_executor(), database.settings_as("web-gateway"));
+    testkit::run(loop, [&] { return pool.start(); });
+    const on_audit_noted handler{pool};
+    events::audit_noted e;
+    e.who = "user/00000000-0000-0000-0000-00000000000a";
+    e.target = "course/5";
+    e.done_at = base::now() + std::chrono::hours(24);
+    // The daemon that the row names, or "refused".
+    const auto note = [&](const std::optional<std::string>& login, const std::string& source,
+                          const std::string& what) {
+        e.what = what;
+        events::message_context message;
+        message.envelope = events::wrap(source, e);
+        message.sender = login;
+        const auto said = testkit::run(loop, [&] { return handler(e, message); });
+        return said.what() == events::verdict::kind::dead_letter
+                   ? std::string("refused")
+                   : std::string(
+                         database.one("select daemon from accounts.audit_log order by id desc limit 1"));
+    };
+    for (const auto& sender : slices::all()) {
+        INFO(sender.service);
+        // web-gateway decides by some of these who may come in.
+        for (const auto* what : {"role.give", "session.start", "identity.link", "password.set", "user.merge",
+                 "sign_in_link.create", "telegram_link.create", "grant.grant", "course.change"})
+            CHECK(note(sender.role(), sender.service, what) == "refused");
+        for (const auto& owner : slices::all())
+            for (const auto& subject : owner.audits)
+                CHECK(note(sender.role(), owner.service,
+                          subject.find('.') == subject.npos ? subject + ".x" : subject) ==
+                      (&sender == &owner ? owner.service : "refused"));
+    }
+    CHECK(note("shared", "guest-list", "guest.invite") == "login/shared");
+    CHECK(note("shared", "guest-list", "role.give") == "refused");
+    CHECK(note(std::nullopt, "guest-list", "guest.invite") == "broker");
+    CHECK(note(std::nullopt, "nobody", "guest.invite") == "refused");
+    e.through = "billing";
+    CHECK(note("coursegate_guest_list", "guest-list", "guest.invite") == "refused");
+    CHECK(database.one("select count(*) from accounts.audit_log where at > received_at") == "0");
+    testkit::run(loop, [&] { return pool.stop(); });
 }

@@ -164,7 +164,12 @@ async::task<http::response> audit_log_page(gateway& g, http::request& request, c
             {"person", person_of(r)}, {"what", deed_in_words(words, r.what)},
             {"target", target_in_words(r, courses)}, {"why", reason_in_words(words, r.why.value_or(""))},
             {"deed", r.what}, {"exact_target", target_of(r)}, {"address", r.address.value_or("")},
-            {"request_id", r.request_id}, {"before", pretty(r.before)}, {"after", pretty(r.after)}});
+            {"request_id", r.request_id}, {"before", pretty(r.before)}, {"after", pretty(r.after)},
+            {"noted_by", r.received_at
+                             ? words.text(say("according to {daemon}"), {{"daemon", r.daemon.value_or("")}})
+                             : ""},
+            {"daemon", r.daemon.value_or("")},
+            {"received", r.received_at ? words.moment(*r.received_at) : ""}});
     }
     data["none"] = rows.empty();
     data["of_an_author"] = asked.filter.only.has_value();
@@ -187,9 +192,9 @@ async::task<http::response> audit_log_csv(gateway& g, http::request& request, co
     const auto seen_by = reader_of(who);
     const auto text = [&](std::string_view msgid) { return g.pages.text(seen_by.language, msgid); };
     const csv_writer csv(seen_by.language);
-    const auto top =
-        csv.row({text(say("When")), text(say("Who")), text(say("What")), text(say("About")), text(say("Why")),
-            text(say("From where")), text(say("Before")), text(say("After")), text(say("Request"))});
+    const auto top = csv.row({text(say("When")), text(say("Who")), text(say("What")), text(say("About")),
+        text(say("Why")), text(say("From where")), text(say("Before")), text(say("After")),
+        text(say("Request")), text(say("Written by"))});
 
     auto at = std::make_shared<wish>(asked);
     auto more = [&g, at, csv, seen_by]() -> async::task<csv_piece> {
@@ -199,9 +204,9 @@ async::task<http::response> audit_log_csv(gateway& g, http::request& request, co
         const auto rows = co_await g.db.transact(body);
         csv_piece out;
         for (const auto& r : rows)
-            out.rows +=
-                csv.row({clock_of(r.at, seen_by), person_of(r), r.what, target_of(r), r.why.value_or(""),
-                    r.address.value_or(""), r.before.value_or(""), r.after.value_or(""), r.request_id});
+            out.rows += csv.row({clock_of(r.at, seen_by), person_of(r), r.what, target_of(r),
+                r.why.value_or(""), r.address.value_or(""), r.before.value_or(""), r.after.value_or(""),
+                r.request_id, r.daemon.value_or("")});
         out.is_last = rows.size() < static_cast<std::size_t>(rows_of_piece);
         if (!rows.empty())
             at->before = rows.back().id;
@@ -218,6 +223,7 @@ async::task<http::response> audit_log_route(gateway& g, call& c)
     filter.what = query.text("what");
     filter.target = query.text("target");
     filter.course_id = query.id("course");
+    filter.daemon = query.text("daemon");
     filter.from = query.text("from", checked_time);
     filter.to = query.text("to", checked_time);
     const auto before = query.id("cursor"); // the last row's

@@ -2,13 +2,50 @@
 
 #include "storage/audit_log.hpp"
 
+#include "coursegate/slices/senders.hpp"
+
+#include <algorithm>
+
 namespace coursegate::web_gateway {
+namespace {
+
+// The value of audit_log.daemon.
+std::string name_of_sender(const events::message_context& context)
+{
+    if (!context.sender)
+        return "broker";
+    const auto* const owner = slices::owner_of_login(*context.sender);
+    return owner != nullptr ? owner->service : "login/" + *context.sender;
+}
+
+// Returns "" for a note that its daemon may write.
+std::string fault_of_note(const events::audit_noted& e, const events::message_context& context)
+{
+    const auto* daemon = context.sender ? slices::owner_of_login(*context.sender) : nullptr;
+    if (daemon == nullptr)
+        daemon = slices::source_of(context.envelope.source);
+    if (daemon == nullptr)
+        return "source: " + context.envelope.source + " is no daemon";
+    if (!daemon->may_audit(e.what))
+        return "what: " + e.what + " is not among the `audits` of " + daemon->service;
+    const auto speaks = [&](const slices::slice& s) {
+        return s.service == e.through && s.speaks_for != slices::represented::nobody;
+    };
+    if (e.through && std::none_of(slices::all().begin(), slices::all().end(), speaks))
+        return "through: " + *e.through + " is no daemon that speaks for people";
+    return {};
+}
+
+} // namespace
 
 async::task<events::verdict> on_audit_noted::operator()(
     const events::audit_noted& e, events::message_context& context) const
 {
+    if (auto fault = fault_of_note(e, context); !fault.empty())
+        co_return events::verdict::dead_letter(std::move(fault));
     const auto id = context.message_id();
-    auto body = [&](db::transaction& tx) { write_noted(tx, id, e); };
+    const auto daemon = name_of_sender(context);
+    auto body = [&](db::transaction& tx) { write_noted(tx, id, e, daemon); };
     co_await db_->transact(body);
     co_return events::verdict::ack();
 }

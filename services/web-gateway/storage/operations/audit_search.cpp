@@ -13,7 +13,7 @@ namespace {
 constexpr db::statement select_rows{"accounts.find_audit_rows", R"(
     select id, at, who, on_behalf_of, what, target, course_id, before::text as before, after::text as after,
       why, request_id, case when $1::bigint[] is null or who = $2 then address end as address,
-      api_key_id, through
+      api_key_id, through, daemon, received_at
     from accounts.audit_log a
     where ($1::bigint[] is null or course_id = any ($1) or who = $2)
       and ($3::text is null or who = $3 or (on_behalf_of is not null and ' ' || on_behalf_of ilike $11)
@@ -22,6 +22,7 @@ constexpr db::statement select_rows{"accounts.find_audit_rows", R"(
       and ($4::text is null or what = $4 or (what ~>=~ ($4 || '.') and what ~<~ ($4 || '/')))
       and ($5::text is null or target = $5 or (target ~>=~ ($5 || '/') and target ~<~ ($5 || '0')))
       and ($6::bigint is null or course_id = $6)
+      and ($12::text is null or $12 in (daemon, through))
       and ($7::timestamptz is null or at >= $7) and ($8::timestamptz is null or at < $8)
       and ($9::bigint is null or id < $9)
     order by id desc limit $10)",
@@ -81,7 +82,7 @@ std::vector<audit_row> find_audit_rows(
             target = db::get<std::string>(rows[0], "target");
     }
     auto out = db::read_all<audit_row>(tx.exec(select_rows, f.only, f.own, f.person, f.what, target,
-        f.course_id, f.from, f.to, before, limit, pattern_of_person(f.person.value_or(""))));
+        f.course_id, f.from, f.to, before, limit, pattern_of_person(f.person.value_or("")), f.daemon));
     name_people(tx, out);
     return out;
 }

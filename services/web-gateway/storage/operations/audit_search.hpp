@@ -30,13 +30,15 @@ struct audit_row
     std::optional<std::string> why{};
     std::string request_id;
     std::optional<std::string> address{};
-    std::optional<base::uuid> api_key_id{}; // the API key that `who` used
-    std::optional<std::string> through{};   // the daemon that acted for `who`
+    std::optional<base::uuid> api_key_id{};        // the API key that `who` used
+    std::optional<std::string> through{};          // the daemon that acted for `who`
+    std::optional<std::string> daemon{};           // the daemon that wrote the row; nothing in old rows
+    std::optional<base::time_point> received_at{}; // when another daemon's note arrived
 };
 // Its columns, and members of the API's answer.
 BOOST_DESCRIBE_STRUCT(audit_row, (),
     (id, at, who, on_behalf_of, what, target, course_id, before, after, why, request_id, address, api_key_id,
-        through))
+        through, daemon, received_at))
 
 struct audit_filter
 {
@@ -49,6 +51,7 @@ struct audit_filter
     std::optional<std::string> what{};   // "grant" or "grant.revoke"
     std::optional<std::string> target{}; // this target and all below it; an e-mail means that user
     std::optional<std::int64_t> course_id{};
+    std::optional<std::string> daemon{}; // rows that this daemon wrote, or that were done through it
     std::optional<base::time_point> from{};
     std::optional<base::time_point> to{}; // not included
 };

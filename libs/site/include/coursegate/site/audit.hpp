@@ -18,7 +18,8 @@ namespace coursegate::site {
 // row. `what` is "webhook.create"; a `target` that begins with "course/<id>" is shown to that course's
 // authors. `before` and `after` hold no secrets; a null `before` means created, a null `after` means deleted.
 //
-// The daemon's slice.json must list "audit_noted.v1" under `publishes`.
+// The daemon's slice.json must list "audit_noted.v1" under `publishes`, and the subject of `what` ("webhook")
+// under `audits`. web-gateway refuses other subjects, so this function throws std::logic_error for them.
 void write_audit(db::transaction& tx, std::string_view service, const actor& by, std::string_view what,
     const std::string& target, const nlohmann::json& before, const nlohmann::json& after);
 

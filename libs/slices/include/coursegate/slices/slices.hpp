@@ -51,6 +51,10 @@ struct slice
 
     std::vector<api_call> calls; // the routes of web-gateway that its token opens
     represented speaks_for = represented::nobody;
+    std::vector<std::string>
+        audits; // the subjects ("guest") and single deeds ("course.for_buyers") that it notes
+
+    bool may_audit(std::string_view what) const; // whether `audits` covers a deed such as "guest.invite"
 
     std::string role() const;         // "coursegate_stepik_sync": default login role
     std::string url_variable() const; // "STEPIK_SYNC": suffix of DATABASE_URL_… and AMQP_URL_…

@@ -1,0 +1,31 @@
+#include "coursegate/slices/senders.hpp"
+
+namespace coursegate::slices {
+
+const slice* owner_of_login(std::string_view login)
+{
+    for (const auto& s : all())
+        if (login.ends_with(s.role()))
+            return &s;
+    return nullptr;
+}
+
+const slice* source_of(const std::string& source)
+{
+    for (const auto& s : all())
+        if (source == "/" + s.service)
+            return &s;
+    return nullptr;
+}
+
+std::string fault_of_sender(const std::string& login, const std::string& source)
+{
+    if (login.empty())
+        return "it does not name the login that published it (user_id)";
+    const auto* const owner = owner_of_login(login);
+    if (owner != nullptr && source != "/" + owner->service)
+        return "it says that it is from " + source + ", but " + owner->service + " has published it";
+    return {};
+}
+
+} // namespace coursegate::slices
