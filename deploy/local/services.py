@@ -56,6 +56,8 @@ def settings(program, place="demo"):
             raise ValueError(f"{path}:{number}: NAME=value is expected, not '{line}'")
         name, value = line.split("=", 1)
         out[name] = value
+    if (path.parent / "slice.json").exists():
+        out.setdefault("STEPIK_URL", "{url:sandbox}")  # beside the real Stepik every daemon refuses our known secrets
     return out
 
 

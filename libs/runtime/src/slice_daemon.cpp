@@ -100,6 +100,9 @@ slice_daemon::slice_daemon(int argc, char** argv, const std::string& service, co
           configure(argc, argv, service, about, [&](environment& env) {
               out = read_slice_settings(env, service);
               read(env);
+              // One rule for all daemons, with or without a provider: an installation is real unless a sandbox
+              // plays its Stepik.
+              env.refuse_known_secrets({env.url("STEPIK_URL", "address of Stepik", "https://stepik.org")});
           });
           return out;
       }())

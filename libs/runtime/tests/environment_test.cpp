@@ -216,10 +216,8 @@ int run_with(std::vector<std::string> arguments, std::string& output)
         try {
             ::setenv("SECRET_KEY", "development-only-secret-key-that-everybody-knows", 1);
             const runtime::slice_daemon daemon{static_cast<int>(argv.size()), argv.data(), "stepik-sync",
-                "reads progress from Stepik", [](environment& env) {
-                    env.text("OWN_SETTING", "what only this daemon has");
-                    env.refuse_known_secrets({"https://stepik.org"});
-                }};
+                "reads progress from Stepik",
+                [](environment& env) { env.text("OWN_SETTING", "what only this daemon has"); }};
         }
         catch (const std::exception& e) {
             ::_exit(runtime::report_fatal(e));
