@@ -96,6 +96,7 @@ services:
       APP_URL: "${APP_URL-http://127.0.0.1:8080}"
       YOOKASSA_URL: "${YOOKASSA_URL-http://sandbox.localhost:8090/yookassa/v3}"
       CRYPTO_PAY_URL: "${CRYPTO_PAY_URL-http://sandbox.localhost:8090/crypto-pay/api}"
+      STEPIK_URL: "${STEPIK_URL-http://sandbox.localhost:8090}"
     depends_on: {migrate: {condition: service_completed_successfully}}
 
   boomstream-grant:
@@ -110,6 +111,7 @@ services:
       BOOMSTREAM_URL: "${BOOMSTREAM_URL-http://sandbox.localhost:8090}"
       BOOMSTREAM_REQUESTS_PER_SECOND: "${BOOMSTREAM_REQUESTS_PER_SECOND-50}"
       BOOMSTREAM_CONCURRENCY: "${BOOMSTREAM_CONCURRENCY-8}"
+      STEPIK_URL: "${STEPIK_URL-http://sandbox.localhost:8090}"
     depends_on: {migrate: {condition: service_completed_successfully}}
 
   fulfilment:
@@ -124,6 +126,7 @@ services:
       INNER_PORT: "8098"
       GATEWAY_TOKEN: "${GATEWAY_TOKEN_FULFILMENT:-development-gateway-token-fulfilment}"
       APP_URL: "${APP_URL-http://127.0.0.1:8080}"
+      STEPIK_URL: "${STEPIK_URL-http://sandbox.localhost:8090}"
     depends_on: {migrate: {condition: service_completed_successfully}}
 
   guest-list:
@@ -137,6 +140,7 @@ services:
       LOG_LEVEL: "${LOG_LEVEL:-info}"
       INNER_PORT: "8096"
       GATEWAY_TOKEN: "${GATEWAY_TOKEN_GUEST_LIST:-development-gateway-token-guest-list}"
+      STEPIK_URL: "${STEPIK_URL-http://sandbox.localhost:8090}"
     depends_on: {migrate: {condition: service_completed_successfully}}
 
   monitor:
@@ -152,6 +156,7 @@ services:
       GATEWAY_TOKEN: "${GATEWAY_TOKEN_MONITOR:-development-gateway-token-monitor}"
       GATEWAY_URL: "http://web-gateway:8080"
       CANARY_STUDENT: "${CANARY_STUDENT-canary@example.org}"
+      STEPIK_URL: "${STEPIK_URL-http://sandbox.localhost:8090}"
     depends_on: {migrate: {condition: service_completed_successfully}}
 
   sandbox:
@@ -215,6 +220,7 @@ services:
       BOOMSTREAM_URL: "${BOOMSTREAM_URL-http://sandbox.localhost:8090}"
       BOOMSTREAM_PLAY_URL: "${BOOMSTREAM_PLAY_URL-http://127.0.0.1:8090}"
       APP_URL: "${APP_URL-http://127.0.0.1:8080}"
+      CANARY_STUDENT: "${CANARY_STUDENT-canary@example.org}"
       STEPIK_COURSE_ID: "${STEPIK_COURSE_ID-247644}"
       STEPIK_CLIENT_ID: "${STEPIK_CLIENT_ID-sandbox-client}"
       STEPIK_CLIENT_SECRET: "${STEPIK_CLIENT_SECRET-sandbox-secret}"
@@ -248,6 +254,7 @@ services:
       INNER_PORT: "8095"
       GATEWAY_TOKEN: "${GATEWAY_TOKEN_WEBHOOK_SENDER:-development-gateway-token-webhook-sender}"
       WEBHOOK_PRIVATE_ADDRESSES: "${WEBHOOK_PRIVATE_ADDRESSES-false}"
+      STEPIK_URL: "${STEPIK_URL-http://sandbox.localhost:8090}"
     depends_on: {migrate: {condition: service_completed_successfully}}
 
   # by hand
