@@ -3,6 +3,8 @@
 
 #include "domain/money.hpp"
 
+#include "coursegate/input/link.hpp"
+
 #include <nlohmann/json.hpp>
 
 #include <cstddef>
@@ -38,11 +40,11 @@ inline std::optional<money> amount(const std::string& number, const std::string&
     return c ? parse_money(number, *c) : std::nullopt;
 }
 
-// A URL that a page may link to: http or https. Anything else reads as empty.
+// A URL that a page may link to: an honest http or https link. Anything else reads as empty.
 inline std::string link(const nlohmann::json& j, const char* name)
 {
     auto out = text(j, name);
-    return out.starts_with("https://") || out.starts_with("http://") ? out : std::string();
+    return input::is_honest_link(out) ? out : std::string();
 }
 
 // The first `most` characters of UTF-8 text.

@@ -2,6 +2,7 @@
 
 #include "coursegate/base/words.hpp"
 #include "coursegate/input/cleaned.hpp"
+#include "coursegate/input/link.hpp"
 #include "coursegate/site/refused.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
@@ -65,7 +66,7 @@ std::optional<web_address> read_address(std::string_view text)
             [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
         text.remove_prefix(at + 3);
     }
-    if (out.scheme != "https" && out.scheme != "http")
+    if (!input::is_honest_link(out.scheme + "://" + std::string(text)))
         return std::nullopt;
     const auto host_ends = std::min(text.find_first_of("/?#"), text.size());
     out.host = text.substr(0, host_ends);

@@ -1,9 +1,12 @@
 #include "domain/address.hpp"
 #include "domain/package.hpp"
+#include "handlers/pages/work_words.hpp"
 
 #include "coursegate/site/refused.hpp"
+#include "coursegate/testkit/lying_links.hpp"
 
 #include <catch2/catch.hpp>
+#include <nlohmann/json.hpp>
 
 using namespace coursegate;
 using namespace coursegate::fulfilment;
@@ -98,4 +101,18 @@ TEST_CASE("a unit wants what its package asks for, and no more")
     w.fields.erase("Grade");
     w.file.assign(largest_file + 1, 'x');
     CHECK(wrong_field(w) == "invalid_value file");
+}
+
+TEST_CASE("a link that lies is refused as a buyer's link, and is no link in a comment or a result")
+{
+    for (const auto* link : testkit::lying_links) {
+        INFO(link);
+        CHECK_THROWS_AS(checked_address(link, all_address_kinds(), "address"), site::refused);
+        CHECK(text_lines(link).at(0).at("link") == "");
+    }
+    CHECK_THROWS_AS(checked_address("example.org:x@evil.example", all_address_kinds(), "a"), site::refused);
+    CHECK(checked_address("example.org:8443/@a", all_address_kinds(), "a") == "https://example.org:8443/@a");
+    task sent;
+    sent.address = "https://example.org." + std::string(100, 'a') + ".evil.example/page";
+    CHECK(sent_in_short(sent).ends_with(".evil.example…"));
 }

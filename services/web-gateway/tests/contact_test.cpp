@@ -1,6 +1,8 @@
 #include "domain/catalog/contact.hpp"
 #include "domain/refused.hpp"
 
+#include "coursegate/testkit/lying_links.hpp"
+
 #include <catch2/catch.hpp>
 
 #include <map>
@@ -31,5 +33,9 @@ TEST_CASE("what is no contact is refused")
     {
         INFO(typed);
         CHECK_THROWS_AS(checked_contact(typed, "contact"), refused);
+    }
+    for (const auto* link : coursegate::testkit::lying_links) {
+        INFO(link);
+        CHECK_THROWS_AS(checked_contact(link, "contact"), refused);
     }
 }

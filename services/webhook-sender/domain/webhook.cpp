@@ -4,6 +4,7 @@
 
 #include "coursegate/base/backoff.hpp"
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/input/link.hpp"
 #include "coursegate/site/input.hpp"
 
 #include <algorithm>
@@ -28,8 +29,7 @@ std::string checked_webhook_url(std::string_view text, const std::string& field,
     auto url = checked_line(text, field, longest_url, 1);
     if (!url.starts_with("https://") && !(private_too && url.starts_with("http://")))
         throw invalid(field, "The address begins with https://.");
-    const auto host = host_in(url);
-    if (host.empty() || host.front() == ':' || host.find('@') != host.npos || url.find('#') != url.npos ||
+    if (!input::is_honest_link(url) || url.find('#') != url.npos ||
         !std::all_of(url.begin(), url.end(), [](char c) { return c > 0x20 && c < 0x7F; }))
         throw invalid(field, "This is not an address such as https://example.org/hooks/coursegate.");
     return url;

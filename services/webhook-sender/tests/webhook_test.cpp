@@ -1,3 +1,4 @@
+#include "coursegate/testkit/lying_links.hpp"
 #include "domain/refused.hpp"
 #include "domain/webhook.hpp"
 
@@ -70,6 +71,10 @@ TEST_CASE("an address has a host, and is https unless private ones are allowed")
              "https://:80/", "https://user:word@example.org/", "https://example.org/#part",
              "https://example.org/a b", "https://пример.рф/", "ftp://example.org"})
     {
+        INFO(url);
+        CHECK(url_refusal(url) == "invalid_value url");
+    }
+    for (const auto* url : coursegate::testkit::lying_links) {
         INFO(url);
         CHECK(url_refusal(url) == "invalid_value url");
     }

@@ -2,6 +2,8 @@
 
 #include "domain/text_lines.hpp"
 
+#include "coursegate/input/link.hpp"
+
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
@@ -14,11 +16,6 @@ using texts::say;
 using namespace std::chrono_literals;
 
 constexpr std::size_t longest_line = 80; // characters of a comment that a list shows
-
-bool is_link(std::string_view line)
-{
-    return (line.starts_with("https://") || line.starts_with("http://")) && line.find(' ') == line.npos;
-}
 
 } // namespace
 
@@ -48,7 +45,7 @@ nlohmann::json text_lines(std::string_view text)
 {
     auto out = nlohmann::json::array();
     for (const auto& line : lines_in(text))
-        out.push_back({{"line", line}, {"link", is_link(line) ? line : std::string()}});
+        out.push_back({{"line", line}, {"link", input::is_honest_link(line) ? line : std::string()}});
     return out;
 }
 
@@ -75,7 +72,10 @@ std::string sent_in_short(const task& t)
         if (address.starts_with(front))
             address.remove_prefix(front.size());
     const auto& text = t.file.empty() ? t.words : t.file;
-    return beginning_of(address.empty() ? text : address, longest_line);
+    if (address.empty())
+        return beginning_of(text, longest_line);
+    // A host is never cut, because its end says where the link leads.
+    return beginning_of(address, std::max(longest_line, std::min(address.find('/'), address.size())));
 }
 
 std::string input_of_field(std::size_t n)

@@ -3,6 +3,7 @@
 #include "domain/refused.hpp"
 
 #include "coursegate/base/text.hpp"
+#include "coursegate/input/link.hpp"
 #include "coursegate/site/input.hpp"
 
 #include <algorithm>
@@ -33,12 +34,9 @@ bool is_address(std::string_view text) // without its scheme
 {
     const auto host = text.substr(0, text.find_first_of("/?#"));
     const auto dot = host.find('.');
-    const auto fits = [](char c) { // letters of other alphabets, too
-        return c == '.' || c == '-' || (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') ||
-               (c >= 'A' && c <= 'Z') || static_cast<unsigned char>(c) >= 0x80;
-    };
-    return dot != host.npos && dot > 0 && dot + 1 < host.size() &&
-           std::all_of(host.begin(), host.end(), fits) && text.find_first_of(" \"<>\\^`{|}") == text.npos;
+    return dot != host.npos && dot + 1 < host.size() && host.find_first_of(":_") == host.npos &&
+           input::is_honest_link("https://" + std::string(text)) &&
+           text.find_first_of(" \"<>\\^`{|}") == text.npos;
 }
 
 } // namespace
