@@ -46,6 +46,7 @@
 #include "handlers/people/undo_form.hpp"
 #include "handlers/people/users_api.hpp"
 #include "handlers/profile/api_key_pages.hpp"
+#include "handlers/profile/block_sender.hpp"
 #include "handlers/profile/own_account.hpp"
 #include "handlers/profile/own_email.hpp"
 #include "handlers/profile/own_password.hpp"
@@ -271,6 +272,8 @@ std::vector<http::route> routes(gateway& g)
         {"POST", "/profile/email", for_visitor(g, own_email_form)},
         {"GET", "/profile/email/confirm", for_visitor(g, confirm_email_page)},
         {"POST", "/profile/email/confirm", for_visitor(g, confirm_email_form)},
+        {"GET", "/block-sender", open(block_sender_page)},
+        {"POST", "/block-sender", open(block_sender_form)},
         {"GET", "/profile/api-keys", for_visitor(g, api_keys_page)},
         {"POST", "/profile/api-keys", for_visitor(g, create_api_key_form)},
         {"POST", "/profile/api-keys/revoke", for_visitor(g, revoke_api_key_form)},

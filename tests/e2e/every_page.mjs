@@ -31,7 +31,7 @@ const queries = {
   '/profile/identities/telegram/confirm': 'token=unknown',
 };
 // Told so on purpose: a link that nobody made.
-const refused = { '/profile/identities/telegram/confirm': 404 };
+const refused = { '/profile/identities/telegram/confirm': 404, '/block-sender': 404 };
 const leadsOn = ['/login', '/login/password', '/login/link']; // who is signed in
 // Pictures of the main pages, in docs/pictures when asked for.
 const shown = { '/': 'home', '/dashboard': 'dashboard', '/lessons/{id}': 'lesson', '/admin/grants': 'grants',

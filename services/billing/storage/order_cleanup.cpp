@@ -25,6 +25,7 @@ constexpr db::statement mark_reminded{"billing.orders_to_remind_of", R"(
         where state = 'paid' and term in ('month', 'year') and not reminded and ends_at < now() + interval '3 days'
         order by ends_at limit $1 for no key update skip locked))
     returning o.*, (select code from billing.codes where code_id = o.code_id),
+      (o.contents -> 0 ->> 'course_id')::bigint as first_course,
       ends_at > now() and not exists (select from billing.orders n where n.user_id = o.user_id
         and billing.is_same_again(n, o) and n.state = 'paid' and n.ends_at > o.ends_at) as matters,
       exists (select from billing.products p where p.product_id = o.product_id and p.state = 'on_sale') as is_on_sale)"};
@@ -63,7 +64,7 @@ constexpr db::statement delete_old{"billing.purge_orders", R"(
         where order_id in (select order_id from old) or payment_id in (select payment_id from paid))
     delete from billing.orders where order_id in (select order_id from old))"};
 
-events::envelope reminder_of(const order& o, bool is_on_sale)
+events::envelope reminder_of(const order& o, bool is_on_sale, std::optional<std::int64_t> course_id)
 {
     events::notice_wanted n(o.user_id, "order/" + base::to_string(o.order_id) + "/ends",
         say("“{title}” ends soon"),
@@ -72,6 +73,8 @@ events::envelope reminder_of(const order& o, bool is_on_sale)
         {{"title", o.title}});
     n.times = {{"ends", o.ends_at.value()}};
     n.until = o.ends_at;
+    if (o.is_given)
+        n.sender_course_id = course_id;
     if (is_on_sale)
         n.leads_to("/shop/" + base::to_string(o.product_id), say("Renew"));
     return events::wrap(service, n);
@@ -95,7 +98,8 @@ int remind_of_ends(db::transaction& tx, int most)
     std::vector<events::envelope> news;
     for (const auto& r : rows)
         if (db::get<bool>(r, "matters"))
-            news.push_back(reminder_of(read_order(r), db::get<bool>(r, "is_on_sale")));
+            news.push_back(reminder_of(read_order(r), db::get<bool>(r, "is_on_sale"),
+                db::get_optional<std::int64_t>(r, "first_course")));
     outbox::add_envelopes(tx, news);
     return static_cast<int>(rows.size());
 }

@@ -113,6 +113,8 @@ events::notice_wanted notice_of_purchase(const order& o, std::int64_t course_id)
     if (o.ends_at)
         n.times = {{"ends", *o.ends_at}};
     n.course_id = course_id;
+    if (o.is_given)
+        n.sender_course_id = course_id;
     return n;
 }
 

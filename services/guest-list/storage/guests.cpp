@@ -107,35 +107,38 @@ void tell(
     outbox::add(tx, service, e, because);
 }
 
-// The guest is notified once, even if the invitation's end changes later.
-void welcome(
-    db::transaction& tx, const base::uuid& user_id, const base::uuid& guest_id, std::int64_t course_id)
+// A person gets one notice for each course, however often the invitation is made, changed or taken back.
+std::string fact_of(std::int64_t course_id)
+{
+    return "guest/course/" + std::to_string(course_id);
+}
+
+void welcome(db::transaction& tx, const base::uuid& user_id, std::int64_t course_id)
 {
     using texts::say;
     const auto found = tx.exec(select_title, course_id);
     const auto title = found.empty() ? std::string() : db::get<std::string>(found[0], "title");
-    events::notice_wanted n(user_id, "guest/" + base::to_string(guest_id),
-        say("You are a guest of “{course}”"),
+    events::notice_wanted n(user_id, fact_of(course_id), say("You are a guest of “{course}”"),
         say("All its videos are open to you, whatever you have passed on Stepik."),
         {{"course", shown(course_id, title)}});
     n.leads_to("/invitations", say("To the invitation"));
     n.course_id = course_id;
+    n.sender_course_id = course_id;
     outbox::add(tx, service, n);
     tell(tx, user_id, course_id, {});
 }
 
-// The notice names no course by its id, so nothing of it reaches that course's authors.
-void ask_to_accept(
-    db::transaction& tx, const base::uuid& user_id, const base::uuid& guest_id, std::int64_t course_id)
+// The notice has no `course_id`, so nothing of it reaches that course's authors.
+void ask_to_accept(db::transaction& tx, const base::uuid& user_id, std::int64_t course_id)
 {
     using texts::say;
     const auto found = tx.exec(select_title, course_id);
     const auto title = found.empty() ? std::string() : db::get<std::string>(found[0], "title");
-    events::notice_wanted asks(user_id, "invited/" + base::to_string(guest_id),
-        say("You are invited to “{course}”"),
+    events::notice_wanted asks(user_id, fact_of(course_id), say("You are invited to “{course}”"),
         say("If you accept, its videos open to you, and its author sees your name."),
         {{"course", shown(course_id, title)}});
     asks.leads_to("/invitations", say("To the invitation"));
+    asks.sender_course_id = course_id;
     outbox::add(tx, service, asks);
 }
 
@@ -146,14 +149,13 @@ std::optional<base::uuid> match(
     std::optional<base::uuid> out;
     for (const auto& r : tx.exec(recognise_guests, user_id, guest_id)) {
         const auto whose = db::get<base::uuid>(r, "user_id");
-        const auto id = db::get<base::uuid>(r, "guest_id");
         const auto course_id = db::get<std::int64_t>(r, "course_id");
         if (db::get<bool>(r, "opens")) {
-            welcome(tx, whose, id, course_id);
+            welcome(tx, whose, course_id);
             out = whose;
         }
         else if (db::get<bool>(r, "may_accept"))
-            ask_to_accept(tx, whose, id, course_id);
+            ask_to_accept(tx, whose, course_id);
     }
     return out;
 }

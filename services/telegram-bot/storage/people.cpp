@@ -60,6 +60,9 @@ constexpr db::statement delete_letters{
 constexpr db::statement delete_wanted{
     "telegram.forget_wanted_notices", "delete from wanted_notices where user_id = any ($1::uuid[])"};
 
+constexpr db::statement delete_unasked{
+    "telegram.forget_unasked_notices", "delete from unasked_notices where user_id = any ($1::uuid[])"};
+
 constexpr db::statement delete_listeners{
     "telegram.forget_listeners", "delete from listeners where user_id = any ($1::uuid[])"};
 
@@ -167,8 +170,8 @@ void forget_who_left(db::transaction& tx, const std::optional<base::uuid>& only)
 {
     const auto left = db::column<base::uuid>(tx.exec(select_left, only), "user_id");
     if (!left.empty())
-        for (const auto& statement :
-            {delete_openings, delete_wanted, delete_notices, delete_letters, delete_listeners})
+        for (const auto& statement : {delete_openings, delete_wanted, delete_unasked, delete_notices,
+                 delete_letters, delete_listeners})
             tx.exec(statement, left);
     for (const auto& statement : {delete_messages, delete_dialogues, delete_names})
         tx.exec(statement);

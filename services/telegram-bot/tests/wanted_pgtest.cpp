@@ -2,7 +2,9 @@
 #include "notice_school.hpp"
 
 #include "handlers/delivery/upkeep.hpp"
+#include "handlers/notices/tell_closings.hpp"
 #include "storage/outgoing.hpp"
+#include "storage/unasked_notices.hpp"
 
 #include "coursegate/events/notice_wanted.hpp"
 
@@ -290,4 +292,64 @@ TEST_CASE("what waits for a bot that nobody's settings have any more is dropped 
     CHECK(d.one("select string_agg(name, ' ') from telegram.bots") == "kept");
     CHECK(d.one("select string_agg(bot || ' ' || state, ', ' order by bot) from telegram.messages") ==
           "gone dropped, kept waiting");
+}
+
+TEST_CASE("what an author's acts send to strangers has a daily limit, and can be refused")
+{
+    desk d;
+    const std::string kind = GENERATE("offer", "opening", "closing");
+    const std::string obstacle = GENERATE("none", "limit", "limit of yesterday", "refusal");
+    INFO(kind + ", " + obstacle);
+    const auto bob = base::to_string(d.add_student(901));
+    d.sql("insert into accounts.user_roles (user_id, role, course_id) values ('" + bob + "', 'author', 5)");
+    if (obstacle.starts_with("limit")) // by another course of Bob's
+        d.sql(
+            "insert into telegram.unasked_notices (user_id, fact, course_id, senders, is_offer, is_counted, admitted_at)"
+            " select gen_random_uuid(), 'f', 6, '{course/6,user/" +
+            bob + "}', true, true, now() - interval '" + (obstacle == "limit" ? "23" : "25") +
+            " hours' from generate_series(1, " + std::to_string(unasked_notices_a_day) + ")");
+    if (obstacle == "refusal")
+        d.sql("insert into accounts.refused_senders values ('" + base::to_string(d.anna) + "', 'user/" + bob +
+              "')");
+
+    if (kind == "offer")
+        for (const auto* fact : {"gift/1", "gift/2"}) { // a stranger hears of a course once
+            auto n = d.word(fact);
+            n.sender_course_id = 5;
+            d.want(n);
+        }
+    else if (kind == "opening") {
+        d.open(501);
+        d.pass_time(1min);
+        d.tell();
+    }
+    else {
+        d.add_grant(d.anna, 501);
+        d.sql("update catalog.courses set access_until = now() + interval '3 days'");
+        d.run([&]() -> async::task<void> {
+            auto body = [&](db::transaction& tx) { tell_closings(tx, d.with, true, std::nullopt); };
+            co_await d.pool.transact(body);
+        });
+    }
+    const int sent = obstacle == "limit" || obstacle == "refusal" ? 0 : 1;
+    CHECK(d.messages() == sent);
+    CHECK(
+        d.count(
+            "telegram.messages m join telegram.unasked_notices n on m.body like '%block-sender?token=' || n.token || '%'") ==
+        sent);
+    d.want(d.word()); // no author has caused this notice
+    CHECK(d.messages() == sent + 1);
+}
+
+TEST_CASE("the letter of an invitation has the link that blocks its sender")
+{
+    desk d;
+    d.sql("update accounts.users set telegram_id = null");
+    auto n = d.word("guest/course/5");
+    n.sender_course_id = 5;
+    d.want(n);
+    CHECK(
+        d.count(
+            "telegram.mail_queue m join telegram.unasked_notices n on m.body like '%/block-sender?token=' || n.token || '%'") ==
+        1);
 }

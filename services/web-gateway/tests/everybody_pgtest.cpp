@@ -234,15 +234,16 @@ struct school : classroom
             "GET /login/password/set", "POST /login/password/set", "GET /profile/password",
             "POST /profile/password/letter", "POST /profile/password/remove", "GET /profile/email",
             "POST /profile/email", "GET /profile/email/confirm", "POST /profile/email/confirm",
-            "POST /admin/students/{id}/stepik", "POST /profile/identities/telegram/bot",
-            "GET /profile/identities/telegram/confirm", "POST /profile/identities/telegram/confirm",
-            "POST /admin/students/{id}/invitation", "POST /admin/students/{id}/sign-in-link",
-            "GET /admin/students/{id}/merge", "POST /admin/students/{id}/merge", "POST /login/letter",
-            "POST /login/stepik/account", "POST /profile/password", "GET /login/again", "POST /login/again",
-            "POST /login/again/letter", "GET /login/back", "GET /login/second-factor",
-            "POST /login/second-factor", "GET /profile/second-factor", "POST /profile/second-factor",
-            "POST /profile/second-factor/codes", "POST /profile/second-factor/off",
-            "GET /profile/second-factor/bot", "POST /profile/second-factor/bot"};
+            "GET /block-sender", "POST /block-sender", "POST /admin/students/{id}/stepik",
+            "POST /profile/identities/telegram/bot", "GET /profile/identities/telegram/confirm",
+            "POST /profile/identities/telegram/confirm", "POST /admin/students/{id}/invitation",
+            "POST /admin/students/{id}/sign-in-link", "GET /admin/students/{id}/merge",
+            "POST /admin/students/{id}/merge", "POST /login/letter", "POST /login/stepik/account",
+            "POST /profile/password", "GET /login/again", "POST /login/again", "POST /login/again/letter",
+            "GET /login/back", "GET /login/second-factor", "POST /login/second-factor",
+            "GET /profile/second-factor", "POST /profile/second-factor", "POST /profile/second-factor/codes",
+            "POST /profile/second-factor/off", "GET /profile/second-factor/bot",
+            "POST /profile/second-factor/bot"};
         return list.contains(route) || is_for_tools(route) ||
                route.find(" /app") != std::string::npos; // the Mini App has tokens of its own: app_pgtest
     }

@@ -218,4 +218,15 @@ letter_text wanted_letter(const tools& with, const texts::voice& voice, const ev
     return out;
 }
 
+void offer_refusal(const tools& with, const texts::voice& voice, const base::uuid& token,
+    message& by_telegram, letter_text& by_mail)
+{
+    if (with.site.empty())
+        return;
+    const auto label = voice.text(say("Block this sender"));
+    const auto url = with.site + "/block-sender?token=" + base::to_string(token);
+    by_telegram.rows.push_back({{label, button::kind::link, url}});
+    by_mail.text += "\n" + label + ":\n" + url + "\n";
+}
+
 } // namespace coursegate::telegram_bot

@@ -61,4 +61,8 @@ letter_text closing_letter(const tools& with, const texts::voice& voice, const c
 message wanted_message(const tools& with, const texts::voice& voice, const events::notice_wanted& what);
 letter_text wanted_letter(const tools& with, const texts::voice& voice, const events::notice_wanted& what);
 
+// Adds the button and the link by which the reader refuses the notice's sender (storage/unasked_notices.hpp).
+void offer_refusal(const tools& with, const texts::voice& voice, const base::uuid& token,
+    message& by_telegram, letter_text& by_mail);
+
 } // namespace coursegate::telegram_bot

@@ -2,6 +2,7 @@
 
 #include "handlers/notices/ways.hpp"
 #include "storage/closings.hpp"
+#include "storage/unasked_notices.hpp"
 
 namespace coursegate::telegram_bot {
 namespace {
@@ -15,12 +16,21 @@ void tell(db::transaction& tx, const tools& with, bool has_mail, const untold_cl
     const auto bot = channels(tx, with, who, has_mail).channel_for(c.course_id, c.tried_telegram);
     if (!bot)
         return note_unreachable(tx, c);
+    // An author can move the end again and again.
+    const auto fact = "closing/" + std::to_string(c.course_id) + "/" + base::to_iso8601(c.closes_at);
+    const auto admitted = admit(tx, {c.user_id, fact, c.course_id, false});
+    if (!admitted.dropped.empty())
+        return note_unreachable(tx, c);
     const texts::voice voice(with.texts, who.speaks, who.now);
     const closing_course what{c.title, c.closes_at};
     new_notice notice;
     notice.id = c.notice_id;
     notice.bot = *bot;
-    write_down(tx, who, notice, closing_message(with, voice, what), closing_letter(with, voice, what));
+    auto by_telegram = closing_message(with, voice, what);
+    auto by_mail = closing_letter(with, voice, what);
+    if (admitted.token)
+        offer_refusal(with, voice, *admitted.token, by_telegram, by_mail);
+    write_down(tx, who, notice, std::move(by_telegram), std::move(by_mail));
 }
 
 } // namespace

@@ -2,6 +2,7 @@
 
 #include "handlers/notices/wanted.hpp"
 #include "handlers/notices/ways.hpp"
+#include "storage/unasked_notices.hpp"
 
 #include "coursegate/courses/view.hpp"
 
@@ -119,16 +120,44 @@ opened news_of(std::vector<opening> all, const courses_now& now)
     return out;
 }
 
-void write_notice_for(db::transaction& tx, const tools& with, const listener& who, const std::string& bot,
-    const std::vector<opening>& all, const courses_now& now)
+// An author can open videos for anybody, by hand, as a gift or to a guest. Drops the openings that the person
+// must not hear of, and returns the token of the link that refuses a sender, if the notice needs that link.
+std::optional<base::uuid> keep_admitted(db::transaction& tx, const listener& who, std::vector<opening>& all)
 {
+    std::map<std::int64_t, admission> by_course;
+    std::optional<base::uuid> token;
+    for (const auto& o : all) {
+        if (!by_course.contains(o.course_id)) {
+            const auto fact = "opened/" + std::to_string(o.course_id) + "/" + std::to_string(o.lesson_id);
+            by_course[o.course_id] = admit(tx, {who.user_id, fact, o.course_id, false});
+        }
+        const auto& admitted = by_course.at(o.course_id);
+        if (!admitted.dropped.empty())
+            drop_opening(tx, who.user_id, o, admitted.dropped);
+        else if (!token)
+            token = admitted.token;
+    }
+    std::erase_if(all, [&](const opening& o) { return !by_course.at(o.course_id).dropped.empty(); });
+    return token;
+}
+
+void write_notice_for(db::transaction& tx, const tools& with, const listener& who, const std::string& bot,
+    std::vector<opening> all, const courses_now& now)
+{
+    const auto token = keep_admitted(tx, who, all);
+    if (all.empty())
+        return;
     const texts::voice voice(with.texts, who.speaks, who.now);
     const auto what = news_of(all, now);
     new_notice notice;
     notice.id = base::new_uuid();
     notice.bot = bot;
     notice.of = all;
-    write_down(tx, who, notice, notice_message(with, voice, what), notice_letter(with, voice, what));
+    auto by_telegram = notice_message(with, voice, what);
+    auto by_mail = notice_letter(with, voice, what);
+    if (token)
+        offer_refusal(with, voice, *token, by_telegram, by_mail);
+    write_down(tx, who, notice, std::move(by_telegram), std::move(by_mail));
 }
 
 } // namespace

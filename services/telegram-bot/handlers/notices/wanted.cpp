@@ -1,6 +1,7 @@
 #include "handlers/notices/wanted.hpp"
 
 #include "handlers/notices/ways.hpp"
+#include "storage/unasked_notices.hpp"
 #include "storage/wanted_notices.hpp"
 
 namespace coursegate::telegram_bot {
@@ -54,13 +55,24 @@ std::optional<std::string> channel_of(
 void tell(db::transaction& tx, const tools& with, const listener& who, const wanted_notice& n,
     const std::string& bot)
 {
+    admission admitted;
+    if (n.what.sender_course_id)
+        admitted = admit(tx, {who.user_id, n.what.fact, *n.what.sender_course_id, true});
+    if (!admitted.dropped.empty()) {
+        drop_wanted(tx, n.what, admitted.dropped);
+        return;
+    }
     const texts::voice voice(with.texts, who.speaks, who.now);
+    auto by_telegram = wanted_message(with, voice, n.what);
+    auto by_mail = wanted_letter(with, voice, n.what);
+    if (admitted.token)
+        offer_refusal(with, voice, *admitted.token, by_telegram, by_mail);
     new_notice notice;
     notice.id = base::new_uuid();
     notice.bot = bot;
     notice.is_urgent = n.what.urgent;
     notice.until = n.what.until;
-    write_down(tx, who, notice, wanted_message(with, voice, n.what), wanted_letter(with, voice, n.what));
+    write_down(tx, who, notice, std::move(by_telegram), std::move(by_mail));
     tell_by(tx, n.what, notice.id);
 }
 

@@ -92,6 +92,10 @@ constexpr db::statement move_watching{"accounts.move_watching", R"(
       ended_at = least(w.ended_at, excluded.ended_at), first_at = least(w.first_at, excluded.first_at),
       last_at = greatest(w.last_at, excluded.last_at))"};
 
+constexpr db::statement move_refusals{"accounts.move_refused_senders", R"(
+    insert into accounts.refused_senders (user_id, sender, refused_at)
+    select $1, sender, refused_at from accounts.refused_senders where user_id = $2 on conflict do nothing)"};
+
 struct belongings
 {
     std::optional<std::string> email{};
@@ -259,6 +263,7 @@ merge_plan merge_accounts(
         request_revoke(tx, by, stays, course_id, lesson_id);
     tx.exec(move_watched, stays, leaves);
     tx.exec(move_watching, stays, leaves);
+    tx.exec(move_refusals, stays, leaves);
     auto emptying = by;
     emptying.why = "The account was joined to another.";
     empty_account(tx, emptying, leaves); // first, to free its ids for the staying account

@@ -171,6 +171,9 @@ constexpr db::statement delete_letters{
 constexpr db::statement delete_watched{
     "accounts.delete_watched_of", "delete from accounts.watched where user_id = $1"};
 
+constexpr db::statement delete_refusals{
+    "accounts.delete_refused_senders_of", "delete from accounts.refused_senders where user_id = $1"};
+
 constexpr db::statement delete_watching{
     "accounts.delete_watching_of", "delete from accounts.watching where user_id = $1"};
 
@@ -314,6 +317,7 @@ emptied empty_account(db::transaction& tx, const actor& by, const base::uuid& us
     tx.exec(delete_app_sign_ins, user_id);
     tx.exec(delete_watched, user_id);
     tx.exec(delete_watching, user_id);
+    tx.exec(delete_refusals, user_id);
     tx.exec(empty_user, user_id);
     tx.exec(empty_audit, user_id);
     return out;

@@ -33,6 +33,9 @@ struct notice_wanted
         course_id{};     // Stepik's id of the course whose bot sends it; left out: any bot
     bool urgent = false; // sent at any hour, even to people who turned notices off
     std::optional<base::time_point> until{}; // the expiry: after this time the notice is not sent
+    // Set this where an act of a course's staff causes the notice and the person has not asked for it (an
+    // invitation, a gift): Stepik's id of that course. Such notices have limits, and people can refuse them.
+    std::optional<std::int64_t> sender_course_id{};
 
     notice_wanted() = default;
     notice_wanted(const base::uuid& whom, std::string about, std::string_view in_short,
@@ -60,6 +63,7 @@ struct notice_wanted
         m.id("course_id", course_id);
         m.flag("urgent", urgent);
         m.time("until", until);
+        m.id("sender_course_id", sender_course_id);
     }
 };
 

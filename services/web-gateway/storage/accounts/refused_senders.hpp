@@ -1,0 +1,18 @@
+// accounts.refused_senders: authors and courses whose invitations and gifts a person never wants to hear of.
+// telegram-bot reads the table before it sends such a notice, and puts the token into that notice.
+#pragma once
+
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+
+#include <optional>
+
+namespace coursegate::web_gateway {
+
+// Whether the reader of the notice with this token has refused its senders; nullopt: no notice has the token.
+std::optional<bool> has_refused_senders(db::transaction& tx, const base::uuid& token);
+
+// Changes nothing if the token is unknown, or was used already.
+void refuse_senders(db::transaction& tx, const base::uuid& token);
+
+} // namespace coursegate::web_gateway

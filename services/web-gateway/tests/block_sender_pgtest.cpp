@@ -1,0 +1,26 @@
+#include "elsewhere.hpp"
+
+using namespace coursegate;
+using namespace coursegate::web_gateway;
+using namespace coursegate::web_gateway::tests;
+
+TEST_CASE("the link in a notice blocks its sender by a button, without a sign-in")
+{
+    site_with_providers s;
+    const std::string token = "7d444840-9dc0-41d1-b245-5ffdce74fad2";
+    s.g.sql(
+        "with u as (insert into accounts.users (id, email) values (gen_random_uuid(), 'v@example.org') returning id)"
+        " insert into telegram.unasked_notices (user_id, fact, course_id, senders, is_offer, is_counted, token)"
+        " select id, 'guest/course/5', 5, '{user/bob,course/5}', true, true, '" +
+        token + "' from u");
+    auto b = s.visitor();
+    CHECK(b.get("/block-sender?token=" + token).hidden("token") == token);
+    for (const std::string wrong : {"x", "00000000-9dc0-41d1-b245-5ffdce74fad2"}) {
+        CHECK(b.get("/block-sender?token=" + wrong).status == 404);
+        CHECK(b.post("/block-sender", {{"token", wrong}}).status == 404);
+    }
+    CHECK(s.g.count("accounts.v_refused_senders") == 0);
+    for (int i = 0; i < 2; ++i)
+        CHECK(b.post("/block-sender", {{"token", token}}).status == 200);
+    CHECK(s.g.count("accounts.v_refused_senders") == 2);
+}
