@@ -15,11 +15,22 @@ try {
 
     site::inner_settings inner;
     std::string site_url;
+    storage_limits limits;
     runtime::slice_daemon daemon{argc, argv, "fulfilment",
         "Packages that contain work: keeps the quota, and hands tasks to workers.",
         [&](runtime::environment& env) {
             inner = site::read_inner_settings(env);
             site_url = env.url("APP_URL", "where people reach the site");
+            constexpr std::int64_t most = 1'000'000'000;
+            limits.buyer = env.integer(
+                "STORED_MB_PER_BUYER", "MB of files that one buyer may keep", 1, most, limits.buyer);
+            limits.package = env.integer(
+                "STORED_MB_PER_PACKAGE", "MB of files and texts in one package", 1, most, limits.package);
+            limits.author = env.integer("STORED_MB_PER_AUTHOR",
+                "MB of files and texts in all packages of one author", 1, most, limits.author);
+            limits.all = env.integer("STORED_MB_IN_ALL",
+                "MB of files and texts in all packages; keep it below what the database's disk has free", 1,
+                most, limits.all);
         }};
     auto& db = daemon.database();
     runtime::follow_accounts(daemon, {.join = follow_account, .forget = forget_person});
@@ -29,10 +40,14 @@ try {
     calls.on(std::string(work_channel), [&work] { work.wake(); });
 
     const site::pages pages;
-    const context d{db, daemon.keys(), pages, work, site_url};
+    const context d{db, daemon.keys(), pages, work, site_url, limits};
     site::inner_server server{daemon, inner, pages, routes(d)};
     daemon.every(std::chrono::hours(1), "old-files",
         [&db]() -> async::task<void> { co_await db.transact(forget_old_files); });
+    daemon.every(std::chrono::minutes(5), "stored-bytes", [&db, &limits]() -> async::task<void> {
+        auto body = [&](db::transaction& tx) { measure_stored(tx, limits); };
+        co_await db.transact(body);
+    });
     // The task queue stops first: that releases the waiting workers, so the server has no requests to wait
     // for.
     return daemon.run({calls}, {server, work});

@@ -447,14 +447,16 @@ paths:
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
         '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
         '409':
-          description: No unit is left now; `next_at` says when there is one again.
+          description: >-
+            `no_unit_left`: `next_at` says when there is one again. `too_many_tries`: three times the day's units were sent
+            today, cancelled ones included. `no_room`: a storage quota is used up.
           content:
             application/json:
               schema:
                 type: object
                 required: [error, message]
                 properties:
-                  error: {type: string, enum: [no_unit_left, duplicate]}
+                  error: {type: string, enum: [no_unit_left, too_many_tries, no_room, duplicate]}
                   message: {type: string}
                   units_a_day: {type: integer}
                   left: {type: integer}

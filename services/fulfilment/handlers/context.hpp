@@ -2,6 +2,7 @@
 #pragma once
 
 #include "handlers/task_queue.hpp"
+#include "storage/stored_bytes.hpp"
 
 #include "coursegate/base/keyring.hpp"
 #include "coursegate/db/pool.hpp"
@@ -23,6 +24,7 @@ struct context
     const site::pages& pages;
     task_queue& work;
     std::string site_url{}; // the site's public URL
+    storage_limits limits{};
 };
 
 // The tables of routes, a file for each.

@@ -44,6 +44,9 @@ constexpr db::statement write_end{"fulfilment.end_lease", R"(
     select token, $1, case when $7 then worker_id end, case when $7 then leased_at else now() end, now(), $5, $6
     from changed)"};
 
+constexpr db::statement delete_cancelled_file{
+    "fulfilment.delete_cancelled_file", "delete from fulfilment.files where task_id = $1"};
+
 events::notice_wanted notice(const locked_task& t, const lease_end& e, const std::string& what,
     std::string_view heading, std::string_view text, const char* place)
 {
@@ -122,6 +125,8 @@ void end_lease(db::transaction& tx, const locked_task& t, const lease_end& e)
     const auto rest = rests_first ? rest_after(tries, std::chrono::seconds(t.retry_seconds)).count() : 0;
     tx.exec(
         write_end, t.task_id, to_string(now), tries, rest, e.outcome, e.said, t.state == task_state::leased);
+    if (now == task_state::cancelled)
+        tx.exec(delete_cancelled_file, t.task_id);
     outbox::add_envelopes(tx, news_of(t, e, now));
     if (now == task_state::waiting)
         call_workers(tx);

@@ -19,7 +19,9 @@ namespace coursegate::fulfilment {
 namespace slug {
 inline constexpr std::string_view task_state = "task_state"; // not allowed in the task's current state
 inline constexpr std::string_view lease_lost = "lease_lost"; // another worker has or had the task
+inline constexpr std::string_view no_room = "no_room";
 inline constexpr std::string_view no_unit_left = "no_unit_left";
+inline constexpr std::string_view too_many_tries = "too_many_tries";
 } // namespace slug
 
 // A task whose row is locked, with the fields that decide its next state.

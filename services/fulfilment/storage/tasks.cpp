@@ -48,10 +48,15 @@ constexpr db::statement select_file{
 
 constexpr db::statement delete_old_files{"fulfilment.forget_old_files", R"(
     delete from fulfilment.files f using fulfilment.tasks t
-    where t.task_id = f.task_id and t.ended_at < now() - interval '90 days')"};
+    where t.task_id = f.task_id and (t.state = 'cancelled' or t.ended_at < now() - interval '90 days'))"};
 
 constexpr db::statement free_again{"fulfilment.send_back",
     "update fulfilment.tasks set state = 'waiting', tries = 0, free_at = now(), ended_at = null where task_id = $1"};
+
+// A task can be sent back any number of times, so only its last reasons are kept.
+constexpr db::statement forget_early_reasons{"fulfilment.forget_early_reasons", R"(
+    update fulfilment.lease_ends set said = '' where token in (
+      select token from fulfilment.lease_ends where task_id = $1 and said <> '' order by token desc offset 20))"};
 
 constexpr db::statement select_open_of_buyer{"fulfilment.open_tasks_of",
     "select task_id from fulfilment.tasks where user_id = $1 and state in ('waiting', 'leased', 'failed')"};
@@ -173,6 +178,7 @@ void send_back(
     if (!after(t.state, task_news::sent_back))
         throw refused(refusal::conflict, slug::task_state, "Only a failed task can be sent back.", "task_id");
     tx.exec(free_again, task_id);
+    tx.exec(forget_early_reasons, task_id);
     call_workers(tx);
     site::write_audit(tx, service, by, "task.send_back", target_of(t.course_id, t.number),
         {{"state", to_string(t.state)}}, {{"state", "waiting"}});

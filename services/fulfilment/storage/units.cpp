@@ -9,6 +9,7 @@
 #include "coursegate/site/audit.hpp"
 #include "coursegate/site/days.hpp"
 #include "coursegate/site/refused.hpp"
+#include "coursegate/texts/catalogue.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -16,6 +17,12 @@
 
 namespace coursegate::fulfilment {
 namespace {
+
+// A cancelled unit comes back, so tries need a limit of their own.
+constexpr std::int64_t tries_per_unit = 3;
+
+constexpr db::statement count_tries{"fulfilment.tries_of_day",
+    "select count(*) as tries from fulfilment.tasks where user_id = $1 and package_id = $2 and day = $3::date"};
 
 constexpr db::statement select_items{"fulfilment.bought_packages", R"(
     select distinct item_id from billing.v_bought_goods where user_id = $1 and (until is null or until > $2))"};
@@ -79,6 +86,22 @@ site::refused not_theirs()
     return site::not_found("You have no such package.", "package_id");
 }
 
+// Call after the new task was inserted, under the lock of lock_day.
+void require_try(db::transaction& tx, const buyer& who, const base::uuid& package_id, const buyer_day& day,
+    int units_a_day)
+{
+    const auto most = tries_per_unit * units_a_day;
+    if (db::get<std::int64_t>(tx.exec(count_tries, who.user_id, package_id, day.date)[0], "tries") <= most)
+        return;
+    const input::sentence why{
+        std::string(texts::say(
+            "You have sent {n} requests today, counting cancelled ones, and that is the limit. Please send this one tomorrow.")),
+        {{"n", std::to_string(most)}}};
+    site::refused no(site::refusal::conflict, slug::too_many_tries, why.in_english());
+    no.explain(why);
+    throw no;
+}
+
 void tell_of_unit(db::transaction& tx, const site::actor& by, const task& t)
 {
     unit_used e;
@@ -120,8 +143,8 @@ std::vector<holding> holdings_of(db::transaction& tx, const buyer& who, base::ti
     return out;
 }
 
-used_unit use_unit(
-    db::transaction& tx, const site::actor& by, const buyer& who, const unit_wish& wish, base::time_point now)
+used_unit use_unit(db::transaction& tx, const site::actor& by, const buyer& who, const unit_wish& wish,
+    const storage_limits& limits, base::time_point now)
 {
     const auto p = find_package(tx, wish.package_id);
     if (!p)
@@ -143,8 +166,13 @@ used_unit use_unit(
                       .empty();
     }
     if (is_new) {
-        if (!said.file_name.empty())
+        require_try(tx, who, p->package_id, day, std::max(out.left.a_day, p->units_a_day));
+        // Asked before the insert too: a file that is rolled back has been written to the disk all the same.
+        require_room(tx, limits, who.user_id, p->package_id, std::ssize(said.file));
+        if (!said.file_name.empty()) {
             tx.exec(insert_file, wish.task_id, said.file_name, db::bytes(said.file));
+            confirm_room(tx, limits, who.user_id, p->package_id);
+        }
         if (!last || last->date != day.date || last->ends_at != day.ends_at)
             tx.exec(update_day, who.user_id, p->package_id, day.date, day.ends_at);
         out.left = quota_of(purchases(tx, who, p->package_id, day), p->units_a_day, now, day);

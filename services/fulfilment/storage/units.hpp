@@ -6,6 +6,7 @@
 
 #include "domain/package.hpp"
 #include "domain/quota.hpp"
+#include "storage/stored_bytes.hpp"
 #include "storage/tasks.hpp"
 
 #include "coursegate/db/pool.hpp"
@@ -55,9 +56,10 @@ struct used_unit
 
 // Creates the task and publishes unit_used in one transaction. Only calls for the same buyer and package wait
 // for each other. Throws `refused`: the errors of checked(); not_found for a package that the buyer does not
-// have; conflict for a task_id that is taken. A crash before COMMIT leaves nothing; after COMMIT, a retry
+// have; conflict for a task_id that is taken, for a try beyond three times the day's units, and for a storage
+// quota that is used up. A crash before COMMIT leaves nothing; after COMMIT, a retry
 // with the same wish finds its task.
 used_unit use_unit(db::transaction& tx, const site::actor& by, const buyer& who, const unit_wish& wish,
-    base::time_point now = base::now());
+    const storage_limits& limits = {}, base::time_point now = base::now());
 
 } // namespace coursegate::fulfilment

@@ -74,7 +74,7 @@ async::task<http::response> use_unit_route(const context& d, http::request& requ
         auto w = wish;
         if (const auto p = find_package(tx, wish.package_id); p && fields)
             w.said.fields = filled_in(*fields, *p);
-        const auto used = use_unit(tx, by, buyer_of(who), w);
+        const auto used = use_unit(tx, by, buyer_of(who), w, d.limits);
         auto answer = quota_json(used.left);
         if (!used.made) {
             answer["error"] = slug::no_unit_left;

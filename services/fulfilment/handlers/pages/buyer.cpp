@@ -256,7 +256,7 @@ answer use_form(const context& d, http::request& request, const visitor& who)
     const auto by = who.acting(request);
     used_unit used;
     auto work = [&]() -> async::task<void> {
-        auto body = [&](db::transaction& tx) { return use_unit(tx, by, buyer_of(who), wish); };
+        auto body = [&](db::transaction& tx) { return use_unit(tx, by, buyer_of(who), wish, d.limits); };
         used = co_await d.db.transact(body);
     };
     typed_unit typed;

@@ -1,0 +1,35 @@
+// Storage quotas: how many bytes a buyer, a package, an author and all together may keep here (decision 56).
+#pragma once
+
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+
+#include <cstdint>
+
+namespace coursegate::fulfilment {
+
+inline constexpr std::int64_t bytes_in_mb = 1'000'000;
+
+// In MB. A buyer's limit counts files; the other limits count files and texts.
+struct storage_limits
+{
+    std::int64_t buyer = 500;
+    std::int64_t package = 2'000;
+    std::int64_t author = 5'000; // all packages of all the author's courses
+    std::int64_t all = 20'000;
+};
+
+// Throws `refused` (conflict, no_room) if a file of `file_bytes` would pass a limit. With 0, for a unit without
+// a file, only texts are counted. Takes no lock: see confirm_room().
+void require_room(db::transaction& tx, const storage_limits& limits, const base::uuid& user_id,
+    const base::uuid& package_id, std::int64_t file_bytes);
+
+// The same check after this transaction has inserted its file. Holds one lock for all uploads until COMMIT, so
+// concurrent uploads can't pass a limit together. The slow insert is over by then.
+void confirm_room(db::transaction& tx, const storage_limits& limits, const base::uuid& user_id,
+    const base::uuid& package_id);
+
+// Measures each package's texts for the checks above, and sets the metrics coursegate_stored_*. Idempotent.
+void measure_stored(db::transaction& tx, const storage_limits& limits);
+
+} // namespace coursegate::fulfilment
