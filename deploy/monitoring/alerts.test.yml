@@ -231,6 +231,19 @@ tests:
           - {labels: '{alertname="DatabaseLocked"}', value: 1}
           - {labels: '{alertname="BrokerBlocks"}', value: 1}
 
+  - name: what buyers store
+    interval: 1m
+    input_series:
+      - {series: 'coursegate_stored_bytes{kind="files",instance="a"}', values: '60x29 75x30'}
+      - {series: 'coursegate_stored_bytes{kind="files",instance="b"}', values: '60x29 75x30'}
+      - {series: 'coursegate_stored_bytes{kind="texts",instance="a"}', values: '10x60'}
+      - {series: 'coursegate_stored_limit_bytes{instance="a"}', values: '100x60'}
+    promql_expr_test:
+      - {eval_time: 29m, expr: 'count by (alertname) (ALERTS{alertname="StorageFills",alertstate="firing"})'}
+      - eval_time: 45m
+        expr: 'count by (alertname) (ALERTS{alertname="StorageFills",alertstate="firing"})'
+        exp_samples: [{labels: '{alertname="StorageFills"}', value: 1}]
+
   - name: the machine
     interval: 1m
     input_series:

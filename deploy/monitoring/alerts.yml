@@ -193,6 +193,13 @@ groups:
         annotations:
           summary: "{{ $labels.mountpoint }} has {{ $value | humanizePercentage }} left"
           runbook: docs/runbook.md#diskfills
+      - alert: StorageFills
+        expr: sum(max by (kind) (coursegate_stored_bytes)) / min(coursegate_stored_limit_bytes) > 0.8
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Buyers' files and texts take {{ $value | humanizePercentage }} of STORED_MB_IN_ALL"
+          runbook: docs/runbook.md#storagefills
       - alert: MemoryLow
         expr: node_memory_MemAvailable_bytes / node_memory_MemTotal_bytes < 0.05
         for: 10m
