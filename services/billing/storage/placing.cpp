@@ -52,17 +52,36 @@ constexpr db::statement select_offer{"billing.product_to_order", R"(
       from billing.product_contents where product_id = $1) listed
     where product_id = $1)"};
 
-// A use counts as free if the order that holds it would be replaced by the new order (expire_older).
+// A use counts as free if the order that holds it would be replaced by the new order (expire_older), or if the
+// buyer may take it over (end_stale_hold).
 constexpr db::statement select_code{"billing.code_to_use", R"(
     select c.code_id, coalesce(c.percent, 0) as percent, c.amount, c.currency,
       c.is_on and coalesce(c.until > now(), true) as counts, coalesce(c.product_id = $1, true) as is_for_it,
-      c.most_uses - c.taken + uses.replaced as left_over, c.most_per_person - uses.kept as left_for_buyer
+      c.most_uses - c.taken + uses.replaced + case when c.taken >= c.most_uses then (
+        select count(*) from billing.stale_code_holds h where h.code_id = c.code_id and h.user_id <> $2
+          and h.unpaid_orders > (select count(*) from billing.orders where user_id = $2 and code_id = c.code_id and paid_at is null))
+        else 0 end as left_over,
+      c.most_per_person - uses.kept as left_for_buyer
     from billing.products p join billing.codes c using (seller_id), lateral (
       select count(*) filter (where is_replaced) as replaced, count(*) filter (where not is_replaced) as kept
       from (select o.state = 'open' and o.product_id = $1
               and not exists (select from billing.ledger l where l.order_id = o.order_id) as is_replaced
             from billing.orders o where o.code_id = c.code_id and o.user_id = $2 and o.holds_use) held) uses
     where p.product_id = $1 and c.code = $3)"};
+
+constexpr db::statement select_is_full{
+    "billing.is_code_full", "select from billing.codes where code_id = $1 and taken >= most_uses"};
+
+// Ends the time to pay of one order that has held a use for too long; expire_orders() closes that order. Only a buyer
+// with fewer unpaid orders takes a use over, so hoarders can't take it back. The code is locked already, and orders
+// are locked before codes elsewhere: hence "skip locked".
+constexpr db::statement end_stale_hold{"billing.end_stale_hold", R"(
+    update billing.orders set expires_at = least(expires_at, now()) where order_id = (
+      select o.order_id from billing.orders o join billing.stale_code_holds h using (order_id)
+      where h.code_id = $1 and h.user_id <> $2 and o.state = 'open' and o.holds_use
+        and h.unpaid_orders > (select count(*) from billing.orders where user_id = $2 and code_id = $1 and paid_at is null)
+      order by h.unpaid_orders desc, h.created_at limit 1 for no key update of o skip locked)
+    returning order_id)"};
 
 constexpr db::statement count_unpaid{"billing.unpaid_orders_of_the_hour", R"(
     select count(*) as unpaid from billing.orders
@@ -143,6 +162,16 @@ void replace_older_orders(db::transaction& tx, const order_wish& w)
     release_uses(tx, expired);
 }
 
+// Makes sure that the locked code has a use left, if need be by taking over an unpaid order's use. False: no use is left.
+bool secure_use(db::transaction& tx, const base::uuid& code_id, const base::uuid& user_id)
+{
+    if (tx.exec(select_is_full, code_id).empty())
+        return true;
+    const auto ended = order_ids(tx.exec(end_stale_hold, code_id, user_id));
+    release_uses(tx, ended);
+    return !ended.empty();
+}
+
 // False: the id belongs to another order. An order that costs nothing is paid at once.
 bool insert(db::transaction& tx, const order_wish& w, const product_offer& offer, const quote& price,
     const std::optional<std::string>& given_by = {}, const events::cause& because = {})
@@ -179,6 +208,8 @@ placed_order place_order(db::transaction& tx, const order_wish& w)
         return {price.refusal};
     if (db::get<std::int64_t>(tx.exec(count_unpaid, w.user_id)[0], "unpaid") >= unpaid_orders_an_hour)
         return {order_refusal::too_many_orders};
+    if (price.code_id && !secure_use(tx, *price.code_id, w.user_id))
+        return {order_refusal::code_sold_out};
     if (!insert(tx, w, offer, price))
         return {order_refusal::another_order};
 

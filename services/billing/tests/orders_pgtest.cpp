@@ -329,6 +329,30 @@ TEST_CASE("64 people who want the last 10 uses of a code at once make exactly 10
     CHECK(s.one(uses_taken_and_held) == "10 10");
 }
 
+TEST_CASE("unpaid orders do not keep a code sold out, and its limit holds")
+{
+    small_shop s;
+    s.add_code("LAST", "50, null, null", "1", 1);
+    const auto hoarder = s.add_buyer();
+    const auto anna = s.add_buyer();
+    const auto wait = [&] {
+        s.sql("update billing.orders set created_at = created_at - interval '11 minutes'");
+    };
+    s.placed(hoarder, "lesson", "LAST");
+    CHECK(s.place(s.wish(anna, "lesson", "LAST")).refusal == order_refusal::code_sold_out);
+    wait();
+    const auto renewed = s.placed(hoarder, "lesson", "LAST");
+    const auto annas = s.placed(anna, "lesson", "LAST");
+    wait();
+    CHECK(s.place(s.wish(hoarder, "course", "LAST")).refusal == order_refusal::code_sold_out);
+    s.buy(renewed);
+    CHECK(s.one(surpluses) == "The promo code was used up 5000");
+    s.buy(annas);
+    CHECK(s.state(annas) == order_state::paid);
+    CHECK(s.place(s.wish(s.add_buyer(), "lesson", "LAST")).refusal == order_refusal::code_sold_out);
+    CHECK(s.one(uses_taken_and_held) == "1 1");
+}
+
 TEST_CASE("a buyer who presses the button 30 times at once in two tabs has one open order")
 {
     small_shop s;
