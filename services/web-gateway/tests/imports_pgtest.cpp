@@ -144,6 +144,18 @@ TEST_CASE("an import brings phone numbers along, and leaves out one that an earl
     CHECK(o.g.count("accounts.users where email = 'olga@example.org' and phone is null") == 1);
 }
 
+TEST_CASE("an author keeps only so many imported rows")
+{
+    office o;
+    const std::string table = "email\nnina@example.org\n";
+    REQUIRE(o.start(o.looked_at(table)).status == 303);
+    o.g.sql(
+        "insert into accounts.import_rows (import_id, line, email, first_name, last_name, locale, outcome)"
+        " select import_id, n, '', '', '', 'en', 'known' from accounts.imports, generate_series(10, 100008) n");
+    CHECK(office::upload(o.author, table, o.author.csrf()).says("Please bring this table tomorrow."));
+    CHECK(o.g.count("accounts.imports") == 1);
+}
+
 TEST_CASE("a started import creates who is new, once, and tells what became of the rest")
 {
     office o;

@@ -172,7 +172,9 @@ async::task<http::response> upload_form(gateway& g, http::request& request, cons
     const auto by = who.acting(request);
     const auto alone = co_await g.person_limits.alone(base::to_string(who.user_id));
     auto body = [&](db::transaction& tx) { keep_import(tx, g.keys, by, wish); };
-    co_await g.db.transact(body);
+    error = co_await site::fault_in(g.pages, who, g.db.transact(body));
+    if (!error.empty())
+        co_return co_await show_upload(g, who, error);
     co_return http::response::redirect(path_of_import(wish.import_id));
 }
 

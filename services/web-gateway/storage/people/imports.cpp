@@ -47,6 +47,13 @@ constexpr db::statement insert_rows{"accounts.keep_import_rows", R"(
         stepik_user_id, code_box, locale, outcome, fault_column, fault_reason, phone, fault_said, fills))"};
 
 // A person who corrects a table uploads it several times, so the older previews are deleted.
+// Started imports stay for a day. The others are bounded by delete_left.
+constexpr std::int64_t most_started_rows = 100'000;
+
+constexpr db::statement count_started_rows{"accounts.count_started_import_rows", R"(
+    select count(*) as started from accounts.imports i join accounts.import_rows using (import_id)
+    where i.user_id = $1 and i.state <> 'looked_at')"};
+
 constexpr db::statement delete_left{"accounts.drop_left_imports", R"(
     delete from accounts.imports where import_id in (select import_id from accounts.imports
       where user_id = $1 and state = 'looked_at' order by import_id desc offset $2))"};
@@ -265,6 +272,12 @@ void settle(db::transaction& tx, const base::keyring& keys, const actor& by, con
 
 void keep_import(db::transaction& tx, const base::keyring& keys, const actor& by, const new_import& i)
 {
+    if (db::get<std::int64_t>(tx.exec(count_started_rows, i.user_id)[0], "started") >= most_started_rows)
+        throw site::invalid("table",
+            input::sentence{
+                std::string(texts::say(
+                    "You have imported {n} rows or more within a day, and that is the limit. Please bring this table tomorrow.")),
+                {{"n", std::to_string(most_started_rows)}}});
     const auto others = look_up(tx, importer_of(tx, i.user_id), i.table);
     std::vector<std::int64_t> lines;
     std::vector<std::int64_t> stepik_ids;
