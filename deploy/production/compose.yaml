@@ -152,6 +152,10 @@ services:
       INNER_PORT: "8098"
       GATEWAY_TOKEN: "${GATEWAY_TOKEN_FULFILMENT:?.env}"
       APP_URL: "${APP_URL:?.env}"
+      STORED_MB_PER_BUYER: "${STORED_MB_PER_BUYER-}"
+      STORED_MB_PER_PACKAGE: "${STORED_MB_PER_PACKAGE-}"
+      STORED_MB_PER_AUTHOR: "${STORED_MB_PER_AUTHOR-}"
+      STORED_MB_IN_ALL: "${STORED_MB_IN_ALL-}"
 
   guest-list:
     <<: *daemon
@@ -249,9 +253,9 @@ services:
       AMQP_CA_FILE: "${AMQP_CA_FILE-}"
       SECRET_KEY: "${SECRET_KEY:?.env}"
       STEPIK_URL: "${STEPIK_URL-}"
+      CANARY_STUDENT: "${CANARY_STUDENT-}"
       MAIL_FROM: "${MAIL_FROM-}"
       SMTP_CA_FILE: "${SMTP_CA_FILE-}"
-      CANARY_STUDENT: "${CANARY_STUDENT-}"
       PORT: "8080"
       TRUSTED_PROXIES: "${TRUSTED_PROXIES-}"
       ADMIN_API_TOKEN: "${ADMIN_API_TOKEN:?.env}"

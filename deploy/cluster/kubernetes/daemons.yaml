@@ -90,6 +90,10 @@ spec:
             - {name: INNER_PORT, value: "8098"}
             - {name: GATEWAY_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_FULFILMENT}}}
             - {name: APP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: APP_URL}}}
+            - {name: STORED_MB_PER_BUYER, valueFrom: {secretKeyRef: {name: coursegate, key: STORED_MB_PER_BUYER, optional: true}}}
+            - {name: STORED_MB_PER_PACKAGE, valueFrom: {secretKeyRef: {name: coursegate, key: STORED_MB_PER_PACKAGE, optional: true}}}
+            - {name: STORED_MB_PER_AUTHOR, valueFrom: {secretKeyRef: {name: coursegate, key: STORED_MB_PER_AUTHOR, optional: true}}}
+            - {name: STORED_MB_IN_ALL, valueFrom: {secretKeyRef: {name: coursegate, key: STORED_MB_IN_ALL, optional: true}}}
 ---
 apiVersion: v1
 kind: Service
@@ -257,9 +261,9 @@ spec:
             - {name: AMQP_CA_FILE, valueFrom: {secretKeyRef: {name: coursegate, key: AMQP_CA_FILE, optional: true}}}
             - {name: SECRET_KEY, valueFrom: {secretKeyRef: {name: coursegate, key: SECRET_KEY}}}
             - {name: STEPIK_URL, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_URL, optional: true}}}
+            - {name: CANARY_STUDENT, valueFrom: {secretKeyRef: {name: coursegate, key: CANARY_STUDENT, optional: true}}}
             - {name: MAIL_FROM, valueFrom: {secretKeyRef: {name: coursegate, key: MAIL_FROM, optional: true}}}
             - {name: SMTP_CA_FILE, valueFrom: {secretKeyRef: {name: coursegate, key: SMTP_CA_FILE, optional: true}}}
-            - {name: CANARY_STUDENT, valueFrom: {secretKeyRef: {name: coursegate, key: CANARY_STUDENT, optional: true}}}
             - {name: PORT, value: "8080"}
             - {name: TRUSTED_PROXIES, valueFrom: {secretKeyRef: {name: coursegate, key: TRUSTED_PROXIES, optional: true}}}
             - {name: ADMIN_API_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: ADMIN_API_TOKEN}}}
