@@ -244,6 +244,14 @@ tests:
         expr: 'count by (alertname) (ALERTS{alertname="StorageFills",alertstate="firing"})'
         exp_samples: [{labels: '{alertname="StorageFills"}', value: 1}]
 
+  - name: the database grows
+    interval: 1m
+    input_series:
+      - {series: 'coursegate_database_bytes', values: '9000000000+25000000x120'}
+    promql_expr_test:
+      - {eval_time: 75m, expr: *ringing}
+      - {eval_time: 100m, expr: *ringing, exp_samples: [{labels: '{alertname="DatabaseGrows"}', value: 1}]}
+
   - name: the machine
     interval: 1m
     input_series:

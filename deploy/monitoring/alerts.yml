@@ -200,6 +200,13 @@ groups:
         annotations:
           summary: "Buyers' files and texts take {{ $value | humanizePercentage }} of STORED_MB_IN_ALL"
           runbook: docs/runbook.md#storagefills
+      - alert: DatabaseGrows # long before DiskFills, and without an exporter on the database's machine
+        expr: max(coursegate_database_bytes) - max(min_over_time(coursegate_database_bytes[6h])) > 2e9
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: The database has grown by {{ $value | humanize }}B in six hours
+          runbook: docs/runbook.md#databasegrows
       - alert: MemoryLow
         expr: node_memory_MemAvailable_bytes / node_memory_MemTotal_bytes < 0.05
         for: 10m

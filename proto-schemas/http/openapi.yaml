@@ -31,6 +31,8 @@ info:
       to blame.
     * **Exactly once.** A write with an `Idempotency-Key` that is sent twice happens once; the second gets the stored
       answer and the header `Idempotent-Replayed: true`. Keys are remembered for 24 hours.
+    * **Limits.** What a person stores is counted. Any write may answer 409 `limit_reached`; its message names the limit, and
+      says what to do.
     * **Dry run.** With `"dry_run": true` in its body a write below changes nothing. It answers 200 and `{"dry_run": true, "changes":
       [{"what", "target", "before", "after"}]}`, as the audit log would have it, or its refusal. Operations that name the field
       tell more; sending back messages that were put aside knows no other than its own preview.
@@ -4341,7 +4343,7 @@ components:
           schema: {$ref: '#/components/schemas/Error'}
           example: {error: outdated, message: 'Somebody has changed this since you read it: read it again.', field: If-Match}
     KeyReused:
-      description: '`idempotency_key_reused`.'
+      description: '`idempotency_key_reused`, `limit_reached`.'
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Error'}
@@ -4501,6 +4503,7 @@ components:
             - invalid_json
             - invalid_value
             - lesson_not_found
+            - limit_reached
             - missing_field
             - module_not_found
             - no_stepik_account

@@ -277,6 +277,10 @@ config read_config(runtime::environment& env)
     out.daemon_urls = read_daemon_urls(env, out.daemons);
     out.api_requests_per_minute = static_cast<int>(env.integer("API_REQUESTS_PER_MINUTE",
         "how many requests each personal API key may send to this process; 0: no limit", 0, 1'000'000, 600));
+    out.changed_bytes_a_day =
+        1'000'000 * env.integer("CHANGES_MB_PER_DAY",
+                        "megabytes that one person's changes may add to the audit log in a day; 0: no limit",
+                        0, 1'000'000, 50);
     out.environment_course = read_course(env);
     out.play_url =
         env.url("BOOMSTREAM_PLAY_URL", "where Boomstream's player is", "https://play.boomstream.com");

@@ -72,6 +72,7 @@ try {
     course_checks checks{web, cfg.stepik_url, cfg.boomstream_url};
     rate_limiter api_limits{cfg.api_requests_per_minute};
     person_limits people;
+    people.changes.hold_to(db, cfg.changed_bytes_a_day);
     student_state visitors{daemon.executor(), db};
     page_news news{daemon.executor(), db, feed, visitors.live, common.instance};
     listener.on(std::string(session_channel), [&news] { news.look_at_sessions(); });

@@ -45,6 +45,7 @@ async::task<void> purge(db::pool& db)
     co_await purge_one(db, "requests", purge_requests);
     co_await purge_one(db, "idempotency_keys", purge_idempotency_keys);
     co_await purge_one(db, "sessions", purge_sessions);
+    co_await purge_one(db, "surplus_sessions", purge_surplus_sessions);
     co_await purge_one(db, "sign_in_failures", purge_sign_in_failures);
     co_await purge_one(db, "play_links", purge_play_links);
     co_await purge_one(db, "sign_in_attempts", purge_sign_in_attempts);

@@ -272,6 +272,8 @@ std::vector<http::route> routes(gateway& g)
         {"POST", "/profile/email", for_visitor(g, own_email_form)},
         {"GET", "/profile/email/confirm", for_visitor(g, confirm_email_page)},
         {"POST", "/profile/email/confirm", for_visitor(g, confirm_email_form)},
+        {"GET", "/profile/senders", for_visitor(g, blocked_senders_page)},
+        {"POST", "/profile/senders", for_visitor(g, unblock_sender_form)},
         {"GET", "/block-sender", open(block_sender_page)},
         {"POST", "/block-sender", open(block_sender_form)},
         {"GET", "/profile/api-keys", for_visitor(g, api_keys_page)},

@@ -1,4 +1,5 @@
 #include "coursegate/site/answers.hpp"
+#include "coursegate/site/limit_reached.hpp"
 
 #include "coursegate/async/workers.hpp"
 #include "coursegate/db/pool.hpp"
@@ -111,6 +112,9 @@ told_refusal tell(const refused& no, const pages& p, const reader& who)
 {
     if (no.kind() == refusal::not_found)
         return {404, p.problem_part(404, who)};
+    if (no.slug() == slug::limit_reached)
+        return {409, p.short_page(p.text(who.language, say("A limit is reached")),
+                         fault_sentence(p, who.language, no), "/dashboard", who)};
     if (no.kind() != refusal::invalid)
         return {403, p.problem_part(403, who)};
     // Most pages with a form show the error themselves.

@@ -1,9 +1,11 @@
 #include "coursegate/site/idempotency.hpp"
+#include "coursegate/site/limit_reached.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/refused.hpp"
+#include "coursegate/texts/catalogue.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -20,6 +22,13 @@ constexpr db::statement claim_key{"site.claim_idempotency_key", R"(
 constexpr db::statement read_answer{"site.read_kept_answer", R"(
     select route, body_hash, status, answer_box, current_schema() as slice from kept_answers
     where who = $1 and key = $2)"};
+
+constexpr std::int64_t most_kept_answer_bytes = 20'000'000; // of one person, in one daemon
+
+// 400 bytes stand for the row and its indexes.
+constexpr db::statement select_kept_bytes{"site.bytes_of_kept_answers", R"(
+    select coalesce(sum(400 + coalesce(octet_length(answer_box), 0)), 0)::bigint as bytes from kept_answers
+    where who = $1 and created_at >= now() - interval '24 hours')"};
 
 constexpr db::statement keep_answer{
     "site.keep_answer", "update kept_answers set status = $3, answer_box = $4 where who = $1 and key = $2"};
@@ -57,6 +66,18 @@ kept_response stored_response(
     return out;
 }
 
+// Refuses the new key. Forgetting an old key instead would let its write happen twice.
+void must_have_room_for_answer(db::transaction& tx, const idempotent_call& call)
+{
+    if (!call.who.starts_with("user/")) // the operator's token
+        return;
+    if (db::get<std::int64_t>(tx.exec(select_kept_bytes, call.who)[0], "bytes") > most_kept_answer_bytes)
+        throw limit_reached("Idempotency-Key",
+            {std::string(texts::say("You have sent too many changes in the last 24 hours. Go on later; what "
+                                    "you have sent already is safe.")),
+                {}});
+}
+
 } // namespace
 
 kept_response once(db::transaction& tx, const base::keyring& keys, const std::optional<idempotent_call>& call,
@@ -70,6 +91,7 @@ kept_response once(db::transaction& tx, const base::keyring& keys, const std::op
     if (claimed.empty())
         return stored_response(tx, keys, *call, row);
 
+    must_have_room_for_answer(tx, *call);
     auto out = work();
     if (out.status >= 400)
         tx.exec(forget_key, call->who, call->key);

@@ -2,6 +2,7 @@
 #include "domain/price.hpp"
 #include "storage/account_rows.hpp"
 #include "storage/products.hpp"
+#include "storage/shop_limits.hpp"
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"
@@ -118,6 +119,8 @@ void save_code(db::transaction& tx, const site::actor& by, const promo_code& wis
         before = read_code(found[0]);
     if (before && before->seller_id != wish.seller_id)
         throw site::not_found("There is no such code.", "code_id");
+    if (!before)
+        must_have_room_for_code(tx, wish.seller_id);
     auto typed = wish;
     typed.taken = before ? before->taken : 0;
     const auto c = checked_code(tx, std::move(typed));

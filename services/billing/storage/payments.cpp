@@ -4,6 +4,7 @@
 #include "storage/account_rows.hpp"
 #include "storage/ledger.hpp"
 #include "storage/order_rows.hpp"
+#include "storage/shop_limits.hpp"
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"
@@ -107,6 +108,7 @@ payment want_payment(db::transaction& tx, const base::uuid& order_id, const std:
     wait_until(tx, order_id, db::get<base::time_point>(found[0], "until"));
     if (const auto waits = tx.exec(select_waiting, order_id, account_id, missing.parts); !waits.empty())
         return read_payment(waits[0]);
+    must_have_room_for_payment(tx, order_id);
     const auto id = base::new_uuid();
     tx.exec(insert_payment, id, order_id, account_id, to_string(missing.currency), missing.parts,
         base::new_uuid());

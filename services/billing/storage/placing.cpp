@@ -5,6 +5,7 @@
 #include "storage/order_rows.hpp"
 #include "storage/orders.hpp"
 #include "storage/payments.hpp"
+#include "storage/shop_limits.hpp"
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"
@@ -21,6 +22,8 @@ namespace {
 
 // A rate limit, because each order may create a payment at the seller's provider.
 constexpr std::int64_t unpaid_orders_an_hour = 20;
+// With a code of 100 %, which a seller may make for themselves.
+constexpr std::int64_t free_orders_an_hour = 50;
 
 // An advisory lock, because a buyer's first order has no row to lock yet.
 constexpr db::statement lock_buyer{
@@ -84,8 +87,8 @@ constexpr db::statement end_stale_hold{"billing.end_stale_hold", R"(
     returning order_id)"};
 
 constexpr db::statement count_unpaid{"billing.unpaid_orders_of_the_hour", R"(
-    select count(*) as unpaid from billing.orders
-    where user_id = $1 and created_at > now() - interval '1 hour' and paid_at is null)"};
+    select count(*) filter (where paid_at is null) as unpaid, count(*) filter (where total = 0 and given_by is null) as free
+    from billing.orders where user_id = $1 and created_at > now() - interval '1 hour')"};
 
 constexpr db::statement insert_order{"billing.place_order", R"(
     insert into billing.orders (order_id, product_id, user_id, email, currency, full_price, total, code_id, holds_use,
@@ -206,7 +209,9 @@ placed_order place_order(db::transaction& tx, const order_wish& w)
     const auto price = price_of(tx, w, offer);
     if (price.refusal)
         return {price.refusal};
-    if (db::get<std::int64_t>(tx.exec(count_unpaid, w.user_id)[0], "unpaid") >= unpaid_orders_an_hour)
+    const auto lately = tx.exec(count_unpaid, w.user_id);
+    if (db::get<std::int64_t>(lately[0], "unpaid") >= unpaid_orders_an_hour ||
+        (price.total.parts == 0 && db::get<std::int64_t>(lately[0], "free") >= free_orders_an_hour))
         return {order_refusal::too_many_orders};
     if (price.code_id && !secure_use(tx, *price.code_id, w.user_id))
         return {order_refusal::code_sold_out};
@@ -240,6 +245,7 @@ order give(db::transaction& tx, const site::actor& by, const order_wish& wish)
         throw site::refused(
             site::refusal::conflict, site::slug::duplicate, "This person has it already.", "email");
 
+    must_have_room_for_gift(tx, w.product_id);
     insert(tx, w, offer, {}, by.name(), site::cause_of(by));
     auto out = locked_order(tx, w.order_id);
     site::write_audit(tx, service, by, "order.give",

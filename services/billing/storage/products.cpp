@@ -2,6 +2,7 @@
 
 #include "domain/input_checks.hpp"
 #include "storage/account_rows.hpp"
+#include "storage/shop_limits.hpp"
 
 #include "coursegate/base/words.hpp"
 #include "coursegate/db/rows.hpp"
@@ -250,6 +251,8 @@ void save_product(db::transaction& tx, const site::actor& by, const product& wis
     const auto before = find_product(tx, wish.product_id);
     if (before && before->seller_id != wish.seller_id)
         throw site::not_found("There is no such product.", "product_id");
+    if (!before)
+        must_have_room_for_product(tx, wish.seller_id);
     const auto p = checked_product(tx, wish);
     tx.exec(upsert_product, p.product_id, p.seller_id, p.title, p.about, to_string(p.term),
         p.days == 0 ? std::nullopt : std::optional(p.days), p.until, p.state);

@@ -113,4 +113,18 @@ quota quota_of(std::vector<purchase> bought, int units_a_day, base::time_point n
     return out;
 }
 
+quota within_tries(quota q, int tries_left, const buyer_day& day)
+{
+    if (q.left == 0)
+        return q;
+    q.left = std::clamp(tries_left, 0, q.left);
+    if (q.left == 0) {
+        q.is_out_of_tries = true;
+        q.next_of.reset();
+        if (!q.until || day.ends_at < *q.until)
+            q.next_at = day.ends_at;
+    }
+    return q;
+}
+
 } // namespace coursegate::fulfilment

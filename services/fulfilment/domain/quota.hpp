@@ -45,8 +45,12 @@ struct quota
     std::optional<base::uuid> next_of{};       // the purchase that pays for the next unit: the first to end
     std::optional<base::time_point> next_at{}; // when the next unit is available; nothing: now, or never
     std::optional<base::time_point> until{}; // when the last purchase ends; nothing: never, or there is none
+    bool is_out_of_tries = false;            // units are left, but too many were cancelled today
 };
 
 quota quota_of(std::vector<purchase> bought, int units_a_day, base::time_point now, const buyer_day& day);
+
+// Lowers `q` to the tries that the buyer has left on `day`.
+quota within_tries(quota q, int tries_left, const buyer_day& day);
 
 } // namespace coursegate::fulfilment

@@ -4,6 +4,7 @@
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"
+#include "coursegate/site/limit_reached.hpp"
 #include "coursegate/site/refused.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
@@ -25,6 +26,11 @@ constexpr db::statement lock_package{"fulfilment.package_to_change",
 
 constexpr db::statement select_course{
     "fulfilment.course", "select from catalog.v_course_heads where course_id = $1"};
+
+constexpr std::int64_t most_packages = 200; // of one course
+
+constexpr db::statement count_packages{
+    "fulfilment.count_packages", "select count(*) as packages from fulfilment.packages where course_id = $1"};
 
 constexpr db::statement select_bought{"fulfilment.is_bought",
     "select from billing.v_bought_goods where item_id = $1 and (until is null or until > now()) limit 1"};
@@ -128,6 +134,11 @@ package save_package(
         must_keep_what_was_sold(tx, old, p);
         before = audited(old);
     }
+    else if (db::get<std::int64_t>(tx.exec(count_packages, p.course_id)[0], "packages") >= most_packages)
+        throw site::limit_reached("course_id",
+            {std::string(
+                 texts::say("A course may have {most} packages. Change one that you no longer sell.")),
+                {{"most", std::to_string(most_packages)}}});
     const auto after = audited(p);
     if (before == after)
         return p;

@@ -45,7 +45,8 @@ constexpr db::statement update_text_sizes{"fulfilment.measure_texts", R"(
 
 constexpr db::statement select_stored_totals{"fulfilment.stored_totals", R"(
     select (select coalesce(sum(octet_length(content)), 0) from fulfilment.files)::bigint as files,
-      (select coalesce(sum(bytes), 0) from fulfilment.text_sizes)::bigint as texts)"};
+      (select coalesce(sum(bytes), 0) from fulfilment.text_sizes)::bigint as texts,
+      pg_database_size(current_database()) as whole)"};
 
 void check_room(db::transaction& tx, const storage_limits& limits, const base::uuid& user_id,
     const base::uuid& package_id, bool counts_files, std::int64_t more_bytes)
@@ -85,6 +86,12 @@ void confirm_room(db::transaction& tx, const storage_limits& limits, const base:
     check_room(tx, limits, user_id, package_id, true, 0);
 }
 
+stored_sizes stored_for(db::transaction& tx, const base::uuid& package_id)
+{
+    const auto stored = tx.exec(select_stored, base::uuid{}, package_id, true);
+    return {db::get<std::int64_t>(stored[0], "of_package"), db::get<std::int64_t>(stored[0], "of_author")};
+}
+
 void measure_stored(db::transaction& tx, const storage_limits& limits)
 {
     tx.exec(update_text_sizes);
@@ -92,6 +99,8 @@ void measure_stored(db::transaction& tx, const storage_limits& limits)
     for (const char* kind : {"files", "texts"})
         metrics::get_gauge("coursegate_stored_bytes", "What buyers and workers have stored", {{"kind", kind}})
             .set(static_cast<double>(db::get<std::int64_t>(totals[0], kind)));
+    metrics::get_gauge("coursegate_database_bytes", "The size of the whole database")
+        .set(static_cast<double>(db::get<std::int64_t>(totals[0], "whole")));
     metrics::get_gauge("coursegate_stored_limit_bytes", "STORED_MB_IN_ALL, in bytes")
         .set(static_cast<double>(limits.all * bytes_in_mb));
 }

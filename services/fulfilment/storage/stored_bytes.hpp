@@ -29,6 +29,14 @@ void require_room(db::transaction& tx, const storage_limits& limits, const base:
 void confirm_room(db::transaction& tx, const storage_limits& limits, const base::uuid& user_id,
     const base::uuid& package_id);
 
+// In bytes, as the limits count them: texts as they were last measured.
+struct stored_sizes
+{
+    std::int64_t of_package = 0;
+    std::int64_t of_author = 0; // the course's author who stores most
+};
+stored_sizes stored_for(db::transaction& tx, const base::uuid& package_id);
+
 // Measures each package's texts for the checks above, and sets the metrics coursegate_stored_*. Idempotent.
 void measure_stored(db::transaction& tx, const storage_limits& limits);
 

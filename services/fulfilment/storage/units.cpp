@@ -86,6 +86,17 @@ site::refused not_theirs()
     return site::not_found("You have no such package.", "package_id");
 }
 
+// What the buyer is shown: no unit is left once the tries are used up.
+quota shown_quota(
+    db::transaction& tx, const buyer& who, const package& p, const buyer_day& day, const quota& q)
+{
+    if (q.left == 0)
+        return q;
+    const auto tries =
+        db::get<std::int64_t>(tx.exec(count_tries, who.user_id, p.package_id, day.date)[0], "tries");
+    return within_tries(q, static_cast<int>(tries_per_unit * std::max(q.a_day, p.units_a_day) - tries), day);
+}
+
 // Call after the new task was inserted, under the lock of lock_day.
 void require_try(db::transaction& tx, const buyer& who, const base::uuid& package_id, const buyer_day& day,
     int units_a_day)
@@ -126,7 +137,7 @@ std::optional<holding> holding_of(
     auto bought = purchases(tx, who, package_id, day);
     if (bought.empty())
         return std::nullopt;
-    const auto left = quota_of(std::move(bought), p->units_a_day, now, day);
+    const auto left = shown_quota(tx, who, *p, day, quota_of(std::move(bought), p->units_a_day, now, day));
     return holding{std::move(*p), left};
 }
 
@@ -175,7 +186,8 @@ used_unit use_unit(db::transaction& tx, const site::actor& by, const buyer& who,
         }
         if (!last || last->date != day.date || last->ends_at != day.ends_at)
             tx.exec(update_day, who.user_id, p->package_id, day.date, day.ends_at);
-        out.left = quota_of(purchases(tx, who, p->package_id, day), p->units_a_day, now, day);
+        out.left = shown_quota(
+            tx, who, *p, day, quota_of(purchases(tx, who, p->package_id, day), p->units_a_day, now, day));
     }
     out.made = own_task(tx, who.user_id, wish.task_id);
     if (is_new) {

@@ -61,6 +61,9 @@ TEST_CASE("a cancelled file is deleted, and a day has three tries for each unit"
     CHECK(w.refusal_of(anna, last) == ""); // the same form again is no try
     CHECK_THAT(w.refusal_of(anna, w.upload()), Catch::Contains("6 requests today"));
     CHECK(w.files() == "0");
+    const auto held = w.in([&](db::transaction& tx) { return holdings_of(tx, anna); });
+    CHECK(held.at(0).left.left == 0);
+    CHECK(held.at(0).left.is_out_of_tries);
     w.sql("update fulfilment.tasks set day = day - 1");
     CHECK(w.refusal_of(anna, w.upload()) == "");
 }
@@ -89,6 +92,9 @@ TEST_CASE("stored bytes are counted by buyer, package and author")
     w.sql("update fulfilment.packages set takes_file = true");
     CHECK_THAT(w.refusal_of(boris, w.upload(), {1, 1, 1, 9}), Catch::Contains("The author's packages"));
     CHECK(w.files() == "2");
+    const auto shown = w.in([&](db::transaction& tx) { return stored_for(tx, w.reviews.package_id); });
+    CHECK(shown.of_package == 0);
+    CHECK(shown.of_author == 800'000);
 
     // Results count too.
     w.sql(

@@ -6,6 +6,7 @@
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/site/audit.hpp"
 #include "coursegate/site/json_of.hpp"
+#include "coursegate/site/limit_reached.hpp"
 #include "coursegate/site/refused.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
@@ -77,6 +78,11 @@ constexpr db::statement accept_own{"guests.accept", R"(
 constexpr db::statement delete_own{"guests.decline", R"(
     delete from guests.guests where guest_id = $1
     returning guest_id, course_id, email, user_id, user_id is not null as has_account, until, invited_at)"};
+
+constexpr std::int64_t most_guests = 10'000; // of one course
+
+constexpr db::statement count_guests{"guests.count_others",
+    "select count(*) as n from guests.guests where course_id = $1 and lower(email) <> lower($2)"};
 
 constexpr db::statement select_title{
     "guests.course_title", "select title from catalog.v_course_heads where course_id = $1"};
@@ -180,6 +186,10 @@ guest invite(db::transaction& tx, const site::actor& by, const invitation& i)
     if (tx.exec(select_title, i.course_id).empty())
         throw site::refused(site::refusal::not_found, site::slug::course_not_found,
             "Course " + std::to_string(i.course_id) + " is not connected here.", "course");
+    if (db::get<std::int64_t>(tx.exec(count_guests, i.course_id, i.email)[0], "n") >= most_guests)
+        throw site::limit_reached("email",
+            {std::string(texts::say("A course may have {most} guests. Remove those who no longer need it.")),
+                {{"most", std::to_string(most_guests)}}});
     const auto row = tx.exec(upsert_guest, base::new_uuid(), i.course_id, i.email, i.until, by.who)[0];
     auto out = db::read<guest>(row);
     auto account = db::get_optional<base::uuid>(row, "user_id");

@@ -142,6 +142,11 @@ TEST_CASE("a guest has the course until the author removes them, and hears of it
     CHECK(o.one(entitled) == "(none)");
     CHECK(o.events("entitlement_changed") == "3");
     CHECK(o.gateway.post(o.clara, "/admin/guests/" + id + "/end", {}).status == 404);
+    CHECK(o.invite("anna@example.org").status == 303); // the same fact again, which telegram-bot tells once
+    CHECK(
+        o.one(
+            "select string_agg(distinct concat(body::json->'data'->>'fact', ' by ', body::json->'data'->>'sender_course_id'), ', ')"
+            " from guests.outbox where type = 'notice_wanted'") == "guest/course/5 by 5");
 }
 
 TEST_CASE("who is invited before they have an account is let in when there is one")
@@ -192,6 +197,18 @@ TEST_CASE("an invitation does not tell who is here: it waits until its owner acc
     }
     CHECK(o.one("select user_id from guests.v_entitlements") == id);
     CHECK(o.events("entitlement_changed") == "1");
+}
+
+TEST_CASE("a course has so many guests")
+{
+    course_office o;
+    o.sql("insert into guests.guests (guest_id, course_id, email)"
+          " select gen_random_uuid(), 5, n || '@example.org' from generate_series(1, 10000) n");
+    const auto more =
+        o.gateway.call(o.clara, "POST", "/v1/guests", R"({"course_id": 5, "email": "new@example.org"})");
+    CHECK(more.status == 409);
+    CHECK(more.text.find("may have 10000 guests") != std::string::npos);
+    CHECK(o.invite("7@example.org", "2090-01-31").status == 303);
 }
 
 TEST_CASE("guests see in their own data whose guests they are, and who leaves is forgotten")

@@ -98,7 +98,10 @@ constexpr db::statement note_outcomes{"telegram.note_broadcast_outcomes", R"(
     false};
 
 constexpr db::statement select_next{"telegram.next_recipients", R"(
-    select r.place, r.chat_id, coalesce(n.by_telegram, false) as wants_it, (date_part('epoch', n.quiet_from) / 60)::int as quiet_from,
+    select r.place, r.chat_id, coalesce(n.by_telegram, false) and not exists (
+        select from accounts.v_refused_senders x, telegram.broadcasts b where b.broadcast_id = $1 and x.user_id = r.user_id
+          and x.sender in ('course/' || b.course_id, 'user/' || b.written_by)) as wants_it,
+      (date_part('epoch', n.quiet_from) / 60)::int as quiet_from,
       (date_part('epoch', n.quiet_to) / 60)::int as quiet_to, coalesce(n.time_zone, '') as time_zone
     from telegram.broadcast_recipients r
     left join lateral (select * from accounts.v_notice_settings s where s.user_id = r.user_id limit 1) n on true

@@ -256,3 +256,31 @@ TEST_CASE("a broadcast can be for those who have not passed a lesson, or were no
         CHECK(staff_world::has_button(nobody, "everybody: 0"));
     });
 }
+
+TEST_CASE("a broadcast leaves out the students who have blocked its course or its writer")
+{
+    staff_world w;
+    w.add_staff(author, "author", 5);
+    w.add_students(1000, 1010);
+    w.sql(R"(
+    insert into accounts.refused_senders select id, 'course/5' from accounts.users where telegram_id = 1001;
+    insert into accounts.refused_senders select id, 'course/6' from accounts.users where telegram_id = 1002;
+    insert into accounts.refused_senders select s.id, 'user/' || a.id from accounts.users s, accounts.users a
+      where s.telegram_id = 1003 and a.telegram_id = 11)");
+    w.play([&]() -> async::task<void> {
+        const auto ask = co_await write_to_everybody(w, "News");
+        broadcaster b(w.loop.get_executor(), *w.with);
+        co_await b.start();
+        const auto send = staff_world::button_of(ask, "Send");
+        co_await w.press(author, send);
+        auto is_done = [&] {
+            let_out(w, 50);
+            return of_state(w, "done") == 1;
+        };
+        const bool done = co_await testkit::eventually_async(30s, is_done);
+        CHECK(done);
+        co_await b.stop();
+    });
+    CHECK(w.one("select string_agg(chat_id::text, ' ' order by chat_id) from telegram.broadcast_recipients"
+                " where outcome = 'declined'") == "1001 1003");
+}

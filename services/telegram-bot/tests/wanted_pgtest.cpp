@@ -353,3 +353,26 @@ TEST_CASE("the letter of an invitation has the link that blocks its sender")
             "telegram.mail_queue m join telegram.unasked_notices n on m.body like '%/block-sender?token=' || n.token || '%'") ==
         1);
 }
+
+TEST_CASE("an author's students hear of gifts beyond the daily limit")
+{
+    desk d;
+    const auto bob = base::to_string(d.add_student(901));
+    d.sql("insert into accounts.user_roles (user_id, role, course_id) values ('" + bob + "', 'author', 5)");
+    d.sql("insert into telegram.unasked_notices (user_id, fact, course_id, senders, is_offer, is_counted)"
+          " select gen_random_uuid(), 'f', 5, '{user/" +
+          bob + "}', true, true from generate_series(1, " + std::to_string(unasked_notices_a_day) + ")");
+    const auto offer = [&](const char* fact) {
+        auto n = d.word(fact);
+        n.sender_course_id = 5;
+        d.want(n);
+        return d.messages();
+    };
+    CHECK(offer("gift/1") == 0);
+    d.sql(
+        "insert into learning.enrolments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, found_by)"
+        " select 5, stepik_user_id, now(), now(), true, gen_random_uuid() from accounts.v_students where user_id = '" +
+        base::to_string(d.anna) + "'");
+    CHECK(offer("gift/2") == 1);
+    CHECK(offer("gift/3") == 2);
+}

@@ -112,6 +112,8 @@ struct school : classroom
                     {{"first_name", "X"}, {"last_name", ""}, {"language", "en"}, {"time_zone", "UTC"}}}},
             {"POST /profile/notices",
                 {"/profile/notices", whose::own, {{"by_email", "on"}, {"quiet_from", ""}, {"quiet_to", ""}}}},
+            {"GET /profile/senders", {"/profile/senders", whose::own}},
+            {"POST /profile/senders", {"/profile/senders", whose::own, {{"sender", "course/5"}}}},
             {"GET /profile/api-keys", {"/profile/api-keys", whose::own}},
             {"POST /profile/api-keys",
                 {"/profile/api-keys", whose::own,

@@ -6,6 +6,7 @@
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/courses/trail.hpp"
+#include "coursegate/site/limit_reached.hpp"
 #include "coursegate/site/pages.hpp"
 #include "coursegate/testkit/openapi.hpp"
 
@@ -41,6 +42,7 @@ TEST_CASE("openapi.yaml lists exactly the error slugs there are")
     ours.insert(site::slug::general.begin(), site::slug::general.end());
     ours.insert(web_gateway::slug::own.begin(), web_gateway::slug::own.end());
     CHECK(ours.size() == site::slug::general.size() + web_gateway::slug::own.size());
+    ours.emplace(site::slug::limit_reached);
     CHECK(testkit::openapi::instance().slugs() == ours);
 }
 

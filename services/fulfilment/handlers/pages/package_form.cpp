@@ -146,10 +146,22 @@ std::string said_amount(const site::page_words& words, const package& p)
     return words.plural(say("{n} request a day"), say("{n} requests a day"), p.units_a_day);
 }
 
+std::string said_room(const site::page_words& words, const stored_sizes& stored, const storage_limits& limits)
+{
+    const auto in_mb = [](std::int64_t bytes) {
+        return std::to_string((bytes + bytes_in_mb - 1) / bytes_in_mb);
+    };
+    return words.text(
+        say("This package stores {used} of {most} MB. All of its author's packages store {all_used} of {all_most} MB."),
+        {{"used", in_mb(stored.of_package)}, {"most", std::to_string(limits.package)},
+            {"all_used", in_mb(stored.of_author)}, {"all_most", std::to_string(limits.author)}});
+}
+
 struct package_view
 {
     std::vector<site::course_title> courses;
     std::optional<package> saved;
+    stored_sizes stored;
 };
 
 page_answer show_package(const context& d, const visitor& who, base::uuid package_id,
@@ -159,8 +171,10 @@ page_answer show_package(const context& d, const visitor& who, base::uuid packag
         package_view out;
         out.saved = find_package(tx, package_id);
         out.courses = site::course_titles(tx, site::rights_of(who).changed_courses());
-        if (out.saved)
+        if (out.saved) {
             site::must_change(who, out.saved->course_id);
+            out.stored = stored_for(tx, package_id);
+        }
         return out;
     };
     const auto view = co_await d.db.snapshot(body);
@@ -191,6 +205,7 @@ page_answer show_package(const context& d, const visitor& who, base::uuid packag
         data["preview"].push_back(
             {{"package_title", view.saved->title}, {"amount", said_amount(words, *view.saved)},
                 {"lines", text_lines(view.saved->about)}, {"inputs", inputs_json(words, *view.saved, {})}});
+    data["room"] = said_room(words, view.stored, d.limits);
     co_return show_staff(d, who, "work_package", packages_tab, std::move(data), fault.sentence);
 }
 

@@ -36,6 +36,9 @@ std::string said_quota(const site::page_words& words, const quota& q)
     if (!q.next_at)
         return words.text(say("Nothing is left of it. Buy it again to go on."));
     const auto wait = *q.next_at - words.now();
+    if (q.is_out_of_tries)
+        return words.text(say("Too many requests were withdrawn today. Again in {time}"),
+            {{"time", said_wait(words, wait)}});
     if (wait > longest_day)
         return words.text(say("It begins on {day}"), {{"day", words.day(*q.next_at)}});
     return words.text(say("Again in {time}"), {{"time", said_wait(words, wait)}});

@@ -108,6 +108,8 @@ async::task<http::response> person_limits::serve(
         co_return co_await w();
     auto& turns = waits ? long_polls_ : requests_;
     const auto place = co_await turns.take(person);
+    const auto account = person.substr(0, person.find(' ')); // without the daemon
+    co_await changes.admit(account, request);
     auto out = co_await w();
     if (!out.stream)
         co_return out;

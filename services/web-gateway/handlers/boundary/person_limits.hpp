@@ -5,6 +5,7 @@
 #include "domain/boundary/byte_pace.hpp"
 #include "domain/sign_in/sign_in_pace.hpp"
 #include "handlers/boundary/body_budget.hpp"
+#include "handlers/boundary/change_limit.hpp"
 #include "handlers/boundary/fair_queue.hpp"
 
 #include "coursegate/async/workers.hpp"
@@ -71,6 +72,9 @@ public:
     fair_queue key_lookups; // per network
     body_budget bodies;
     byte_pace downloads; // of daemons' files
+
+    // serve() asks it before each request, and throws its refusal.
+    change_limit changes;
 
 private:
     static constexpr std::size_t read_at_once = 16 * 1024;

@@ -53,4 +53,31 @@ async::task<http::response> block_sender_form(gateway& g, http::request& request
     co_return co_await answer(g, request, token, true);
 }
 
+async::task<http::response> blocked_senders_page(gateway& g, http::request&, const visitor& who)
+{
+    auto body = [&](db::transaction& tx) { return refused_courses(tx, who.user_id); };
+    const auto all = co_await g.db.read_once(body);
+    nlohmann::json data;
+    data["none"] = all.empty();
+    data["senders"] = nlohmann::json::array();
+    for (const auto& c : all)
+        data["senders"].push_back({{"sender", c.sender}, {"course", c.title}});
+    co_return g.pages.show("blocked_senders", data, reader_of(who));
+}
+
+// One transaction, and idempotent: after a crash, a resent form does the same.
+async::task<http::response> unblock_sender_form(gateway& g, http::request& request, const visitor& who)
+{
+    auto f = sent_form(request);
+    const auto sender = f.text("sender");
+    f.finish();
+    auto body = [&](db::transaction& tx) {
+        for (const auto& c : refused_courses(tx, who.user_id))
+            if (c.sender == sender)
+                allow_sender(tx, who.user_id, c.sender);
+    };
+    co_await g.db.transact(body);
+    co_return http::response::redirect("/profile/senders");
+}
+
 } // namespace coursegate::web_gateway

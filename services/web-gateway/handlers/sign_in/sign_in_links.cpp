@@ -14,6 +14,7 @@
 #include "storage/accounts/identities.hpp"
 #include "storage/accounts/letters.hpp"
 #include "storage/accounts/users.hpp"
+#include "storage/daily_limits.hpp"
 #include "storage/sign_in/sign_in_attempts.hpp"
 
 #include "coursegate/base/encoding.hpp"
@@ -103,6 +104,7 @@ kept_response let_in_again(db::transaction& tx, const gateway& g, const actor& b
     link.user_id = user_id;
     link.signed_in_by = "staff_link";
     link.lasts = staff_link_lasts;
+    must_have_link_left(tx, by, user_id);
     auto out = made_link(tx, g, by, link, token);
     if (g.passwords.mails())
         write_letter(tx, g.keys, user_id, "let_in_again");

@@ -84,6 +84,8 @@ constexpr db::statement select_all{"accounts.all_about", R"(
           from access.v_grants g where g.user_id = $1),
           'told', (select coalesce(jsonb_agg(to_jsonb(n) - 'user_id'), '[]') from telegram.v_notices n
           where n.user_id = $1),
+          'blocked_senders', (select coalesce(jsonb_agg(jsonb_build_object('course', sender, 'blocked_at', refused_at)), '[]')
+          from accounts.refused_senders where user_id = $1 and sender like 'course/%'),
           'watched', (select coalesce(jsonb_agg(to_jsonb(w) - 'user_id'), '[]') from accounts.watched w
           where w.user_id = $1),
           'watching', (select coalesce(jsonb_agg(to_jsonb(w) - 'user_id'), '[]') from accounts.watching w

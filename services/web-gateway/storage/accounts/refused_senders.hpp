@@ -6,6 +6,8 @@
 #include "coursegate/db/pool.hpp"
 
 #include <optional>
+#include <string>
+#include <vector>
 
 namespace coursegate::web_gateway {
 
@@ -14,5 +16,15 @@ std::optional<bool> has_refused_senders(db::transaction& tx, const base::uuid& t
 
 // Changes nothing if the token is unknown, or was used already.
 void refuse_senders(db::transaction& tx, const base::uuid& token);
+
+struct refused_course
+{
+    std::string sender; // "course/<id>"
+    std::string title;
+};
+std::vector<refused_course> refused_courses(db::transaction& tx, const base::uuid& user_id); // by title
+
+// Takes back the refusal of a course, and of the authors that belong to no other refused course. Idempotent.
+void allow_sender(db::transaction& tx, const base::uuid& user_id, const std::string& sender);
 
 } // namespace coursegate::web_gateway

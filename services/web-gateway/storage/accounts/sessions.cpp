@@ -83,6 +83,15 @@ constexpr db::statement purge_expired{"accounts.purge_sessions",
     "delete from accounts.sessions where session_id in"
     " (select session_id from accounts.sessions where expires_at < now() limit $1)"};
 
+constexpr int most_sessions = 200; // of one person
+
+constexpr db::statement purge_surplus{"accounts.purge_surplus_sessions", R"(
+    delete from accounts.sessions where session_id in (
+      select old.session_id from (select user_id from accounts.sessions group by user_id having count(*) > $2::int) many,
+        lateral (select session_id from accounts.sessions s where s.user_id = many.user_id
+          order by last_seen_at desc, session_id offset $2::int) old
+      limit $1))"};
+
 live_session read_live(const pqxx::row& r)
 {
     live_session out;
@@ -187,6 +196,11 @@ int end_sessions_by_way(db::transaction& tx, const base::uuid& user_id, identity
 int purge_sessions(db::transaction& tx, int most)
 {
     return static_cast<int>(tx.exec(purge_expired, most).affected_rows());
+}
+
+int purge_surplus_sessions(db::transaction& tx, int most)
+{
+    return static_cast<int>(tx.exec(purge_surplus, most, most_sessions).affected_rows());
 }
 
 } // namespace coursegate::web_gateway

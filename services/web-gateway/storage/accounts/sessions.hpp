@@ -96,5 +96,7 @@ int end_sessions_by_way(db::transaction& tx, const base::uuid& user_id, identity
 
 // Deletes up to `most` sessions that have expired; returns how many.
 int purge_sessions(db::transaction& tx, int most);
+// Likewise the sessions of a person beyond the 200 that were used last.
+int purge_surplus_sessions(db::transaction& tx, int most);
 
 } // namespace coursegate::web_gateway

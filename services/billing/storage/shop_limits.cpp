@@ -1,0 +1,64 @@
+#include "storage/shop_limits.hpp"
+
+#include "coursegate/db/transaction.hpp"
+#include "coursegate/site/limit_reached.hpp"
+#include "coursegate/site/refused.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+namespace coursegate::billing {
+namespace {
+
+using texts::say;
+
+constexpr std::int64_t most_products = 1000;
+constexpr std::int64_t most_codes = 20'000;
+constexpr std::int64_t most_gifts_a_day = 2000;
+constexpr std::int64_t most_payments = 50; // of one order
+
+constexpr db::statement count_products{
+    "billing.count_products", "select count(*) as n from billing.products where seller_id = $1"};
+
+constexpr db::statement count_codes{
+    "billing.count_codes", "select count(*) as n from billing.codes where seller_id = $1"};
+
+constexpr db::statement count_gifts{"billing.count_gifts", R"(
+    select count(*) as n from billing.orders
+    where seller_id = (select seller_id from billing.products where product_id = $1)
+      and given_by is not null and created_at > now() - interval '1 day')"};
+
+constexpr db::statement count_payments{
+    "billing.count_payments", "select count(*) as n from billing.payments where order_id = $1"};
+
+void must_be_below(std::int64_t most, const pqxx::result& counted, const char* field, std::string_view advice)
+{
+    if (db::get<std::int64_t>(counted[0], "n") >= most)
+        throw site::limit_reached(field, {std::string(advice), {{"most", std::to_string(most)}}});
+}
+
+} // namespace
+
+void must_have_room_for_product(db::transaction& tx, const base::uuid& seller_id)
+{
+    must_be_below(most_products, tx.exec(count_products, seller_id), "title",
+        say("A seller may have {most} products. Change one that you no longer sell."));
+}
+
+void must_have_room_for_code(db::transaction& tx, const base::uuid& seller_id)
+{
+    must_be_below(most_codes, tx.exec(count_codes, seller_id), "code",
+        say("A seller may have {most} promo codes. Change one that you no longer need."));
+}
+
+void must_have_room_for_gift(db::transaction& tx, const base::uuid& product_id)
+{
+    must_be_below(most_gifts_a_day, tx.exec(count_gifts, product_id), "email",
+        say("A seller may give {most} gifts a day. Go on tomorrow, or hand out a promo code of 100 %."));
+}
+
+void must_have_room_for_payment(db::transaction& tx, const base::uuid& order_id)
+{
+    must_be_below(most_payments, tx.exec(count_payments, order_id), "way",
+        say("An order has {most} tries to pay. Please order again."));
+}
+
+} // namespace coursegate::billing

@@ -1,0 +1,17 @@
+// How many rows a seller or a buyer may add. Private to storage/.
+//
+// Call each before the row is added. Each throws `refused` (limit_reached). None takes a lock: requests at the
+// same moment may pass a limit by their number, which is small.
+#pragma once
+
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+
+namespace coursegate::billing {
+
+void must_have_room_for_product(db::transaction& tx, const base::uuid& seller_id);
+void must_have_room_for_code(db::transaction& tx, const base::uuid& seller_id);
+void must_have_room_for_gift(db::transaction& tx, const base::uuid& product_id);
+void must_have_room_for_payment(db::transaction& tx, const base::uuid& order_id);
+
+} // namespace coursegate::billing

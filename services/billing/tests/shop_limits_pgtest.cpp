@@ -1,0 +1,67 @@
+#include "small_shop.hpp"
+
+#include "storage/products.hpp"
+
+#include <catch2/catch.hpp>
+
+using namespace coursegate;
+using namespace coursegate::billing;
+using namespace coursegate::billing::tests;
+using Catch::Contains;
+
+TEST_CASE("a seller has so many products and codes, and changes those that are there")
+{
+    small_shop s;
+    s.sql(R"(
+    insert into billing.products (product_id, seller_id, title, term)
+      select gen_random_uuid(), seller_id, 'p', 'forever' from billing.sellers, generate_series(6, 1000);
+    insert into billing.codes (code_id, seller_id, code, percent)
+      select gen_random_uuid(), seller_id, 'CODE' || n, 1 from billing.sellers, generate_series(4, 20000) n)");
+    auto p = s.in([&](db::transaction& tx) { return find_product(tx, s.products.at("course")).value(); });
+    p.product_id = base::new_uuid();
+    CHECK_THROWS_WITH(
+        s.in([&](db::transaction& tx) { save_product(tx, clara(), p); }), Contains("1000 products"));
+    auto c = s.in([&](db::transaction& tx) { return find_code(tx, s.seller, "TEN").value(); });
+    const auto save = [&] { s.in([&](db::transaction& tx) { save_code(tx, clara(), c); }); };
+    c.code = "ELEVEN";
+    save();
+    c.code_id = base::new_uuid();
+    c.code = "TWELVE";
+    CHECK_THROWS_WITH(save(), Contains("20000 promo codes"));
+}
+
+TEST_CASE("gifts, orders that cost nothing and tries to pay have an end")
+{
+    small_shop s;
+    const auto anna = s.add_buyer();
+    const auto add_orders = [&](const std::string& given_by, int count) {
+        s.sql(
+            "insert into billing.orders (order_id, seller_id, product_id, user_id, email, title, term, contents, currency,"
+            " full_price, total, given_by, state, expires_at, paid_at) select gen_random_uuid(), seller_id, product_id, '" +
+            s.text(anna) + "', '', '', 'forever', '[]', 'RUB', 0, 0, " + given_by +
+            ", 'refunded', now(), now() from billing.products, generate_series(1, " + std::to_string(count) +
+            ") where title = 'course'");
+    };
+    add_orders("null", 50);
+    CHECK(s.place(s.wish(anna, "lesson", "FREE")).refusal == order_refusal::too_many_orders);
+    const auto o = s.placed(anna, "lesson");
+
+    const auto pay = [&] { s.in([&](db::transaction& tx) { want_payment(tx, o.order_id, "transfer"); }); };
+    s.sql("insert into billing.payments (payment_id, order_id, account_id, currency, amount, request_key)"
+          " select gen_random_uuid(), '" +
+          s.text(o.order_id) +
+          "', account_id, 'RUB', n, gen_random_uuid()"
+          " from billing.provider_accounts, generate_series(1, 50) n");
+    CHECK_THROWS_WITH(pay(), Contains("50 tries to pay"));
+
+    add_orders("'user/clara'", 2000);
+    const auto gift = s.wish(s.add_buyer(), "course");
+    const auto present = [&] { s.in([&](db::transaction& tx) { give(tx, clara(), gift); }); };
+    CHECK_THROWS_WITH(present(), Contains("2000 gifts a day"));
+    s.jump("25 hours");
+    present();
+    CHECK(
+        s.one(
+            "select body::json->'data'->>'sender_course_id' from billing.outbox where type = 'notice_wanted'"
+            " and body::json->'data'->>'fact' like 'order/%/paid' order by id desc limit 1") == "5");
+}

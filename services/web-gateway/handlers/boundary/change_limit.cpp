@@ -1,0 +1,61 @@
+#include "handlers/boundary/change_limit.hpp"
+
+#include "storage/daily_limits.hpp"
+
+#include "coursegate/site/limit_reached.hpp"
+#include "coursegate/site/refused.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <algorithm>
+#include <array>
+#include <string_view>
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr std::size_t most_people_known = 100'000;
+
+bool is_never_limited(const http::request& request)
+{
+    constexpr auto defences = std::to_array<std::string_view>(
+        {"/login/", "/logout", "/profile/sessions/", "/profile/api-keys/revoke", "/profile/password",
+            "/profile/delete", "/v1/me/sessions", "/v1/me/api-keys/"});
+    return request.method == "GET" || request.method == "HEAD" ||
+           std::ranges::any_of(
+               defences, [&](std::string_view path) { return request.path.starts_with(path); });
+}
+
+} // namespace
+
+void change_limit::hold_to(db::pool& db, std::int64_t bytes_a_day)
+{
+    db_ = &db;
+    bytes_a_day_ = bytes_a_day;
+    people_.clear();
+}
+
+async::task<void> change_limit::admit(std::string person, const http::request& request)
+{
+    if (bytes_a_day_ == 0 || is_never_limited(request))
+        co_return;
+    if (people_.size() >= most_people_known)
+        people_.clear();
+    const auto now = std::chrono::steady_clock::now();
+    auto& mine = people_[person];
+    bool is_over = mine.found_over.has_value();
+    if (is_over ? now - *mine.found_over > std::chrono::minutes(1) : ++mine.writes >= writes_between_looks) {
+        mine.writes = 0;
+        const auto who = "user/" + person;
+        auto body = [&who](db::transaction& tx) { return audited_bytes_of_day(tx, who); };
+        const auto bytes = co_await db_->read_once(body);
+        is_over = bytes > bytes_a_day_;
+        people_[person].found_over = is_over ? std::optional(now) : std::nullopt; // `mine` may be gone by now
+    }
+    if (is_over)
+        throw site::limit_reached({},
+            {std::string(texts::say("You have sent too many changes in the last 24 hours. Go on later; what "
+                                    "you have sent already is safe.")),
+                {}});
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,52 @@
+#include "storage/daily_limits.hpp"
+
+#include "storage/audit_log.hpp"
+
+#include "coursegate/db/transaction.hpp"
+#include "coursegate/site/limit_reached.hpp"
+#include "coursegate/site/refused.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr std::int64_t most_links_a_day = 100;
+constexpr std::int64_t most_links_for_one = 10;
+
+// 500 bytes stand for the row and its indexes. The id of the day's first row lets the index of `who` skip older
+// days.
+constexpr db::statement select_audited_bytes{"accounts.audited_bytes_of_day", R"(
+    select coalesce(sum(500 + coalesce(pg_column_size(before), 0) + coalesce(pg_column_size(after), 0)
+      + coalesce(octet_length(why), 0)), 0)::bigint as bytes
+    from accounts.audit_log where who = $1 and at > now() - interval '1 day'
+      and id >= (select id from accounts.audit_log where at > now() - interval '1 day' order by at, id limit 1))"};
+
+constexpr db::statement count_staff_links{"accounts.staff_links_of_day", R"(
+    select count(*) as in_all, count(*) filter (where target = $2) as for_one,
+      exists (select from accounts.refused_senders where user_id = $3 and sender = $1) as is_refused
+    from accounts.audit_log
+    where who = $1 and what = 'sign_in_link.create' and target <> who and at > now() - interval '1 day')"};
+
+} // namespace
+
+std::int64_t audited_bytes_of_day(db::transaction& tx, const std::string& who)
+{
+    return db::get<std::int64_t>(tx.exec(select_audited_bytes, who)[0], "bytes");
+}
+
+void must_have_link_left(db::transaction& tx, const site::actor& by, const base::uuid& user_id)
+{
+    if (!by.who.starts_with("user/"))
+        return;
+    const auto made = tx.exec(count_staff_links, by.who, name_in_log(user_id), user_id);
+    if (db::get<bool>(made[0], "is_refused") ||
+        db::get<std::int64_t>(made[0], "in_all") >= most_links_a_day ||
+        db::get<std::int64_t>(made[0], "for_one") >= most_links_for_one)
+        throw site::limit_reached("user",
+            {std::string(texts::say(
+                 "You can make no more sign-in links for this person now. The limit is {most} a day, and {for_one} for one person. Use the last link, or ask an admin.")),
+                {{"most", std::to_string(most_links_a_day)},
+                    {"for_one", std::to_string(most_links_for_one)}}});
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,109 @@
+// Nobody makes the gateway store or send without end.
+#include "classroom.hpp"
+
+#include "handlers/boundary/person_limits.hpp"
+#include "purge.hpp"
+#include "storage/daily_limits.hpp"
+
+#include "coursegate/db/transaction.hpp"
+#include "coursegate/site/refused.hpp"
+
+using namespace coursegate;
+using namespace coursegate::web_gateway;
+using namespace coursegate::web_gateway::tests;
+
+namespace {
+
+void add_audit_rows(classroom& c, const std::string& what, const std::string& target, int count)
+{
+    c.g.sql("insert into accounts.audit_log (request_id, who, what, target) select '', 'user/" + c.anna +
+            "', '" + what + "', " + target + " from generate_series(1, " + std::to_string(count) + ") n");
+}
+
+// The refusal's message; empty: there is none.
+std::string refusal_in(classroom& c, const std::function<void(db::transaction&)>& body)
+{
+    std::string out;
+    c.g.run([&]() -> async::task<void> {
+        try {
+            co_await c.g.db().transact(body);
+        }
+        catch (const coursegate::site::refused& no) {
+            out = no.message();
+        }
+    });
+    return out;
+}
+
+} // namespace
+
+TEST_CASE("who has changed too much in a day changes nothing more, but reads and shuts others out")
+{
+    classroom c;
+    REQUIRE(c.b.sign_in("anna@example.org", "123456789").status == 303);
+    const auto csrf = c.b.csrf();
+    const auto key = c.key_of(c.anna, {"me"});
+    add_audit_rows(c, "user.change", "'user/x'", 300);
+    c.g.run([&]() -> async::task<void> {
+        c.g.wiring().person_limits.changes.hold_to(c.g.db(), 100'000);
+        co_return;
+    });
+    const auto change = [&] {
+        return c.b.post("/profile/notices", {{"csrf", csrf}, {"quiet_from", ""}, {"quiet_to", ""}});
+    };
+    for (int i = 1; i < change_limit::writes_between_looks; ++i)
+        REQUIRE(change().status == 303);
+    const auto page = change();
+    CHECK(page.status == 409);
+    CHECK(page.says("too many changes in the last 24 hours"));
+
+    browser program(c.g);
+    const header_list by_key{{"Authorization", "Bearer " + key}, {"Content-Type", "application/json"}};
+    CHECK(program.send("PATCH", "/v1/me", R"({"first_name": "Ann"})", by_key).says("limit_reached"));
+    CHECK(c.b.get("/dashboard").status == 200);
+    const auto key_id = c.g.one("select key_id from accounts.api_keys");
+    CHECK(c.b.post("/profile/api-keys/revoke", {{"csrf", csrf}, {"key", key_id}}).status < 400);
+    CHECK(c.b.post("/logout", {{"csrf", csrf}}).status == 303);
+}
+
+TEST_CASE("kept answers, links of the staff and sessions have an end")
+{
+    classroom c;
+    const auto anna = base::parse_uuid(c.anna).value();
+    const auto key = c.key_of(c.anna, {"me"});
+    const auto change = [&](const std::string& once) {
+        const header_list headers{{"Authorization", "Bearer " + key}, {"Content-Type", "application/json"},
+            {"Idempotency-Key", once}};
+        return browser(c.g).send("PATCH", "/v1/me", R"({"first_name": "Ann"})", headers);
+    };
+    CHECK(change("first").status == 200);
+    c.g.sql(
+        "insert into accounts.kept_answers (who, key, route, body_hash, status, answer_box) values ('user/" +
+        c.anna + "', 'large', '', '', 200, repeat('a', 20000000)::bytea)");
+    CHECK(change("second").says("limit_reached"));
+    CHECK(change("first").header("Idempotent-Replayed") == "true");
+
+    site::actor by;
+    by.who = "user/" + c.anna;
+    const auto boris = base::new_uuid();
+    const auto link_for_boris = [&](db::transaction& tx) { must_have_link_left(tx, by, boris); };
+    const auto link_for_another = [&](db::transaction& tx) { must_have_link_left(tx, by, base::new_uuid()); };
+    const auto link_for_anna = [&](db::transaction& tx) { must_have_link_left(tx, by, anna); };
+    CHECK(refusal_in(c, link_for_anna).empty());
+    c.g.sql("insert into accounts.refused_senders values ('" + c.anna + "', '" + by.who + "')");
+    CHECK_FALSE(refusal_in(c, link_for_anna).empty());
+    add_audit_rows(c, "sign_in_link.create", "'user/" + base::to_string(boris) + "'", 10);
+    CHECK_FALSE(refusal_in(c, link_for_boris).empty());
+    CHECK(refusal_in(c, link_for_another).empty());
+    add_audit_rows(c, "sign_in_link.create", "'user/' || n", 90);
+    CHECK_FALSE(refusal_in(c, link_for_another).empty());
+
+    REQUIRE(c.b.sign_in("anna@example.org", "123456789").status == 303);
+    c.g.sql(R"(
+    insert into accounts.sessions (session_id, token_hash, user_id, signed_in_by, last_seen_at, expires_at)
+    select gen_random_uuid(), sha256(n::text::bytea), user_id, signed_in_by, now() - interval '1 day', expires_at
+    from accounts.sessions, generate_series(1, 250) n)");
+    c.g.run([&] { return purge(c.g.db()); });
+    CHECK(c.g.count("accounts.sessions") == 200);
+    CHECK(c.b.is_signed_in());
+}
