@@ -111,7 +111,8 @@ void look_at_broker_guest(examination& x)
     if (!has_units() || !is_broker_here(x.all))
         return;
     auto as_guest = x.all;
-    as_guest["AMQP_URL"] = with_login(url, "guest", "guest");
+    const std::string name_and_password = "guest";
+    as_guest["AMQP_URL"] = with_login(url, name_and_password, name_and_password);
     if (fault_of_broker(as_guest, "AMQP_URL", "coursegate-ctl").empty())
         x.wrong("every program of this machine gets in as guest, and may read all queues",
             "rabbitmqctl delete_user guest", "settingsmissing");
