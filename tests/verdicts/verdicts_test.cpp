@@ -132,6 +132,7 @@ public:
         const auto decided = open_by_decision();
         RC_ASSERT(told() == decided);
         RC_ASSERT(promised() == decided);
+        compare_with_what_was_sold();
         if (!has_caught_up_)
             return;
         lesson_ids open_there;
@@ -143,6 +144,37 @@ public:
     }
 
 private:
+    // What the sentence above a product's button promises, and that a purchase opens nothing else.
+    void compare_with_what_was_sold() const
+    {
+        const auto terms = terms_of(structure_, rules_, media_);
+        const auto buyer = standing_of(who_, facts());
+        const auto bought = judge(course_, terms, buyer, now_);
+        auto without_purchase = buyer;
+        without_purchase.entitlements.clear();
+        auto for_everybody = course_;
+        for_everybody.reserved.reset();
+        const auto by_rules = judge(for_everybody, terms, without_purchase, now_);
+        const auto unbought = judge(course_, terms, without_purchase, now_);
+        for (std::size_t i = 0; i < terms.size(); ++i) {
+            const auto has = [&](bool by_rule) {
+                return std::ranges::any_of(buyer.entitlements, [&](const courses::entitlement& e) {
+                    return e.by_rule == by_rule && e.holds(now_) &&
+                           (e.lesson_id == 0 || e.lesson_id == terms[i].lesson_id);
+                });
+            };
+            const auto& there = buyer.lessons[i];
+            if (terms[i].vanished || there.manual == false || course_.has_ended(now_))
+                continue;
+            if (has(false))
+                RC_ASSERT(bought[i].allowed_by.has_value());
+            else if (has(true) && by_rules[i].allowed_by == courses::reason::passed)
+                RC_ASSERT(bought[i].allowed_by.has_value());
+            else if (!has(true) && !there.lent && bought[i].allowed_by)
+                RC_ASSERT(unbought[i].allowed_by.has_value());
+        }
+    }
+
     void put_video(std::int64_t id)
     {
         if (settings_.media.contains(id))
@@ -168,7 +200,8 @@ private:
         requests_.push_back(std::move(r));
     }
 
-    // The lesson or the whole course, at once or from tomorrow, for ever or for some days.
+    // A product: the lesson, its module or the whole course; all at once or by passing; from now or from tomorrow;
+    // for ever or for some days.
     void buy(std::int64_t id)
     {
         courses::entitlement e;
@@ -178,7 +211,15 @@ private:
             e.until = e.since + day * *rc::gen::inRange(1, 4);
         e.slice = one_of<std::string>({"shop", "guest-list"});
         e.by_rule = *rc::gen::arbitrary<bool>();
-        done_.entitlements.push_back(std::move(e));
+        if (e.lesson_id == 0 || *rc::gen::arbitrary<bool>()) {
+            done_.entitlements.push_back(std::move(e));
+            return;
+        }
+        for (const auto& l : structure_)
+            if (l.module_id == structure_[static_cast<std::size_t>(id - 1)].module_id) {
+                e.lesson_id = l.id;
+                done_.entitlements.push_back(e);
+            }
     }
 
     void change_rules(std::int64_t id)

@@ -56,9 +56,12 @@ verdict by_enrolment(const standing& who)
 }
 
 // Whether the lesson `before` opens the next lesson, too. A lesson granted by hand does so only once it is
-// open itself: until then the grant is not announced.
+// open itself: until then the grant is not announced. A lesson that only an entitlement opens takes no other along.
 bool takes_along(const verdict& before)
 {
+    if (before.entitlement &&
+        (before.allowed_by == reason::entitled || before.allowed_by == reason::stays_open))
+        return false;
     return before.once_bought ||
            (before.allowed_by && (before.open || before.allowed_by != reason::granted_by_hand));
 }
@@ -76,9 +79,7 @@ verdict by_previous(const standing& who, const verdict* before)
         return by_enrolment(who); // the first lesson needs only the enrolment
     if (!takes_along(*before))
         return refused(reason::previous_not_open, before->opens_at);
-    auto out = allowed(before->allowed_by == reason::entitled ? reason::entitled : reason::with_previous);
-    out.entitlement = before->entitlement; // and ends with the same entitlement
-    return out;
+    return allowed(reason::with_previous);
 }
 
 // Teachers, and students who joined before the reservation, need not buy.

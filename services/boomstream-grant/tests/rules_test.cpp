@@ -344,9 +344,21 @@ const std::vector<table_row> table{
         },
         12, false, reason::teaches},
 
-    {"theory comes with a lesson that was bought", [](world& w) { w.done.entitlements = {given_to(13)}; }, 21,
-        true, reason::entitled},
-    {"and goes with it",
+    {"a lesson that was bought opens no other", [](world& w) { w.done.entitlements = {given_to(13)}; }, 21,
+        false, reason::previous_not_open},
+    {"theory follows a pass of the lesson that was bought",
+        [](world& w) {
+            pass_lesson(w, 13);
+            w.done.entitlements = {given_to(13)};
+        },
+        21, true, reason::with_previous},
+    {"theory whose own purchase has ended does not hang on the bought lesson before it",
+        [](world& w) {
+            w.done.entitlements = {given_to(13)};
+            w.held[21] = {true, t0 - 1h, false, true};
+        },
+        21, false, reason::previous_not_open},
+    {"what was lent closes when nothing holds it",
         [](world& w) {
             w.held[13] = {true, t0 - 1h, false, true};
             w.held[21] = {true, t0 - 1h, false, true};
