@@ -1,5 +1,6 @@
 #include "coursegate/input/capitals.hpp"
 
+#include "coursegate/base/text.hpp"
 #include "coursegate/input/cleaned.hpp"
 
 #include <utf8proc.h>
@@ -10,7 +11,12 @@ namespace coursegate::input {
 
 std::string capitals(std::string_view text)
 {
-    const auto all = cleaned(text);
+    // Quotes and the end of a sentence come along when a code is copied from a post.
+    auto all = plain(text);
+    for (const std::string_view quote : {"«", "»", "“", "”", "„"})
+        if (const auto at = all.find(quote); at != all.npos)
+            all.replace(at, quote.size(), " ");
+    all = std::string(base::trimmed(all, " \"'.,;!"));
     const auto* const bytes = reinterpret_cast<const utf8proc_uint8_t*>(all.data());
     std::string out;
     for (std::size_t at = 0; at < all.size();) {

@@ -4,9 +4,11 @@
 #include "coursegate/input/cleaned.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
+#include <idn2.h>
 #include <utf8proc.h>
 
 #include <algorithm>
+#include <memory>
 
 namespace coursegate::input {
 namespace {
@@ -139,16 +141,48 @@ sentence fault_of(std::string_view email)
     return out;
 }
 
+// Whether the last two labels mix Latin and Cyrillic letters, as "exаmple.org" and "gmail.сом" do after a
+// slip of the keyboard's layout. A Cyrillic name before a Latin ending is a real domain: "школа.com".
+bool is_slip_of_keyboard(std::string_view domain)
+{
+    const auto has_latin = [](std::string_view text) {
+        return std::ranges::any_of(text, [](char c) { return is_alnum(c) && c > '9'; });
+    };
+    const auto has_cyrillic = [](std::string_view text) {
+        return text.find_first_of("\xD0\xD1\xD2\xD3") != text.npos; // the first bytes of U+0400 to U+04FF
+    };
+    const auto dot = std::min(domain.rfind('.'), domain.size());
+    const auto before = domain.substr(0, dot);
+    const auto name = before.substr(before.rfind('.') + 1);
+    const auto ending = domain.substr(dot);
+    return (has_latin(name) && has_cyrillic(name)) ||
+           (has_cyrillic(ending) && (has_latin(ending) || has_latin(name)));
+}
+
+// Leaves the address as it is where its domain has no ASCII form: fault_of() then names the letter.
+std::string with_ascii_domain(std::string_view email)
+{
+    const auto at = email.find('@');
+    const std::string domain(at == email.npos ? std::string_view() : email.substr(at + 1));
+    const bool is_ascii = std::ranges::all_of(domain, [](unsigned char c) { return c < 0x80; });
+    if (is_ascii || domain.size() > 4 * longest || is_slip_of_keyboard(domain))
+        return std::string(email);
+    char* made = nullptr;
+    const int outcome = idn2_to_ascii_8z(domain.c_str(), &made, IDN2_NFC_INPUT | IDN2_NONTRANSITIONAL);
+    const std::unique_ptr<char, decltype(&idn2_free)> owner(made, &idn2_free);
+    return outcome == IDN2_OK ? std::string(email.substr(0, at + 1)) + made : std::string(email);
+}
+
 } // namespace
 
 understood<std::string> email_in(std::string_view text)
 {
     const auto written = plain(text);
-    const auto email = bare(written);
+    const auto email = with_ascii_domain(bare(written));
     understood<std::string> out;
     out.wrong = fault_of(email);
     if (out.wrong.empty())
-        out.value = std::string(email);
+        out.value = email;
     return out;
 }
 

@@ -91,6 +91,10 @@ TEST_CASE("a wrong e-mail address is said to be wrong where it is")
 {
     const auto e = GENERATE(values<example>({
         {"аnna@example.org", "! The first letter of the e-mail address is a Cyrillic “а”, not a Latin one."},
+        {"info@школа.рф", "info@xn--80atdl2c.xn--p1ai"},
+        {"Info <info@ШКОЛА.РФ>", "info@xn--80atdl2c.xn--p1ai"},
+        {"anna@münchen.de", "anna@xn--mnchen-3ya.de"},
+        {"anna@gmail.сом", "! After “anna@gmail.” the e-mail address has a Cyrillic “с”, not a Latin one."},
         {"anna@exаmple.org", "! After “anna@ex” the e-mail address has a Cyrillic “а”, not a Latin one."},
         {"josé@example.org", "! “é” can't be part of an e-mail address."},
         {"anna@exam,ple.org", "! “,” can't be part of an e-mail address."},

@@ -6,8 +6,8 @@
 
 namespace coursegate::input {
 
-// Returns the text in capital letters of any alphabet, without blanks and invisible characters. Text that is
-// not UTF-8 is returned unchanged.
+// Returns the text in capital letters of any alphabet, as plain() reads it, without blanks and without the
+// quotes and punctuation around it. Text that is not UTF-8 keeps its letters.
 std::string capitals(std::string_view text);
 
 } // namespace coursegate::input

@@ -1,0 +1,50 @@
+#include "coursegate/input/amount.hpp"
+
+#include "coursegate/input/cleaned.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <algorithm>
+#include <regex>
+
+namespace coursegate::input {
+
+understood<amount> amount_in(std::string_view text, int decimals)
+{
+    constexpr std::size_t longest = 40; // std::regex recurses for each character
+    static const std::regex thousands(R"([1-9]\d{0,2}[.,]\d{3})");
+    static const std::regex in_groups(R"(([1-9]\d{0,2}([ '.,])\d{3}(?:\2\d{3})*)(?:(?!\2)[.,](\d+))?)");
+    static const std::regex in_one(R"((\d+)(?:[.,](\d+))?)");
+
+    const auto written = plain(text);
+    understood<amount> out;
+    const auto read = [&](std::string whole, const std::string& fraction, bool is_guessed) {
+        std::erase_if(whole, [](char c) { return c < '0' || c > '9'; });
+        const auto needed = fraction.find_last_not_of('0') + 1;
+        // In "1500,000" the zeros may be thousands as well.
+        const bool is_unclear = decimals <= 2 && fraction.size() == 3 && whole != "0";
+        if (needed <= static_cast<std::size_t>(decimals) && !is_unclear)
+            out.value = amount{whole + (needed == 0 ? "" : "." + fraction.substr(0, needed)), is_guessed};
+    };
+    std::smatch m;
+    if (written.size() <= longest) {
+        const bool has_two_meanings = std::regex_match(written, thousands);
+        if (has_two_meanings && decimals > 2 && written.find(',') != written.npos) {
+            out.wrong.text =
+                texts::say("“{typed}” can mean two amounts. Write thousands without a comma, and a "
+                           "fraction with a point: 1500 or 1.5.");
+            out.wrong.with = {{"typed", written}};
+            return out;
+        }
+        if (!(has_two_meanings && decimals > 2) && std::regex_match(written, m, in_groups))
+            read(m[1], m[3], has_two_meanings);
+        else if (std::regex_match(written, m, in_one))
+            read(m[1], m[2], false);
+    }
+    if (!out.value) {
+        out.wrong.text = texts::say("“{typed}” is no amount. Write a number: 1500 or 1500.50.");
+        out.wrong.with = {{"typed", written}};
+    }
+    return out;
+}
+
+} // namespace coursegate::input
