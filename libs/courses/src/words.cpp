@@ -238,7 +238,8 @@ std::string tell_end(const texts::voice& say_it, const course& c)
         return {};
     return say_it.text(
         c.has_ended(say_it.now()) ? say("Videos closed since {date}") : say("Videos open until {date}"),
-        {{"date", say_it.day(*c.access_until)}});
+        {{"date",
+            c.has_ended(say_it.now()) ? say_it.day(*c.access_until) : say_it.last_day(*c.access_until)}});
 }
 
 } // namespace coursegate::courses

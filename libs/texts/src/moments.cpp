@@ -89,6 +89,11 @@ std::string voice::moment(base::time_point t) const
     return before_eleven(text(say("{date} at {time}"), {{"date", date}, {"time", time}}));
 }
 
+std::string voice::last_day_or_moment(base::time_point end) const
+{
+    return last_day(end) != day(end) ? last_day(end) : moment(end);
+}
+
 std::string voice::ago(base::time_point t) const
 {
     const auto seconds = std::chrono::floor<std::chrono::seconds>(now_ - t).count();

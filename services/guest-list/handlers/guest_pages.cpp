@@ -47,7 +47,7 @@ async::task<http::response> show(
     for (const auto& g : found)
         data["guests"].push_back({{"email", g.email}, {"path", path + ("/" + base::to_string(g.guest_id))},
             {"course_title", site::title_in(known, g.course_id)}, {"waits", !g.has_account},
-            {"until", g.until ? say_it.day(last_day(*g.until)) : std::string()},
+            {"until", g.until ? say_it.last_day(*g.until) : std::string()},
             {"over", g.until && *g.until <= base::now()}});
     auto part = pages.draw("guests", data, reader_of(who));
     part.is_wide = true;

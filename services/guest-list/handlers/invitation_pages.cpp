@@ -23,7 +23,7 @@ async::task<http::response> show_own(db::pool& db, const site::pages& pages, con
     nlohmann::json data{{"none", found.empty()}, {"invitations", nlohmann::json::array()}};
     for (const auto& one : found)
         data["invitations"].push_back({{"course_title", one.course}, {"waits", one.waits},
-            {"until", one.until ? say_it.day(last_day(*one.until)) : std::string()},
+            {"until", one.until ? say_it.last_day(*one.until) : std::string()},
             {"path", own_path + ("/" + base::to_string(one.guest_id))}});
     co_return answer_of(pages.draw("invitations", data, reader_of(who)));
 }

@@ -35,13 +35,6 @@ struct guest
 // Its columns, and members of the API's answer.
 BOOST_DESCRIBE_STRUCT(guest, (), (guest_id, course_id, email, has_account, until, invited_at))
 
-// A time within the guest's last day. Access ends at `until`, which is the following midnight if the author
-// named a day.
-inline base::time_point last_day(base::time_point until)
-{
-    return until - std::chrono::seconds(1);
-}
-
 // The guests of the courses that the staff member sees, the newest first.
 std::vector<guest> guests(db::transaction& tx, const site::staff_rights& may);
 

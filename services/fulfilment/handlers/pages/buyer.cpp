@@ -120,7 +120,7 @@ nlohmann::json package_json(const site::page_words& words, const holding& h)
     nlohmann::json out{{"package_title", h.what.title}, {"path", path_of_package(h.what.package_id)},
         {"quota", said_quota(words, h.left)}, {"until", ""}, {"can_send", h.left.left > 0}};
     if (h.left.until)
-        out["until"] = words.text(say("until {day}"), {{"day", words.day(*h.left.until)}});
+        out["until"] = words.text(say("until {day}"), {{"day", words.last_day(*h.left.until)}});
     return out;
 }
 

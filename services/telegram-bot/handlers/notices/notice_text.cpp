@@ -111,7 +111,7 @@ std::string filled(const texts::voice& voice, const std::string& msgid, const ev
         if (place != "n")
             with.emplace_back(place, tidy(value, 200));
     for (const auto& [place, time] : what.times)
-        with.emplace_back(place, voice.moment(time));
+        with.emplace_back(place, place == "ends" ? voice.last_day_or_moment(time) : voice.moment(time));
     const auto places = texts::places_in(msgid);
     if (std::find(places.begin(), places.end(), "n") == places.end())
         return voice.text(msgid, with);

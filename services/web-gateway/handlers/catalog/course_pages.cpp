@@ -171,9 +171,10 @@ void add_structure(nlohmann::json& data, const page_words& words, const course_v
 }
 
 // The day in the form that the page shows and sends back.
-std::string last_day_of(const course& c)
+std::string last_day_of(const course& c, const visitor& who)
 {
-    return c.access_until ? base::to_iso8601(*c.access_until).substr(0, 10) : std::string();
+    return c.access_until ? site::date_of(texts::within_last_day(*c.access_until), site::reader_of(who))
+                          : std::string();
 }
 
 } // namespace
@@ -277,7 +278,7 @@ async::task<http::response> admin_course_page(gateway& g, http::request& request
     data["own_title"] = v.course.title;
     data["contact"] = v.course.contact;
     data["sweep_seconds"] = v.course.sweep_seconds ? std::to_string(*v.course.sweep_seconds) : std::string();
-    data["access_until"] = last_day_of(v.course);
+    data["access_until"] = last_day_of(v.course, who);
     co_return show_admin(g, who, section, "admin_course", std::move(data));
 }
 
@@ -296,7 +297,9 @@ async::task<http::response> course_settings_form(gateway& g, http::request& requ
     const auto until = f.text("access_until"); // a day, as browsers send it; access lasts to its end
     std::optional<base::time_point> end_of_day;
     if (!until.empty())
-        end_of_day = checked_time(until + "T23:59:59Z", "access_until");
+        end_of_day = checked_time(until + "T23:59:59Z", "access_until"); // refuses what is no day
+    if (const auto day = site::day_named(until, site::reader_of(who)))
+        end_of_day = texts::within_last_day(day->to); // in the author's calendar
     wish.state = f.text_or("paused", "") == "on" ? "paused" : "connected";
     wish.closes_earlier_for =
         checked_number(f.text_or("closes_earlier_for", "0"), "closes_earlier_for", 0, INT32_MAX);
@@ -308,7 +311,7 @@ async::task<http::response> course_settings_form(gateway& g, http::request& requ
     auto body = [&](db::transaction& tx) {
         there = course_named(tx, wish.id, "course");
         // An unchanged day keeps the stored time: access may have ended at noon.
-        wish.access_until = until == last_day_of(there) ? there.access_until : end_of_day;
+        wish.access_until = until == last_day_of(there, who) ? there.access_until : end_of_day;
         concerned = put_course(tx, g.keys, by, wish, source, true).closes_earlier_for;
         if (concerned > wish.closes_earlier_for)
             return;

@@ -128,7 +128,7 @@ async::task<http::response> foreign_buyers_page(gateway& g, http::request& reque
         one["opens"] = b.lessons == 0   ? words.text(say("no lesson of the course"))
                        : b.lessons <= 3 ? b.lesson_titles
                                         : words.plural(say("{n} lesson"), say("{n} lessons"), b.lessons);
-        one["until"] = b.ends_at ? words.day(*b.ends_at) : words.text(say("without an end"));
+        one["until"] = b.ends_at ? words.last_day(*b.ends_at) : words.text(say("without an end"));
         one["takes"] = may && b.user_id && b.lessons > 0;
         data["rows"].push_back(std::move(one));
     }

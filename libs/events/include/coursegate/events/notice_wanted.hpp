@@ -25,6 +25,7 @@ struct notice_wanted
     std::string heading;  // what has happened, in a few words; also the subject of an e-mail
     std::string text;     // what it means, and what to do; both are texts of the catalogue
     std::map<std::string, std::string> values{}; // for the {placeholders} of `heading` and `text`
+    // The time called "ends" is an end: at the reader's midnight it is shown as the last day before it.
     std::map<std::string, base::time_point>
         times{};                         // likewise; shown as "today at 14:03", "5 January at 14:03"
     std::optional<std::string> link{};   // a page of the site: "/admin/webhooks"

@@ -15,6 +15,12 @@ struct listener
     std::string time_zone = "UTC"; // IANA name; an unknown zone counts as UTC and is labelled so
 };
 
+// A time within the last day of what ends at `end`. An end that was given as a day is the midnight after that day.
+inline base::time_point within_last_day(base::time_point end)
+{
+    return end - std::chrono::seconds(1);
+}
+
 // Must not outlive `all`.
 class voice
 {
@@ -42,6 +48,10 @@ public:
     std::string moment(base::time_point t) const;
     // "5 January 2027"
     std::string day(base::time_point t) const;
+    // The last day of what ends at `end`: "31 January 2027" for the midnight after it.
+    std::string last_day(base::time_point end) const { return day(within_last_day(end)); }
+    // last_day() of an end at the listener's midnight, moment() of any other end.
+    std::string last_day_or_moment(base::time_point end) const;
     // "just now", "3 minutes ago"; after an hour, the same as moment().
     std::string ago(base::time_point t) const;
 
