@@ -15,9 +15,9 @@ def open_shop(author, control, course, title, prices, about="", for_buyers=False
         control("PUT", f"payments/{provider.replace('_', '-')}", {"notice_url": address})
     if "XTR" in prices:  # the school's bot takes them
         author.send("/admin/sales/money/stars", "/admin/sales/money/stars", receipts="nobody")
-    product = put_on_sale(author, prices, title=title, about=about, **{f"opens-{course}.0.0": "on"})
     if for_buyers:
         author.send("/admin/sales/products", f"/admin/sales/courses/{course}", for_buyers="yes")
+    product = put_on_sale(author, prices, title=title, about=about, opening="by_passing" if for_buyers else None, **{f"opens-{course}.0.0": "on"})
     return f"/shop/{product}"
 
 

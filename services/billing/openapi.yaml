@@ -138,6 +138,12 @@ paths:
                 term: {$ref: '#/components/schemas/Term'}
                 days: {type: integer, minimum: 1, maximum: 3650, description: Of the term `days`.}
                 until: {type: string, format: date-time, description: Of the term `until`.}
+                opens:
+                  type: string
+                  enum: [at_once, by_passing]
+                  description: >-
+                    `by_passing` needs a course for buyers. Left out, it stays as it is; a new product then opens by passing
+                    in courses for buyers, and at once elsewhere.
                 state: {$ref: '#/components/schemas/ProductState'}
                 contents:
                   type: array
@@ -274,7 +280,7 @@ paths:
       summary: Orders of a shop
       parameters:
         - $ref: '#/components/parameters/SellerId'
-        - {name: q, in: query, schema: {type: string}, description: 'A number, or a part of an e-mail or a title.'}
+        - {name: q, in: query, schema: {type: string}, description: 'A number (36, #36, № 36), the id of an order, a payment or a refund, here or at the provider, a promo code, or a part of an e-mail or a title.'}
         - {name: state, in: query, schema: {$ref: '#/components/schemas/OrderState'}}
         - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/Cursor'
         - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/Limit'
@@ -503,8 +509,12 @@ components:
       additionalProperties: false
       properties:
         currency: {type: string, enum: [RUB, UAH, USD, EUR, USDT, TON, XTR], description: XTR are Telegram's Stars.}
-        amount: {type: string, description: "As people write it: 1500 or 1500.50."}
+        amount: {type: string, description: "A plain decimal: 1500 or 1500.50."}
     Term: {type: string, enum: [forever, days, until, month, year], description: Buyers renew months and years by hand.}
+    Opening:
+      type: string
+      enum: [at_once, by_passing, mixed, no_videos]
+      description: How videos open. `mixed` is by passing in the courses for buyers, and at once in the other courses.
     ProductState: {type: string, enum: [draft, on_sale, withdrawn]}
     OrderState: {type: string, enum: [open, paid, expired, cancelled, refunded]}
     Seller:
@@ -534,6 +544,7 @@ components:
         about: {type: string, description: A paragraph on each line.}
         term: {$ref: '#/components/schemas/Term'}
         days: {type: integer, nullable: true}
+        opens: {$ref: '#/components/schemas/Opening'}
         until: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/MaybeTime'}
         state: {$ref: '#/components/schemas/ProductState'}
         contents:
@@ -567,7 +578,8 @@ components:
       required: [order_id, number, seller_id, product_id, user_id, email, title, total, code, state, is_given, created_at, paid_at, ends_at]
       properties:
         order_id: {type: string, format: uuid}
-        number: {type: integer, format: int64, description: What people name to each other.}
+        number: {type: integer, format: int64, description: What people name to each other. Each seller counts from 1.}
+        opens: {$ref: '#/components/schemas/Opening'}
         seller_id: {type: string, format: uuid}
         product_id: {type: string, format: uuid}
         user_id: {type: string, format: uuid}

@@ -30,6 +30,7 @@ await onEachScreen(site, async (page, screen) => {
   await look('shelf');
   await page.getByRole('link', { name: 'Python from the beginning' }).click();
   await page.getByRole('link', { name: /^Buy for/ }).waitFor();
+  await page.getByText('Videos open one by one, as the lessons are passed on Stepik.').waitFor();
   await look('product');
   await signIn(page, site, shop, student);
 

@@ -109,15 +109,8 @@ std::optional<money> parse_money(std::string_view text, currency c)
     std::int64_t parts = 0;
     int behind = -1; // digits behind the point; below 0: no point yet
     bool has_digit = false;
-    for (std::size_t i = 0; i < text.size(); ++i) {
-        const char at = text[i];
-        if (text.substr(i).starts_with(hard_space)) {
-            ++i; // its second byte
-            continue;
-        }
-        if (at == ' ')
-            continue;
-        if ((at == '.' || at == ',') && behind < 0 && has_digit) {
+    for (const char at : text) {
+        if (at == '.' && behind < 0 && has_digit) {
             behind = 0;
             continue;
         }

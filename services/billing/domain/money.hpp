@@ -32,8 +32,8 @@ struct money
     bool operator==(const money&) const = default;
 };
 
-// Parses what people type and providers send: "1500", "1500.5", "1500,50", "1 500". Nothing for any other
-// text: a sign, more decimal places than the currency has, more than 10^15 parts.
+// Parses a plain decimal, as the API and providers write it: "1500", "1500.5". Nothing for any other
+// text: a sign, a comma, more decimal places than the currency has, more than 10^15 parts.
 std::optional<money> parse_money(std::string_view text, currency c);
 
 // For providers: "1500.00", "2.6" of USDT, "250" of Stars.

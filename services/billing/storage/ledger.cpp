@@ -21,8 +21,8 @@ constexpr db::statement select_news{"billing.new_ledger_entries", R"(
     from (select entry_id, order_id from billing.ledger where entry_id > $1 order by entry_id limit $2) e having count(*) > 0)"};
 
 constexpr db::statement select_older{"billing.older_orders_to_check", R"(
-    select max(number) as last, array_agg(order_id)::text[] as orders
-    from (select number, order_id from billing.orders where number > $1 order by number limit $2) o having count(*) > 0)"};
+    select max(ordinal) as last, array_agg(order_id)::text[] as orders
+    from (select ordinal, order_id from billing.orders where ordinal > $1 order by ordinal limit $2) o having count(*) > 0)"};
 
 constexpr db::statement write_look{"billing.note_ledger_look",
     "update billing.ledger_look set seen_entry = $1, seen_number = $2, looked_at = now()"};

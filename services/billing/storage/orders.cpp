@@ -1,5 +1,6 @@
 #include "storage/orders.hpp"
 
+#include "domain/order_names.hpp"
 #include "storage/order_rows.hpp"
 
 #include "coursegate/db/rows.hpp"
@@ -40,8 +41,13 @@ constexpr db::statement select_orders_of{"billing.orders_of", R"(
 
 constexpr db::statement search_sold{"billing.search_orders", R"(
     select o.*, (select code from billing.codes where code_id = o.code_id) from billing.orders o
-    where seller_id = $1 and ($2 = '' or number::text = $2 or position(lower($2) in lower(email)) > 0
-        or position(lower($2) in lower(title)) > 0)
+    where seller_id = $1 and ($2 = '' or number = $6 or position(lower($8) in lower(email)) > 0
+        or position(lower($2) in lower(title)) > 0 or order_id = any ($7)
+        or code_id in (select code_id from billing.codes where seller_id = $1 and code = $9)
+        or order_id in (select p.order_id from billing.payments p
+          join billing.provider_accounts a using (account_id) left join billing.refunds r using (payment_id)
+          where a.seller_id = $1
+            and ($2 in (p.object_id, r.object_id) or p.payment_id = any ($7) or r.refund_id = any ($7))))
       and ($3::text is null or state = $3) and ($4::bigint = 0 or number < $4)
     order by number desc limit $5)"};
 
@@ -49,7 +55,7 @@ constexpr db::statement select_at_hand{
     "billing.money_at_hand", "select at_hand from billing.money_at_hand($1)"};
 
 constexpr db::statement select_is_had{"billing.is_had", R"(
-    select not exists (select from billing.unowned_contents(o.user_id, o.contents, o.until)) as is_had
+    select not exists (select from billing.unowned_contents(o.user_id, o.contents, o.until, o.by_passing_in)) as is_had
     from billing.orders o where order_id = $1)"};
 
 constexpr db::statement update_expiry{"billing.wait_for_money",
@@ -78,6 +84,7 @@ order read_order(const pqxx::row& r)
     out.code = db::get_optional<std::string>(r, "code").value_or("");
     out.full_price = {db::get<std::int64_t>(r, "full_price"), in};
     out.total = {db::get<std::int64_t>(r, "total"), in};
+    out.opens = parse_opening(db::get<std::string>(r, "opens")).value();
     out.state = parse_order_state(db::get<std::string>(r, "state"));
     return out;
 }
@@ -154,7 +161,9 @@ std::vector<order> search_orders(db::transaction& tx, const order_search& s)
     std::optional<std::string> state;
     if (s.state)
         state = to_string(*s.state);
-    return read_orders(tx.exec(search_sold, s.seller_id, s.text, state, s.below, s.most));
+    const auto names = order_names_in(s.text);
+    return read_orders(tx.exec(search_sold, s.seller_id, names.text, state, s.below, s.most, names.number,
+        names.ids, names.email, code_of(s.text)));
 }
 
 money lacking(db::transaction& tx, const order& o)

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "domain/money.hpp"
+#include "domain/opening.hpp"
 #include "domain/price.hpp"
 #include "domain/states.hpp"
 
@@ -24,7 +25,7 @@ namespace coursegate::billing {
 struct order
 {
     base::uuid order_id{};
-    std::int64_t number = 0;
+    std::int64_t number = 0; // each seller counts from 1
     base::uuid seller_id{};
     base::uuid product_id{};
     base::uuid user_id{};
@@ -40,6 +41,7 @@ struct order
     std::optional<base::time_point> paid_at{};
     std::optional<base::time_point> begins_at{};
     std::optional<base::time_point> ends_at{};
+    opening opens = opening::no_videos; // as the product said when it was ordered
 };
 
 std::optional<order> find_order(db::transaction& tx, const base::uuid& order_id);
@@ -54,7 +56,7 @@ std::vector<order> orders_of(db::transaction& tx, const base::uuid& user_id); //
 struct order_search
 {
     base::uuid seller_id{};
-    std::string text{}; // a number, or a part of an e-mail or a title; empty: all
+    std::string text{}; // any name that we gave the order, or a part of an e-mail or a title; empty: all
     std::optional<order_state> state{};
     std::int64_t below = 0; // the last order number of the previous page; 0: start at the newest
     int most = 50;

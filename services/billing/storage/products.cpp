@@ -22,13 +22,15 @@ namespace {
 using texts::say;
 
 constexpr db::statement select_products{"billing.products_of",
-    "select * from billing.product_rows where seller_id = $1 order by created_at desc, product_id desc"};
+    "select * from billing.product_rows, billing.product_opening(product_id)"
+    " where seller_id = $1 order by created_at desc, product_id desc"};
 
-constexpr db::statement select_product{
-    "billing.find_product", "select * from billing.product_rows where product_id = $1"};
+constexpr db::statement select_product{"billing.find_product",
+    "select * from billing.product_rows, billing.product_opening(product_id) where product_id = $1"};
 
 constexpr db::statement select_on_sale{"billing.on_sale", R"(
-    select * from billing.product_rows p where p.state = 'on_sale' and (p.until is null or p.until > now())
+    select * from billing.product_rows p, billing.product_opening(p.product_id)
+    where p.state = 'on_sale' and (p.until is null or p.until > now())
       and ($1::bigint = 0 or exists (select from billing.product_contents x
         where x.product_id = p.product_id and x.course_id = $1))
     order by (select min(case when x.item_id is not null then 2
@@ -52,6 +54,12 @@ constexpr db::statement insert_contents{"billing.save_contents", R"(
     insert into billing.product_contents (product_id, course_id, module_id, lesson_id, item_id)
     select $1, c, nullif(m, 0), nullif(l, 0), nullif(i, '00000000-0000-0000-0000-000000000000')
     from unnest($2::bigint[], $3::bigint[], $4::bigint[], $5::uuid[]) as x (c, m, l, i))"};
+
+constexpr db::statement update_opening{"billing.save_opening", R"(
+    update billing.products p set by_passing = coalesce($2, by_passing) and exists (
+        select from billing.product_contents c join billing.seller_courses s using (course_id)
+        where c.product_id = p.product_id and c.item_id is null and s.for_buyers_since is not null)
+    where product_id = $1)"};
 
 constexpr db::statement delete_prices{
     "billing.clear_prices", "delete from billing.prices where product_id = $1"};
@@ -89,6 +97,7 @@ product read_product(const pqxx::row& r)
 {
     auto out = db::read<product>(r);
     out.term = parse_term(db::get<std::string>(r, "term")).value();
+    out.opens = parse_opening(db::get<std::string>(r, "opens")).value();
     out.days = db::get_optional<int>(r, "days").value_or(0);
     const auto courses = db::get<std::vector<std::int64_t>>(r, "courses");
     const auto modules = db::get<std::vector<std::int64_t>>(r, "modules");
@@ -198,6 +207,7 @@ product checked_product(db::transaction& tx, product p)
 nlohmann::json product_for_audit(const product& p)
 {
     nlohmann::json out{{"title", p.title}, {"state", p.state}, {"term", to_string(p.term)}};
+    out["opens"] = std::string(to_string(p.opens));
     if (p.days != 0)
         out["days"] = p.days;
     if (p.until)
@@ -210,6 +220,17 @@ nlohmann::json product_for_audit(const product& p)
     for (const auto& m : p.prices)
         out["prices"][std::string(to_string(m.currency))] = decimal_of(m);
     return out;
+}
+
+// Call after the contents are saved. Returns how the product opens now.
+opening save_opening(db::transaction& tx, const product& p)
+{
+    tx.exec(update_opening, p.product_id,
+        p.opens == opening::no_videos ? std::nullopt : std::optional(needs_passing(p.opens)));
+    const auto saved = find_product(tx, p.product_id).value().opens;
+    if (needs_passing(p.opens) && saved == opening::at_once)
+        throw wrong("opens", say("Videos open by passing only in a course that is open to buyers only."));
+    return saved;
 }
 
 } // namespace
@@ -253,13 +274,14 @@ void save_product(db::transaction& tx, const site::actor& by, const product& wis
         throw site::not_found("There is no such product.", "product_id");
     if (!before)
         must_have_room_for_product(tx, wish.seller_id);
-    const auto p = checked_product(tx, wish);
+    auto p = checked_product(tx, wish);
     tx.exec(upsert_product, p.product_id, p.seller_id, p.title, p.about, to_string(p.term),
         p.days == 0 ? std::nullopt : std::optional(p.days), p.until, p.state);
     const content_columns contents(p.contents);
     tx.exec(delete_contents, p.product_id);
     tx.exec(
         insert_contents, p.product_id, contents.courses, contents.modules, contents.lessons, contents.items);
+    p.opens = save_opening(tx, p);
     std::vector<std::string> currencies;
     std::vector<std::int64_t> amounts;
     for (const auto& m : p.prices) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "domain/money.hpp"
+#include "domain/opening.hpp"
 
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/uuid.hpp"
@@ -51,6 +52,8 @@ struct product
     std::string state = "draft";             // on_sale, withdrawn
     std::vector<content> contents{};         // sorted by their ids; no content includes another
     std::vector<money> prices{};             // one for each currency, in the order of `currency`
+    // To save_product(), `no_videos` means "as before"; a new product then opens by passing in courses for buyers.
+    opening opens = opening::no_videos;
 
     bool opens_lessons() const; // false: the product has only other daemons' goods
 };

@@ -34,7 +34,7 @@ constexpr db::statement select_buyer{
 constexpr db::statement select_standing{"billing.order_to_settle", R"(
     select o.*, (select code from billing.codes where code_id = o.code_id), at_hand,
       code_id is not null and not holds_use as lacks_use, coalesce(until <= now(), false) as has_ended,
-      not exists (select from billing.unowned_contents(o.user_id, o.contents, o.until)) as is_owned
+      not exists (select from billing.unowned_contents(o.user_id, o.contents, o.until, o.by_passing_in)) as is_owned
     from billing.orders o, billing.money_at_hand(o.order_id) where order_id = $1)"};
 
 constexpr db::statement take_use_again{"billing.take_use_again", R"(
@@ -45,15 +45,25 @@ constexpr db::statement take_use_again{"billing.take_use_again", R"(
         returning o.order_id)
     update billing.orders set holds_use = true where order_id in (select order_id from taken))"};
 
-// What was bought for a time goes on from the end of the same that the buyer has.
+// What was bought for a time goes on from the end of the same that the buyer has. Months count from the day on
+// which the first of them began, in the buyer's calendar.
 constexpr db::statement update_paid{"billing.pay_order", R"(
     update billing.orders o set state = $2, paid_at = now(), begins_at = b.begins_at,
+      counted_from = b.counted_from, months = b.months,
       ends_at = case term when 'until' then until when 'days' then b.begins_at + days * interval '1 day'
-        when 'month' then b.begins_at + interval '1 month' when 'year' then b.begins_at + interval '1 year' end
-    from (select n.order_id, greatest(now(), (select max(ends_at) from billing.orders e
-              where e.user_id = n.user_id and e.state = 'paid' and billing.is_same_again(n, e)
-                and n.term in ('days', 'month', 'year'))) as begins_at
-          from billing.orders n where n.order_id = $1) b
+        when 'forever' then null else billing.months_later(b.counted_from, b.months,
+          (select time_zone from accounts.v_notice_settings where user_id = o.user_id)) end
+    from (select n.order_id, coalesce(last.ends_at, now()) as begins_at,
+            coalesce(last.counted_from, last.ends_at, now()) as counted_from,
+            coalesce(last.months, 0) + case n.term when 'month' then 1 when 'year' then 12 end as months
+          from billing.orders n left join lateral (
+            select e.ends_at,
+              case when e.term in ('month', 'year') then coalesce(e.counted_from, e.begins_at) end as counted_from,
+              coalesce(e.months, case e.term when 'month' then 1 when 'year' then 12 end) as months
+            from billing.orders e where e.user_id = n.user_id and e.state = 'paid' and e.ends_at > now()
+              and billing.is_same_again(n, e) and n.term in ('days', 'month', 'year')
+            order by e.ends_at desc limit 1) last on true
+          where n.order_id = $1) b
     where o.order_id = b.order_id returning o.*, (select code from billing.codes where code_id = o.code_id),
       array(select distinct (c ->> 'course_id')::bigint from jsonb_array_elements(o.contents) c order by 1) as courses)"};
 
@@ -63,7 +73,7 @@ constexpr db::statement expire_needless{"billing.expire_needless_orders", R"(
     update billing.orders o set state = $3, expires_at = now() from billing.orders p
     where p.order_id = $1 and o.user_id = p.user_id and o.order_id <> p.order_id and o.state = any ($2)
       and (o.product_id = p.product_id
-        or not exists (select from billing.unowned_contents(o.user_id, o.contents, o.until)))
+        or not exists (select from billing.unowned_contents(o.user_id, o.contents, o.until, o.by_passing_in)))
       and not exists (select from billing.ledger l where l.order_id = o.order_id)
     returning o.order_id)"};
 
@@ -103,13 +113,30 @@ events::notice_wanted notice_about(const order& o, const std::string& what, std:
     return n;
 }
 
-events::notice_wanted notice_of_purchase(const order& o, std::int64_t course_id)
+std::string_view text_of_purchase(const order& o)
 {
-    const auto text =
-        o.is_given ? (o.ends_at ? say("It was given to you, until {ends}.") : say("It was given to you."))
+    if (o.opens == opening::no_videos)
+        return o.is_given
+                   ? (o.ends_at ? say("It was given to you, until {ends}.") : say("It was given to you."))
                    : (o.ends_at ? say("You have bought it, until {ends}. The receipt is here.")
                                 : say("You have bought it. The receipt is here."));
-    auto n = notice_about(o, "paid", say("“{title}” is yours"), text, {});
+    if (o.is_given)
+        return o.ends_at ? say("It was given to you, until {ends}. {how}")
+                         : say("It was given to you. {how}");
+    return o.ends_at ? say("You have bought it, until {ends}. {how} The receipt is here.")
+                     : say("You have bought it. {how} The receipt is here.");
+}
+
+events::notice_wanted notice_of_purchase(db::transaction& tx, const order& o, std::int64_t course_id)
+{
+    auto n = notice_about(o, "paid", say("“{title}” is yours"), text_of_purchase(o), {});
+    if (o.opens != opening::no_videos) {
+        static const texts::catalogue all;
+        texts::listener buyer;
+        for (const auto& r : tx.exec(select_language, o.user_id))
+            buyer.language = db::get<std::string>(r, "locale");
+        n.values["how"] = how_it_opens(texts::voice(all, buyer), o.opens);
+    }
     if (o.ends_at)
         n.times = {{"ends", *o.ends_at}};
     n.course_id = course_id;
@@ -148,7 +175,7 @@ void pay(db::transaction& tx, const base::uuid& order_id, const events::cause& b
     std::vector<events::envelope> news;
     for (const auto course_id : courses)
         news.push_back(rights_changed(o.user_id, course_id, because));
-    news.push_back(events::wrap(service, notice_of_purchase(o, courses.at(0)), because));
+    news.push_back(events::wrap(service, notice_of_purchase(tx, o, courses.at(0)), because));
     if (!o.is_given)
         news.push_back(events::wrap(service, event_of(o, courses.at(0)), because));
     outbox::add_envelopes(tx, news);

@@ -141,7 +141,7 @@ TEST_CASE("a buyer is led to the provider, pays, and finds the videos open on th
     const auto purchase = to.substr(0, to.find('?'));
     CHECK(says(s.shown(purchase), "Waiting for your payment"));
     s.there.pay(s.object()); // and the provider's notice is lost
-    CHECK(says(s.shown_later(purchase), "Your videos are open."));
+    CHECK(says(s.shown_later(purchase), "All videos open at once."));
     CHECK(says(s.shown("/purchases"), "Algebra"));
     CHECK(says(s.shown("/shop"), "You have it"));
     CHECK(s.gateway.get(s.somebody("eve@example.org"), purchase).status == 404);

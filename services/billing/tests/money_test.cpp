@@ -1,28 +1,63 @@
 #include "domain/ledger.hpp"
 #include "domain/money.hpp"
+#include "domain/order_names.hpp"
+#include "domain/price.hpp"
+#include "domain/typed_money.hpp"
 
 #include <catch2/catch.hpp>
 
 using namespace coursegate;
 using namespace coursegate::billing;
 
-TEST_CASE("an amount is read as people type it, and never rounded")
+TEST_CASE("a plain decimal is read, and never rounded")
 {
     const auto parts = [](std::string_view text, currency c = currency::rub) {
         const auto m = parse_money(text, c);
         return m ? m->parts : -1;
     };
     CHECK(parts("1500") == 150000);
-    CHECK(parts("1 500,5") == 150050);
-    CHECK(parts("1\u00a0500.50") == 150050);
+    CHECK(parts("1500.5") == 150050);
     CHECK(parts("0.01") == 1);
     CHECK(parts("0.010") == 1);
     CHECK(parts("0.001") == -1);
     CHECK(parts("250", currency::stars) == 250);
     CHECK(parts("250.5", currency::stars) == -1);
     CHECK(parts("2.6", currency::usdt) == 2'600'000);
-    for (const auto* wrong : {"", " ", "-5", "+5", "5e3", ".5", "1.2.3", "5 ₽", "99999999999999999999"})
+    for (const auto* wrong :
+        {"", " ", "-5", "+5", "5e3", ".5", "1.2.3", "1,500", "1 500", "5 ₽", "99999999999999999999"})
         CHECK(parts(wrong) == -1);
+}
+
+TEST_CASE("an amount in a form is read as people write it")
+{
+    const auto parts = [](std::string_view text, currency c = currency::rub) {
+        return typed_money(text, c, "amount").amount.parts;
+    };
+    for (const auto* same : {"1990", "1,990", "1.990", "1 990", "1\u202f990 ₽", "1 990 руб.", "1990р",
+             "1'990", "1,990.00", "1.990,00", "１９９０", "RUB 1990"})
+        CHECK(parts(same) == 199000);
+    CHECK(parts("1 500,5") == 150050);
+    CHECK(parts("1,50") == 150);
+    CHECK(parts("1,234,567.89") == 123456789);
+    CHECK(parts("$12.50", currency::usd) == 1250);
+    CHECK(parts("1,500", currency::stars) == 1500);
+    CHECK(parts("1.125", currency::usdt) == 1'125'000);
+    CHECK(parts("0,125", currency::usdt) == 125'000);
+    CHECK_THROWS(parts("1,500", currency::usdt));
+    for (const auto* unclear : {"", "-5", ".5", "5e3", "1.2.3", "15 00", "1500,000", "0.001", "$5", "5 тыс",
+             "1,500,50", "99999999999999999999"})
+        CHECK_THROWS(parts(unclear));
+}
+
+TEST_CASE("a promo code and an order's number are read as they were copied")
+{
+    for (const auto* same : {"spring-20", "SPRING–20", "«Spring‑20».", " spring - 20 ", "ＳＰＲＩＮＧ-20"})
+        CHECK(code_of(same) == "SPRING-20");
+    for (const auto* same :
+        {"36", "#36", "№ 36", "№36 · Python 3", "Заказ 36", "order #36", "receipt-36.pdf"})
+        CHECK(order_names_in(same).number == 36);
+    for (const auto* none : {"Python 36", "bruno36@example.org", ""})
+        CHECK(!order_names_in(none).number);
 }
 
 TEST_CASE("an amount is written for providers and for people")

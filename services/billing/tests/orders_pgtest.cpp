@@ -2,6 +2,7 @@
 
 #include "storage/code_tries.hpp"
 #include "storage/ledger.hpp"
+#include "storage/openings.hpp"
 #include "storage/order_cleanup.hpp"
 #include "storage/refunds.hpp"
 #include "storage/rights.hpp"
@@ -175,6 +176,71 @@ TEST_CASE("a month is renewed from its end on, and its buyer is reminded once")
     CHECK(s.again(second).begins_at == s.again(first).ends_at);
     s.jump("5 days"); // the first one has ended
     CHECK(s.one("select count(distinct source) from billing.v_entitlements where until > now()") == "1");
+}
+
+TEST_CASE("months count from the first day, in the buyer's calendar")
+{
+    small_shop s;
+    const auto anna = s.add_buyer();
+    s.sql("update accounts.users set time_zone = 'Europe/Moscow'");
+    s.buy(s.placed(anna, "month"));
+    // 31 December, one o'clock at night in Moscow.
+    s.sql("update billing.orders set counted_from = '2098-12-30 22:00Z', ends_at = '2099-01-30 22:00Z'");
+    for (const auto* end : {"2099-02-27T22:00:00Z", "2099-03-30T22:00:00Z", "2099-04-29T22:00:00Z"}) {
+        const auto next = s.placed(anna, "month");
+        s.buy(next);
+        CHECK(s.again(next).ends_at == *base::parse_iso8601(end));
+    }
+}
+
+TEST_CASE("an order opens as its product said, whatever changes afterwards")
+{
+    small_shop s;
+    const auto anna = s.add_buyer();
+    const auto early = s.placed(s.add_buyer(), "course");
+    s.sql("update billing.seller_courses set for_buyers_since = now()");
+    s.buy(early);
+    const auto late = s.placed(anna, "course");
+    s.sql("update billing.products set by_passing = false");
+    s.buy(late);
+    const auto by_rule = [&](const order& o) {
+        return s.one("select by_rule::text from billing.v_entitlements where source = '" +
+                     small_shop::text(o.order_id) + "'");
+    };
+    const auto has_to_enrol = [&](const order& o) {
+        return s.in([&](db::transaction& tx) { return enrolment_missing_for(tx, o.order_id).has_value(); });
+    };
+    CHECK(s.again(early).opens == opening::at_once);
+    CHECK(by_rule(early) == "false");
+    CHECK(!has_to_enrol(early));
+    CHECK(s.again(late).opens == opening::by_passing);
+    CHECK(by_rule(late) == "true");
+    CHECK(has_to_enrol(late));
+    CHECK(s.placed(anna, "lesson").opens == opening::at_once); // more than she has
+}
+
+TEST_CASE("each seller counts orders from 1, and finds them by every name")
+{
+    small_shop s;
+    s.sql(
+        "insert into billing.sellers (seller_id, name) values (gen_random_uuid(), 'Other');"
+        "update billing.products set seller_id = (select seller_id from billing.sellers where name = 'Other')"
+        " where title = 'week'");
+    CHECK(s.placed(s.add_buyer(), "week").number == 1);
+    CHECK(s.placed(s.add_buyer(), "course").number == 1);
+    const auto o = s.placed(s.add_buyer(), "course", "TEN");
+    s.pay(o.order_id, o.total.parts, "2f5a-their-id");
+    for (const auto& name : std::vector<std::string>{"2", "№ 2 · course", "#2", "2f5a-their-id", "ten",
+             small_shop::text(o.order_id), s.one("select payment_id from billing.payments")})
+    {
+        order_search search;
+        search.seller_id = s.seller;
+        search.text = name;
+        const auto found = s.in([&](db::transaction& tx) { return search_orders(tx, search); });
+        CAPTURE(name);
+        REQUIRE(found.size() == 1);
+        CHECK(found[0].order_id == o.order_id);
+    }
 }
 
 TEST_CASE("a module is bought with the lessons that come to it later")

@@ -174,7 +174,13 @@ TEST_CASE("an author begins to sell, and each step to the first sale ticks itsel
     CHECK(has(o.shown(o.egor, ""), "Nothing sold today yet"));
     CHECK(o.shown(o.egor, "").find("first sale") == std::string::npos);
 
-    CHECK(o.post(o.egor, "/courses/6", {{"seller", seller}, {"for_buyers", "yes"}}) == 303);
+    CHECK(o.post(o.egor, "/courses/6", {{"seller", seller}, {"for_buyers", "yes"}}) == 200);
+    CHECK(has(o.last.text, "All of it · 0 buyers"));
+    CHECK(o.one("select count(*) from access.v_reserved_courses") == "0");
+    CHECK(o.post(o.egor, "/courses/6",
+              {{"seller", seller}, {"for_buyers", "yes"}, {"answered", "yes"},
+                  {"passing-" + path.substr(path.rfind('/') + 1), "on"}}) == 303);
+    CHECK(has(o.shown(o.egor, path), "value=\"by_passing\" checked"));
     CHECK(o.one("select course_id from access.v_reserved_courses") == "6");
     o.sql(
         "insert into learning.stepik_modules (course_id, module_id, position, title) values (6, 61, 1, 'One');"
@@ -192,8 +198,9 @@ TEST_CASE("what is wrong with a product or a code is said beside the form, and c
     back_office o;
     const std::vector<std::pair<back_office::fields, std::string>> wrong{
         {{{"title", ""}}, "write a title"},
-        {{{"price-RUB", "cheap"}}, "“cheap” is no price"},
+        {{{"price-RUB", "cheap"}}, "“cheap” is no amount"},
         {{{"price-RUB", "0"}}, "A price is more than 0"},
+        {{{"opening", "by_passing"}}, "only in a course that is open to buyers only"},
         {{{"term", "days"}}, "For how many days"},
         {{{"term", "until"}}, "Write the last one"},
         {{{"opens-6.0.0", "on"}}, "not in your courses"},

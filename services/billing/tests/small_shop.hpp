@@ -135,7 +135,7 @@ public:
     void jump(const std::string& interval)
     {
         const std::map<std::string, std::string> times{
-            {"orders", "created_at,expires_at,paid_at,begins_at,ends_at,until"},
+            {"orders", "created_at,expires_at,paid_at,begins_at,counted_from,ends_at,until"},
             {"entitlements", "since,until"}, {"codes", "until"}, {"products", "until"},
             {"payments", "look_at,taken_until,asked_at,succeeded_at"},
             {"refunds", "look_at,taken_until,asked_at,decided_at,returned_at"}};

@@ -31,6 +31,8 @@ product product_in(site::body_reader& body)
     out.term = *t;
     out.days = body.optional_integer("days", 0, 3650).value_or(0);
     out.until = body.optional_text("until", site::checked_time);
+    if (const auto opens = body.optional_text("opens"))
+        out.opens = chosen_opening(*opens, "opens");
     out.state = body.optional_text("state").value_or("draft");
     if (out.state != "draft" && out.state != "on_sale" && out.state != "withdrawn")
         throw site::invalid("state", "The state is one of draft, on_sale, withdrawn.");

@@ -14,6 +14,7 @@ nlohmann::json json_of(const product& p)
 {
     auto out = site::json_of(p);
     out.update({{"term", json_of(p.term)}, {"days", json_or_null(p.days)}, {"prices", json_of(p.prices)}});
+    out["opens"] = std::string(to_string(p.opens));
     out["contents"] = nlohmann::json::array();
     for (const auto& c : p.contents)
         out["contents"].push_back({{"course_id", c.course_id}, {"module_id", json_or_null(c.module_id)},
@@ -34,7 +35,8 @@ nlohmann::json json_of(const order& o)
         {"product_id", json_of(o.product_id)}, {"user_id", json_of(o.user_id)}, {"email", o.email},
         {"title", o.title}, {"total", json_of(o.total)}, {"code", json_or_null(o.code)},
         {"state", json_of(o.state)}, {"is_given", o.is_given}, {"created_at", json_of(o.created_at)},
-        {"paid_at", json_of(o.paid_at)}, {"ends_at", json_of(o.ends_at)}};
+        {"paid_at", json_of(o.paid_at)}, {"ends_at", json_of(o.ends_at)},
+        {"opens", std::string(to_string(o.opens))}};
 }
 
 money money_in(site::body_reader& body)

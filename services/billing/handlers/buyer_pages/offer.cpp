@@ -42,7 +42,7 @@ std::string said_term(const site::page_words& words, const product& p)
     case term::days:
         return words.plural(say("for {n} day"), say("for {n} days"), p.days);
     case term::until:
-        return words.text(say("until {day}"), {{"day", words.day(*p.until - std::chrono::seconds(1))}});
+        return words.text(say("until {day}"), {{"day", words.last_day(*p.until)}});
     case term::month:
         return words.text(say("for a month"));
     case term::year:

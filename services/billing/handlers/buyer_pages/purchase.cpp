@@ -3,12 +3,14 @@
 #include "domain/purchase_stage.hpp"
 #include "domain/settling.hpp"
 #include "handlers/buyer_pages/offer.hpp"
+#include "storage/openings.hpp"
 #include "storage/payments.hpp"
 #include "storage/products.hpp"
 #include "storage/refunds.hpp"
 #include "storage/sellers.hpp"
 #include "storage/shop_window.hpp"
 
+#include "coursegate/courses/trail.hpp"
 #include "coursegate/site/part.hpp"
 #include "coursegate/site/reading.hpp"
 #include "coursegate/site/refused.hpp"
@@ -39,6 +41,7 @@ struct purchase_view
     std::vector<shown_part> parts; // of the product
     std::optional<seller> sold_by;
     bool is_had = false; // the buyer owns the same through another order
+    std::optional<missing_enrolment> to_enrol;
 
     purchase_stage stage() const
     {
@@ -72,6 +75,8 @@ purchase_view read_purchase(db::transaction& tx, const visitor& who, const base:
         std::erase_if(out.ways, needs_email);
     out.what = find_product(tx, out.order.product_id);
     out.parts = parts_of(tx, {out.order.product_id});
+    if (needs_passing(out.order.opens))
+        out.to_enrol = enrolment_missing_for(tx, order_id);
     out.sold_by = find_seller(tx, out.order.seller_id);
     if (out.order.state != order_state::open && out.order.state != order_state::paid)
         out.is_had = is_had(tx, order_id);
@@ -102,14 +107,6 @@ std::string_view said_failure(std::string_view detail)
         std::ranges::find(known, detail, &std::pair<std::string_view, std::string_view>::first);
     return found == known.end() ? say("The bank or the payment service did not let it through.")
                                 : found->second;
-}
-
-bool is_for_buyers(const purchase_view& v)
-{
-    return v.what && v.sold_by && !v.what->contents.empty() &&
-           std::ranges::any_of(v.sold_by->courses, [&](const sold_course& c) {
-               return c.course_id == v.what->contents.front().course_id && c.for_buyers_since.has_value();
-           });
 }
 
 // Whether the page's main message is the refund: the order has exactly one, and staff need not send it by
@@ -187,13 +184,11 @@ purchase_words stage_words(const site::page_words& words, const purchase_view& v
             return {words.text(say("Paid")),
                 words.text(say("It goes on from {day}."), {{"day", words.day(*v.order.begins_at)}})};
         return {words.text(v.order.is_given ? say("A gift for you") : say("Paid: it is yours")),
-            words.text(v.what && !v.what->opens_lessons() ? say("You can use it from now on.")
-                       : is_for_buyers(v)
-                           ? say("Videos open by themselves as you pass the lessons on Stepik.")
-                           : say("Your videos are open."))};
+            v.order.opens == opening::no_videos ? words.text(say("You can use it from now on."))
+                                                : how_it_opens(words, v.order.opens)};
     case purchase_stage::over:
         return {words.text(say("The time is over")),
-            words.text(say("It was yours until {day}."), {{"day", words.day(*v.order.ends_at)}})};
+            words.text(say("It was yours until {day}."), {{"day", words.last_day(*v.order.ends_at)}})};
     case purchase_stage::had:
         return {words.text(say("You have this already")),
             tells_refund(v)
@@ -269,13 +264,16 @@ nlohmann::json purchase_data(const site::page_words& words, const purchase_view&
             data["to_videos"] = v.what ? way_to_videos(*v.what) : "/dashboard";
         data["goods"] = ways_to_goods(v.parts);
     }
+    if (v.to_enrol)
+        data["to_enrol"] = {{"has_stepik", v.to_enrol->has_stepik},
+            {"course_url", courses::stepik_course_link(v.to_enrol->course_id)}};
     const bool is_past = stage == purchase_stage::over || stage == purchase_stage::too_late ||
                          stage == purchase_stage::cancelled || stage == purchase_stage::given_back;
     if (is_past && !v.is_had && v.what && v.what->state == "on_sale")
         data["again"] = "/shop/" + base::to_string(v.what->product_id);
     data["wants_again"] = stage == purchase_stage::over || stage == purchase_stage::too_late;
     if (v.order.ends_at && stage == purchase_stage::opened)
-        data["ends"] = words.day(*v.order.ends_at);
+        data["ends"] = words.last_day(*v.order.ends_at);
     if (v.order.paid_at && !v.order.is_given)
         data["paid_on"] = words.day(*v.order.paid_at);
     if (!tells_refund(v))
@@ -296,8 +294,9 @@ std::string said_state(const site::page_words& words, const order& o)
     case order_state::paid:
         if (!o.ends_at)
             return words.text(say("for ever"));
-        return *o.ends_at > words.now() ? words.text(say("until {day}"), {{"day", words.day(*o.ends_at)}})
-                                        : words.text(say("ended on {day}"), {{"day", words.day(*o.ends_at)}});
+        return *o.ends_at > words.now()
+                   ? words.text(say("until {day}"), {{"day", words.last_day(*o.ends_at)}})
+                   : words.text(say("ended on {day}"), {{"day", words.last_day(*o.ends_at)}});
     case order_state::expired:
         return words.text(say("was not paid"));
     case order_state::cancelled:

@@ -106,8 +106,9 @@ pdf::sheet written_receipt(const site::page_words& words, const receipt_facts& f
     add(say("Buyer"),
         name.empty() || name == o.email ? o.email : name + (o.email.empty() ? "" : ", " + o.email));
     add(say("Purchase"), o.title);
+    add(say("How videos open"), how_it_opens(words, o.opens));
     if (o.ends_at)
-        add(say("Yours until"), words.day(*o.ends_at));
+        add(say("Yours until"), words.last_day(*o.ends_at));
     if (o.full_price != o.total) {
         add(say("Price"), shown(o.full_price, words.language()));
         add(say("Promo code"), o.code);

@@ -1,4 +1,5 @@
 #include "domain/input_checks.hpp"
+#include "domain/typed_money.hpp"
 #include "handlers/seller_pages/pages.hpp"
 #include "handlers/seller_pages/shop.hpp"
 #include "storage/products.hpp"
@@ -36,7 +37,7 @@ typed_code typed_again(const promo_code& c, const site::reader& seen_by)
     out.product = c.product_id ? base::to_string(*c.product_id) : "";
     out.most_uses = c.most_uses ? std::to_string(*c.most_uses) : "";
     out.most_per_person = std::to_string(c.most_per_person);
-    out.until = c.until ? site::date_of(*c.until - std::chrono::seconds(1), seen_by) : "";
+    out.until = c.until ? site::date_of(texts::within_last_day(*c.until), seen_by) : "";
     return out;
 }
 
@@ -51,12 +52,10 @@ promo_code understood_code(promo_code c, const typed_code& typed, const site::re
     c.code = typed.code;
     c.less.reset();
     c.percent = 0;
-    if (const auto in = parse_currency(typed.in)) {
-        const auto m = parse_money(typed.less, *in);
-        c.less = m.value_or(money{0, *in});
-    }
+    if (const auto in = parse_currency(typed.in))
+        c.less = typed_money(typed.less, *in, "less.amount").amount;
     else
-        c.percent = number_or(typed.less, "percent", 0);
+        c.percent = number_or(typed.less.substr(0, typed.less.find_last_not_of("% ") + 1), "percent", 0);
     c.product_id.reset();
     if (!typed.product.empty())
         c.product_id = site::checked_uuid(typed.product, "product");
@@ -139,7 +138,7 @@ async::task<http::response> show_codes(const context& d, const visitor& who, std
             {"change_path", std::string(sales_path) + "/codes?seller=" + data["seller"].get<std::string>() +
                                 "&change=" + id + "#code-form"}};
         // Always set: a row without it would show the form's own `until`.
-        one["until"] = c.until ? words.day(*c.until - std::chrono::seconds(1)) : "";
+        one["until"] = c.until ? words.last_day(*c.until) : "";
         one["is_over"] = c.until && *c.until <= base::now();
         data["codes"].push_back(std::move(one));
     }

@@ -3,6 +3,7 @@
 #include "handlers/seller_pages/pages.hpp"
 #include "handlers/seller_pages/shop.hpp"
 #include "storage/disputes.hpp"
+#include "storage/openings.hpp"
 #include "storage/payments.hpp"
 #include "storage/refunds.hpp"
 #include "storage/sales.hpp"
@@ -27,6 +28,7 @@ struct whole_order
     std::vector<money> earned; // what could still be refunded
     money missing;
     bool has_buyer_left = false;
+    std::optional<missing_enrolment> to_enrol;
 };
 
 whole_order read_whole_order(db::transaction& tx, const visitor& who, const base::uuid& order_id)
@@ -42,6 +44,7 @@ whole_order read_whole_order(db::transaction& tx, const visitor& who, const base
     f.account = "sales";
     out.earned = sums(tx, f);
     out.missing = lacking(tx, out.order);
+    out.to_enrol = enrolment_missing_for(tx, order_id);
     out.has_buyer_left = has_buyer_left(tx, out.order.user_id);
     return out;
 }
@@ -66,7 +69,7 @@ struct order_writer : shop_words
             add(p.created_at, text(say("Went to pay: {way}"), {{"way", way}}));
             add(p.succeeded_at, text(say("Paid {total}: {way}"), {{"total", sum(p.amount)}, {"way", way}}));
         }
-        add(o.begins_at, text(say("Opened")));
+        add(o.begins_at, text(needs_passing(o.opens) ? say("Access began") : say("Opened")));
         for (const auto& r : w.refunds) {
             const auto why = r.is_by_itself ? text(r.reason) : r.reason;
             add(r.decided_at, text(say("{total} go back: {why}"), {{"total", sum(r.amount)}, {"why", why}}));
@@ -171,7 +174,13 @@ async::task<http::response> show_order(
     if (o.full_price.parts != o.total.parts && !o.is_given)
         data["full_price"] = words.sum(o.full_price);
     if (o.ends_at)
-        data["ends"] = words.moment(*o.ends_at);
+        data["ends"] = words.last_day_or_moment(*o.ends_at);
+    data["how_it_opens"] = how_it_opens(words, o.opens);
+    if (w.to_enrol)
+        data["to_enrol"] = words.text(
+            w.to_enrol->has_stepik
+                ? say("Bought, but the buyer is not enrolled on Stepik yet: videos wait for that.")
+                : say("Bought, but the buyer has not linked a Stepik account and is not enrolled yet: videos wait for that."));
     data["timeline"] = words.timeline(w);
     data["awaited"] = words.awaited(w);
     data["stuck"] = words.stuck(w);

@@ -1,6 +1,7 @@
 // The forms with which a seller's staff change an order. Each form is one transaction, and takes effect once
 // however often it is sent.
 #include "domain/input_checks.hpp"
+#include "domain/typed_money.hpp"
 #include "handlers/seller_pages/order.hpp"
 #include "handlers/seller_pages/pages.hpp"
 #include "handlers/seller_pages/shop.hpp"
@@ -25,11 +26,7 @@ const typed_refund no_refund;
 
 money typed_amount(const std::string& typed, currency c)
 {
-    const auto m = parse_money(typed, c);
-    if (!m)
-        throw wrong(
-            "amount", say("“{typed}” is no amount. Write a number: 1500 or 1500.50."), {{"typed", typed}});
-    return *m;
+    return typed_money(typed, c, "amount").amount;
 }
 
 // Checks that the visitor may change the order, and runs `change` on it. Then shows the order's page, with

@@ -1,4 +1,5 @@
 #include "domain/input_checks.hpp"
+#include "domain/typed_money.hpp"
 #include "handlers/buyer_pages/offer.hpp"
 #include "handlers/seller_pages/pages.hpp"
 #include "handlers/seller_pages/shop.hpp"
@@ -38,6 +39,7 @@ constexpr auto term_names = std::to_array<std::pair<term, std::string_view>>({
 struct typed_product
 {
     std::string title, about, term = "forever", days, until;
+    std::string opening{}; // empty: the form did not ask
     std::map<currency, std::string> prices{};
     std::set<std::string> opens{}; // "247644.0.17": course, module, lesson; "247644.0.0.<item>"
 };
@@ -69,6 +71,7 @@ typed_product sent_product(site::form& f)
     for (const auto c : all_currencies)
         if (auto price = f.text_or(("price-" + std::string(to_string(c))).c_str(), ""); !price.empty())
             out.prices[c] = std::move(price);
+    out.opening = f.text_or("opening", "");
     const auto opens = f.ticked("opens-");
     out.opens = {opens.begin(), opens.end()};
     return out;
@@ -80,9 +83,10 @@ typed_product typed_again(const product& p, const site::reader& seen_by)
     out.title = p.title;
     out.about = p.about;
     out.term = to_string(p.term);
+    out.opening = needs_passing(p.opens) ? "by_passing" : "at_once";
     out.days = p.days == 0 ? "" : std::to_string(p.days);
     if (p.until)
-        out.until = site::date_of(*p.until - std::chrono::seconds(1), seen_by);
+        out.until = site::date_of(texts::within_last_day(*p.until), seen_by);
     for (const auto& m : p.prices)
         out.prices[m.currency] = shop_words::typed(m);
     for (const auto& c : p.contents)
@@ -107,12 +111,15 @@ product understood_product(product p, const typed_product& typed, const site::re
         p.until = day->to;
     p.prices.clear();
     for (const auto& [c, text] : typed.prices) {
-        const auto m = parse_money(text, c);
-        if (!m)
-            throw wrong(
-                "prices", say("“{typed}” is no price. Write a number: 1500 or 1500.50."), {{"typed", text}});
-        p.prices.push_back(*m);
+        const auto m = typed_money(text, c, "prices");
+        // A draft shows its prices before it is put on sale. What is on sale would sell at once.
+        if (m.is_guessed && p.state == "on_sale")
+            throw wrong("prices", say("Does “{typed}” mean {amount}? Then write it so: {plain}."),
+                {{"typed", text}, {"amount", shown(m.amount, seen_by.language)},
+                    {"plain", shop_words::typed(m.amount)}});
+        p.prices.push_back(m.amount);
     }
+    p.opens = typed.opening.empty() ? opening::no_videos : chosen_opening(typed.opening, "opening");
     p.contents.clear();
     for (const auto& key : typed.opens)
         p.contents.push_back(content_named(key));
@@ -212,11 +219,19 @@ async::task<http::response> show_form(const context& d, const visitor& who, std:
     nlohmann::json data{{"action", path_of_offer(product_id)}, {"products_path", f.shops.path("/products")},
         {"seller", base::to_string(f.shops.now().seller_id)}};
     data.update(site::json_of(typed));
-    point_out(data, fault, {"title", "contents", "prices", "days", "until", "about"});
+    point_out(data, fault, {"title", "contents", "prices", "days", "until", "about", "opens"});
+    data["can_pass"] = std::ranges::any_of(
+        f.shops.now().courses, [](const sold_course& c) { return c.for_buyers_since.has_value(); });
+    for (const auto o : {opening::at_once, opening::by_passing})
+        data["openings"].push_back({{"value", std::string(to_string(o))}, {"text", how_it_opens(words, o)},
+            {"chosen", (typed.opening == "by_passing") == needs_passing(o)}});
     data["heading"] = f.saved ? f.saved->title : words.text(say("A new product"));
     if (f.saved) {
         data["saved"] = card_of(words, *f.saved, f.parts, who);
         data["saved"]["is_on_sale"] = f.saved->state == "on_sale";
+        data["saved"]["how_it_opens"] = how_it_opens(words, f.saved->opens);
+        for (const auto& m : f.saved->prices)
+            data["saved"]["understood"].push_back(words.sum(m));
     }
     for (const auto& [t, name] : term_names)
         data["terms"].push_back({{"value", std::string(to_string(t))}, {"text", words.text(name)},

@@ -2,6 +2,7 @@
 #include "handlers/buyer_pages/offer.hpp"
 #include "handlers/seller_pages/pages.hpp"
 #include "handlers/seller_pages/shop.hpp"
+#include "storage/openings.hpp"
 #include "storage/outline.hpp"
 #include "storage/shop_window.hpp"
 
@@ -44,6 +45,16 @@ nlohmann::json lessons_to_leave_free(const sold_course& c, const std::vector<out
         module["is_open"] = any;
         out.push_back(std::move(module));
     }
+    return out;
+}
+
+nlohmann::json question_of(const shop_words& words, const std::vector<product_of_course>& products)
+{
+    auto out = nlohmann::json::array();
+    for (const auto& p : products)
+        out.push_back({{"product_id", base::to_string(p.product_id)}, {"product_title", p.title},
+            {"ticked", p.by_passing},
+            {"buyers", words.plural(say("{n} buyer"), say("{n} buyers"), p.buyers)}});
     return out;
 }
 
@@ -107,6 +118,7 @@ async::task<http::response> products_page(const context& d, http::request& reque
     co_return show_part(d, who, "sales_products", data);
 }
 
+// Before a course becomes one for buyers, the seller is asked how its products on sale open from then on.
 // Idempotent: a resent form changes nothing.
 async::task<http::response> for_buyers_form(const context& d, http::request& request, const visitor& who)
 {
@@ -117,13 +129,42 @@ async::task<http::response> for_buyers_form(const context& d, http::request& req
     std::vector<std::int64_t> free;
     for (const auto& id : f.ticked("free-"))
         free.push_back(site::checked_number(id, "free", 1, std::numeric_limits<std::int64_t>::max()));
+    const bool has_answered = f.text_or("answered", "") == "yes";
+    std::vector<base::uuid> by_passing;
+    for (const auto& id : f.ticked("passing-"))
+        by_passing.push_back(site::checked_uuid(id, "passing"));
     f.finish();
     const auto by = who.acting(request);
+    std::vector<product_of_course> to_ask;
+    std::string title;
     auto body = [&](db::transaction& tx) {
-        set_for_buyers(tx, by, site::rights_of(who), course_id, yes, free);
-        return shops_of(tx, who, seller).path("/products");
+        const auto shops = shops_of(tx, who, seller);
+        if (shops.none())
+            throw site::not_found("Nobody sells this course.", "course");
+        const auto& courses = shops.now().courses;
+        const auto course = std::ranges::find(courses, course_id, &sold_course::course_id);
+        if (course == courses.end())
+            throw site::not_found("Nobody sells this course.", "course");
+        title = course->title;
+        const bool switches = yes != course->for_buyers_since.has_value();
+        to_ask.clear();
+        if (switches && yes && !has_answered)
+            to_ask = products_of_course(tx, course_id);
+        if (to_ask.empty()) {
+            set_for_buyers(tx, by, site::rights_of(who), course_id, yes, free);
+            if (switches)
+                choose_openings(tx, by, course_id, by_passing);
+        }
+        return shops.path("/products");
     };
     const auto path = co_await d.db.transact(body);
+    if (!to_ask.empty()) {
+        const shop_words words(d.pages, who);
+        const nlohmann::json data{{"course_title", title}, {"seller", seller}, {"products_path", path},
+            {"action", std::string(sales_path) + "/courses/" + std::to_string(course_id)},
+            {"products", question_of(words, to_ask)}};
+        co_return show_part(d, who, "sales_for_buyers", data);
+    }
     co_return http::response::redirect(path + "#courses");
 }
 

@@ -1,0 +1,66 @@
+#include "domain/typed_money.hpp"
+
+#include "domain/input_checks.hpp"
+
+#include "coursegate/base/text.hpp"
+#include "coursegate/input/amount.hpp"
+#include "coursegate/input/cleaned.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+namespace coursegate::billing {
+namespace {
+
+// As input::folded() writes them, each between blanks.
+std::string_view names_of(currency c)
+{
+    switch (c) {
+    case currency::rub:
+        return " ₽ р руб рубль рубля рублей рублі рублів rub rur rouble roubles ruble rubles ";
+    case currency::uah:
+        return " ₴ грн гривня гривні гривень гривна гривны гривен uah hryvnia hryvnias ";
+    case currency::usd:
+        return " $ us$ usd dollar dollars долл доллар доллара долларов дол долар долари доларів ";
+    case currency::eur:
+        return " € eur euro euros евро євро ";
+    case currency::usdt:
+        return " usdt ₮ ";
+    case currency::ton:
+        return " ton ";
+    case currency::stars:
+        return " ★ ⭐ xtr star stars звезда звезды звезд зірка зірки зірок ";
+    }
+    return {};
+}
+
+// The number alone, if nothing but the currency's name stands beside it. Else the whole text.
+std::string without_currency(std::string_view text, currency c)
+{
+    const auto all = input::folded(text);
+    const auto from = all.find_first_of("0123456789");
+    if (from == all.npos)
+        return std::string(text);
+    const auto to = all.find_last_of("0123456789") + 1;
+    const auto is_name = [&](std::string_view word) {
+        return word.empty() || names_of(c).find(" " + std::string(word) + " ") != std::string_view::npos;
+    };
+    const std::string_view whole = all;
+    const bool fits =
+        is_name(base::trimmed(whole.substr(0, from))) && is_name(base::trimmed(whole.substr(to), " ."));
+    return fits ? all.substr(from, to - from) : std::string(text);
+}
+
+} // namespace
+
+read_amount typed_money(std::string_view text, currency c, const std::string& field)
+{
+    const auto read = input::amount_in(without_currency(text, c), decimals_of(c));
+    if (!read.value)
+        throw site::invalid(field, read.wrong);
+    const auto m = parse_money(read.value->decimal, c);
+    if (!m)
+        throw wrong(field, texts::say("“{typed}” is no amount. Write a number: 1500 or 1500.50."),
+            {{"typed", std::string(text)}});
+    return {*m, read.value->is_guessed};
+}
+
+} // namespace coursegate::billing
