@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import yookassa from '@a2seven/yoo-checkout';
 import cryptoPay from '@foile/crypto-pay-api';
+import Stripe from 'stripe';
 
 const [sandbox, port] = process.argv.slice(2);
 
@@ -53,6 +54,68 @@ async function sellByYooKassa() {
   assert.deepEqual(items.map((i) => [i.id, i.refunded_amount.value]), [[payment.id, '500.00']]);
 }
 
+async function sellByStripe() {
+  const { hostname, port: sandboxPort } = new URL(sandbox);
+  const httpClient = Stripe.createFetchHttpClient((url, init) => fetch(url.replace('/v1/', '/stripe/v1/'), init));
+  const client = (key) => new Stripe(key, { host: hostname, port: sandboxPort, protocol: 'http', httpClient });
+  const shop = client('sk_test_sandbox');
+  const events = [];
+  const heard = createServer(async (request, answer) => {
+    try {
+      events.push(shop.webhooks.constructEvent(Buffer.concat(await request.toArray()), request.headers['stripe-signature'], 'whsec_sandbox'));
+    } catch {
+      answer.statusCode = 400;
+    }
+    answer.end();
+    heard.emit('notice');
+  }).listen(0, '127.0.0.1');
+  await once(heard, 'listening');
+  await control('PUT', 'payments/stripe', { notice_url: `http://127.0.0.1:${heard.address().port}/` });
+  // The event that an action leads to; none if the library refuses its signature.
+  const told = async (action) => {
+    const notice = once(heard, 'notice');
+    await action();
+    await notice;
+    return events.pop();
+  };
+
+  const items = (cents) => [{ quantity: 1, price_data: { currency: 'usd', unit_amount: cents, product_data: { name: 'Курс & more' } } }];
+  const order = { mode: 'payment', success_url: 'https://shop.example/back', client_reference_id: 'order-7', metadata: { order: '7' }, line_items: items(1999) };
+  const { sessions } = shop.checkout;
+  const session = await sessions.create(order, { idempotencyKey: 'order-7' });
+  assert.equal((await sessions.create(order, { idempotencyKey: 'order-7' })).id, session.id);
+  assert.equal((await fetch(session.url)).status, 200);
+  await assert.rejects(sessions.create({ ...order, line_items: items(100) }, { idempotencyKey: 'order-7' }), { type: 'StripeIdempotencyError' });
+  await assert.rejects(sessions.create({ ...order, line_items: items(49) }), { code: 'amount_too_small' });
+  await assert.rejects(sessions.create({ ...order, colour: 'red' }), { code: 'parameter_unknown', param: 'colour' });
+  await assert.rejects(client('sk_test_wrong').checkout.sessions.list(), { type: 'StripeAuthenticationError' });
+
+  assert.equal(await told(() => control('POST', `payments/${session.id}/forge`)), undefined);
+  const paid = await told(() => control('POST', `payments/${session.id}/pay`, {}));
+  assert.deepEqual([paid.type, paid.data.object.payment_status, paid.data.object.metadata.order], ['checkout.session.completed', 'paid', '7']);
+  const intent = (await sessions.retrieve(session.id, { expand: ['payment_intent.latest_charge.balance_transaction'] })).payment_intent;
+  assert.equal(intent.latest_charge.balance_transaction.fee, 87);
+
+  await control('POST', 'faults', { target: 'stripe', kind: 'status_500', effect: true, count: 1 }); // the library retries with its key
+  const ours = await told(() => shop.refunds.create({ payment_intent: intent.id, amount: 500 }));
+  assert.equal((await shop.refunds.retrieve(ours.data.object.id)).status, 'succeeded');
+  const theirs = await told(() => control('POST', `payments/${session.id}/refund`, {}));
+  assert.deepEqual([theirs.type, theirs.data.object.amount], ['refund.created', 1499]);
+  await assert.rejects(shop.refunds.create({ payment_intent: intent.id }), { code: 'charge_already_refunded' });
+  const refunds = await shop.refunds.list({ payment_intent: intent.id, limit: 1 }).autoPagingToArray({ limit: 10 });
+  assert.deepEqual(refunds.map((r) => r.amount), [1499, 500]);
+
+  assert.equal((await told(() => control('POST', `payments/${session.id}/dispute`, {}))).type, 'charge.dispute.created');
+  assert.equal((await told(() => control('POST', `payments/${session.id}/dispute`, { status: 'lost' }))).type, 'charge.dispute.closed');
+  assert.deepEqual((await shop.disputes.list({ payment_intent: intent.id })).data.map((d) => d.status), ['lost']);
+
+  const left = await sessions.create(order);
+  assert.equal((await told(() => sessions.expire(left.id))).type, 'checkout.session.expired');
+  assert.deepEqual((await sessions.list({ status: 'complete', created: { gte: session.created } })).data.map((s) => s.id), [session.id]);
+  heard.close();
+  heard.closeAllConnections();
+}
+
 async function sellByCryptoPay() {
   const path = '/secret-path';
   await control('PUT', 'payments/crypto-pay', { notice_url: `http://127.0.0.1:${port}${path}` });
@@ -76,8 +139,8 @@ async function sellByCryptoPay() {
   shop.webhooks.webhookServer.close();
 }
 
-await Promise.all([sellByYooKassa(), sellByCryptoPay()]);
+await Promise.all([sellByYooKassa(), sellByStripe(), sellByCryptoPay()]);
 const { payments, refunds } = await control('GET', 'payments');
-assert.equal(payments.filter((p) => p.paid_at).length, 2);
-assert.equal(refunds.length, 2);
-console.log('yoo-checkout, crypto-pay-api: ask, hear of the payment, look again, give back');
+assert.equal(payments.filter((p) => p.paid_at).length, 3);
+assert.equal(refunds.length, 4);
+console.log('yoo-checkout, stripe, crypto-pay-api: ask, hear of the payment, look again, give back');

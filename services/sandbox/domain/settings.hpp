@@ -52,10 +52,11 @@ struct settings
     int telegram_callback_seconds = 15; // how long a pressed button can be answered
     bool telegram_local = true;         // allow local http URLs for webhooks, links and Mini Apps
 
-    // YooKassa and Crypto Pay
+    // YooKassa, Stripe and Crypto Pay
     std::string yookassa_refunds = "succeeded"; // succeeded | pending (until POST …/settle) | canceled
+    std::string stripe_refunds = "succeeded";   // succeeded | pending | failed
     int notice_retry_ms = 1000;      // first delay before retrying a notice that got no 200; it then doubles
-    int crypto_pay_notice_tries = 5; // YooKassa retries for 24 hours
+    int crypto_pay_notice_tries = 5; // YooKassa retries for 24 hours, Stripe for 3 days
 };
 
 } // namespace coursegate::sandbox

@@ -6,6 +6,7 @@
 #include "handlers/pictures/drawn.hpp"
 #include "handlers/stepik/oauth.hpp"
 #include "handlers/stepik/own_pages.hpp"
+#include "handlers/stripe/api.hpp"
 #include "handlers/telegram/login_page.hpp"
 #include "handlers/yookassa/api.hpp"
 
@@ -134,6 +135,9 @@ std::vector<http::route> routes(world& w, stage& st, stepik_api& stepik, boomstr
     const auto yookassa = [&](http::request& r) {
         return st.play(target::yookassa, r, [&](response_notes& a) { return call_yookassa(w, r, a); });
     };
+    const auto stripe = [&](http::request& r) {
+        return st.play(target::stripe, r, [&](response_notes&) { return call_stripe(w, r); });
+    };
     const auto crypto_pay = [&](http::request& r) {
         return st.play(target::crypto_pay, r, [&](response_notes& a) { return call_crypto_pay(w, r, a); });
     };
@@ -164,6 +168,11 @@ std::vector<http::route> routes(world& w, stage& st, stepik_api& stepik, boomstr
             out.push_back({method, pattern, yookassa});
         out.push_back({method, "/crypto-pay/api/{method}", crypto_pay});
     }
+    for (const auto* pattern :
+        {"checkout/sessions", "checkout/sessions/{item}", "refunds", "refunds/{item}", "disputes"})
+        out.push_back({"GET", std::string("/stripe/v1/") + pattern, stripe});
+    for (const auto* pattern : {"checkout/sessions", "checkout/sessions/{item}/expire", "refunds"})
+        out.push_back({"POST", std::string("/stripe/v1/") + pattern, stripe});
     out.push_back({"GET", "/file/{bot}/files/{file}", bot_file});
     out.push_back({"GET", "/player.html", player});
     out.push_back({"GET", "/{code}", player});

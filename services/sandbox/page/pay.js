@@ -1,4 +1,4 @@
-// Where a buyer pays: "YooKassa" at /yookassa/pay/<id>, "Crypto Bot" at /crypto-pay/pay/<hash>.
+// Where a buyer pays: "YooKassa" at /yookassa/pay/<id>, "Stripe" at /stripe/pay/<id>, "Crypto Bot" at /crypto-pay/pay/<hash>.
 import {
   act, byId, call, firstLanguage, played, translate,
 } from './parts.js';
@@ -8,6 +8,7 @@ const texts = {
     title: 'Оплата',
     subtitle: 'Песочница: деньги ненастоящие.',
     yookassa: 'ЮKassa',
+    stripe: 'Stripe',
     crypto_pay: 'Crypto Bot',
     pay: (sum) => `Оплатить ${sum}`,
     refuse: 'Не платить',
@@ -27,6 +28,7 @@ const texts = {
     title: 'Payment',
     subtitle: 'A sandbox: the money is not real.',
     yookassa: 'YooKassa',
+    stripe: 'Stripe',
     crypto_pay: 'Crypto Bot',
     pay: (sum) => `Pay ${sum}`,
     refuse: 'Don’t pay',
@@ -61,7 +63,7 @@ function show() {
   const { bill } = state;
   if (!bill) return;
   document.body.dataset.provider = bill.provider;
-  const isOpen = bill.status === 'pending' || bill.status === 'active';
+  const isOpen = ['pending', 'active', 'open'].includes(bill.status);
   const isPaid = bill.paid_at !== null;
   byId('provider').textContent = t(bill.provider);
   byId('what').textContent = bill.title;
@@ -85,10 +87,10 @@ async function send(what, how = {}) {
   state.bill = await call('POST', `payments/${id}/${what}`, how);
 }
 
-// YooKassa sends the buyer back by itself, Crypto Bot leaves a button.
+// YooKassa and Stripe send the buyer back by themselves, Crypto Bot leaves a button.
 async function pay(how = {}) {
   await send('pay', { ...(played() ? { user: played() + 6e9 } : {}), ...how });
-  if (state.bill.provider === 'yookassa' || !state.bill.paid_at) leave();
+  if (state.bill.provider !== 'crypto_pay' || !state.bill.paid_at) leave();
   else show();
 }
 
@@ -103,7 +105,8 @@ does('forge', async () => {
 });
 does('refuse', async () => {
   if (state.bill.provider === 'yookassa') await send('refuse'); // nobody refuses an invoice of Crypto Bot
-  leave();
+  if (state.bill.cancel_url) location.assign(state.bill.cancel_url); // Stripe's session stays open
+  else leave();
 });
 does('language', () => {
   state.language = state.language === 'ru' ? 'en' : 'ru';

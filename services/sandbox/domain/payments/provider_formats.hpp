@@ -13,6 +13,7 @@
 namespace coursegate::sandbox {
 
 constexpr int rouble_digits = 2;
+constexpr int cent_digits = 2;
 constexpr int coin_digits = 9; // of every asset at Crypto Pay
 
 // Parses "12.5", with at most `digits` decimals. Returns nullopt for any other text, or for more than 10^17

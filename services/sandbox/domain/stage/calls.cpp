@@ -24,6 +24,8 @@ std::string path_pattern(std::string_view path)
             out += "/bot{token}";
         else if (to_integer(part) || (part.size() == 36 && part[8] == '-')) // a UUID
             out += "/{id}";
+        else if (part.starts_with("cs_") || part.starts_with("re_")) // Stripe's
+            out += "/{id}";
         else
             out.append("/").append(part);
     }

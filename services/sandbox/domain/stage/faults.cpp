@@ -35,7 +35,8 @@ constexpr std::array<std::pair<fault_kind, std::string_view>, 20> kinds{{
 
 std::string_view to_string(target t)
 {
-    static constexpr std::string_view words[]{"stepik", "boomstream", "telegram", "yookassa", "crypto_pay"};
+    static constexpr std::string_view words[]{
+        "stepik", "boomstream", "telegram", "yookassa", "crypto_pay", "stripe"};
     return words[static_cast<std::size_t>(t)];
 }
 

@@ -20,9 +20,10 @@ enum class target
     telegram,
     yookassa,
     crypto_pay,
+    stripe,
 };
-constexpr std::array targets{
-    target::stepik, target::boomstream, target::telegram, target::yookassa, target::crypto_pay};
+constexpr std::array targets{target::stepik, target::boomstream, target::telegram, target::yookassa,
+    target::crypto_pay, target::stripe};
 std::string_view to_string(target t);
 std::optional<target> parse_target(std::string_view word);
 
@@ -42,7 +43,7 @@ enum class fault_kind
     truncated,        // done, the answer breaks off in the middle
     failed_200,       // Boomstream: HTTP 200 with Status Failed, nothing done
     empty_body,       // done, HTTP 200 with an empty body
-    // Faults of the notices that YooKassa and Crypto Pay send to a shop:
+    // Faults of the notices that payment providers send to a shop:
     notice_doubled,   // sent twice, concurrently
     notice_delayed,   // by `millis`
     notice_lost,      // never sent

@@ -51,7 +51,8 @@ std::error_code make_error_code(world_errc e) noexcept
 }
 
 world::world(const base::clock& clock, sample data)
-    : messenger(clock, settings), yookassa(clock, settings), crypto_pay(clock), clock_(clock), data_(data)
+    : messenger(clock, settings), yookassa(clock, settings), crypto_pay(clock), stripe(clock, settings),
+      clock_(clock), data_(data)
 {
     reset();
 }
@@ -73,6 +74,7 @@ void world::reset()
     messenger.reset();
     yookassa.reset();
     crypto_pay.reset();
+    stripe.reset();
     notices.clear();
 
     auto room = std::make_unique<classroom>(course::parse(data_.course));

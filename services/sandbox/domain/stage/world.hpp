@@ -13,6 +13,7 @@
 #include "domain/stage/notices.hpp"
 #include "domain/stepik/course.hpp"
 #include "domain/stepik/gradebook.hpp"
+#include "domain/stripe/checkout.hpp"
 #include "domain/telegram/messenger.hpp"
 #include "domain/yookassa/shop.hpp"
 
@@ -153,6 +154,7 @@ public:
     // Payments ----------------------------------------------------------------------------------------------
     sandbox::yookassa::yookassa_shop yookassa;
     sandbox::crypto_pay::crypto_pay_app crypto_pay;
+    sandbox::stripe::stripe_checkout stripe;
     std::deque<std::shared_ptr<told_notice>> notices; // the oldest first
 
     // The state of the page's game day; reset() keeps it.

@@ -36,7 +36,7 @@ http::response add_fault(world& w, const http::request& r)
     fault_rule rule;
     const auto to = parse_target(f.required_text("target"));
     if (!to)
-        throw bad_field("target", "stepik, boomstream, telegram, yookassa or crypto_pay is expected");
+        throw bad_field("target", "stepik, boomstream, telegram, yookassa, stripe or crypto_pay is expected");
     const auto kind = parse_fault_kind(f.required_text("kind"));
     if (!kind)
         throw bad_field("kind", "no such kind of fault");
@@ -57,8 +57,9 @@ http::response add_fault(world& w, const http::request& r)
     f.finish();
     if (rule.kind == fault_kind::failed_200 && rule.target != target::boomstream)
         throw bad_field("kind", "failed_200 is Boomstream's");
-    if (is_of_notices(rule.kind) && rule.target != target::yookassa && rule.target != target::crypto_pay)
-        throw bad_field("kind", "only YooKassa and Crypto Pay send notices");
+    if (is_of_notices(rule.kind) && rule.target != target::yookassa && rule.target != target::crypto_pay &&
+        rule.target != target::stripe)
+        throw bad_field("kind", "only YooKassa, Stripe and Crypto Pay send notices");
     if (seed)
         w.faults.reseed(static_cast<std::uint64_t>(*seed));
     const auto id = w.faults.add(std::move(rule));

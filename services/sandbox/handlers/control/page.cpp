@@ -28,6 +28,7 @@ std::vector<http::route> page_routes()
         {"/page/phone.css", "page/phone.css", "text/css; charset=utf-8"},
         {"/page/phone.js", "page/phone.js", "text/javascript; charset=utf-8"},
         {"/yookassa/pay/{payment}", "page/pay.html", "text/html; charset=utf-8"},
+        {"/stripe/pay/{payment}", "page/pay.html", "text/html; charset=utf-8"},
         {"/crypto-pay/pay/{payment}", "page/pay.html", "text/html; charset=utf-8"},
         {"/page/pay.css", "page/pay.css", "text/css; charset=utf-8"},
         {"/page/pay.js", "page/pay.js", "text/javascript; charset=utf-8"},

@@ -6,6 +6,7 @@
 #include "handlers/control/routes.hpp"
 
 #include <algorithm>
+#include <cctype>
 
 namespace coursegate::sandbox {
 
@@ -13,23 +14,26 @@ using json = nlohmann::ordered_json;
 
 namespace {
 
-// Exactly one member is set; the other is nullptr.
+// Exactly one member is set; the others are nullptr.
 struct any_payment
 {
     yookassa::payment* at_yookassa = nullptr;
     crypto_pay::invoice* at_crypto_pay = nullptr;
+    stripe::session* at_stripe = nullptr;
 };
 
 any_payment find_any(world& w, const std::string& id)
 {
     w.yookassa.expire();
     w.crypto_pay.expire();
+    w.stripe.expire();
     any_payment out;
+    out.at_stripe = w.stripe.find_session(id);
     out.at_yookassa = w.yookassa.find_payment(id);
     const auto number = to_integer(id);
     out.at_crypto_pay =
         number ? w.crypto_pay.find_invoice(*number) : w.crypto_pay.find_invoice(std::string_view(id));
-    if (out.at_yookassa == nullptr && out.at_crypto_pay == nullptr)
+    if (out.at_yookassa == nullptr && out.at_crypto_pay == nullptr && out.at_stripe == nullptr)
         throw not_there("payment", "no such payment");
     return out;
 }
@@ -76,8 +80,40 @@ json ledger_line(const crypto_pay::transfer& t)
         {"created_at", base::to_iso8601(t.completed_at)}};
 }
 
+std::string currency_code(const stripe::session& s)
+{
+    auto out = s.currency;
+    std::ranges::transform(
+        out, out.begin(), [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
+    return out;
+}
+
+json ledger_line(const world& w, const stripe::session& s)
+{
+    auto back = s.success_url;
+    constexpr std::string_view place = "{CHECKOUT_SESSION_ID}";
+    if (const auto at = back.find(place); at != back.npos)
+        back.replace(at, place.size(), s.id);
+    return json{{"provider", "stripe"}, {"payment", s.id}, {"payment_intent", s.intent}, {"status", s.status},
+        {"amount", to_decimal(s.amount, cent_digits)}, {"currency", currency_code(s)},
+        {"returned", to_decimal(s.refunded, cent_digits)}, {"title", s.title}, {"payer", s.email},
+        {"metadata", s.metadata}, {"created_at", base::to_iso8601(s.created_at)},
+        {"paid_at", time_or_null(s.paid_at)}, {"reason", s.decline_code}, {"return_url", back},
+        {"cancel_url", s.cancel_url}, {"tells_shop", !w.stripe.accounts.at(s.account).notice_url.empty()}};
+}
+
+json ledger_line(world& w, const stripe::reversal& r)
+{
+    return json{{"provider", "stripe"}, {r.made_by.empty() ? "dispute" : "refund", r.id},
+        {"payment", r.session}, {"status", r.status}, {"amount", to_decimal(r.amount, cent_digits)},
+        {"currency", currency_code(*w.stripe.find_session(r.session))}, {"made_by", r.made_by},
+        {"created_at", base::to_iso8601(r.created_at)}};
+}
+
 json ledger_line(const world& w, const any_payment& p)
 {
+    if (p.at_stripe != nullptr)
+        return ledger_line(w, *p.at_stripe);
     return p.at_yookassa != nullptr ? ledger_line(w, *p.at_yookassa) : ledger_line(w, *p.at_crypto_pay);
 }
 
@@ -85,6 +121,7 @@ http::response payments(world& w, const http::request&)
 {
     w.yookassa.expire();
     w.crypto_pay.expire();
+    w.stripe.expire();
     auto paid = json::array(), returned = json::array();
     for (const auto& p : w.yookassa.payments())
         paid.push_back(ledger_line(w, p));
@@ -94,6 +131,10 @@ http::response payments(world& w, const http::request&)
         returned.push_back(ledger_line(r));
     for (const auto& t : w.crypto_pay.transfers())
         returned.push_back(ledger_line(t));
+    for (const auto& s : w.stripe.sessions())
+        paid.push_back(ledger_line(w, s));
+    for (const auto& r : w.stripe.refunds())
+        returned.push_back(ledger_line(w, r));
     return answer(json{{"payments", paid}, {"refunds", returned}});
 }
 
@@ -121,6 +162,13 @@ bool pay(world& w, const std::string& id, std::int64_t payer, bool twice)
             return false;
         if (twice)
             w.yookassa.on_news("payment." + std::string(to_string(p.at_yookassa->state)), id);
+        return true;
+    }
+    if (p.at_stripe != nullptr) {
+        if (!w.stripe.pay(*p.at_stripe))
+            return false;
+        if (twice)
+            w.stripe.on_news("checkout.session.completed", *p.at_stripe, nullptr);
         return true;
     }
     if (!w.crypto_pay.pay(*p.at_crypto_pay, payer))
@@ -154,6 +202,11 @@ http::response refuse_payment(world& w, const http::request& r)
     const auto reason = f.text("reason").value_or("insufficient_funds");
     f.finish();
     const auto p = find_any(w, r);
+    if (p.at_stripe != nullptr) {
+        if (!(reason == "expired" ? w.stripe.expire(*p.at_stripe) : w.stripe.decline(*p.at_stripe, reason)))
+            throw conflict("payment", "it is paid, or over");
+        return answer(ledger_line(w, p));
+    }
     if (p.at_yookassa == nullptr)
         throw conflict("payment", "an invoice of Crypto Pay is not refused, only left alone");
     if (!w.yookassa.refuse(*p.at_yookassa, "payment_network", reason))
@@ -166,19 +219,42 @@ http::response refund_in_cabinet(world& w, const http::request& r)
 {
     fields f(r.body);
     const auto p = find_any(w, r);
-    if (p.at_yookassa == nullptr)
+    if (p.at_crypto_pay != nullptr)
         throw conflict("payment", "Crypto Pay has no refunds");
-    const auto left = p.at_yookassa->amount - p.at_yookassa->refunded;
+    const auto left = p.at_stripe != nullptr ? p.at_stripe->amount - p.at_stripe->refunded
+                                             : p.at_yookassa->amount - p.at_yookassa->refunded;
     const auto text = f.text("amount");
     f.finish();
     const auto amount = text ? parse_decimal(*text, rouble_digits) : left;
     if (!amount)
         throw bad_field("amount", "a text like 100.00 is expected");
     try {
+        if (p.at_stripe != nullptr)
+            return answer(ledger_line(w, w.stripe.give_back(*p.at_stripe, amount, {}, "cabinet")), 201);
         return answer(ledger_line(w.yookassa.give_back(*p.at_yookassa, *amount, "", false, "cabinet")), 201);
     }
     catch (const yookassa::refusal& why) {
         throw conflict("amount", why.what());
+    }
+    catch (const stripe::refusal& why) {
+        throw conflict("amount", why.what());
+    }
+}
+
+// The buyer's bank opens a dispute at Stripe, or decides it.
+http::response dispute_payment(world& w, const http::request& r)
+{
+    fields f(r.body);
+    const auto status = f.text("status").value_or("needs_response");
+    f.finish();
+    const auto p = find_any(w, r);
+    if (p.at_stripe == nullptr)
+        throw conflict("payment", "only Stripe reports disputes");
+    try {
+        return answer(ledger_line(w, w.stripe.dispute(*p.at_stripe, status)));
+    }
+    catch (const stripe::refusal& why) {
+        throw conflict("status", why.what());
     }
 }
 
@@ -187,6 +263,10 @@ http::response settle_refund(world& w, const http::request& r)
     fields f(r.body);
     const auto reason = f.text("reason").value_or("");
     f.finish();
+    if (auto* const at_stripe = w.stripe.find_refund(r.path_parameters.at("refund"))) {
+        w.stripe.settle(*at_stripe, reason);
+        return answer(ledger_line(w, *at_stripe));
+    }
     auto* const one = w.yookassa.find_refund(r.path_parameters.at("refund"));
     if (one == nullptr)
         throw not_there("refund", "no such refund");
@@ -201,6 +281,8 @@ http::response forge_notice(world& w, payment_notices& notices, const http::requ
         throw conflict("payment", "its shop has no address for notices");
     if (p.at_yookassa != nullptr)
         notices.forge(*p.at_yookassa);
+    else if (p.at_stripe != nullptr)
+        notices.forge(*p.at_stripe);
     else
         notices.forge(*p.at_crypto_pay);
     return answer(ledger_line(w, p), 202);
@@ -219,7 +301,11 @@ http::response shops(world& w, const http::request&)
         at_crypto_pay.push_back(json{{"app", id}, {"token", a.token}, {"name", a.name},
             {"notice_url", a.notice_url}, {"transfers", a.may_transfer}, {"coins", coins}});
     }
-    return answer(json{{"yookassa", at_yookassa}, {"crypto_pay", at_crypto_pay}});
+    auto at_stripe = json::array();
+    for (const auto& [key, a] : w.stripe.accounts)
+        at_stripe.push_back(
+            json{{"secret_key", key}, {"notice_url", a.notice_url}, {"signing_secret", a.signing_secret}});
+    return answer(json{{"yookassa", at_yookassa}, {"stripe", at_stripe}, {"crypto_pay", at_crypto_pay}});
 }
 
 std::string read_address(fields& f, const std::string& was)
@@ -242,6 +328,21 @@ http::response set_yookassa_shop(world& w, const http::request& r)
     s.sends_receipts = f.flag("receipts").value_or(s.sends_receipts);
     f.finish();
     w.yookassa.shops[id] = s;
+    return shops(w, r);
+}
+
+http::response set_stripe_account(world& w, const http::request& r)
+{
+    fields f(r.body);
+    const auto key = f.text("secret_key").value_or(stripe::stripe_checkout::first_key);
+    const auto known = w.stripe.accounts.find(key);
+    auto a = known == w.stripe.accounts.end()
+                 ? stripe::account{key, "", stripe::stripe_checkout::first_signing_secret}
+                 : known->second;
+    a.notice_url = read_address(f, a.notice_url);
+    a.signing_secret = f.text("signing_secret").value_or(a.signing_secret);
+    f.finish();
+    w.stripe.accounts[key] = a;
     return shops(w, r);
 }
 
@@ -274,10 +375,12 @@ std::vector<http::route> payment_routes(world& w, payment_notices& notices)
         {"GET", "payments/notices", notices_told},
         {"GET", "payments/shops", shops},
         {"PUT", "payments/yookassa", set_yookassa_shop},
+        {"PUT", "payments/stripe", set_stripe_account},
         {"PUT", "payments/crypto-pay", set_crypto_pay_app},
         {"GET", "payments/{payment}", show_payment},
         {"POST", "payments/{payment}/refuse", refuse_payment},
         {"POST", "payments/{payment}/refund", refund_in_cabinet},
+        {"POST", "payments/{payment}/dispute", dispute_payment},
         {"POST", "payments/refunds/{refund}", settle_refund},
     };
     auto out = control_routes(w, all);

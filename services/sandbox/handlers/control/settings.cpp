@@ -60,6 +60,7 @@ const std::vector<named_knob>& knobs()
         {"telegram_callback_seconds", &settings::telegram_callback_seconds, 1, hour_ms / 1000},
         {"telegram_local", &settings::telegram_local},
         {"yookassa_refunds", &settings::yookassa_refunds, 0, 0, {"succeeded", "pending", "canceled"}},
+        {"stripe_refunds", &settings::stripe_refunds, 0, 0, {"succeeded", "pending", "failed"}},
         {"notice_retry_ms", &settings::notice_retry_ms, 1, hour_ms},
         {"crypto_pay_notice_tries", &settings::crypto_pay_notice_tries, 1, 1000},
     };

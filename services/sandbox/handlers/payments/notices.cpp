@@ -2,6 +2,7 @@
 
 #include "domain/payments/provider_formats.hpp"
 #include "handlers/crypto_pay/objects.hpp"
+#include "handlers/stripe/objects.hpp"
 #include "handlers/yookassa/objects.hpp"
 
 #include "coursegate/async/gate.hpp"
@@ -18,6 +19,7 @@ using json = nlohmann::ordered_json;
 namespace {
 
 constexpr std::chrono::hours yookassa_patience{24};
+constexpr std::chrono::hours stripe_patience{72};
 constexpr std::chrono::milliseconds longest_pause{60'000};
 // How long a reordered notice waits for the next notice.
 constexpr std::chrono::milliseconds until_next_one{1'000};
@@ -33,6 +35,7 @@ http::client_settings notice_client()
 struct letter
 {
     std::string url, body, signature;
+    std::string stripe_secret{}; // Stripe signs each try anew, with the time
 };
 
 std::string after_letter(target by)
@@ -72,6 +75,24 @@ letter forged_letter(const world& w, crypto_pay::invoice i)
     i.paid_amount = i.wish.amount;
     const auto& to = w.crypto_pay.apps.at(i.app);
     return letter_of(to, "another token", printed(i), w.now());
+}
+
+letter letter_of(const stripe::account& to, std::string_view event, const json& object, base::time_point now)
+{
+    // With Stripe's indentation, which breaks a shop that verifies JSON that it has written anew.
+    return {to.notice_url,
+        stripe_event(event, object, now).dump(2, ' ', false, json::error_handler_t::replace), "",
+        to.signing_secret};
+}
+
+letter forged_letter(const world& w, stripe::session s)
+{
+    auto to = w.stripe.accounts.at(s.account);
+    to.signing_secret = "whsec_another";
+    s.status = "complete";
+    s.paid_at = w.now();
+    s.amount *= 10;
+    return letter_of(to, "checkout.session.completed", printed(s), w.now());
 }
 
 } // namespace
@@ -157,8 +178,9 @@ struct payment_notices::impl : std::enable_shared_from_this<payment_notices::imp
     {
         if (w.notices.empty()) // the sandbox was reset
             return true;
-        return n.by == target::crypto_pay ? n.tries >= w.settings.crypto_pay_notice_tries
-                                          : w.now() >= n.at + yookassa_patience;
+        return n.by == target::crypto_pay
+                   ? n.tries >= w.settings.crypto_pay_notice_tries
+                   : w.now() >= n.at + (n.by == target::stripe ? stripe_patience : yookassa_patience);
     }
 
     async::task<void> send_once(std::shared_ptr<told_notice> about, letter l)
@@ -169,6 +191,11 @@ struct payment_notices::impl : std::enable_shared_from_this<payment_notices::imp
         r.headers.set("Content-Type", "application/json");
         if (!l.signature.empty())
             r.headers.set("crypto-pay-api-signature", l.signature);
+        if (!l.stripe_secret.empty()) {
+            const auto time = std::to_string(unix_seconds(w.now()));
+            r.headers.set("Stripe-Signature",
+                "t=" + time + ",v1=" + base::to_hex(base::hmac_sha256(l.stripe_secret, time + "." + l.body)));
+        }
         r.body = l.body;
         r.deadline = std::chrono::seconds(30);
         ++about->tries;
@@ -205,6 +232,15 @@ struct payment_notices::impl : std::enable_shared_from_this<payment_notices::imp
                 letter_of(to, to.token, printed(i), w.now()), [&] { return forged_letter(w, i); });
     }
 
+    void hear(std::string_view event, const stripe::session& s, const stripe::reversal* r)
+    {
+        const auto& to = w.stripe.accounts.at(s.account);
+        if (!to.notice_url.empty())
+            tell(note(target::stripe, event, r != nullptr ? r->id : s.id),
+                letter_of(to, event, r != nullptr ? printed(*r, s) : printed(s), w.now()),
+                [&] { return forged_letter(w, s); });
+    }
+
     world& w;
     waits& waiting;
     http::client client;
@@ -217,12 +253,15 @@ payment_notices::payment_notices(async::executor ex, world& w, waits& waiting)
     w.yookassa.on_news = [me = impl_.get()](
                              std::string_view event, std::string_view object) { me->hear(event, object); };
     w.crypto_pay.on_paid = [me = impl_.get()](const crypto_pay::invoice& i) { me->hear(i); };
+    w.stripe.on_news = [me = impl_.get()](std::string_view event, const stripe::session& s,
+                           const stripe::reversal* r) { me->hear(event, s, r); };
 }
 
 payment_notices::~payment_notices()
 {
     impl_->w.yookassa.on_news = nullptr;
     impl_->w.crypto_pay.on_paid = nullptr;
+    impl_->w.stripe.on_news = nullptr;
 }
 
 async::task<void> payment_notices::start()
@@ -243,6 +282,11 @@ void payment_notices::forge(const yookassa::payment& p)
 void payment_notices::forge(const crypto_pay::invoice& i)
 {
     impl_->send_forged(target::crypto_pay, std::to_string(i.id), forged_letter(impl_->w, i));
+}
+
+void payment_notices::forge(const stripe::session& s)
+{
+    impl_->send_forged(target::stripe, s.id, forged_letter(impl_->w, s));
 }
 
 void payment_notices::later(std::chrono::milliseconds wait, std::function<void()> what)

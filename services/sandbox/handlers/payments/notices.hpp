@@ -1,4 +1,4 @@
-// Sends payment notices to shops as YooKassa and Crypto Pay do: retries until the answer is 200, and injects
+// Sends payment notices to shops as YooKassa, Stripe and Crypto Pay do: retries until the answer is 200, and injects
 // the requested faults.
 //
 // A crash loses unsent notices, like all state here. A shop recovers from that with the providers' lists.
@@ -29,6 +29,7 @@ public:
     // Sends a forged notice that the payment is paid, whatever its real state.
     void forge(const yookassa::payment& p);
     void forge(const crypto_pay::invoice& i);
+    void forge(const stripe::session& s);
 
     // Runs `what` after `wait`, to play a slow bank. It is dropped if the sandbox stops first.
     void later(std::chrono::milliseconds wait, std::function<void()> what);

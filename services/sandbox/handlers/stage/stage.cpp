@@ -83,6 +83,16 @@ http::response crypto_pay_refusal(int status)
         status, nlohmann::ordered_json{{"ok", false}, {"error", {{"code", status}, {"name", name}}}}.dump());
 }
 
+http::response stripe_refusal(int status)
+{
+    nlohmann::ordered_json body;
+    body["error"]["type"] = status == 500 ? "api_error" : "invalid_request_error";
+    body["error"]["message"] = "Played by the sandbox";
+    if (status == 404 || status == 429)
+        body["error"]["code"] = status == 404 ? "resource_missing" : "rate_limit";
+    return json_text(status, body.dump());
+}
+
 // "/bot123:secret/sendMessage" → "/sendMessage"
 std::string_view method_path(std::string_view path)
 {
@@ -109,6 +119,8 @@ http::response refusal(target t, int status, int retry_after)
         return yookassa_refusal(status, retry_after);
     if (t == target::crypto_pay)
         return crypto_pay_refusal(status);
+    if (t == target::stripe)
+        return stripe_refusal(status);
     switch (status) {
     case 401: {
         auto out = json_text(401, R"({"detail":"Authentication credentials were not provided."})");

@@ -1,0 +1,192 @@
+#include "domain/stripe/checkout.hpp"
+
+#include "coursegate/base/encoding.hpp"
+
+#include <algorithm>
+
+namespace coursegate::sandbox::stripe {
+
+namespace {
+
+std::string new_id(const char* prefix)
+{
+    return prefix + base::to_hex(base::random_bytes(12));
+}
+
+} // namespace
+
+void stripe_checkout::reset()
+{
+    accounts = {{first_key, account{first_key, "", first_signing_secret}}};
+    by_id_.clear();
+    sessions_.clear();
+    refunds_.clear();
+    disputes_.clear();
+    calls_.clear();
+}
+
+void stripe_checkout::tell(std::string_view event, const session& s, const reversal* r) const
+{
+    if (on_news)
+        on_news(event, s, r);
+}
+
+session* stripe_checkout::find_session(std::string_view id)
+{
+    const auto at = by_id_.find(id);
+    return at == by_id_.end() ? nullptr : at->second;
+}
+
+reversal* stripe_checkout::find_refund(std::string_view id)
+{
+    const auto at = std::ranges::find(refunds_, id, &reversal::id);
+    return at == refunds_.end() ? nullptr : &*at;
+}
+
+session& stripe_checkout::open(session wish)
+{
+    using namespace std::chrono_literals;
+    const std::int64_t least = wish.currency == "uah" ? 25'00 : 50; // worth 50 cents
+    if (wish.amount < least)
+        throw refusal(400, "amount_too_small",
+            "The Checkout Session's total amount must convert to at least 50 cents.");
+    if (wish.amount > 999'999'99)
+        throw refusal(400, "amount_too_large", "The Checkout Session's total amount is too large.");
+    wish.created_at = std::chrono::floor<std::chrono::seconds>(clock_.now());
+    if (wish.expires_at == base::time_point{})
+        wish.expires_at = wish.created_at + 24h;
+    if (wish.expires_at < wish.created_at + 30min || wish.expires_at > wish.created_at + 24h)
+        throw refusal(
+            400, "", "expires_at must be 30 minutes to 24 hours after the session's creation.", "expires_at");
+    wish.id = new_id("cs_test_");
+    wish.url += wish.id;
+    auto& out = sessions_.emplace_back(std::move(wish));
+    by_id_[out.id] = &out;
+    return out;
+}
+
+void stripe_checkout::attempt(session& s)
+{
+    if (s.intent.empty())
+        s.intent = new_id("pi_");
+    by_id_[s.intent] = &s;
+}
+
+bool stripe_checkout::pay(session& s)
+{
+    if (s.status != "open")
+        return false;
+    attempt(s);
+    s.status = "complete";
+    s.decline_code.clear();
+    s.paid_at = clock_.now();
+    tell("checkout.session.completed", s);
+    return true;
+}
+
+bool stripe_checkout::decline(session& s, std::string code)
+{
+    if (s.status != "open")
+        return false;
+    attempt(s);
+    s.decline_code = std::move(code);
+    return true;
+}
+
+bool stripe_checkout::expire(session& s)
+{
+    if (s.status != "open")
+        return false;
+    s.status = "expired";
+    tell("checkout.session.expired", s);
+    return true;
+}
+
+void stripe_checkout::expire()
+{
+    const auto now = clock_.now();
+    for (auto& s : sessions_)
+        if (s.expires_at <= now)
+            expire(s);
+}
+
+reversal stripe_checkout::reversal_of(const session& s, const char* prefix, std::int64_t amount) const
+{
+    reversal out;
+    out.id = new_id(prefix);
+    out.account = s.account;
+    out.session = s.id;
+    out.amount = amount;
+    out.created_at = clock_.now();
+    return out;
+}
+
+reversal& stripe_checkout::give_back(
+    session& s, std::optional<std::int64_t> amount, metadata with, std::string by)
+{
+    if (!s.paid_at)
+        throw refusal(400, "", "This PaymentIntent does not have a successful charge to refund.");
+    if (s.refunded == s.amount)
+        throw refusal(400, "charge_already_refunded", "The charge has already been refunded.");
+    if (std::ranges::any_of(
+            disputes_, [&](const reversal& d) { return d.session == s.id && d.status != "won"; }))
+        throw refusal(400, "charge_disputed", "The charge has been charged back; cannot issue a refund.");
+    const auto cents = amount.value_or(s.amount - s.refunded);
+    if (cents < 1 || cents > s.amount - s.refunded)
+        throw refusal(
+            400, "", "The refund amount is greater than the unrefunded amount on the charge.", "amount");
+    auto& out = refunds_.emplace_back(reversal_of(s, "re_", cents));
+    out.metadata = std::move(with);
+    out.made_by = std::move(by);
+    out.status = settings_.stripe_refunds == "succeeded" ? "succeeded" : "pending";
+    s.refunded += cents;
+    tell("refund.created", s, &out);
+    if (settings_.stripe_refunds == "failed")
+        settle(out, "insufficient_funds");
+    return out;
+}
+
+void stripe_checkout::settle(reversal& r, std::string failed_for)
+{
+    if (r.status != "pending")
+        return;
+    auto& s = *find_session(r.session);
+    r.status = failed_for.empty() ? "succeeded" : "failed";
+    r.reason = std::move(failed_for);
+    if (r.status == "failed")
+        s.refunded -= r.amount;
+    tell(r.status == "failed" ? "refund.failed" : "refund.updated", s, &r);
+}
+
+reversal& stripe_checkout::dispute(session& s, const std::string& status)
+{
+    const auto known = std::ranges::find(disputes_, s.id, &reversal::session);
+    if (status == "needs_response" && s.paid_at && known == disputes_.end()) {
+        auto& out = disputes_.emplace_back(reversal_of(s, "du_", s.amount));
+        out.status = status;
+        out.reason = "fraudulent";
+        tell("charge.dispute.created", s, &out);
+        return out;
+    }
+    if ((status != "won" && status != "lost") || known == disputes_.end() ||
+        known->status != "needs_response")
+        throw refusal(400, "", "A paid payment has one dispute: first needs_response, then won or lost.");
+    known->status = status;
+    tell("charge.dispute.closed", s, &*known);
+    return *known;
+}
+
+const remembered_call* stripe_checkout::find_call(const std::string& of_account, const std::string& key) const
+{
+    const auto at = calls_.find({of_account, key});
+    return at != calls_.end() && at->second.at + std::chrono::hours(24) > clock_.now() ? &at->second
+                                                                                       : nullptr;
+}
+
+void stripe_checkout::remember(const std::string& of_account, const std::string& key, remembered_call c)
+{
+    c.at = clock_.now();
+    calls_[{of_account, key}] = std::move(c);
+}
+
+} // namespace coursegate::sandbox::stripe

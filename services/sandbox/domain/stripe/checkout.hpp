@@ -1,0 +1,128 @@
+// An in-memory model of Stripe: accounts, their Checkout Sessions, refunds and disputes, and the idempotency
+// keys of their calls. Knows no HTTP and no JSON. Lives on one executor; not thread safe.
+//
+// A refused operation throws `refusal` with Stripe's code and changes nothing.
+#pragma once
+
+#include "coursegate/base/clock.hpp"
+#include "domain/settings.hpp"
+
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <optional>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace coursegate::sandbox::stripe {
+
+class refusal : public std::runtime_error
+{
+public:
+    refusal(int s, std::string c, const std::string& message, std::string p = {})
+        : std::runtime_error(message), status(s), code(std::move(c)), param(std::move(p))
+    {}
+
+    int status;
+    std::string code, param; // either may be empty
+    std::string type = "invalid_request_error";
+};
+
+struct account
+{
+    std::string secret_key;
+    std::string notice_url; // of its one webhook; empty: no notices
+    std::string signing_secret;
+};
+
+using metadata = std::map<std::string, std::string>;
+
+// A Checkout Session, with the PaymentIntent that its first attempt to pay creates.
+struct session
+{
+    std::string id, account; // the account's secret key
+    std::int64_t amount = 0; // cents
+    std::string currency;    // "usd"
+    std::string title, description, email, reference, success_url, cancel_url;
+    std::string url; // of the hosted page
+    stripe::metadata metadata;
+    std::string status = "open"; // complete (and paid), expired
+    base::time_point created_at{}, expires_at{};
+    std::string intent;       // "pi_…"; empty: nobody has tried to pay
+    std::string decline_code; // of the last attempt
+    std::optional<base::time_point> paid_at;
+    std::int64_t refunded = 0;
+};
+
+// A refund or a dispute.
+struct reversal
+{
+    std::string id, account, session;
+    std::int64_t amount = 0;
+    std::string status;  // refund: pending, succeeded, failed; dispute: needs_response, won, lost
+    std::string reason;  // why a refund failed, or why the bank disputes
+    std::string made_by; // of a refund: "api", "cabinet"
+    stripe::metadata metadata;
+    base::time_point created_at{};
+};
+
+// The stored answer to a call with an idempotency key.
+struct remembered_call
+{
+    std::string asked, answer;
+    base::time_point at{};
+};
+
+class stripe_checkout
+{
+public:
+    static constexpr auto first_key = "sk_test_sandbox";
+    static constexpr auto first_signing_secret = "whsec_sandbox";
+
+    stripe_checkout(const base::clock& clock, const settings& s) : clock_(clock), settings_(s) {}
+    void reset(); // leaves only the first account, without sessions
+
+    std::map<std::string, account, std::less<>> accounts;             // by secret key
+    const std::deque<session>& sessions() const { return sessions_; } // all three: the oldest first
+    const std::deque<reversal>& refunds() const { return refunds_; }
+    const std::deque<reversal>& disputes() const { return disputes_; }
+    session* find_session(std::string_view id); // by its id, or by its PaymentIntent's
+    reversal* find_refund(std::string_view id);
+
+    // `wish.url` is the prefix of the hosted page's address; a default `wish.expires_at` means 24 hours.
+    session& open(session wish);
+    reversal& give_back(session& s, std::optional<std::int64_t> amount, metadata with, std::string by);
+
+    // Changes caused by the buyer or by time. False: the session is not open, and nothing changes.
+    bool pay(session& s);
+    bool decline(
+        session& s, std::string code); // the session stays open for another card, and no notice is sent
+    bool expire(session& s);
+    void expire();                                    // all sessions whose time is over
+    void settle(reversal& r, std::string failed_for); // a pending refund; empty `failed_for`: success
+    // Opens a dispute over the whole payment, or closes the open dispute with the status "won" or "lost".
+    reversal& dispute(session& s, const std::string& status);
+
+    const remembered_call* find_call(const std::string& account, const std::string& key) const; // of 24 hours
+    void remember(const std::string& account, const std::string& key, remembered_call c);
+
+    // Called with "checkout.session.completed" and so on; with a reversal if the event is about that.
+    std::function<void(std::string_view event, const session& s, const reversal* r)> on_news;
+
+private:
+    void tell(std::string_view event, const session& s, const reversal* r = nullptr) const;
+    void attempt(session& s);
+    reversal reversal_of(const session& s, const char* prefix, std::int64_t amount) const;
+
+    const base::clock& clock_;
+    const settings& settings_;
+    std::deque<session> sessions_;
+    std::deque<reversal> refunds_, disputes_;
+    std::map<std::string, session*, std::less<>> by_id_;
+    std::map<std::pair<std::string, std::string>, remembered_call> calls_;
+};
+
+} // namespace coursegate::sandbox::stripe

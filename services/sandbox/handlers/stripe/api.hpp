@@ -1,0 +1,11 @@
+// Stripe's API, below /stripe/v1: Checkout Sessions, refunds, disputes.
+#pragma once
+
+#include "coursegate/http/server.hpp"
+#include "domain/stage/world.hpp"
+
+namespace coursegate::sandbox {
+
+http::response call_stripe(world& w, const http::request& r);
+
+} // namespace coursegate::sandbox

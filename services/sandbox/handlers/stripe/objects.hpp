@@ -1,0 +1,18 @@
+// Stripe's objects, as its API and its notices write them.
+#pragma once
+
+#include "domain/stripe/checkout.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::sandbox {
+
+std::int64_t unix_seconds(base::time_point t);
+
+// `expand` is a prefix of "payment_intent.latest_charge.balance_transaction"; empty: payment_intent is an id.
+nlohmann::ordered_json printed(const stripe::session& s, std::string_view expand = {});
+nlohmann::ordered_json printed(const stripe::reversal& r, const stripe::session& of);
+nlohmann::ordered_json stripe_event(
+    std::string_view type, const nlohmann::ordered_json& object, base::time_point at);
+
+} // namespace coursegate::sandbox
