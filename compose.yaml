@@ -95,6 +95,7 @@ services:
       GATEWAY_TOKEN: "${GATEWAY_TOKEN_BILLING:-development-gateway-token-billing}"
       APP_URL: "${APP_URL-http://127.0.0.1:8080}"
       YOOKASSA_URL: "${YOOKASSA_URL-http://sandbox.localhost:8090/yookassa/v3}"
+      STRIPE_URL: "${STRIPE_URL-http://sandbox.localhost:8090/stripe/v1}"
       CRYPTO_PAY_URL: "${CRYPTO_PAY_URL-http://sandbox.localhost:8090/crypto-pay/api}"
       STEPIK_URL: "${STEPIK_URL-http://sandbox.localhost:8090}"
     depends_on: {migrate: {condition: service_completed_successfully}}

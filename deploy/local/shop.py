@@ -2,17 +2,20 @@
 import re
 
 SHOP = {"shop_id": "100500", "secret": "test_sandbox-shop-key", "tax_system": "2", "vat_code": "1"}
-APP = {"secret": "42:sandbox-crypto-pay-token-known-to-all"}
+APP = {"secret": "42:sandbox-crypto-pay-token-known-to-all", "receipts": "nobody"}
+STRIPE = {"secret": "sk_test_sandbox", "receipts": "nobody"}
 
 
 def open_shop(author, control, course, title, prices, about="", for_buyers=False):
     """`author` is a Visitor who may change the course, `control(method, path, body)` the sandbox's control API, `prices` are {"RUB": "1500"}.
     Returns the path of the product's page."""
     author.send("/admin/sales", "/admin/sales", name="Coursegate School", contact="school@example.org")
-    for provider, settings in (("yookassa", SHOP), ("crypto_pay", APP)):
+    for provider, settings in (("yookassa", SHOP), ("stripe", STRIPE), ("crypto_pay", APP)):
         path = f"/admin/sales/money/{provider}"
         address = re.search(r'id="notices"[^>]* value="([^"]+)"', author.send(path, path, **settings))[1]
         control("PUT", f"payments/{provider.replace('_', '-')}", {"notice_url": address})
+    author.send("/admin/sales/money/stripe", "/admin/sales/money/stripe", notice_secret="whsec_sandbox")  # known once Stripe has the address
+    author.send("/admin/sales/money/crypto_pay", "/admin/sales/money/crypto_pay/state", state="on")
     if "XTR" in prices:  # the school's bot takes them
         author.send("/admin/sales/money/stars", "/admin/sales/money/stars", receipts="nobody")
     if for_buyers:

@@ -115,6 +115,7 @@ services:
       GATEWAY_TOKEN: "${GATEWAY_TOKEN_BILLING:?.env}"
       APP_URL: "${APP_URL:?.env}"
       YOOKASSA_URL: "${YOOKASSA_URL-}"
+      STRIPE_URL: "${STRIPE_URL-}"
       CRYPTO_PAY_URL: "${CRYPTO_PAY_URL-}"
       ORDERS_KEPT_YEARS: "${ORDERS_KEPT_YEARS-}"
 

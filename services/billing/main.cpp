@@ -1,6 +1,7 @@
 // billing: authors sell what Coursegate opens. Wiring only.
 #include "clients/crypto_pay.hpp"
 #include "clients/stars.hpp"
+#include "clients/stripe.hpp"
 #include "clients/transfer.hpp"
 #include "clients/yookassa.hpp"
 #include "handlers/context.hpp"
@@ -16,18 +17,19 @@ try {
     using namespace coursegate::billing;
 
     site::inner_settings inner;
-    std::string site_url, yookassa_at, crypto_pay_at;
+    std::string site_url, yookassa_at, stripe_at, crypto_pay_at;
     int years = 0;
     runtime::slice_daemon daemon{
         argc, argv, "billing", "Authors sell what Coursegate opens.", [&](runtime::environment& env) {
             inner = site::read_inner_settings(env);
             site_url = env.url("APP_URL", "where people reach the site");
             yookassa_at = env.url("YOOKASSA_URL", "where YooKassa's API is", std::string(yookassa_url));
+            stripe_at = env.url("STRIPE_URL", "where Stripe's API is", std::string(stripe_url));
             crypto_pay_at =
                 env.url("CRYPTO_PAY_URL", "where Crypto Pay's API is", std::string(crypto_pay_url));
             years = static_cast<int>(
                 env.integer("ORDERS_KEPT_YEARS", "how long orders outlive their buyer's account", 0, 100, 5));
-            env.refuse_known_secrets({yookassa_at, crypto_pay_at});
+            env.refuse_known_secrets({yookassa_at, stripe_at, crypto_pay_at});
         }};
     auto& db = daemon.database();
     const auto ex = daemon.executor();
@@ -36,6 +38,7 @@ try {
     http::client web{ex};
     providers all;
     all.push_back(std::make_unique<yookassa>(web, yookassa_at));
+    all.push_back(std::make_unique<stripe>(web, stripe_at));
     all.push_back(std::make_unique<crypto_pay>(web, crypto_pay_at));
     all.push_back(std::make_unique<stars>(db));
     all.push_back(std::make_unique<transfer>());

@@ -23,7 +23,7 @@ paths:
               additionalProperties: false
               properties:
                 product_id: {type: string, format: uuid}
-                way: {type: string, enum: [yookassa, crypto_pay, stars, transfer]}
+                way: {type: string, enum: [yookassa, stripe, crypto_pay, stars, transfer]}
                 currency: {type: string}
                 amount: {type: string}
             example: {product_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e02, way: yookassa, currency: RUB, amount: '1500'}

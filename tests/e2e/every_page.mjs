@@ -63,6 +63,7 @@ async function sellSomething(page) {
   await page.getByRole('button', { name: 'Start selling' }).click();
   await page.goto(`${site}/admin/sales/money/transfer`);
   await page.getByLabel('What buyers transfer to').fill('Anna Ivanova, account 40802 810 9 0000 0012345');
+  await page.getByLabel('Who issues receipts').selectOption('nobody');
   await page.getByRole('button', { name: 'Try it and save' }).click();
   await page.getByText('It works: buyers can pay this way.').waitFor();
   await page.goto(`${site}/admin/work/new-package`);

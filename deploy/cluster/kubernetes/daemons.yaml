@@ -25,6 +25,7 @@ spec:
             - {name: GATEWAY_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_BILLING}}}
             - {name: APP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: APP_URL}}}
             - {name: YOOKASSA_URL, valueFrom: {secretKeyRef: {name: coursegate, key: YOOKASSA_URL, optional: true}}}
+            - {name: STRIPE_URL, valueFrom: {secretKeyRef: {name: coursegate, key: STRIPE_URL, optional: true}}}
             - {name: CRYPTO_PAY_URL, valueFrom: {secretKeyRef: {name: coursegate, key: CRYPTO_PAY_URL, optional: true}}}
             - {name: ORDERS_KEPT_YEARS, valueFrom: {secretKeyRef: {name: coursegate, key: ORDERS_KEPT_YEARS, optional: true}}}
 ---

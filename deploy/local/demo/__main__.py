@@ -90,7 +90,7 @@ def fill_shop(system, author, student):
     site = system.place("url", "web-gateway")
     try:
         seller = Visitor(site, author)
-        open_shop(seller, system.control, losses.COURSE, "Основы Python: все уроки сразу", {"RUB": "1500", "USDT": "18", "XTR": "900"},
+        open_shop(seller, system.control, losses.COURSE, "Основы Python: все уроки сразу", {"RUB": "1500", "USD": "19", "USDT": "18", "XTR": "900"},
                   "Все видео открыты с первого дня, в любом порядке.")
         reviews = sell_work(seller, losses.COURSE, "Проверка домашних заданий", {"RUB": "2000", "USDT": "24"},
                             "Пришлите ссылку на решение: автор прочитает код и ответит, что исправить.")

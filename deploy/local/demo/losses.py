@@ -18,7 +18,7 @@ STUDENTS = """select e.stepik_user_id as user, coalesce(u.first_name, '') as fir
 PASSES = """select stepik_user_id as user, lesson_id as lesson from learning.v_lesson_state
             where passed and steps_total > 0 and course_id = {course}"""
 NOTICES = """select provider, '/billing/notices/' || provider || '/' || notice_token as path from billing.provider_accounts
-             where provider in ('yookassa', 'crypto_pay')"""
+             where provider in ('yookassa', 'stripe', 'crypto_pay')"""
 
 
 def rows(system, query):

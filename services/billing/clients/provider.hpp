@@ -1,4 +1,4 @@
-// The interface of a payment provider: YooKassa, Crypto Pay, Telegram Stars, bank transfer. Each provider has
+// The interface of a payment provider: YooKassa, Stripe, Crypto Pay, Telegram Stars, bank transfer. Each provider has
 // one file, and no other code knows its protocol.
 //
 // Calls are idempotent by their request key. If a call's outcome is unknown (http::surely_not_sent says no),
@@ -35,7 +35,8 @@ struct provider_account
     std::string provider;    // "yookassa"
     nlohmann::json settings; // not secret; strings: {"shop_id": "…", "tax_system": "2", "vat_code": "1"}
     base::secret secret;
-    std::string notice_token; // part of the URL to which the provider posts its notices
+    std::string notice_token;     // part of the URL to which the provider posts its notices
+    base::secret notice_secret{}; // signs notices, if the provider has a separate secret for that
 };
 
 struct payment_request
@@ -114,6 +115,7 @@ struct listed_payment
     payment_state state = payment_state::open;
     std::optional<money> amount{};
     base::time_point at{};
+    std::string unpaid_id{}; // the provider's id until the payment was paid, if that id was another
 };
 struct listed_refund
 {
@@ -121,13 +123,23 @@ struct listed_refund
     std::string payment_object_id;
     std::optional<money> amount{};
     base::time_point at{};
+    std::optional<base::uuid> refund_id{}; // ours, if we asked for the refund and the provider keeps our id
+};
+struct listed_dispute
+{
+    std::string object_id;
+    std::string payment_object_id;
+    std::optional<money> amount{};
+    dispute_state state = dispute_state::opened;
+    std::string reason{}; // in the provider's word: "fraudulent"
 };
 struct listed_page
 {
     std::vector<listed_payment> payments;
     std::vector<listed_refund> refunds; // completed refunds only
-    std::string next;                   // cursor of the next page; empty: this is the last page
-    bool is_there = true;               // false: the provider has no list
+    std::vector<listed_dispute> disputes;
+    std::string next;     // cursor of the next page; empty: this is the last page
+    bool is_there = true; // false: the provider has no list
 };
 
 struct received_notice
@@ -143,7 +155,7 @@ struct notice
 {
     std::string object_id{}; // the provider's payment id; empty: the notice is irrelevant to us
     std::string reference{}; // of the payment, where the notice has it
-    std::string refund_id{}; // the provider's refund id, if the notice is about a refund
+    std::string refund_id{}; // the provider's id of the refund or dispute, if the notice is about either
 };
 
 class provider
@@ -163,6 +175,14 @@ public:
     virtual async::task<payment_answer> ask(const provider_account& a, const payment_request& p) = 0;
     virtual async::task<payment_answer> read(const provider_account& a, const payment_request& p) = 0;
     virtual async::task<refund_answer> refund(const provider_account& a, const refund_request& r) = 0;
+
+    // The completed refunds and the disputes of one paid payment, whoever began them. Of `p`, only
+    // payment_id and object_id are set. Throws base::dependency_down.
+    virtual async::task<listed_page> reversals(const provider_account&, const payment_request&)
+    {
+        listed_page none; // a provider without refunds of its own
+        co_return none;
+    }
 
     // Nothing if the notice is not authentic: it is truncated, or its signature is wrong.
     virtual std::optional<notice> read_notice(const provider_account& a, const received_notice& n) const = 0;

@@ -12,7 +12,7 @@ namespace coursegate::billing {
 inline void must_say_who_issues_receipts(const provider_account& a)
 {
     const auto who = fields::text(a.settings, "receipts");
-    if (!who.empty() && who != "seller" && who != "nobody")
+    if (who != "seller" && who != "self_employed" && who != "nobody")
         throw wrong("receipts", texts::say("Choose who issues receipts: you, or nobody has to."));
 }
 

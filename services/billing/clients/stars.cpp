@@ -121,6 +121,17 @@ async::task<refund_answer> stars::refund(const provider_account&, const refund_r
     co_return out;
 }
 
+async::task<listed_page> stars::reversals(const provider_account&, const payment_request& p)
+{
+    const auto body = [&](db::transaction& tx) { return find_star_charge(tx, p); };
+    const auto c = co_await db_.read_once(body);
+    listed_page out;
+    if (c && c->returned_at)
+        out.refunds.push_back(
+            {c->charge_id, c->charge_id, money{c->stars, currency::stars}, *c->returned_at});
+    co_return out;
+}
+
 std::optional<notice> stars::read_notice(const provider_account&, const received_notice&) const
 {
     return std::nullopt;

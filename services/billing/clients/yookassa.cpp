@@ -82,14 +82,23 @@ refund_answer read_refund(const nlohmann::json& r)
     return out;
 }
 
-// A receipt under law 54-FZ, with one line for the whole amount.
+bool is_of_self_employed(const provider_account& a)
+{
+    return fields::text(a.settings, "tax_system") == "self_employed";
+}
+
+// A receipt under law 54-FZ, with one line for the whole amount. The self-employed (law 422-FZ) have neither a
+// tax system nor VAT.
 nlohmann::json receipt_of(const provider_account& a, const payment_request& p, const money& amount)
 {
+    const int vat_code = is_of_self_employed(a) ? 1 : std::stoi(fields::text(a.settings, "vat_code"));
     nlohmann::json line{{"description", fields::shortened(p.title, title_limit)}, {"quantity", "1.00"},
-        {"amount", amount_json(amount)}, {"vat_code", std::stoi(fields::text(a.settings, "vat_code"))},
-        {"payment_mode", "full_payment"}, {"payment_subject", "service"}};
-    nlohmann::json out{{"customer", {{"email", p.email}}},
-        {"tax_system_code", std::stoi(fields::text(a.settings, "tax_system"))}};
+        {"amount", amount_json(amount)}, {"vat_code", vat_code}, {"payment_mode", "full_payment"},
+        {"payment_subject", "service"}};
+    auto out = nlohmann::json::object();
+    out["customer"]["email"] = p.email;
+    if (!is_of_self_employed(a))
+        out["tax_system_code"] = std::stoi(fields::text(a.settings, "tax_system"));
     out["items"] = nlohmann::json::array();
     out["items"].push_back(std::move(line));
     return out;
@@ -135,6 +144,33 @@ base::time_point time_of(const nlohmann::json& j, const char* name)
 {
     const auto at = base::parse_iso8601(fields::text(j, name));
     return at.has_value() ? *at : base::time_point{};
+}
+
+listed_refund listed_refund_of(const nlohmann::json& r)
+{
+    listed_refund out{
+        fields::text(r, "id"), fields::text(r, "payment_id"), amount_in(r), time_of(r, "created_at")};
+    const auto description = fields::text(r, "description"); // description_of() ends with our id
+    if (const auto id = base::parse_uuid(description.substr(description.rfind(' ') + 1)); id.has_value())
+        out.refund_id = *id;
+    return out;
+}
+
+void check_taxes(const provider_account& a)
+{
+    using texts::say;
+    const auto vat_code = fields::text(a.settings, "vat_code");
+    if (is_of_self_employed(a)) {
+        if (!vat_code.empty() && vat_code != "1")
+            throw wrong("vat_code", say("The self-employed pay no VAT: choose “without VAT”."));
+        return;
+    }
+    if (fields::text(a.settings, "tax_system").empty())
+        throw wrong("tax_system", say("Choose your tax system: every receipt names it."));
+    site::checked_number(fields::text(a.settings, "tax_system"), "tax_system", 1, 6);
+    if (vat_code.empty())
+        throw wrong("vat_code", say("Choose the VAT: every receipt names it."));
+    site::checked_number(vat_code, "vat_code", 1, 12);
 }
 
 bool is_key_reused(const provider_reply& r)
@@ -192,8 +228,7 @@ async::task<void> yookassa::check(const provider_account& a)
 {
     using texts::say;
     site::checked_number(fields::text(a.settings, "shop_id"), "shop_id", 1, 999'999'999'999);
-    site::checked_number(fields::text(a.settings, "tax_system"), "tax_system", 1, 6);
-    site::checked_number(fields::text(a.settings, "vat_code"), "vat_code", 1, 12);
+    check_taxes(a);
     site::checked_key(a.secret.expose(), "secret");
     const auto me = co_await get(a, "/me");
     if (me.is_about_keys())
@@ -306,6 +341,28 @@ async::task<refund_answer> yookassa::find(const provider_account& a, const refun
     co_return out;
 }
 
+// YooKassa tells of disputes by mail only.
+async::task<listed_page> yookassa::reversals(const provider_account& a, const payment_request& p)
+{
+    listed_page out;
+    std::string cursor;
+    do {
+        auto path = "/refunds?limit=100&payment_id=" + base::percent_encode(p.object_id);
+        if (!cursor.empty())
+            path += "&cursor=" + base::percent_encode(cursor);
+        const auto got = co_await get(a, std::move(path));
+        if (got.is_no() && !got.is_about_keys()) // the account now points to another shop
+            break;
+        if (!got.is_good())
+            throw base::dependency_down("YooKassa did not show a payment's refunds: " + got.problem);
+        for (const auto& one : fields::member(got.body, "items"))
+            if (fields::text(one, "status") == "succeeded")
+                out.refunds.push_back(listed_refund_of(one));
+        cursor = fields::text(got.body, "next_cursor");
+    } while (!cursor.empty());
+    co_return out;
+}
+
 std::optional<notice> yookassa::read_notice(const provider_account&, const received_notice& n) const
 {
     if (url_ == yookassa_url && !may_notify(n.address))
@@ -342,8 +399,7 @@ async::task<listed_page> yookassa::list(
     listed_page out;
     for (const auto& one : fields::member(got.body, "items")) {
         if (are_refunds)
-            out.refunds.push_back({fields::text(one, "id"), fields::text(one, "payment_id"), amount_in(one),
-                time_of(one, "created_at")});
+            out.refunds.push_back(listed_refund_of(one));
         else
             out.payments.push_back(
                 {fields::text(one, "id"), fields::text(fields::member(one, "metadata"), "reference"),

@@ -27,9 +27,10 @@ enum class order_refusal
     code_sold_out, // the code has no uses left
     code_used,     // this buyer has reached the code's limit per person
     code_not_for_this,
-    bought_already, // the buyer already owns the contents for at least as long
-    another_order,  // the order id belongs to another product or another buyer
-    too_many_codes, // too many wrong codes within an hour
+    code_leaves_too_little, // no way to pay takes the reduced price
+    bought_already,         // the buyer already owns the contents for at least as long
+    another_order,          // the order id belongs to another product or another buyer
+    too_many_codes,         // too many wrong codes within an hour
     too_many_orders,
 };
 

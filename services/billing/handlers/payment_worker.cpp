@@ -30,6 +30,8 @@ payment_worker::payment_worker(
     auto& lists = loops_.add("providers' lists", [this] { return compare_lists(); });
     for (const auto* loop : {&payments, &refunds, &lists})
         db_.on_commit(std::string(payments_topic), loop->waker());
+    auto& reversals = loops_.add("reversals", [this] { return follow_reversals(); });
+    db_.on_commit(std::string(reversals_topic), reversals.waker());
 }
 
 payment_worker::~payment_worker() = default;
@@ -105,18 +107,19 @@ async::task<void> payment_worker::look_and_tell(payment_ptr p, std::shared_ptr<a
     done->set();
 }
 
-async::task<void> payment_worker::ask_now(const base::uuid& payment_id)
+async::task<bool> payment_worker::ask_now(const base::uuid& payment_id)
 {
     auto body = [&](db::transaction& tx) { return take_payment(tx, keys_, payment_id); };
     auto taken = co_await db_.transact(body);
     if (!taken) { // a worker is already asking, after the provider's notice: its answer comes in a moment
         co_await async::sleep_for(400ms);
-        co_return;
+        co_return false;
     }
     const auto p = with_way_back(std::move(*taken));
     const auto done = std::make_shared<async::signal>(executor_);
     if (calls_.spawn("billing.payment", [this, p, done] { return look_and_tell(p, done); }))
         co_await done->wait_for(buyers_patience);
+    co_return true;
 }
 
 // ---- Refunds ----
@@ -152,6 +155,46 @@ async::task<void> payment_worker::send_back(refund_ptr r)
             {{"provider", r->account.provider}, {"refund", base::to_string(r->request.refund_id)},
                 {"detail", answer.detail}});
     auto body = [&](db::transaction& tx) { note_answer(tx, *r, answer); };
+    co_await db_.transact(body);
+}
+
+// ---- Refunds and disputes that began at the provider ----
+
+async::task<std::chrono::microseconds> payment_worker::follow_reversals()
+{
+    if (calls_.running() >= most_calls)
+        co_return busy_poll;
+    const auto room = static_cast<int>(most_calls - calls_.running());
+    std::optional<base::time_point> next;
+    auto body = [&](db::transaction& tx) {
+        auto taken = take_due_reversals(tx, keys_, room);
+        next = next_due_reversals(tx);
+        return taken;
+    };
+    auto due = co_await db_.transact(body);
+    for (auto& r : due) {
+        const auto one = std::make_shared<const due_reversals>(std::move(r));
+        calls_.spawn("billing.reversals", [this, one] { return read_reversals(one); });
+    }
+    // Reversals are rare, and a notice wakes the loop. It polls only for the work of an instance that has died.
+    const std::chrono::microseconds longest = 30s;
+    co_return next ? std::clamp<std::chrono::microseconds>(*next - base::now(), busy_poll, longest) : longest;
+}
+
+// The call only reads, so after a crash at any point it is simply repeated when the lease ends.
+async::task<void> payment_worker::read_reversals(std::shared_ptr<const due_reversals> due)
+{
+    std::optional<listed_page> listed;
+    try {
+        if (auto* by = partner(due->account.provider))
+            listed = co_await by->reversals(due->account, due->payment);
+    }
+    catch (const base::dependency_down& e) {
+        log::warning("a provider did not say what went back of a payment: it is asked again",
+            {{"provider", due->account.provider}, {"payment", base::to_string(due->payment.payment_id)},
+                {"detail", e.what()}});
+    }
+    auto body = [&](db::transaction& tx) { note_reversals(tx, *due, listed); };
     co_await db_.transact(body);
 }
 

@@ -1,5 +1,5 @@
-// Calls the providers: creates the wanted payments and refunds, polls those that may have changed, and
-// compares the providers' lists with ours.
+// Calls the providers: creates the wanted payments and refunds, polls those that may have changed, reads
+// what went back at a provider, and compares the providers' lists with ours.
 #pragma once
 
 #include "clients/provider.hpp"
@@ -7,6 +7,7 @@
 #include "storage/payments.hpp"
 #include "storage/provider_accounts.hpp"
 #include "storage/refunds.hpp"
+#include "storage/reversals.hpp"
 
 #include "coursegate/async/component.hpp"
 #include "coursegate/async/gate.hpp"
@@ -34,8 +35,9 @@ public:
     ~payment_worker() override;
 
     // Calls the provider about this payment now, because a buyer is waiting for the payment page. Waits a few
-    // seconds at most; a later answer is stored in the background.
-    async::task<void> ask_now(const base::uuid& payment_id);
+    // seconds at most; a later answer is stored in the background. False: the provider was asked a moment ago,
+    // or is being asked, and we have only waited for that answer briefly.
+    async::task<bool> ask_now(const base::uuid& payment_id);
 
     // Tests a seller's account at the provider, and saves the account if it works. Throws `refused` naming
     // the wrong field, or base::dependency_down if the provider is unreachable.
@@ -55,12 +57,14 @@ private:
 
     async::task<std::chrono::microseconds> pay();
     async::task<std::chrono::microseconds> return_money();
+    async::task<std::chrono::microseconds> follow_reversals();
     async::task<std::chrono::microseconds> compare_lists();
 
     payment_ptr with_way_back(due_payment p) const;
     async::task<void> look(payment_ptr p);
     async::task<void> look_and_tell(payment_ptr p, std::shared_ptr<async::signal> done);
     async::task<void> send_back(refund_ptr r);
+    async::task<void> read_reversals(std::shared_ptr<const due_reversals> due);
     provider* partner(std::string_view name) const;
 
     async::executor executor_;

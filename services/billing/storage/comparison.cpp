@@ -1,10 +1,11 @@
 // The nightly comparison of a provider's own list with ours.
 #include "storage/account_rows.hpp"
 #include "storage/differences.hpp"
-#include "storage/ledger.hpp"
+#include "storage/disputes.hpp"
 #include "storage/order_rows.hpp"
 #include "storage/orders.hpp"
 #include "storage/payments.hpp"
+#include "storage/reversals.hpp"
 
 #include "coursegate/site/audit.hpp"
 
@@ -30,22 +31,6 @@ constexpr db::statement select_known{"billing.known_payments", R"(
 
 constexpr db::statement select_known_orders{
     "billing.known_orders", "select order_id from billing.orders where order_id = $1 and seller_id = $2"};
-
-constexpr db::statement select_known_refund{"billing.known_refund", R"(
-    select p.payment_id, p.order_id, p.state,
-      p.amount - coalesce((select sum(r.amount) from billing.refunds r where r.payment_id = p.payment_id), 0)::bigint as left_of_it,
-      exists (select from billing.refunds r where r.payment_id = p.payment_id and r.object_id = $3) as is_known,
-      exists (select from billing.refunds r where r.payment_id = p.payment_id and r.state = 'sent' and r.amount = $4
-          and r.object_id is null) as is_under_way
-    from billing.payments p where p.account_id = $1 and p.object_id = $2)"};
-
-// Matches a refund in the provider's list to a refund that staff sent, or had to send, by hand, and stores
-// the provider's id.
-constexpr db::statement find_by_hand{"billing.name_refund_by_hand", R"(
-    update billing.refunds r set object_id = $2, state = 'returned', returned_at = coalesce(returned_at, now()), look_at = null
-    from (select refund_id, state from billing.refunds where payment_id = $1 and amount = $3
-        and (state = 'stuck' or (state = 'returned' and object_id is null)) order by decided_at limit 1 for update) found
-    where r.refund_id = found.refund_id returning r.refund_id, found.state = 'stuck' as is_news)"};
 
 // Payments that succeeded here and are missing from the provider's list. Skips those of the last hour: they
 // may have succeeded after the list was read.
@@ -105,48 +90,6 @@ void look_into_unknown(db::transaction& tx, const provider_account& a, const lis
         add_difference(tx, {difference_kind::unknown, a.account_id, p.object_id, {}, order_id, {}, p.amount});
 }
 
-// False: no refund by hand matches `f`.
-bool was_sent_by_hand(db::transaction& tx, const provider_account& a, const listed_refund& f,
-    const base::uuid& payment_id, const base::uuid& order_id)
-{
-    const auto found = tx.exec(find_by_hand, payment_id, f.object_id, f.amount->parts);
-    if (found.empty())
-        return false;
-    if (db::get<bool>(found[0], "is_news")) {
-        const auto id = db::get<base::uuid>(found[0], "refund_id");
-        book(tx, {order_id, a.seller_id}, a.provider, returned(id, *f.amount));
-        tell_of_refund(tx, id);
-    }
-    return true;
-}
-
-void look_into_refund(db::transaction& tx, const provider_account& a, const listed_refund& f)
-{
-    const auto parts = f.amount ? f.amount->parts : 0;
-    const auto found = tx.exec(select_known_refund, a.account_id, f.payment_object_id, f.object_id, parts);
-    if (found.empty() || db::get<bool>(found[0], "is_known"))
-        return;
-    if (db::get<bool>(found[0], "is_under_way")) {
-        notice hint;
-        hint.object_id = f.payment_object_id;
-        hint.refund_id = f.object_id;
-        look_soon(tx, a.account_id, hint);
-    }
-    else if (db::get<std::string>(found[0], "state") == "succeeded") {
-        const auto payment_id = db::get<base::uuid>(found[0], "payment_id");
-        const auto order_id = db::get<base::uuid>(found[0], "order_id");
-        if (f.amount && was_sent_by_hand(tx, a, f, payment_id, order_id))
-            return;
-        // The provider may list a full refund of which we have already counted a part.
-        auto news = f.amount;
-        if (news)
-            news->parts = std::min(news->parts, db::get<std::int64_t>(found[0], "left_of_it"));
-        if (!news || news->parts > 0)
-            add_difference(tx,
-                {difference_kind::refunded_there, a.account_id, f.object_id, payment_id, order_id, {}, news});
-    }
-}
-
 } // namespace
 
 void want_comparison(db::transaction& tx, const site::actor& by, const base::uuid& seller_id)
@@ -173,8 +116,10 @@ void compare(db::transaction& tx, const due_comparison& c, const listed_page& pa
         auto ours = known.find(p.object_id);
         if (ours == known.end() && id)
             ours = known.find(base::to_string(*id));
+        // The same reference with another id: the order was paid twice.
         const bool is_another = ours != known.end() && !ours->second.object_id.empty() &&
-                                ours->second.object_id != p.object_id; // same reference, other id: paid twice
+                                ours->second.object_id != p.object_id &&
+                                ours->second.object_id != p.unpaid_id;
         if (ours == known.end() || is_another)
             look_into_unknown(tx, c.account, p);
         else if (ours->second.state != payment_state::succeeded)
@@ -185,7 +130,10 @@ void compare(db::transaction& tx, const due_comparison& c, const listed_page& pa
                         ours->second.payment_id, ours->second.order_id, ours->second.amount, p.amount});
     }
     for (const auto& f : page.refunds)
-        look_into_refund(tx, c.account, f);
+        if (!count_refund(tx, c.account.account_id, f))
+            look_at_reversals(tx, c.account.account_id, f.payment_object_id);
+    for (const auto& d : page.disputes)
+        count_dispute(tx, c.account.account_id, d);
 }
 
 void finish_comparison(

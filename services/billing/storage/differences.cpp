@@ -5,6 +5,7 @@
 #include "storage/order_rows.hpp"
 #include "storage/payments.hpp"
 #include "storage/refunds.hpp"
+#include "storage/reversals.hpp"
 
 #include "coursegate/base/words.hpp"
 #include "coursegate/site/audit.hpp"
@@ -32,7 +33,9 @@ constexpr db::statement select_differences{"billing.differences_of", R"(
     where a.seller_id = $1 and d.settled_at is null order by d.found_at, d.difference_id)"};
 
 constexpr db::statement lock_difference{"billing.lock_difference", R"(
-    select d.*, a.seller_id, a.provider, o.number from billing.differences d
+    select d.*, a.seller_id, a.provider, o.number,
+      (select p.object_id from billing.payments p where p.payment_id = d.payment_id) as payment_object_id
+    from billing.differences d
     join billing.provider_accounts a using (account_id) left join billing.orders o using (order_id)
     where d.difference_id = $1 and d.settled_at is null for update of d)"};
 
@@ -43,10 +46,6 @@ constexpr db::statement update_settled{"billing.settle_difference",
 constexpr db::statement update_corrected{"billing.correct_payment",
     "update billing.payments set state = $6, amount = $2, currency = $3, object_id = $4, detail = '',"
     " succeeded_at = now(), look_at = null where payment_id = $1 and state = any ($5) returning payment_id"};
-
-constexpr db::statement insert_foreign_refund{"billing.add_refund_made_there", R"(
-    insert into billing.refunds (refund_id, payment_id, amount, state, decided_by, reason, request_key, object_id, returned_at)
-    values ($1, $2, $3, 'returned', $4, '', $1, $5, now()))"};
 
 // `can_be_booked` is false for money in another currency, because the ledger keeps each order in one
 // currency.
@@ -71,8 +70,8 @@ difference read_difference(const pqxx::row& r)
     out.ours = read_money(r, "our_amount", "our_currency");
     out.theirs = read_money(r, "their_amount", "their_currency");
     out.found_at = db::get<base::time_point>(r, "found_at");
-    out.remedies =
-        remedies_for(out.kind, out.theirs && (!out.ours || out.ours->currency == out.theirs->currency));
+    out.remedies = remedies_for(out.kind,
+        out.theirs && out.theirs->parts > 0 && (!out.ours || out.ours->currency == out.theirs->currency));
     return out;
 }
 
@@ -91,22 +90,14 @@ void credit_as_there(db::transaction& tx, const pqxx::row& r, const difference& 
         received(payment_id, theirs));
 }
 
-// Records a refund that was made in the provider's dashboard. The buyer keeps access unless the refund covers
-// the order's total.
+// Counts a refund that an earlier version left for staff to decide.
 void note_refund_made_there(
     db::transaction& tx, const site::actor& by, const pqxx::row& r, const difference& d)
 {
-    const auto o = locked_order(tx, d.order_id.value());
-    const auto& back = d.theirs.value();
-    const auto id = base::new_uuid();
-    tx.exec(
-        insert_foreign_refund, id, db::get<base::uuid>(r, "payment_id"), back.parts, by.name(), d.object_id);
-    const booked_order of{o.order_id, o.seller_id};
-    if (o.state == order_state::paid || o.state == order_state::refunded)
-        book(tx, of, d.provider, owed_again(id, back));
-    book(tx, of, d.provider, returned(id, back));
-    if (o.state == order_state::paid && back.parts >= o.total.parts)
-        take_back(tx, o.order_id, site::cause_of(by));
+    const auto account_id = db::get<base::uuid>(r, "account_id");
+    const listed_refund f{d.object_id, db::get<std::string>(r, "payment_object_id"), d.theirs};
+    if (!count_refund(tx, account_id, f, site::cause_of(by)))
+        look_at_reversals(tx, account_id, f.payment_object_id);
 }
 
 void apply(db::transaction& tx, const site::actor& by, const pqxx::row& r, const difference& d, remedy how)

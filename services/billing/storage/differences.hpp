@@ -23,7 +23,7 @@ enum class difference_kind
     other_order,    // paid at the provider, for another order than ours
     unknown,        // paid at the provider for one of our orders, by a payment that we don't have
     not_paid,       // paid in our records, but not in the provider's
-    refunded_there, // refunded at the provider, but not by us
+    refunded_there, // refunded at the provider, with an amount that we can't book
 };
 std::string_view to_string(difference_kind k);
 
@@ -81,6 +81,7 @@ struct due_comparison
 // Leases the comparison for an hour. After a crash it starts again when the lease ends.
 std::optional<due_comparison> take_due_comparison(db::transaction& tx, const base::keyring& keys);
 // Compares one page. A payment that is paid only in the provider's list is read again, as after a notice.
+// Refunds and disputes that we don't have yet are counted (storage/reversals.hpp).
 void compare(db::transaction& tx, const due_comparison& c, const listed_page& page);
 // `paid`: the provider's ids of all paid payments in its list; nothing: the provider has no list.
 void finish_comparison(

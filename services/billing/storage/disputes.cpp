@@ -2,6 +2,7 @@
 
 #include "domain/input_checks.hpp"
 #include "storage/account_rows.hpp"
+#include "storage/differences.hpp"
 #include "storage/ledger.hpp"
 #include "storage/order_rows.hpp"
 
@@ -40,11 +41,28 @@ constexpr db::statement update_dispute{"billing.close_dispute",
     "update billing.disputes set state = $3, closed_at = now() where dispute_id = $1 and state = any ($2)"
     " returning dispute_id"};
 
+constexpr db::statement select_reported{"billing.payment_of_reported_dispute", R"(
+    select payment_id, order_id from billing.payments p
+    where account_id = $1 and object_id = $2 and state = 'succeeded' and not exists (select from billing.disputes d
+      where d.payment_id = p.payment_id and d.object_id = $3 and d.state in ($4, 'won', 'lost')))"};
+
+// Takes over staff's record of the same dispute. A booked amount stays as it is.
+constexpr db::statement adopt_dispute{"billing.adopt_dispute", R"(
+    update billing.disputes set object_id = $2, amount = case when state = 'opened' then $3 else amount end
+    where dispute_id = (select dispute_id from billing.disputes
+        where payment_id = $1 and object_id is null and state in ('opened', 'lost', $4) order by opened_at limit 1)
+      and not exists (select from billing.disputes where payment_id = $1 and object_id = $2))"};
+
+constexpr db::statement upsert_reported{"billing.note_reported_dispute", R"(
+    insert into billing.disputes (dispute_id, payment_id, object_id, amount, note) values (gen_random_uuid(), $1, $2, $3, $4)
+    on conflict (payment_id, object_id) do update set object_id = excluded.object_id returning dispute_id)"};
+
 dispute read_dispute(const pqxx::row& r)
 {
     auto out = db::read<dispute>(r);
     out.amount = read_money(r, "amount", "currency").value();
     out.state = parse_dispute_state(db::get<std::string>(r, "state"));
+    out.is_reported = !r["object_id"].is_null();
     return out;
 }
 
@@ -54,6 +72,23 @@ void audit_dispute(
     site::write_audit(tx, service, by, what, shown_at(tx, o.seller_id, "order/" + std::to_string(o.number)),
         nullptr,
         {{"amount", decimal_of(d.amount)}, {"currency", to_string(d.amount.currency)}, {"note", d.note}});
+}
+
+// `r` is a row of select_dispute, and the order is locked. False: the dispute was closed before.
+bool end_dispute(
+    db::transaction& tx, const order& o, const pqxx::row& r, dispute_news how, const events::cause& because)
+{
+    const auto d = read_dispute(r);
+    const auto [from, to] = change_by(how);
+    if (tx.exec(update_dispute, d.dispute_id, from, to).empty())
+        return false;
+    if (how == dispute_news::lost) {
+        book(
+            tx, {o.order_id, o.seller_id}, db::get<std::string>(r, "provider"), lost(d.dispute_id, d.amount));
+        if (o.state == order_state::paid)
+            take_back(tx, o.order_id, because);
+    }
+    return true;
 }
 
 } // namespace
@@ -76,7 +111,7 @@ dispute open_dispute(db::transaction& tx, const site::actor& by, const base::uui
     const auto o = locked_order(tx, db::get<base::uuid>(found[0], "order_id"));
     const auto left = read_money(tx.exec(select_disputed, payment_id)[0], "left_of_it", "currency").value();
     if (amount.parts <= 0 || amount.parts > left.parts || amount.currency != left.currency)
-        throw wrong("amount", say("At most {amount} can be argued about."), {{"amount", in_a_text(left)}});
+        throw wrong("amount", say("You have {amount} of this payment left."), {{"amount", in_a_text(left)}});
     const auto id = base::new_uuid();
     tx.exec(insert_dispute, id, payment_id, amount.parts, note);
     auto out = read_dispute(tx.exec(select_dispute, id)[0]);
@@ -91,16 +126,32 @@ void close_dispute(db::transaction& tx, const site::actor& by, const base::uuid&
         throw site::not_found("There is no such dispute.", "id");
     const auto d = read_dispute(found[0]);
     const auto o = locked_order(tx, db::get<base::uuid>(found[0], "order_id"));
-    const auto [from, to] = change_by(how);
-    if (tx.exec(update_dispute, dispute_id, from, to).empty())
+    if (d.is_reported)
+        throw site::refused(site::refusal::conflict, site::slug::outdated,
+            "The provider reports how this dispute ends.", "id");
+    if (!end_dispute(tx, o, found[0], how, site::cause_of(by)))
         throw site::refused(site::refusal::conflict, site::slug::outdated, "This dispute is closed.", "id");
-    if (how == dispute_news::lost) {
-        book(tx, {o.order_id, o.seller_id}, db::get<std::string>(found[0], "provider"),
-            lost(dispute_id, d.amount));
-        if (o.state == order_state::paid)
-            take_back(tx, o.order_id, site::cause_of(by));
-    }
     audit_dispute(tx, by, how == dispute_news::lost ? "dispute.lose" : "dispute.win", o, d);
+}
+
+void count_dispute(db::transaction& tx, const base::uuid& account_id, const listed_dispute& listed)
+{
+    const auto state = to_string(listed.state);
+    const auto found =
+        tx.exec(select_reported, account_id, listed.payment_object_id, listed.object_id, state);
+    if (found.empty())
+        return;
+    const auto payment_id = db::get<base::uuid>(found[0], "payment_id");
+    const auto o = locked_order(tx, db::get<base::uuid>(found[0], "order_id"));
+    if (!listed.amount || listed.amount->parts <= 0 || listed.amount->currency != o.total.currency)
+        return add_difference(tx, {difference_kind::refunded_there, account_id, listed.object_id, payment_id,
+                                      o.order_id, o.total, listed.amount});
+    tx.exec(adopt_dispute, payment_id, listed.object_id, listed.amount->parts, state);
+    const auto noted =
+        tx.exec(upsert_reported, payment_id, listed.object_id, listed.amount->parts, listed.reason);
+    if (listed.state != dispute_state::opened)
+        end_dispute(tx, o, tx.exec(select_dispute, db::get<base::uuid>(noted[0], "dispute_id"))[0],
+            listed.state == dispute_state::won ? dispute_news::won : dispute_news::lost, {});
 }
 
 } // namespace coursegate::billing

@@ -1,7 +1,8 @@
-// billing.disputes: chargebacks, in which a buyer's bank demands the money back. Providers notify the seller
-// by mail, and the seller's staff record the dispute here.
+// billing.disputes: chargebacks, in which a buyer's bank demands the money back. Stripe reports its disputes
+// and their outcomes. Other providers notify the seller by mail, and the seller's staff record the dispute.
 #pragma once
 
+#include "clients/provider.hpp"
 #include "domain/money.hpp"
 #include "domain/states.hpp"
 
@@ -25,6 +26,7 @@ struct dispute
     std::string note;
     base::time_point opened_at{};
     std::optional<base::time_point> closed_at{};
+    bool is_reported = false; // by the provider, which also reports the outcome
 };
 
 std::vector<dispute> disputes_of(db::transaction& tx, const base::uuid& order_id); // the newest first
@@ -34,8 +36,12 @@ dispute open_dispute(db::transaction& tx, const site::actor& by, const base::uui
     const money& amount, const std::string& note);
 
 // If the dispute is lost, the money is gone and the buyer loses access. Throws `refused`: not_found, or
-// conflict if the dispute is already closed.
+// conflict if the dispute is already closed, or if the provider reports its outcome.
 void close_dispute(
     db::transaction& tx, const site::actor& by, const base::uuid& dispute_id, dispute_news how);
+
+// Records a dispute as the provider reports it, once, and closes it like close_dispute(). If staff have recorded
+// the dispute already, their record is used. Ignores a dispute of a payment that we have not credited.
+void count_dispute(db::transaction& tx, const base::uuid& account_id, const listed_dispute& listed);
 
 } // namespace coursegate::billing

@@ -6,6 +6,7 @@
 #include "storage/orders.hpp"
 #include "storage/payments.hpp"
 #include "storage/provider_accounts.hpp"
+#include "storage/reversals.hpp"
 
 #include "coursegate/base/clock.hpp"
 
@@ -192,10 +193,12 @@ void look_soon(db::transaction& tx, const base::uuid& account_id, const notice& 
 {
     if (n.object_id.empty())
         return;
-    if (n.refund_id.empty())
-        tx.exec(hurry_object, account_id, n.object_id, payment_in(n.reference));
-    else
+    // Also after a refund's notice, because the payment's own notice may have been lost.
+    tx.exec(hurry_object, account_id, n.object_id, payment_in(n.reference));
+    if (!n.refund_id.empty()) {
         tx.exec(hurry_refunds, account_id, n.object_id);
+        look_at_reversals(tx, account_id, n.object_id);
+    }
     tx.wake_after_commit(std::string(payments_topic));
 }
 

@@ -4,6 +4,7 @@
 #include "storage/orders.hpp"
 #include "storage/provider_accounts.hpp"
 #include "storage/refunds.hpp"
+#include "storage/reversals.hpp"
 
 namespace coursegate::billing {
 namespace {
@@ -83,6 +84,9 @@ void note_answer(db::transaction& tx, const due_refund& r, const refund_answer& 
             next.reset();
     }
     tx.exec(update_refund, id, next, to_string(now), a.object_id, a.detail);
+    // The provider may have refused because of a refund in its dashboard, of which we have not heard.
+    if (now == refund_state::stuck || (now == refund_state::returned && a.object_id.empty()))
+        look_at_reversals(tx, r.account.account_id, r.request.payment.object_id);
     if (now != refund_state::returned)
         return;
     book(tx, {r.request.payment.order_id, r.account.seller_id}, r.account.provider,

@@ -1,6 +1,7 @@
 #include "storage/payments.hpp"
 
 #include "domain/input_checks.hpp"
+#include "domain/limits.hpp"
 #include "storage/account_rows.hpp"
 #include "storage/ledger.hpp"
 #include "storage/order_rows.hpp"
@@ -33,6 +34,10 @@ constexpr db::statement select_waiting{"billing.payment_that_waits", R"(
     where p.order_id = $1 and p.account_id = $2 and p.amount = $3 and p.state in ('wanted', 'asked', 'open')
     order by p.created_at desc limit 1)"};
 
+constexpr db::statement choose_again{"billing.choose_payment_again", R"(
+    update billing.payments set chosen_at = now()
+    where payment_id = (select payment_id from billing.payments where payment_id = $1 for no key update skip locked))"};
+
 // The caller calls the provider at once. If the caller crashes first, the payment worker takes the payment
 // when it is due, 3 seconds later.
 constexpr db::statement insert_payment{"billing.want_payment",
@@ -63,7 +68,7 @@ constexpr db::statement select_payment{"billing.payment", R"(
 
 constexpr db::statement select_payments{"billing.payments_of", R"(
     select p.*, a.provider from billing.payments p join billing.provider_accounts a using (account_id)
-    where p.order_id = $1 order by p.created_at desc, p.payment_id desc)"};
+    where p.order_id = $1 order by coalesce(p.chosen_at, p.created_at) desc, p.payment_id desc)"};
 
 constexpr db::statement select_awaited{"billing.payments_awaited_by_hand", R"(
     select p.*, a.provider, o.number, o.email, o.title
@@ -90,6 +95,13 @@ std::vector<std::string> ways_to_pay(db::transaction& tx, const base::uuid& sell
     return db::column<std::string>(tx.exec(select_ways, seller_id, to_string(c)), "provider");
 }
 
+std::vector<std::string> ways_to_pay(db::transaction& tx, const base::uuid& seller_id, const money& amount)
+{
+    auto out = ways_to_pay(tx, seller_id, amount.currency);
+    std::erase_if(out, [&](const std::string& provider) { return !is_within_limits(provider, amount); });
+    return out;
+}
+
 bool needs_email(std::string_view provider)
 {
     return provider == "yookassa";
@@ -104,10 +116,15 @@ payment want_payment(db::transaction& tx, const base::uuid& order_id, const std:
     const auto found = tx.exec(select_way, o.seller_id, to_string(missing.currency), way);
     if (found.empty())
         throw wrong("way", say("The seller does not take money this way."));
+    if (!is_within_limits(way, missing))
+        throw wrong("way", say("{amount} can't be paid this way."), {{"amount", in_a_text(missing)}});
     const auto account_id = db::get<base::uuid>(found[0], "account_id");
     wait_until(tx, order_id, db::get<base::time_point>(found[0], "until"));
-    if (const auto waits = tx.exec(select_waiting, order_id, account_id, missing.parts); !waits.empty())
+    if (const auto waits = tx.exec(select_waiting, order_id, account_id, missing.parts); !waits.empty()) {
+        // Skips a locked payment: a worker that holds it may be waiting for this order's lock.
+        tx.exec(choose_again, db::get<base::uuid>(waits[0], "payment_id"));
         return read_payment(waits[0]);
+    }
     must_have_room_for_payment(tx, order_id);
     const auto id = base::new_uuid();
     tx.exec(insert_payment, id, order_id, account_id, to_string(missing.currency), missing.parts,

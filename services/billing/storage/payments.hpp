@@ -36,6 +36,8 @@ struct payment
 
 // The providers through which a seller accepts this currency: "yookassa", "transfer".
 std::vector<std::string> ways_to_pay(db::transaction& tx, const base::uuid& seller_id, currency c);
+// Of those, the providers that take this amount (domain/limits.hpp).
+std::vector<std::string> ways_to_pay(db::transaction& tx, const base::uuid& seller_id, const money& amount);
 
 bool needs_email(std::string_view provider); // the provider e-mails the receipt to the buyer
 
@@ -48,7 +50,8 @@ payment want_payment(db::transaction& tx, const base::uuid& order_id, const std:
 std::optional<base::uuid> want_first_payment(
     db::transaction& tx, const base::uuid& order_id, const std::string& way);
 
-std::vector<payment> payments_of(db::transaction& tx, const base::uuid& order_id); // the newest first
+// The payment that the buyer has chosen last comes first.
+std::vector<payment> payments_of(db::transaction& tx, const base::uuid& order_id);
 
 // ---- What staff confirm ----
 

@@ -1,5 +1,6 @@
 // place_order, quoted and give: how an order is created.
 #include "domain/input_checks.hpp"
+#include "domain/limits.hpp"
 #include "domain/price.hpp"
 #include "storage/account_rows.hpp"
 #include "storage/order_rows.hpp"
@@ -218,7 +219,8 @@ placed_order place_order(db::transaction& tx, const order_wish& w)
     if (!insert(tx, w, offer, price))
         return {order_refusal::another_order};
 
-    const auto payment_id = want_first_payment(tx, w.order_id, w.way);
+    const auto payment_id =
+        is_within_limits(w.way, price.total) ? want_first_payment(tx, w.order_id, w.way) : std::nullopt;
     return {std::nullopt, find_order(tx, w.order_id).value(), payment_id};
 }
 

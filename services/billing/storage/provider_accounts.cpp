@@ -9,6 +9,8 @@
 #include "coursegate/site/audit.hpp"
 #include "coursegate/site/refused.hpp"
 
+#include <algorithm>
+
 namespace coursegate::billing {
 
 BOOST_DESCRIBE_STRUCT(provider_account, (), (account_id, seller_id, provider, notice_token))
@@ -27,10 +29,11 @@ constexpr db::statement select_account_by_token{"billing.account_by_token",
 
 constexpr db::statement upsert_account{"billing.save_account", R"(
     insert into billing.provider_accounts
-      (account_id, seller_id, provider, is_on, settings, currencies, waits, secret_box, notice_token)
-    values ($1, $2, $3, $4, $5::jsonb, $6, make_interval(mins => $7), $8, $9)
+      (account_id, seller_id, provider, is_on, settings, currencies, waits, secret_box, notice_token, notice_secret_box)
+    values ($1, $2, $3, $4, $5::jsonb, $6, make_interval(mins => $7), $8, $9, $10)
     on conflict (seller_id, provider) do update set is_on = excluded.is_on, settings = excluded.settings,
-      currencies = excluded.currencies, waits = excluded.waits, secret_box = excluded.secret_box, checked_at = now(), trouble = '')"};
+      currencies = excluded.currencies, waits = excluded.waits, secret_box = excluded.secret_box, checked_at = now(), trouble = '',
+      notice_secret_box = excluded.notice_secret_box)"};
 
 constexpr db::statement update_is_on{"billing.switch_account",
     "update billing.provider_accounts set is_on = $2 where account_id = $1 returning seller_id, provider"};
@@ -48,9 +51,22 @@ std::string row_of(const base::uuid& seller_id, const std::string& provider)
     return base::to_string(seller_id) + "/" + provider;
 }
 
-base::box_owner box_of(const std::string& row)
+base::box_owner box_of(const char* column, const std::string& row)
 {
-    return {"billing.provider_accounts", "secret_box", row};
+    return {"billing.provider_accounts", column, row};
+}
+
+// If a secret can't be decrypted, we go on without it: the provider rejects us, and the seller is asked to
+// enter the key again. Other sellers' payments are not held up.
+base::secret opened_secret(
+    const pqxx::row& r, const char* column, const std::string& row, const base::keyring& keys)
+{
+    if (r[column].is_null())
+        return {};
+    if (auto secret = keys.open(box_of(column, row), db::get_bytes(r, column)); secret.has_value())
+        return std::move(*secret);
+    log::error("the key of a payment account does not open with SECRET_KEY", {{"account", row}});
+    return {};
 }
 
 std::string account_target(db::transaction& tx, const base::uuid& seller_id, const std::string& provider)
@@ -70,15 +86,9 @@ provider_account read_account(const pqxx::row& r, const base::keyring& keys)
 {
     auto out = db::read<provider_account>(r);
     out.settings = nlohmann::json::parse(db::get<std::string>(r, "settings"));
-    if (r["secret_box"].is_null())
-        return out;
     const auto row = row_of(out.seller_id, out.provider);
-    // If the secret can't be decrypted, go on without it: the provider rejects us, and the seller is asked to
-    // enter the key again. Other sellers' payments are not held up.
-    if (auto secret = keys.open(box_of(row), db::get_bytes(r, "secret_box")); secret.has_value())
-        out.secret = std::move(*secret);
-    else
-        log::error("the key of a payment account does not open with SECRET_KEY", {{"account", row}});
+    out.secret = opened_secret(r, "secret_box", row, keys);
+    out.notice_secret = opened_secret(r, "notice_secret_box", row, keys);
     return out;
 }
 
@@ -91,11 +101,20 @@ std::vector<seller_account> accounts_of(db::transaction& tx, const base::uuid& s
         for (const auto& word : db::get<std::vector<std::string>>(r, "currencies"))
             a.currencies.push_back(parse_currency(word).value());
         a.has_secret = !r["secret_box"].is_null();
+        a.has_notice_secret = !r["notice_secret_box"].is_null();
         a.notice_path = "/billing/notices/" + a.provider + "/" + db::get<std::string>(r, "notice_token");
         a.compared_at = db::get_optional<base::time_point>(r, "compared_until");
         out.push_back(std::move(a));
     }
     return out;
+}
+
+bool is_self_employed(const std::vector<seller_account>& accounts)
+{
+    return std::ranges::any_of(accounts, [](const seller_account& a) {
+        return a.settings.value("tax_system", "") == "self_employed" ||
+               a.settings.value("receipts", "") == "self_employed";
+    });
 }
 
 provider_account account_to_try(db::transaction& tx, const base::keyring& keys, const account_wish& w)
@@ -112,6 +131,8 @@ provider_account account_to_try(db::transaction& tx, const base::keyring& keys, 
     out.settings = w.settings;
     if (!w.secret.empty())
         out.secret = w.secret;
+    if (!w.notice_secret.empty())
+        out.notice_secret = w.notice_secret;
     return out;
 }
 
@@ -123,9 +144,12 @@ void save_account(
     for (const auto c : t.currencies)
         currencies.emplace_back(to_string(c));
     const auto row = row_of(a.seller_id, a.provider);
-    const auto box = a.secret.empty() ? db::param(nullptr) : db::bytes(keys.seal(box_of(row), a.secret));
+    const auto sealed = [&](const char* column, const base::secret& s) {
+        return s.empty() ? db::param(nullptr) : db::bytes(keys.seal(box_of(column, row), s));
+    };
     tx.exec(upsert_account, a.account_id, a.seller_id, a.provider, t.is_on, a.settings.dump(), currencies,
-        t.waits.count(), box, a.notice_token);
+        t.waits.count(), sealed("secret_box", a.secret), a.notice_token,
+        sealed("notice_secret_box", a.notice_secret));
     site::write_audit(tx, service, by, "payment_account.save", account_target(tx, a.seller_id, a.provider),
         nullptr, {{"settings", a.settings}, {"currencies", currencies}, {"is_on", t.is_on}});
 }

@@ -18,18 +18,21 @@ namespace coursegate::billing {
 
 // Each provider's settings, as forms and the API name them; all values are strings.
 //
-//   yookassa    shop_id, tax_system (1 to 6), vat_code (1 to 12): receipts by 54-FZ; secret: the shop's secret key
+//   yookassa    shop_id, tax_system (1 to 6, or "self_employed"), vat_code (1 to 12); secret: the shop's secret key
+//   stripe      receipts; secret: "sk_…"; notice_secret: the webhook's "whsec_…", without which notices are refused
 //   crypto_pay  receipts; secret: the app's token, "12345:AAbb…"
 //   stars       receipts; no secret: the seller's own bot takes them
 //   transfer    details: what buyers read, in lines; receipts; no secret
 //
-// `receipts` says who issues receipts: "seller" (by other means), or "nobody" (none are required).
+// `receipts` says who issues receipts: "seller" (by other means), "self_employed" (the seller, in the tax
+// office's app), or "nobody" (none are required).
 struct account_wish
 {
     base::uuid seller_id{};
     std::string provider;
     nlohmann::json settings = nlohmann::json::object();
     base::secret secret{};              // empty: keep the stored secret
+    base::secret notice_secret{};       // the same
     std::vector<currency> currencies{}; // to accept; empty: all that the provider takes
     bool is_on = true;
 };
@@ -41,6 +44,7 @@ struct seller_account
     nlohmann::json settings;
     std::vector<currency> currencies;
     bool has_secret = false;
+    bool has_notice_secret = false;
     bool is_on = true;
     std::string notice_path; // relative to the site's URL; the seller enters it at the provider
     std::string trouble;     // the provider's error; empty: none
@@ -48,6 +52,9 @@ struct seller_account
     std::optional<base::time_point> compared_at{}; // with the provider's own list; nothing: not yet
 };
 std::vector<seller_account> accounts_of(db::transaction& tx, const base::uuid& seller_id);
+
+// Whether the seller has said so in the settings of any way to pay.
+bool is_self_employed(const std::vector<seller_account>& accounts);
 
 // The account as it would be with this wish applied, for provider::check(). Stores nothing.
 provider_account account_to_try(db::transaction& tx, const base::keyring& keys, const account_wish& w);

@@ -67,6 +67,7 @@ refund read_refund(const pqxx::row& r)
     out.amount = read_money(r, "amount", "currency").value();
     out.state = parse_refund_state(db::get<std::string>(r, "state"));
     out.is_by_itself = db::get<std::string>(r, "decided_by") == service;
+    out.is_made_there = db::get<std::string>(r, "decided_by") == decided_by_provider;
     return out;
 }
 

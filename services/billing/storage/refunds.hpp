@@ -12,9 +12,13 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace coursegate::billing {
+
+// refunds.decided_by of a refund that was made in the provider's dashboard.
+inline constexpr std::string_view decided_by_provider = "provider";
 
 struct refund
 {
@@ -23,7 +27,8 @@ struct refund
     std::string provider;
     money amount;
     refund_state state = refund_state::decided;
-    bool is_by_itself = false; // an automatic refund; `reason` is then a translatable text
+    bool is_by_itself = false;  // an automatic refund; `reason` is then a translatable text
+    bool is_made_there = false; // in the provider's dashboard; `reason` is empty
     std::string reason;
     std::string detail; // the provider's reason for refusing; "by_hand"; or staff's proof of the transfer
     base::time_point decided_at{};

@@ -31,7 +31,8 @@ constexpr db::statement select_star_charge{"billing.find_star_charge", R"(
 constexpr db::statement select_star_charges{"billing.star_charges", R"(
     select s.*, p.order_id || '/' || p.payment_id as reference
     from telegram.v_star_payments s join billing.payments p on p.payment_id = s.payment_id
-    where p.account_id = $1 and s.paid_at >= $2 order by s.paid_at, s.charge_id offset $3 limit $4)"};
+    where p.account_id = $1 and (s.paid_at >= $2 or s.returned_at >= $2)
+    order by s.paid_at, s.charge_id offset $3 limit $4)"};
 
 constexpr db::statement select_invoiced{"billing.find_invoiced_payment", R"(
     select p.order_id, p.account_id, s.stars, not exists (select from telegram.v_star_payments f

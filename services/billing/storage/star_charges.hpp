@@ -42,7 +42,7 @@ struct star_charge
 // The charge that paid this payment. If an invoice was paid twice, the second charge gets its own payment.
 std::optional<star_charge> find_star_charge(db::transaction& tx, const payment_request& p);
 void want_star_refund(db::transaction& tx, const std::string& charge_id, const base::uuid& request_key);
-// An account's charges from `since` on, the oldest first, without the first `skip`.
+// An account's charges that were paid or refunded from `since` on, the oldest first, without the first `skip`.
 std::vector<star_charge> star_charges(
     db::transaction& tx, const base::uuid& account_id, base::time_point since, int skip, int most);
 

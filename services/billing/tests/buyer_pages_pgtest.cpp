@@ -139,7 +139,7 @@ TEST_CASE("a buyer is led to the provider, pays, and finds the videos open on th
     CHECK(says(s.shown(to), "content=\"0;url=https://pay.test/" + s.object() + "\""));
 
     const auto purchase = to.substr(0, to.find('?'));
-    CHECK(says(s.shown(purchase), "Waiting for your payment"));
+    CHECK(says(s.shown(purchase + "?again=1"), "Waiting for your payment"));
     s.there.pay(s.object()); // and the provider's notice is lost
     CHECK(says(s.shown_later(purchase), "All videos open at once."));
     CHECK(says(s.shown("/purchases"), "Algebra"));
@@ -238,6 +238,63 @@ TEST_CASE("what is paid in two tabs is there once, and its buyer reads that the 
     const auto again = s.gateway.get(s.anna, path + "/order"); // a tab that the telephone has brought back
     CHECK(again.status == 303);
     CHECK(again.headers.get("Location") == path);
+}
+
+TEST_CASE(
+    "a buyer who leaves the provider's page reads so at once, and can pay in every other way", "[buyer]")
+{
+    shop_front s;
+    s.sell_by_stripe();
+    const auto to = s.buys(s.shown("/shop?course=5"));
+    const auto purchase = to.substr(0, to.find('?'));
+    const auto card = s.object();
+    CHECK(says(s.shown_later(purchase), "Not paid yet"));
+    const auto page = s.shown_later(purchase + "?cancelled=1");
+    for (const auto* text : {"You have not paid", "again=1&amp;cancelled=1", "<details open>",
+             "value=\"transfer\"", "value=\"stripe USD 2000\"", "value=\"crypto_pay USDT 20000000\""})
+        CHECK(says(page, text));
+
+    const auto pays = [&](const std::string& way) {
+        return s.gateway.post(s.anna, purchase + "/pay", {{"way", way}}).headers.get("Location").value_or("");
+    };
+    pays("transfer");
+    CHECK(says(s.shown(pays("yookassa")), "url=https://pay.test/" + card)); // back to the first choice
+    CHECK(pays("stripe USD 1") == purchase);                                // not a price of ours
+    const auto in_dollars = pays("stripe USD 2000");
+    CHECK(pays("stripe USD 2000") == in_dollars); // a double click
+    CHECK(says(s.shown(in_dollars), "url=https://checkout.test/cs_0"));
+    CHECK(s.one("select string_agg(currency || ' ' || state, ', ' order by number) from billing.orders") ==
+          "RUB expired, USD open");
+
+    s.at_stripe.objects.at("cs_0")["status"] = "expired"; // within a second of our last question
+    CHECK(says(s.shown(in_dollars.substr(0, in_dollars.find('?'))), "The payment did not go through"));
+}
+
+TEST_CASE("a way to pay is not offered for a price that it does not take, nor when it is off", "[buyer]")
+{
+    shop_front s;
+    s.sell_by_stripe();
+    const auto path = "/shop/" + base::to_string(s.product);
+    for (const std::string way : {"yookassa", "stripe", "crypto_pay", "transfer"}) {
+        CHECK(says(s.shown(path), "value=\"" + way + " "));
+        s.sql("update billing.provider_accounts set is_on = provider <> '" + way + "'");
+        const auto page = s.shown(path);
+        CHECK(page.find("value=\"" + way + " ") == page.npos);
+        CHECK(says(page, "name=\"way\""));
+    }
+    s.sql(
+        "update billing.prices set amount = 5000 where currency = 'RUB';" // transfers stay off
+        "insert into billing.codes (code_id, seller_id, code, percent) select gen_random_uuid(), seller_id, 'ALMOST', 99 from billing.sellers");
+    const auto reduced = s.shown(path + "?code=ALMOST"); // 0.50 roubles, 20 cents, 0.2 USDT
+    CHECK(says(reduced, "value=\"crypto_pay USDT 200000\""));
+    for (const auto* way : {"value=\"yookassa", "value=\"stripe"})
+        CHECK(reduced.find(way) == reduced.npos);
+    s.sql("update billing.provider_accounts set is_on = provider = 'yookassa'");
+    CHECK(says(s.shown(path + "?code=ALMOST"), "less than any way to pay takes"));
+    const auto forged = s.gateway.post(s.anna, path + "/order",
+        {{"once", "x"}, {"way", "yookassa RUB 50"}, {"email", "anna@example.org"}, {"code", "ALMOST"}});
+    CHECK(forged.status >= 400);
+    CHECK(s.one("select count(*) from billing.payments") == "0");
 }
 
 TEST_CASE("who has a month and comes to renew it reads that no day is lost", "[buyer]")

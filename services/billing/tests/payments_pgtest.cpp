@@ -33,6 +33,54 @@ TEST_CASE("a card pays an order once, whoever looks how often, and what was boug
     CHECK(t.balance("buyer") == "0");
 }
 
+TEST_CASE("a self-employed seller's receipt has no tax system and no VAT", "[payments]")
+{
+    till t;
+    t.connect("yookassa", {{"shop_id", "100500"}, {"tax_system", "self_employed"}, {"vat_code", ""}}, "");
+    const auto& receipt = t.there.payments.at(t.begin(t.order(), "yookassa"))["receipt_was"];
+    CHECK_FALSE(receipt.contains("tax_system_code"));
+    CHECK(receipt["items"][0]["vat_code"] == 1);
+    CHECK(receipt["customer"]["email"] == "buyer@example.org");
+}
+
+TEST_CASE("Stripe: a call that answers 500 for ever makes one session and one refund", "[payments]")
+{
+    till t;
+    t.sell_by_stripe();
+    const auto id = t.order(currency::usd);
+    t.at_stripe.broken_calls = 1;
+    CHECK(t.begin(id, "stripe") == "(none)");
+    t.look();
+    REQUIRE(t.at_stripe.objects.size() == 1);
+    CHECK(t.one("select pay_url from billing.payments") == "https://checkout.test/cs_0");
+
+    const auto intent = t.at_stripe.pay("cs_0");
+    CHECK(
+        t.tell("stripe", t.at_stripe.notice_of("checkout.session.completed", "cs_0", "whsec_other")) == 403);
+    t.sql("update billing.payments set look_at = null"); // nobody looks
+    SECTION("by its notice")
+    {
+        CHECK(t.tell("stripe", t.at_stripe.notice_of("checkout.session.completed", "cs_0")) == 200);
+        t.look();
+    }
+    SECTION("by the nightly comparison")
+    {
+        t.compare_lists();
+    }
+    CHECK(t.state(id) == "paid");
+    CHECK(t.one("select object_id from billing.payments") == intent);
+    CHECK(t.one("select count(*) from billing.differences") == "0");
+
+    t.at_stripe.broken_calls = 1;
+    const refund_decision d{id, {500, currency::usd}, false, "late"};
+    t.write([&](db::transaction& tx) { return decide_refund(tx, t.clara, d); });
+    t.look();
+    t.compare_lists(); // lists the refund while we don't know its id
+    t.look();
+    CHECK(t.at_stripe.objects.size() == 2);
+    CHECK(t.one("select string_agg(state || ' ' || amount, ', ') from billing.refunds") == "returned 500");
+}
+
 TEST_CASE("a notice whose id no database can keep is refused", "[payments]")
 {
     till t;
@@ -178,22 +226,6 @@ TEST_CASE("a transfer counts as much as has arrived", "[payments]")
     CHECK_THROWS_AS(confirm(rest.payment_id, 50000), site::refused);
 }
 
-namespace {
-
-void compare(till& t)
-{
-    const auto began = t.one("select now()::text");
-    t.write([&](db::transaction& tx) { want_comparison(tx, t.clara, t.seller); });
-    t.until([&] {
-        return t.one("select count(*) from billing.provider_accounts where compared_until is null"
-                     " or compared_until < '" +
-                     began + "'") == "0" &&
-               t.one("select count(*) from billing.payments where look_at is not null") == "0";
-    });
-}
-
-} // namespace
-
 TEST_CASE("a refund that the seller has sent at the provider's own pages is counted once", "[payments]")
 {
     till t;
@@ -214,7 +246,7 @@ TEST_CASE("a refund that the seller has sent at the provider's own pages is coun
         t.there.refunds[part] = {{"id", part}, {"payment_id", object}, {"status", "succeeded"},
             {"amount", {{"value", part}, {"currency", "RUB"}}},
             {"created_at", t.there.payments.at(object)["created_at"]}};
-    compare(t);
+    t.compare_lists();
     CHECK(t.write([&](db::transaction& tx) { return differences_of(tx, t.seller); }).empty());
     CHECK(t.write([&](db::transaction& tx) { return stuck_refunds(tx, t.seller); }).empty());
     CHECK(t.one("select sum(amount) from billing.refunds where state = 'returned'") == "150000");
@@ -241,7 +273,7 @@ TEST_CASE("the nightly comparison finds what was paid unheard, sent back there, 
     const auto object = t.begin(id, "yookassa");
     t.there.pay(object);
     t.sql("update billing.payments set look_at = null"); // nobody looks
-    compare(t);
+    t.compare_lists();
     CHECK(t.state(id) == "paid");
 
     auto twin = t.there.payments.at(object);
@@ -249,9 +281,10 @@ TEST_CASE("the nightly comparison finds what was paid unheard, sent back there, 
     t.there.payments["twin"] = twin;
     t.there.refunds["theirs"] = {{"id", "theirs"}, {"payment_id", object}, {"status", "succeeded"},
         {"amount", twin["amount"]}, {"created_at", twin["created_at"]}};
-    compare(t);
+    t.compare_lists();
     const auto found = t.write([&](db::transaction& tx) { return differences_of(tx, t.seller); });
-    REQUIRE(found.size() == 2);
+    REQUIRE(found.size() == 1); // the twin; the refund needs no decision
+    CHECK(t.state(id) == "refunded");
     for (const auto& d : found)
         t.write(
             [&](db::transaction& tx) { settle_difference(tx, t.clara, d.difference_id, remedy::credit); });
@@ -299,6 +332,9 @@ TEST_CASE("an account that does not work is not kept, and the field is named", "
         field_of({{"shop_id", "100500"}, {"tax_system", ""}, {"vat_code", "1"}}, "test_key") == "tax_system");
     CHECK(
         field_of({{"shop_id", "100500"}, {"tax_system", "2"}, {"vat_code", "13"}}, "test_key") == "vat_code");
+    CHECK(field_of({{"shop_id", "100500"}, {"tax_system", "2"}, {"vat_code", ""}}, "test_key") == "vat_code");
+    CHECK(field_of({{"shop_id", "100500"}, {"tax_system", "self_employed"}, {"vat_code", "4"}}, "") ==
+          "vat_code");
     CHECK(field_of({{"shop_id", "100500"}, {"tax_system", "3"}, {"vat_code", "1"}}, "") ==
           "none"); // the key stays
     const auto there = t.write([&](db::transaction& tx) { return accounts_of(tx, t.seller); });

@@ -166,7 +166,13 @@ private:
             if (!payments.contains(wish.at("payment_id")))
                 return {{"type", "error"}, {"code", "not_found"}, {"status", 404}};
             auto& paid = payments.at(wish.at("payment_id"));
-            if (paid.contains("refunded_amount"))
+            const auto roubles = [](const json& j) {
+                return std::stod(j.at("amount").at("value").get<std::string>());
+            };
+            auto left = roubles(paid);
+            for (const auto& [known_id, known] : refunds)
+                left -= known.at("payment_id") == wish.at("payment_id") ? roubles(known) : 0;
+            if (roubles(wish) > left)
                 return {{"type", "error"}, {"code", "invalid_request"}};
             const auto id = base::to_string(base::new_uuid());
             paid["refunded_amount"] = wish.at("amount");

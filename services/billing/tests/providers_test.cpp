@@ -1,5 +1,9 @@
 #include "clients/crypto_pay.hpp"
+#include "clients/stripe.hpp"
+#include "domain/limits.hpp"
 #include "domain/patience.hpp"
+
+#include "coursegate/base/encoding.hpp"
 
 #include <boost/asio/io_context.hpp>
 #include <catch2/catch.hpp>
@@ -24,6 +28,40 @@ TEST_CASE("Crypto Pay's signature is that of the bytes as they came")
     CHECK(heard(body)->object_id == "7");
     CHECK_FALSE(heard(body + " "));
     CHECK_FALSE(heard(""));
+}
+
+TEST_CASE("Stripe's signature is that of the time and the bytes, and is good for five minutes")
+{
+    const std::string body = R"({"id":"evt_1","object":"event","type":"checkout.session.completed"})";
+    const std::string right =
+        "670e223f19f12fb09ef0441261722546140dc296175e11939853a461c6642659"; // by npm's stripe
+    const auto holds = [&](const std::string& header, const std::string& text, int age = 0,
+                           const char* secret = "whsec_test") {
+        return is_signed_by_stripe(
+            header, text, base::secret(secret), base::time_point(std::chrono::seconds(1'700'000'000 + age)));
+    };
+    const auto header = "t=1700000000,v1=" + right;
+    CHECK(holds(header, body, 300));
+    CHECK(holds("t=1700000000,v1=00,v1=" + right + ",v0=00", body));
+    CHECK_FALSE(holds(header, body, 301));
+    CHECK_FALSE(holds(header, body + " "));
+    CHECK_FALSE(holds(header, body, 0, "whsec_other"));
+    for (const auto& other :
+        {"t=1700000001,v1=" + right, "t=1700000000,v0=" + right, "v1=" + right, std::string(",")})
+        CHECK_FALSE(holds(other, body));
+    // Anybody can sign with no secret.
+    CHECK_FALSE(
+        holds("t=1700000000,v1=" + base::to_hex(base::hmac_sha256("", "1700000000." + body)), body, 0, ""));
+}
+
+TEST_CASE("a way to pay takes its least and its most, and nothing beyond")
+{
+    CHECK_FALSE(is_within_limits("yookassa", {99, currency::rub}));
+    CHECK(is_within_limits("yookassa", {100, currency::rub}));
+    CHECK_FALSE(is_within_limits("stripe", {49, currency::eur}));
+    CHECK(is_within_limits("stripe", {99'999'999, currency::usd}));
+    CHECK_FALSE(is_within_limits("stripe", {100'000'000, currency::usd}));
+    CHECK(is_within_limits("transfer", {1, currency::rub}));
 }
 
 TEST_CASE("as long as a buyer may pay, nobody waits longer than a minute to look")

@@ -280,6 +280,79 @@ TEST_CASE(
     CHECK(has(table, ",,500.00,RUB"));
 }
 
+TEST_CASE("a seller chooses each tax setting, and switches Crypto Pay on below its warning", "[seller]")
+{
+    back_office o;
+    const auto seller = base::to_string(o.seller);
+    o.sql("delete from billing.provider_accounts");
+    for (const auto& p : o.money.all()) {
+        const auto page = o.shown(o.author, "/money/" + std::string(p->name()));
+        CHECK(has(page, "><option value=\"\">not chosen</option>"));
+        CHECK(page.find(" selected") == page.npos);
+    }
+    CHECK(o.post(o.author, "/money/transfer", {{"seller", seller}, {"details", "Card"}, {"receipts", ""}}) ==
+          422);
+    CHECK(o.post(o.author, "/money/stripe",
+              {{"seller", seller}, {"secret", "pk_test_key"}, {"receipts", "nobody"}}) == 422);
+    CHECK(o.post(o.author, "/money/stripe",
+              {{"seller", seller}, {"secret", "sk_test_key "}, {"receipts", "nobody"}}) == 303);
+
+    const back_office::fields token{
+        {"seller", seller}, {"secret", tests::played_providers::crypto_token}, {"receipts", "nobody"}};
+    const auto is_on = [&] {
+        return o.one("select is_on::text from billing.provider_accounts where provider = 'crypto_pay'");
+    };
+    for (int saves = 0; saves < 2; ++saves)
+        CHECK(o.post(o.author, "/money/crypto_pay", token) == 303);
+    CHECK(is_on() == "false");
+    CHECK(has(o.shown(o.author, "/money/crypto_pay"), "Russian law forbids"));
+    CHECK(o.post(o.author, "/money/crypto_pay/state", {{"seller", seller}, {"state", "on"}}) == 303);
+    CHECK(o.post(o.author, "/money/crypto_pay", token) == 303);
+    CHECK(is_on() == "true");
+}
+
+TEST_CASE("a seller is told of a price or a code that a way to pay does not take", "[seller]")
+{
+    back_office o;
+    const auto id = back_office::new_id();
+    for (const auto* price : {"0.50", "800000", "50"}) {
+        CHECK(o.saves_product(id, {{"price-RUB", price}}) == 303);
+        CHECK((o.shown(o.author, "/products/" + id).find("YooKassa takes 1") == std::string::npos) ==
+              (price == std::string("50")));
+    }
+    o.sql(
+        "insert into billing.codes (code_id, seller_id, code, percent) select gen_random_uuid(), seller_id, 'ALMOST', 99 from billing.sellers");
+    CHECK(has(o.shown(o.author, "/codes"), "Nobody can buy “All of it” for 0.50"));
+    o.sql("update billing.codes set percent = 100");
+    CHECK(o.shown(o.author, "/codes").find("Nobody can buy") == std::string::npos);
+}
+
+TEST_CASE(
+    "after a partial refund the forms offer what is left, and only the refused form unfolds", "[seller]")
+{
+    back_office o;
+    o.connect("transfer", {{"details", "Card"}, {"receipts", "self_employed"}}, "");
+    const auto order = o.order();
+    const auto payment = o.want(order, "transfer");
+    o.ask(payment);
+    o.write([&](db::transaction& tx) { confirm_by_hand(tx, o.clara, payment.payment_id, payment.amount); });
+    const auto path = "/orders/" + base::to_string(order);
+    CHECK(o.post(o.author, path + "/refund",
+              {{"once", back_office::new_id()}, {"amount", "500"}, {"reason", "late"}}) == 303);
+    const auto page = o.shown(o.author, path);
+    CHECK(has(page, "Issue a receipt for 1,500"));
+    CHECK(page.find("value=\"1500\"") == page.npos);
+    CHECK(page.find("value=\"1000\"") != page.rfind("value=\"1000\"")); // in both forms
+
+    CHECK(o.post(o.author, path + "/dispute",
+              {{"once", back_office::new_id()}, {"what", "open"}, {"id", base::to_string(payment.payment_id)},
+                  {"amount", "1200"}, {"note", "letter 12"}}) == 422);
+    const auto& again = o.last.text;
+    CHECK(again.find("<details open>") == again.rfind("<details"));
+    for (const auto* text : {"of this payment left", "value=\"1200\"", "value=\"letter 12\""})
+        CHECK(has(again, text));
+}
+
 TEST_CASE("who runs a shop hears of each paid order, or of all of them in the evening", "[seller]")
 {
     back_office o;

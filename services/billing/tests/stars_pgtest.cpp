@@ -94,6 +94,24 @@ TEST_CASE("whoever pays an invoice in Stars twice has what was bought, and the s
     CHECK(t.balance("provider", "XTR") == "250");
 }
 
+TEST_CASE("Stars that went back without our asking close the order")
+{
+    star_till t;
+    t.connect("stars", {{"receipts", "nobody"}}, "");
+    const auto heard = t.invoiced(), unheard = t.invoiced();
+    t.pays(heard, "first");
+    t.pays(unheard, "second");
+    t.look();
+    t.sql("update telegram.star_payments set returned_at = now()");
+    t.write([&](db::transaction& tx) { look_at_stars(tx, heard.payment_id); });
+    t.until([&] { return t.state(heard.order_id) == "refunded"; });
+    CHECK(t.state(unheard.order_id) == "paid");
+    t.sql("update telegram.star_payments set paid_at = now() - interval '10 days'");
+    t.compare_lists();
+    CHECK(t.state(unheard.order_id) == "refunded");
+    CHECK(t.balance("provider", "XTR") == "0");
+}
+
 TEST_CASE("Stars are taken by a bot that speaks of one seller's courses alone")
 {
     star_till t;

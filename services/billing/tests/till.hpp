@@ -4,6 +4,7 @@
 
 #include "clients/crypto_pay.hpp"
 #include "clients/stars.hpp"
+#include "clients/stripe.hpp"
 #include "clients/transfer.hpp"
 #include "clients/yookassa.hpp"
 #include "handlers/context.hpp"
@@ -11,6 +12,7 @@
 #include "storage/ledger.hpp"
 #include "storage/orders.hpp"
 #include "tests/played_providers.hpp"
+#include "tests/played_stripe.hpp"
 
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/slices/slices.hpp"
@@ -84,6 +86,19 @@ public:
         testkit::run(loop, [&]() -> async::task<void> { co_await money.save(clara, w); });
     }
 
+    // The product also costs $20, at Stripe.
+    void sell_by_stripe()
+    {
+        sql("insert into billing.prices select product_id, 'USD', 2000 from billing.products");
+        account_wish w;
+        w.seller_id = seller;
+        w.provider = "stripe";
+        w.settings["receipts"] = "nobody";
+        w.secret = base::secret(played_stripe::key);
+        w.notice_secret = base::secret(played_stripe::signing_secret);
+        testkit::run(loop, [&]() -> async::task<void> { co_await money.save(clara, w); });
+    }
+
     template <class F>
     auto write(F body)
     {
@@ -133,6 +148,17 @@ public:
                        " billing.refunds) d where look_at <= now()") == "0";
         });
     }
+    // The nightly comparison, and the payments that it has read again.
+    void compare_lists()
+    {
+        const auto began = one("select now()::text");
+        write([&](db::transaction& tx) { want_comparison(tx, clara, seller); });
+        until([&] {
+            return one("select count(*) from billing.provider_accounts where compared_until is null or compared_until < '" +
+                       began + "'") == "0" &&
+                   one("select count(*) from billing.payments where look_at is not null") == "0";
+        });
+    }
     // With its loops running.
     void until(const std::function<bool()>& done)
     {
@@ -171,6 +197,7 @@ public:
 
     boost::asio::io_context loop;
     played_providers there{loop};
+    played_stripe at_stripe{loop};
     db::pool pool{loop.get_executor(), settings_as("billing")};
     base::keyring keys{base::secret(base::to_base64(std::string(32, 'k')))};
     http::client web{loop.get_executor()};
@@ -188,6 +215,7 @@ private:
     {
         providers out;
         out.push_back(std::make_unique<yookassa>(web, there.url() + "/v3"));
+        out.push_back(std::make_unique<stripe>(web, at_stripe.url()));
         out.push_back(std::make_unique<crypto_pay>(web, there.url() + "/api"));
         out.push_back(std::make_unique<transfer>());
         out.push_back(std::make_unique<stars>(pool));

@@ -111,6 +111,8 @@ std::string said_way(const site::page_words& words, std::string_view provider)
 {
     if (provider == "yookassa")
         return words.text(say("By card or SBP, at YooKassa"));
+    if (provider == "stripe")
+        return words.text(say("By a card from outside Russia, at Stripe"));
     if (provider == "crypto_pay")
         return words.text(say("In cryptocurrency, by Crypto Bot in Telegram"));
     if (provider == "stars")
@@ -162,7 +164,7 @@ std::vector<offered_way> offered_ways(db::transaction& tx, const base::uuid& sel
             return {{{}, price}};
         if (is_in_app(who) && price.currency != currency::stars)
             continue;
-        for (const auto& provider : ways_to_pay(tx, seller_id, price.currency))
+        for (const auto& provider : ways_to_pay(tx, seller_id, price))
             out.push_back({provider, price});
     }
     std::ranges::stable_sort(

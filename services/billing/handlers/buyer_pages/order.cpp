@@ -1,6 +1,8 @@
 #include "handlers/buyer_pages/order.hpp"
 
+#include "domain/input_checks.hpp"
 #include "handlers/buyer_pages/offer.hpp"
+#include "handlers/buyer_pages/other_ways.hpp"
 #include "handlers/buyer_pages/purchase.hpp"
 #include "handlers/buyer_pages/shop.hpp"
 #include "storage/orders.hpp"
@@ -54,6 +56,30 @@ async::task<bool> needs_own_way(const context& d, const visitor& who, base::uuid
         co_return false;
     auto look = [&](db::transaction& tx) { return is_lent_by_another(tx, who.session_id, product_id); };
     co_return co_await d.db.read_once(look);
+}
+
+// Replaces the order by an order in another currency; `key` is an offered_way's. The new order's id follows
+// from the old id and the key, so after a crash or a double click the same form finds the same new order.
+async::task<http::response> pay_in_other_currency(
+    const context& d, const visitor& who, base::uuid order_id, std::string key)
+{
+    const auto provider = offered_way::from(key).provider;
+    const auto new_id = order_named_by(who, base::to_string(order_id), key);
+    auto replace = [&](db::transaction& tx) -> std::optional<order> {
+        for (auto& other : other_ways(tx, own_order(tx, who, order_id), who)) {
+            if (other.way.key() != key)
+                continue;
+            other.wish.order_id = new_id;
+            if (place_order(tx, other.wish).refusal) // the rollback keeps the old order open
+                throw wrong("way",
+                    texts::say("This way to pay is not available right now. Your order waits as before."));
+        }
+        return find_order(tx, new_id);
+    };
+    const auto placed = co_await d.db.transact(replace);
+    if (!placed || placed->state != order_state::open) // the page shows what holds now
+        co_return http::response::redirect(path_of_purchase(placed ? new_id : order_id));
+    co_return co_await lead_to_payment(d, new_id, provider);
 }
 
 std::string_view slug_of(order_refusal r)
@@ -140,6 +166,8 @@ async::task<http::response> pay_form(const context& d, http::request& request, c
     auto f = site::sent_form(request);
     const auto way = f.text("way");
     f.finish();
+    if (way.find(' ') != way.npos) // a provider with a price
+        co_return co_await pay_in_other_currency(d, who, order_id, way);
     auto look = [&](db::transaction& tx) {
         const auto o = own_order(tx, who, order_id);
         if (o.email.empty() && needs_email(way))

@@ -4,6 +4,7 @@
 #include "domain/settling.hpp"
 #include "handlers/buyer_pages/offer.hpp"
 #include "storage/openings.hpp"
+#include "handlers/buyer_pages/other_ways.hpp"
 #include "storage/payments.hpp"
 #include "storage/products.hpp"
 #include "storage/refunds.hpp"
@@ -30,6 +31,14 @@ namespace {
 
 using texts::say;
 
+// How the buyer has come to the order's page.
+enum class arrival
+{
+    other,
+    back,      // perhaps from the provider's page, which does not say what the buyer did there
+    cancelled, // Stripe or Telegram says that the buyer left without paying
+};
+
 struct purchase_view
 {
     billing::order order;
@@ -37,6 +46,8 @@ struct purchase_view
     std::vector<payment> payments;
     std::vector<refund> refunds;
     std::vector<std::string> ways; // ways to pay what is left
+    std::vector<other_way> in_other_currencies;
+    arrival came = arrival::other;
     std::optional<product> what;
     std::vector<shown_part> parts; // of the product
     std::optional<seller> sold_by;
@@ -54,6 +65,12 @@ struct purchase_view
         f.is_had = is_had;
         return stage_of(f);
     }
+    // On the provider's page. An order that has expired meanwhile may still have been paid.
+    bool may_have_paid() const
+    {
+        return !payments.empty() && payments.front().state == payment_state::open &&
+               !payments.front().pay_url.empty() && base::now() < order.expires_at + std::chrono::hours(1);
+    }
     // The provider has taken unusually long to return its payment page.
     bool is_slow() const
     {
@@ -69,8 +86,10 @@ purchase_view read_purchase(db::transaction& tx, const visitor& who, const base:
     out.left = lacking(tx, out.order);
     out.payments = payments_of(tx, order_id);
     out.refunds = refunds_of(tx, order_id);
-    if (out.order.state == order_state::open)
-        out.ways = ways_to_pay(tx, out.order.seller_id, out.order.total.currency);
+    const bool is_allowed = !is_in_app(who) || out.order.total.currency == currency::stars;
+    if (out.order.state == order_state::open && is_allowed)
+        out.ways = ways_to_pay(tx, out.order.seller_id, out.left);
+    out.in_other_currencies = other_ways(tx, out.order, who);
     if (out.order.email.empty() && who.email.empty())
         std::erase_if(out.ways, needs_email);
     out.what = find_product(tx, out.order.product_id);
@@ -102,6 +121,7 @@ std::string_view said_failure(std::string_view detail)
         {"invalid_card_number", say("The card's number was not right.")},
         {"payment_method_limit_exceeded", say("The card's limit for today is used up.")},
         {"expired_on_confirmation", say("The time to pay there was over.")},
+        {"expired", say("The time to pay there was over.")},
     });
     const auto found =
         std::ranges::find(known, detail, &std::pair<std::string_view, std::string_view>::first);
@@ -168,6 +188,13 @@ purchase_words stage_words(const site::page_words& words, const purchase_view& v
             return {words.text(say("Waiting for your transfer")),
                 words.text(say(
                     "It opens as soon as the seller sees the money: on working days mostly within a day."))};
+        if (v.came == arrival::cancelled)
+            return {words.text(say("You have not paid")),
+                words.text(say("The order waits until {by}."), {{"by", by}})};
+        if (v.came == arrival::back)
+            return {words.text(say("Not paid yet")),
+                words.text(say("The order waits until {by}."), {{"by", by}}) + " " +
+                    words.text(say("If you have just paid, this page says so in a few seconds."))};
         return {words.text(say("Waiting for your payment")),
             words.text(say("Have you paid already? Then it opens in a few seconds, here and by itself."))};
     case purchase_stage::refused:
@@ -219,7 +246,11 @@ nlohmann::json buttons_to_pay(const site::page_words& words, const purchase_view
     }
     auto out = nlohmann::json::array();
     for (const auto& way : ways)
-        out.push_back({{"way", way}, {"how", said_way(words, way)}});
+        out.push_back(
+            {{"way", way}, {"how", said_way(words, way)}, {"sum", shown(v.left, words.language())}});
+    for (const auto& other : v.in_other_currencies)
+        out.push_back({{"way", other.way.key()}, {"how", said_way(words, other.way.provider)},
+            {"sum", shown(other.way.price, words.language())}});
     return out;
 }
 
@@ -251,11 +282,16 @@ nlohmann::json purchase_data(const site::page_words& words, const purchase_view&
     const bool can_pay = stage == purchase_stage::to_choose || stage == purchase_stage::refused ||
                          stage == purchase_stage::too_little;
     auto ways = can_pay || can_change ? buttons_to_pay(words, v) : nlohmann::json::array();
-    if (!ways.empty()) {
+    if (!ways.empty() && (can_pay || ways.front()["way"] == v.payments.front().provider)) {
         if (can_pay)
             data["first"].push_back(ways.front());
         ways.erase(ways.begin());
     }
+    const bool has_left =
+        stage == purchase_stage::to_pay && v.came != arrival::other && !v.payments.front().pay_url.empty();
+    data["has_left"] = has_left;
+    data["shows_others"] = has_left || stage == purchase_stage::refused;
+    data["came"] = v.came == arrival::cancelled ? "cancelled" : v.came == arrival::back ? "back" : "";
     data["no_way"] = can_pay && data["first"].empty();
     data["has_others"] = !ways.empty();
     data["others"] = std::move(ways);
@@ -341,19 +377,23 @@ async::task<http::response> purchase_page(const context& d, http::request& reque
     auto view = co_await d.db.snapshot(body);
     const bool leads_on = request.query.get("pay").has_value();
     const bool comes_back = !leads_on && !request.query.get("again") && !is_in_app(who);
-    // An order that has expired meanwhile may still have been paid.
-    const bool may_have_paid = !view.payments.empty() && view.payments.front().state == payment_state::open &&
-                               base::now() < view.order.expires_at + std::chrono::hours(1);
-    if (comes_back && may_have_paid) {
-        co_await d.money.ask_now(view.payments.front().payment_id);
+    // A provider is asked about a payment once a second at most, so we may have to wait for our turn.
+    for (int turns = 0; comes_back && turns < 4 && view.may_have_paid(); ++turns) {
+        const bool has_asked = co_await d.money.ask_now(view.payments.front().payment_id);
         view = co_await d.db.snapshot(body);
+        if (has_asked)
+            break;
     }
+    if (request.query.get("cancelled"))
+        view.came = arrival::cancelled;
+    else if (comes_back || request.query.get("back"))
+        view.came = arrival::back;
     const site::page_words words(d.pages, who);
     auto data = purchase_data(words, view, leads_on);
     data["in_app"] = is_in_app(who);
     if (is_in_app(who) && view.order.total.currency != currency::stars && view.left.parts > 0) {
         data["on_site"] = d.site_url + path_of_purchase(order_id); // Telegram allows only Stars in the app
-        for (const auto* way : {"pay_url", "first", "has_others"})
+        for (const auto* way : {"pay_url", "no_way"})
             data.erase(way);
     }
     co_return answer_of(d.pages.draw("purchase", data, reader_of(who)));

@@ -76,7 +76,7 @@ bool is_about_code(order_refusal r)
 {
     using enum order_refusal;
     return r == no_such_code || r == code_over || r == code_sold_out || r == code_used ||
-           r == code_not_for_this || r == too_many_codes;
+           r == code_not_for_this || r == code_leaves_too_little || r == too_many_codes;
 }
 
 // Each price as the visitor would pay it.
@@ -120,6 +120,12 @@ product_view read_product_view(
     out.refusal = typed.refusal;
     out.goes_on_from = renewable_until(tx, who.user_id, product_id);
     out.ways = offered_ways(tx, out.what.seller_id, quoted_prices(tx, out, typed, who), who);
+    if (out.has_code && out.ways.empty()) {
+        out.ways = offered_ways(tx, out.what.seller_id, out.what.prices, who);
+        out.has_code = false;
+        if (!out.ways.empty())
+            out.refusal = order_refusal::code_leaves_too_little;
+    }
     return out;
 }
 
@@ -141,6 +147,9 @@ std::string said_refusal(const site::page_words& words, order_refusal r)
         return words.text(say("You have used this code already."));
     case order_refusal::code_not_for_this:
         return words.text(say("This code is for something else."));
+    case order_refusal::code_leaves_too_little:
+        return words.text(say(
+            "With this code the price is less than any way to pay takes. Ask the seller for another code."));
     case order_refusal::bought_already:
         return words.text(say("You have this already."));
     case order_refusal::another_order:

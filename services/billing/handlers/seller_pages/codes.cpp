@@ -1,5 +1,6 @@
 #include "domain/input_checks.hpp"
 #include "domain/typed_money.hpp"
+#include "handlers/seller_pages/limit_warnings.hpp"
 #include "handlers/seller_pages/pages.hpp"
 #include "handlers/seller_pages/shop.hpp"
 #include "storage/products.hpp"
@@ -89,11 +90,13 @@ async::task<http::response> show_codes(const context& d, const visitor& who, std
 {
     run_shops shops;
     std::vector<product> products;
+    std::vector<seller_account> accounts;
     auto body = [&](db::transaction& tx) {
         shops = shops_of(tx, who, asked);
         if (shops.none())
             return std::vector<promo_code>();
         products = products_of(tx, shops.now().seller_id);
+        accounts = accounts_of(tx, shops.now().seller_id);
         return codes_of(tx, shops.now().seller_id);
     };
     const auto found = co_await d.db.snapshot(body);
@@ -140,6 +143,10 @@ async::task<http::response> show_codes(const context& d, const visitor& who, std
         // Always set: a row without it would show the form's own `until`.
         one["until"] = c.until ? words.last_day(*c.until) : "";
         one["is_over"] = c.until && *c.until <= base::now();
+        one["warnings"] = nlohmann::json::array();
+        for (const auto& p : products)
+            for (auto& warning : limit_warnings(words, accounts, p, &c))
+                one["warnings"].push_back(std::move(warning));
         data["codes"].push_back(std::move(one));
     }
     co_return show_part(d, who, "sales_codes", data);

@@ -5,8 +5,8 @@
 #include "storage/disputes.hpp"
 #include "storage/openings.hpp"
 #include "storage/payments.hpp"
+#include "storage/provider_accounts.hpp"
 #include "storage/refunds.hpp"
-#include "storage/sales.hpp"
 
 #include "coursegate/site/reading.hpp"
 
@@ -25,10 +25,21 @@ struct whole_order
     std::vector<payment> payments;
     std::vector<refund> refunds;
     std::vector<dispute> disputes;
-    std::vector<money> earned; // what could still be refunded
     money missing;
     bool has_buyer_left = false;
     std::optional<missing_enrolment> to_enrol;
+    bool is_self_employed = false; // the seller
+
+    // What is neither refunded nor disputed; 0 for a payment that has not succeeded.
+    money left_of(const payment& p) const
+    {
+        auto parts = p.state == payment_state::succeeded ? p.amount.parts : 0;
+        for (const auto& r : refunds)
+            parts -= r.payment_id == p.payment_id ? r.amount.parts : 0;
+        for (const auto& d : disputes)
+            parts -= d.payment_id == p.payment_id && d.state != dispute_state::won ? d.amount.parts : 0;
+        return {std::max<std::int64_t>(0, parts), p.amount.currency};
+    }
 };
 
 whole_order read_whole_order(db::transaction& tx, const visitor& who, const base::uuid& order_id)
@@ -38,14 +49,10 @@ whole_order read_whole_order(db::transaction& tx, const visitor& who, const base
     out.payments = payments_of(tx, order_id);
     out.refunds = refunds_of(tx, order_id);
     out.disputes = disputes_of(tx, order_id);
-    entry_filter f;
-    f.seller_id = out.order.seller_id;
-    f.order_id = order_id;
-    f.account = "sales";
-    out.earned = sums(tx, f);
     out.missing = lacking(tx, out.order);
     out.to_enrol = enrolment_missing_for(tx, order_id);
     out.has_buyer_left = has_buyer_left(tx, out.order.user_id);
+    out.is_self_employed = is_self_employed(accounts_of(tx, out.order.seller_id));
     return out;
 }
 
@@ -71,7 +78,10 @@ struct order_writer : shop_words
         }
         add(o.begins_at, text(needs_passing(o.opens) ? say("Access began") : say("Opened")));
         for (const auto& r : w.refunds) {
-            const auto why = r.is_by_itself ? text(r.reason) : r.reason;
+            const auto why = r.is_made_there
+                                 ? text(say("refunded at {provider}"), {{"provider", provider(r.provider)}})
+                             : r.is_by_itself ? text(r.reason)
+                                              : r.reason;
             add(r.decided_at, text(say("{total} go back: {why}"), {{"total", sum(r.amount)}, {"why", why}}));
             add(r.returned_at, text(say("{total} are back at the buyer"), {{"total", sum(r.amount)}}));
         }
@@ -119,8 +129,49 @@ struct order_writer : shop_words
         for (const auto& one : w.disputes)
             if (one.state == dispute_state::opened)
                 out.push_back({{"dispute_id", base::to_string(one.dispute_id)}, {"total", sum(one.amount)},
-                    {"note", one.note}});
+                    {"note", one.note}, {"is_reported", one.is_reported}});
         return out;
+    }
+
+    // Only YooKassa sends a self-employed seller's receipts to the tax office.
+    nlohmann::json receipt_reminders(const whole_order& w) const
+    {
+        auto out = nlohmann::json::array();
+        if (!w.is_self_employed)
+            return out;
+        for (const auto& p : w.payments)
+            if (p.state == payment_state::succeeded && p.provider != "yookassa")
+                out.push_back(text(say("Issue a receipt for {total} in “My Tax”, and send it to the buyer."),
+                    {{"total", sum(p.amount)}}));
+        for (const auto& r : w.refunds)
+            if (r.state == refund_state::returned && r.provider != "yookassa")
+                out.push_back(text(
+                    say("{total} went back: correct the receipt in “My Tax”."), {{"total", sum(r.amount)}}));
+        return out;
+    }
+
+    // The forms for a refund and for a dispute, filled in with what is left. A refused form keeps what was typed.
+    void add_forms(nlohmann::json& data, const whole_order& w, const typed_refund& sent) const
+    {
+        const auto amount_for = [&](std::string_view form, const money& left) {
+            return nlohmann::json{{"amount", sent.form == form ? sent.amount : typed(left)},
+                {"in", currency_name(left.currency)}};
+        };
+        money all{0, w.order.total.currency};
+        for (const auto& p : w.payments) {
+            const auto left = w.left_of(p);
+            all.parts += left.parts;
+            if (left.parts == 0 || data.contains("disputable"))
+                continue;
+            data["disputable"] = amount_for("dispute", left);
+            data["disputable"]["payment_id"] = base::to_string(p.payment_id);
+            data["disputable"]["note"] = sent.form == "dispute" ? sent.reason : std::string();
+        }
+        if (all.parts > 0)
+            data["left"] = amount_for("refund", all);
+        data["reason"] = sent.form == "refund" ? sent.reason : std::string();
+        data["refund_was_sent"] = sent.form == "refund";
+        data["dispute_was_sent"] = sent.form == "dispute";
     }
 };
 
@@ -191,16 +242,8 @@ async::task<http::response> show_order(
     if (o.state == order_state::open && w.missing.parts > 0 && w.missing.parts < o.total.parts)
         data["missing"] = words.sum(w.missing);
     data["is_paid"] = o.state == order_state::paid;
-    if (!w.earned.empty() && w.earned.front().parts < 0) {
-        const money left{-w.earned.front().parts, w.earned.front().currency};
-        data["left"] = {{"amount", typed.amount.empty() ? shop_words::typed(left) : typed.amount},
-            {"in", words.currency_name(left.currency)}};
-    }
-    data["reason"] = typed.reason;
-    const auto paid = std::ranges::find(w.payments, payment_state::succeeded, &payment::state);
-    if (paid != w.payments.end())
-        data["disputable"] = {{"payment_id", base::to_string(paid->payment_id)},
-            {"amount", shop_words::typed(paid->amount)}, {"in", words.currency_name(paid->amount.currency)}};
+    data["receipt_reminders"] = words.receipt_reminders(w);
+    words.add_forms(data, w, typed);
     co_return show_part(d, who, "sales_order", data);
 }
 

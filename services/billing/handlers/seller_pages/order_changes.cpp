@@ -77,7 +77,7 @@ async::task<http::response> refund_form(const context& d, http::request& request
             throw wrong("reason", say("Write why: a colleague may ask."));
         decide_refund(tx, by, decision);
     };
-    const typed_refund typed{amount, reason};
+    const typed_refund typed{amount, reason, "refund"};
     co_return co_await change_order(d, request, who, call, change, typed);
 }
 
@@ -148,7 +148,8 @@ async::task<http::response> dispute_form(const context& d, http::request& reques
             close_dispute(tx, by, id, what == "won" ? dispute_news::won : dispute_news::lost);
         }
     };
-    co_return co_await change_order(d, request, who, call, change, no_refund);
+    const typed_refund typed{amount, note, what == "open" ? "dispute" : ""};
+    co_return co_await change_order(d, request, who, call, change, typed);
 }
 
 } // namespace coursegate::billing

@@ -1,6 +1,7 @@
 #include "domain/input_checks.hpp"
 #include "domain/typed_money.hpp"
 #include "handlers/buyer_pages/offer.hpp"
+#include "handlers/seller_pages/limit_warnings.hpp"
 #include "handlers/seller_pages/pages.hpp"
 #include "handlers/seller_pages/shop.hpp"
 #include "storage/outline.hpp"
@@ -142,6 +143,7 @@ struct product_form
     std::vector<good> goods;                                       // of other daemons
     std::optional<product> saved;
     std::vector<shown_part> parts; // of the saved product
+    std::vector<seller_account> accounts;
 };
 
 nlohmann::json contents_json(const product_form& f, const typed_product& typed)
@@ -201,6 +203,7 @@ async::task<http::response> show_form(const context& d, const visitor& who, std:
             out.outlines.emplace(c.course_id, outline_of(tx, c.course_id));
         }
         out.goods = goods_of(tx, courses);
+        out.accounts = accounts_of(tx, out.shops.now().seller_id);
         return out;
     };
     const auto f = co_await d.db.snapshot(body);
@@ -232,6 +235,7 @@ async::task<http::response> show_form(const context& d, const visitor& who, std:
         data["saved"]["how_it_opens"] = how_it_opens(words, f.saved->opens);
         for (const auto& m : f.saved->prices)
             data["saved"]["understood"].push_back(words.sum(m));
+        data["warnings"] = limit_warnings(words, f.accounts, *f.saved);
     }
     for (const auto& [t, name] : term_names)
         data["terms"].push_back({{"value", std::string(to_string(t))}, {"text", words.text(name)},

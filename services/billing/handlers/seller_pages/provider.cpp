@@ -1,9 +1,11 @@
 #include "domain/input_checks.hpp"
+#include "handlers/seller_pages/limit_warnings.hpp"
 #include "handlers/seller_pages/pages.hpp"
 #include "handlers/seller_pages/shop.hpp"
 #include "storage/provider_accounts.hpp"
 
 #include "coursegate/base/error.hpp"
+#include "coursegate/base/text.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/reading.hpp"
 
@@ -27,35 +29,50 @@ struct provider_setting
     std::string_view label;
     choices one_of{}; // empty: a text field
     bool has_lines = false;
+    std::string_view hint{};
 };
 
 struct provider_form
 {
     std::vector<provider_setting> settings;
-    std::string_view secret{};  // the provider's name for the secret; empty: no secret is needed
-    std::string_view help{};    // where the seller finds these values
-    std::string_view notices{}; // where the seller enters our URL for notices
+    std::string_view secret{};        // the provider's name for the secret; empty: no secret is needed
+    std::string_view help{};          // where the seller finds these values
+    std::string_view notices{};       // where the seller enters our URL for notices
+    std::string_view notice_secret{}; // the provider's name for the secret that signs notices; empty: none
+    // What the seller reads before switching the way on. With a caution, a new account is saved switched off.
+    std::string_view caution{};
 };
 
 provider_form form_of(std::string_view provider)
 {
     static const choices tax_systems{{"1", say("general")}, {"2", say("simplified, of income")},
         {"3", say("simplified, of income less expenses")}, {"4", say("on imputed income")},
-        {"5", say("agricultural")}, {"6", say("patent")}};
+        {"5", say("agricultural")}, {"6", say("patent")},
+        {"self_employed", say("self-employed: receipts in “My Tax”")}};
     static const choices vat_codes{{"1", say("without VAT")}, {"2", "0 %"}, {"3", "10 %"}, {"4", "20 %"},
         {"11", "22 %"}, {"7", "5 %"}, {"8", "7 %"}, {"5", "10/110"}, {"6", "20/120"}, {"12", "22/122"},
         {"9", "5/105"}, {"10", "7/107"}};
-    static const choices receipts{{"seller", say("I do, by other means")}, {"nobody", say("nobody has to")}};
+    static const choices receipts{{"seller", say("I do, by other means")},
+        {"self_employed", say("I do, in “My Tax”: I am self-employed")}, {"nobody", say("nobody has to")}};
     const provider_setting issued{"receipts", say("Who issues receipts"), receipts};
     if (provider == "yookassa")
-        return {{{"shop_id", say("Shop id")}, {"tax_system", say("Tax system"), tax_systems},
-                    {"vat_code", say("VAT on the receipt"), vat_codes}},
+        return {
+            {{"shop_id", say("Shop id")},
+                {"tax_system", say("Tax system"), tax_systems, false,
+                    say("Self-employed? Switch on receipts for the self-employed in your YooKassa account, and check the first receipt in “My Tax”. If the receipt is not there, you have to issue receipts yourself.")},
+                {"vat_code", say("VAT on the receipt"), vat_codes}},
             say("Secret key"),
             say("Both are in your YooKassa account, below “Integration”, “API keys”. YooKassa sends buyers their receipts."),
             say("Enter it in your YooKassa account, below “Integration”, “HTTP notifications”: payments are noticed within a second then.")};
+    if (provider == "stripe")
+        return {{issued}, say("Secret key"),
+            say("For cards from outside Russia. The key is in your Stripe dashboard, below “Developers”, “API keys”."),
+            say("Add it in your Stripe dashboard, below “Developers”, “Webhooks”, with the events checkout.session.*, refund.* and charge.dispute.*. Then enter the webhook's signing secret below."),
+            say("Signing secret of the webhook")};
     if (provider == "crypto_pay")
         return {{issued}, say("Token of the app"), say("@CryptoBot gives it to you: Crypto Pay, Create App."),
-            say("Enter it at @CryptoBot, below “Webhooks” of the app: payments are noticed within a second then.")};
+            say("Enter it at @CryptoBot, below “Webhooks” of the app: payments are noticed within a second then."),
+            {}, say("Russian law forbids sellers in Russia to take cryptocurrency for goods and services.")};
     if (provider == "stars")
         return {{issued}, {}, say("Buyers pay in Telegram, and the Stars arrive at your bot."), {}};
     if (provider == "transfer")
@@ -72,6 +89,14 @@ struct typed_account
     std::vector<std::string> currencies{};
 };
 
+std::optional<seller_account> account_named(
+    db::transaction& tx, const base::uuid& seller_id, const std::string& provider)
+{
+    const auto all = accounts_of(tx, seller_id);
+    const auto found = std::ranges::find(all, provider, &seller_account::provider);
+    return found == all.end() ? std::nullopt : std::optional(*found);
+}
+
 async::task<http::response> show_provider(const context& d, const visitor& who, std::string name,
     std::optional<std::string> asked, std::optional<typed_account> sent, site::fault fault)
 {
@@ -81,9 +106,7 @@ async::task<http::response> show_provider(const context& d, const visitor& who, 
         shops = shops_of(tx, who, asked);
         if (p == nullptr || shops.none())
             throw site::not_found("There is no such provider.");
-        const auto all = accounts_of(tx, shops.now().seller_id);
-        const auto found = std::ranges::find(all, name, &seller_account::provider);
-        return found == all.end() ? std::nullopt : std::optional(*found);
+        return account_named(tx, shops.now().seller_id, name);
     };
     const auto a = co_await d.db.snapshot(body);
     const shop_words words(d.pages, who);
@@ -101,8 +124,16 @@ async::task<http::response> show_provider(const context& d, const visitor& who, 
         data["notices"] = words.text(form.notices);
         data["notice_address"] = d.site_url + a->notice_path;
     }
+    if (a && !form.notice_secret.empty()) { // the provider shows this secret only when it has our address
+        data["notice_secret_name"] = words.text(form.notice_secret);
+        data["has_notice_secret"] = a->has_notice_secret;
+    }
+    if (!form.caution.empty())
+        data["caution"] = words.text(form.caution);
     data["works"] = a && a->is_on && a->trouble.empty() && fault.empty();
-    point_out(data, fault, {"shop_id", "details", "secret", "currencies"});
+    point_out(data, fault,
+        {"shop_id", "details", "secret", "notice_secret", "currencies", "tax_system", "vat_code",
+            "receipts"});
     for (const auto& s : form.settings) {
         const std::string key(s.name);
         std::string value =
@@ -111,6 +142,7 @@ async::task<http::response> show_provider(const context& d, const visitor& who, 
             value = sent->settings[key];
         nlohmann::json one{{"name", key}, {"label", words.text(s.label)}, {"value", value},
             {"has_lines", s.has_lines}, {"fault", fault.field == key ? fault.sentence : std::string()}};
+        one["hint"] = s.hint.empty() ? std::string() : words.text(s.hint);
         one["one_of"] = nlohmann::json::array();
         for (const auto& [choice, text] : s.one_of)
             one["one_of"].push_back({{"value", std::string(choice)}, {"chosen", choice == value},
@@ -123,6 +155,8 @@ async::task<http::response> show_provider(const context& d, const visitor& who, 
         const bool is_ticked = sent ? std::ranges::find(sent->currencies, key) != sent->currencies.end()
                                : a  ? std::ranges::find(a->currencies, c) != a->currencies.end()
                                     : true;
+        if (const auto limits = said_limits(words, name, c); !limits.empty())
+            data["limits"].push_back(limits);
         if (p->takes(c))
             data["currencies"].push_back(
                 {{"in", key}, {"name", words.currency_name(c)}, {"ticked", is_ticked}});
@@ -144,6 +178,7 @@ async::task<http::response> provider_page(const context& d, http::request& reque
 }
 
 // Tests the account at the provider, and saves the account if it works. A resent form tests and saves again.
+// Saving never switches on a way to pay that is off.
 async::task<http::response> save_provider_form(const context& d, http::request& request, const visitor& who)
 {
     const auto name = request.path_parameters.at("provider");
@@ -155,7 +190,9 @@ async::task<http::response> save_provider_form(const context& d, http::request& 
     for (const auto& s : form_of(name).settings)
         wish.settings[std::string(s.name)] = typed.settings[std::string(s.name)] =
             f.text(std::string(s.name).c_str());
-    wish.secret = base::secret(f.text_or("secret", ""));
+    wish.secret = base::secret(std::string(base::trimmed(f.text_or("secret", ""))));
+    if (!form_of(name).notice_secret.empty())
+        wish.notice_secret = base::secret(std::string(base::trimmed(f.text_or("notice_secret", ""))));
     typed.currencies = f.ticked("in-");
     for (const auto& in : typed.currencies)
         if (const auto c = parse_currency(in))
@@ -163,8 +200,12 @@ async::task<http::response> save_provider_form(const context& d, http::request& 
     f.finish();
     const auto by = who.acting(request);
     auto work = [&]() -> async::task<void> {
-        auto body = [&](db::transaction& tx) { return shops_of(tx, who, seller).now().seller_id; };
-        wish.seller_id = co_await d.db.read_once(body);
+        auto body = [&](db::transaction& tx) {
+            wish.seller_id = shops_of(tx, who, seller).now().seller_id;
+            const auto known = account_named(tx, wish.seller_id, name);
+            return known ? known->is_on : form_of(name).caution.empty();
+        };
+        wish.is_on = co_await d.db.snapshot(body);
         bool is_away = false;
         try {
             co_await d.money.save(by, wish);

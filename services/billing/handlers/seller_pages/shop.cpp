@@ -44,6 +44,8 @@ std::string shop_words::provider(std::string_view name) const
 {
     if (name == "yookassa")
         return text(say("YooKassa"));
+    if (name == "stripe")
+        return "Stripe";
     if (name == "crypto_pay")
         return "Crypto Pay";
     if (name == "stars")

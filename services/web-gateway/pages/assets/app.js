@@ -254,7 +254,13 @@ async function begin() {
   if (is && part) main.querySelector(`#part-${part} form.player`)?.requestSubmit();
 }
 
-telegram.on('invoice_closed', () => live.look()); // whatever it says: the page knows what was paid
+// The page knows what was paid. Only Telegram knows that the buyer closed the invoice without paying.
+telegram.on('invoice_closed', (closed) => {
+  const isUnpaid = closed?.status === 'cancelled' || closed?.status === 'failed';
+  if (isUnpaid && shown?.startsWith('/purchases/')) show(`${shown.split('?')[0]}?cancelled=1`, false);
+  else if (shown?.endsWith('?cancelled=1')) show(shown.split('?')[0], false);
+  else live.look();
+});
 telegram.ready();
 live.keep({
   part: main,

@@ -1,0 +1,307 @@
+#include "clients/stripe.hpp"
+
+#include "clients/fields.hpp"
+#include "clients/receipts.hpp"
+#include "clients/stripe_objects.hpp"
+#include "domain/input_checks.hpp"
+
+#include "coursegate/base/encoding.hpp"
+#include "coursegate/base/error.hpp"
+#include "coursegate/site/input.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <array>
+#include <charconv>
+
+namespace coursegate::billing {
+namespace {
+
+// That of npm's `stripe` in tests/e2e/package.json. Without it, each seller's account would choose a version.
+constexpr auto stripe_version = "2025-08-27.basil";
+constexpr std::chrono::seconds longest_stripe_call{30};
+constexpr std::chrono::hours stripe_key_lives{23};  // 24 h by Stripe's own clock
+constexpr std::chrono::minutes stripe_tolerance{5}; // of clocks, and of a signature's age
+// Nobody can pay a session whose address we have never seen, so we need not wait for the key to expire.
+constexpr std::chrono::minutes session_may_appear{1};
+constexpr std::chrono::days dispute_may_last{180};
+
+// 409: a call with the same key is still running.
+bool is_refusal(const provider_reply& r)
+{
+    return r.is_no() && r.status != 409;
+}
+
+std::string created_since(base::time_point t)
+{
+    return "?created%5Bgte%5D=" + stripe_objects::seconds_of(t);
+}
+
+std::string page_after(const std::string& cursor)
+{
+    return "&limit=100" + (cursor.empty() ? "" : "&starting_after=" + base::percent_encode(cursor));
+}
+
+// Empty: this was the last page.
+std::string cursor_behind(const nlohmann::json& page)
+{
+    const auto& objects = fields::member(page, "data");
+    const bool has_more = fields::member(page, "has_more") == true && objects.is_array() && !objects.empty();
+    return has_more ? fields::text(objects.back(), "id") : std::string();
+}
+
+} // namespace
+
+bool is_signed_by_stripe(
+    std::string_view header, std::string_view body, const base::secret& secret, base::time_point now)
+{
+    std::string_view time;
+    std::vector<std::string_view> signatures; // several while the seller rolls the secret
+    while (!header.empty()) {
+        const auto part = header.substr(0, header.find(','));
+        header.remove_prefix(std::min(header.size(), part.size() + 1));
+        if (part.starts_with("t="))
+            time = part.substr(2);
+        else if (part.starts_with("v1="))
+            signatures.push_back(part.substr(3));
+    }
+    std::int64_t seconds = 0;
+    std::from_chars(time.data(), time.data() + time.size(), seconds);
+    const auto oldest = std::chrono::floor<std::chrono::seconds>((now - stripe_tolerance).time_since_epoch());
+    if (secret.empty() || seconds < oldest.count())
+        return false;
+    const auto right =
+        base::to_hex(base::hmac_sha256(secret.expose(), std::string(time).append(".").append(body)));
+    return std::ranges::any_of(
+        signatures, [&](std::string_view s) { return base::equal_in_constant_time(s, right); });
+}
+
+stripe::stripe(http::client& web, std::string url) : web_(web), url_(std::move(url)) {}
+
+bool stripe::takes(currency c) const
+{
+    return c == currency::usd || c == currency::eur || c == currency::uah;
+}
+
+async::task<provider_reply> stripe::send(const provider_account& a, http::client_request request)
+{
+    request.headers.set("Authorization", "Bearer " + a.secret.expose());
+    request.headers.set("Stripe-Version", stripe_version);
+    request.deadline = longest_stripe_call;
+    request.upstream = "stripe";
+    auto sent = co_await web_.send(std::move(request));
+    auto out = reply_in(std::move(sent), "stripe");
+    for (const auto* name : {"type", "code"}) // never the message, which may quote a part of the key
+        if (auto word = fields::text(fields::member(out.body, "error"), name); !word.empty())
+            out.problem = std::move(word);
+    co_return out;
+}
+
+async::task<provider_reply> stripe::get(const provider_account& a, std::string path)
+{
+    http::client_request request;
+    request.url = url_ + path;
+    co_return co_await send(a, std::move(request));
+}
+
+async::task<provider_reply> stripe::post(
+    const provider_account& a, std::string path, std::string body, base::uuid key)
+{
+    http::client_request request;
+    request.method = "POST";
+    request.url = url_ + path;
+    request.body = std::move(body);
+    request.headers.set("Content-Type", "application/x-www-form-urlencoded");
+    request.headers.set("Idempotency-Key", base::to_string(key));
+    co_return co_await send(a, std::move(request));
+}
+
+async::task<provider_reply> stripe::get_all(const provider_account& a, std::string path)
+{
+    auto all = nlohmann::json::array();
+    for (std::string cursor;;) {
+        auto page = path + page_after(cursor);
+        auto got = co_await get(a, std::move(page));
+        if (!got.is_good())
+            co_return got;
+        for (const auto& one : fields::member(got.body, "data"))
+            all.push_back(one);
+        cursor = cursor_behind(got.body);
+        if (cursor.empty()) {
+            got.body = std::move(all);
+            co_return got;
+        }
+    }
+}
+
+async::task<void> stripe::check(const provider_account& a)
+{
+    using texts::say;
+    const auto key = site::checked_key(a.secret.expose(), "secret");
+    if (!key.starts_with("sk_") && !key.starts_with("rk_"))
+        throw wrong(
+            "secret", say("Stripe's secret key begins with sk_. The key with pk_ is the public key."));
+    if (!a.notice_secret.empty() &&
+        !site::checked_key(a.notice_secret.expose(), "notice_secret").starts_with("whsec_"))
+        throw wrong("notice_secret", say("A signing secret begins with whsec_."));
+    must_say_who_issues_receipts(a);
+    const auto got = co_await get(a, "/checkout/sessions?limit=1");
+    if (got.is_about_keys())
+        throw wrong("secret", say("Stripe does not know this key, or the key may not use Checkout."));
+    if (!got.is_good())
+        throw base::dependency_down("Stripe did not answer: " + got.problem);
+}
+
+async::task<payment_answer> stripe::ask(const provider_account& a, const payment_request& p)
+{
+    const auto age = base::now() - p.first_asked_at;
+    if (age > stripe_objects::session_lives)
+        co_return co_await find(a, p, "not_found");
+    auto body = stripe_objects::session_form(p);
+    const auto got = co_await post(a, "/checkout/sessions", std::move(body), p.request_key);
+    if (got.is_good())
+        co_return stripe_objects::answer_of_session(got.body);
+    // An earlier call may have created the session, whatever Stripe says of this call.
+    if (p.is_asked_again && (is_refusal(got) || got.status == 500)) {
+        const auto found = co_await find(a, p, got.problem);
+        if (found.news != payment_news::refused || is_refusal(got) || age > session_may_appear)
+            co_return found;
+    }
+    auto out = unclear<payment_answer>(got);
+    if (is_refusal(got)) {
+        out.is_known = true;
+        out.news = payment_news::refused;
+    }
+    co_return out;
+}
+
+async::task<payment_answer> stripe::read(const provider_account& a, const payment_request& p)
+{
+    auto path = "/checkout/sessions/" + base::percent_encode(p.object_id) +
+                "?expand%5B0%5D=payment_intent.latest_charge.balance_transaction";
+    const auto got = co_await get(a, std::move(path));
+    co_return got.is_good() ? stripe_objects::answer_of_session(got.body) : unclear<payment_answer>(got);
+}
+
+async::task<payment_answer> stripe::find(const provider_account& a, const payment_request& p, std::string why)
+{
+    auto path = "/checkout/sessions" + created_since(p.first_asked_at - stripe_tolerance);
+    const auto got = co_await get_all(a, std::move(path));
+    if (!got.is_good())
+        co_return unclear<payment_answer>(got);
+    for (const auto& one : got.body)
+        if (fields::text(one, "client_reference_id") == p.reference())
+            co_return stripe_objects::answer_of_session(one);
+    payment_answer out;
+    out.news = payment_news::refused;
+    out.detail = std::move(why);
+    co_return out;
+}
+
+async::task<refund_answer> stripe::refund(const provider_account& a, const refund_request& r)
+{
+    if (!r.object_id.empty()) {
+        auto path = "/refunds/" + base::percent_encode(r.object_id);
+        const auto got = co_await get(a, std::move(path));
+        co_return got.is_good() ? stripe_objects::answer_of_refund(got.body) : unclear<refund_answer>(got);
+    }
+    if (base::now() - r.first_asked_at > stripe_key_lives)
+        co_return co_await find(a, r, "not_found");
+    auto body = stripe_objects::refund_form(r);
+    const auto got = co_await post(a, "/refunds", std::move(body), r.request_key);
+    if (got.is_good())
+        co_return stripe_objects::answer_of_refund(got.body);
+    // Rejected keys do not fail the refund: it goes through once the seller has corrected the keys.
+    const bool is_refused = is_refusal(got) && !got.is_about_keys();
+    if (!is_refused && !(got.status == 500 && r.is_asked_again))
+        co_return unclear<refund_answer>(got);
+    auto found = co_await find(a, r, got.problem);
+    if (!found.is_known || !found.object_id.empty())
+        co_return found;
+    if (!is_refused) // Stripe may still complete the call that it answered with 500
+        co_return unclear<refund_answer>(got);
+    if (got.problem == "charge_already_refunded") // in Stripe's dashboard: the buyer has this part too
+        found.news = refund_news::returned;
+    co_return found;
+}
+
+async::task<refund_answer> stripe::find(const provider_account& a, const refund_request& r, std::string why)
+{
+    auto path = "/refunds?payment_intent=" + base::percent_encode(r.payment.object_id);
+    const auto got = co_await get_all(a, std::move(path));
+    const bool is_unknown_there = is_refusal(got) && !got.is_about_keys(); // the key is another account's now
+    if (!got.is_good() && !is_unknown_there)
+        co_return unclear<refund_answer>(got);
+    // A failed refund with our id may be an earlier request's, which staff have asked to repeat.
+    for (const auto& one : got.body)
+        if (fields::text(fields::member(one, "metadata"), "refund") == base::to_string(r.refund_id))
+            if (auto answer = stripe_objects::answer_of_refund(one); answer.news != refund_news::refused)
+                co_return answer;
+    refund_answer out;
+    out.news = refund_news::refused;
+    out.detail = std::move(why);
+    co_return out;
+}
+
+async::task<listed_page> stripe::reversals(const provider_account& a, const payment_request& p)
+{
+    static constexpr std::array lists{"/refunds", "/disputes"};
+    listed_page out;
+    for (const auto* what : lists) {
+        auto path = what + ("?payment_intent=" + base::percent_encode(p.object_id));
+        const auto got = co_await get_all(a, std::move(path));
+        if (is_refusal(got) && !got.is_about_keys()) // the key is another account's now
+            continue;
+        if (!got.is_good())
+            throw base::dependency_down("Stripe did not show what went back of a payment: " + got.problem);
+        for (const auto& one : got.body)
+            stripe_objects::add_listed(out, one);
+    }
+    co_return out;
+}
+
+std::optional<notice> stripe::read_notice(const provider_account& a, const received_notice& n) const
+{
+    if (!is_signed_by_stripe(
+            n.headers.get("Stripe-Signature").value_or(""), n.body, a.notice_secret, base::now()))
+        return std::nullopt;
+    const auto body = nlohmann::json::parse(n.body, nullptr, false);
+    const auto event = fields::text(body, "type");
+    if (event.empty())
+        return std::nullopt;
+    const auto& object = fields::member(fields::member(body, "data"), "object");
+    notice out;
+    if (event.starts_with("checkout.session.")) {
+        out.object_id = fields::text(object, "id");
+        out.reference = fields::text(object, "client_reference_id");
+    }
+    else if (event.starts_with("refund.") || event.starts_with("charge.refund") ||
+             event.starts_with("charge.dispute."))
+    {
+        out.object_id = fields::text(object, "payment_intent");
+        out.refund_id = fields::text(object, "id");
+    }
+    return out;
+}
+
+// Sessions, then refunds, then disputes: `from` is the list's index, a blank, and the cursor.
+async::task<listed_page> stripe::list(
+    const provider_account& a, base::time_point since, const std::string& from)
+{
+    const std::array lists{"/checkout/sessions" + created_since(since) + "&status=complete",
+        "/refunds" + created_since(since), "/disputes" + created_since(since - dispute_may_last)};
+    const auto index = from.empty() ? 0 : std::stoul(from);
+    auto path = lists.at(index) + page_after(from.substr(from.find(' ') + 1));
+    const auto got = co_await get(a, std::move(path));
+    if (!got.is_good())
+        throw base::dependency_down("Stripe did not show its list: " + got.problem);
+    listed_page out;
+    for (const auto& one : fields::member(got.body, "data"))
+        stripe_objects::add_listed(out, one);
+    if (const auto cursor = cursor_behind(got.body); !cursor.empty())
+        out.next = std::to_string(index) + " " + cursor;
+    else if (index + 1 < lists.size())
+        out.next = std::to_string(index + 1) + " ";
+    co_return out;
+}
+
+} // namespace coursegate::billing

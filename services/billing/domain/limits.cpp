@@ -1,0 +1,39 @@
+#include "domain/limits.hpp"
+
+namespace coursegate::billing {
+namespace {
+
+struct provider_limits
+{
+    std::string_view provider;
+    currency in;
+    std::int64_t least, most; // in the currency's smallest part
+};
+
+// docs/decisions/0060 says how sure each number is.
+constexpr provider_limits known_limits[] = {
+    {"yookassa", currency::rub, 1'00, 700'000'00}, {"stripe", currency::usd, 50, 999'999'99},
+    {"stripe", currency::eur, 50, 999'999'99},
+    {"stripe", currency::uah, 30'00, 999'999'99}, // must be worth 50 cents when Stripe converts the amount
+    {"crypto_pay", currency::usdt, 10'000, 25'000'000'000},        // 0.01 to 25,000
+    {"crypto_pay", currency::ton, 10'000'000, 10'000'000'000'000}, // 0.01 to 10,000
+    {"stars", currency::stars, 1, 100'000},                        // the view v_star_offers repeats the most
+};
+
+} // namespace
+
+std::optional<amount_limits> limits_of(std::string_view provider, currency c)
+{
+    for (const auto& l : known_limits)
+        if (l.provider == provider && l.in == c)
+            return amount_limits{{l.least, c}, {l.most, c}};
+    return std::nullopt;
+}
+
+bool is_within_limits(std::string_view provider, const money& amount)
+{
+    const auto l = limits_of(provider, amount.currency);
+    return !l || (amount.parts >= l->least.parts && amount.parts <= l->most.parts);
+}
+
+} // namespace coursegate::billing

@@ -1,0 +1,41 @@
+#include "handlers/seller_pages/limit_warnings.hpp"
+
+#include "domain/limits.hpp"
+
+#include <algorithm>
+
+namespace coursegate::billing {
+
+std::string said_limits(const shop_words& words, std::string_view provider, currency c)
+{
+    const auto l = limits_of(provider, c);
+    if (!l)
+        return {};
+    return words.text(texts::say("{provider} takes {least} to {most}."),
+        {{"provider", words.provider(provider)}, {"least", words.sum(l->least)},
+            {"most", words.sum(l->most)}});
+}
+
+std::vector<std::string> limit_warnings(const shop_words& words, const std::vector<seller_account>& accounts,
+    const product& p, const promo_code* code)
+{
+    std::vector<std::string> out;
+    if (code && (p.state == "withdrawn" || code->product_id.value_or(p.product_id) != p.product_id))
+        return out;
+    for (const auto& full : p.prices) {
+        const auto price = code ? reduced(full, *code) : full;
+        if (price.parts == 0 || (code && price == full))
+            continue;
+        for (const auto& a : accounts) {
+            const bool is_offered =
+                a.is_on && std::ranges::find(a.currencies, price.currency) != a.currencies.end();
+            if (is_offered && !is_within_limits(a.provider, price))
+                out.push_back(said_limits(words, a.provider, price.currency) + " " +
+                              words.text(texts::say("Nobody can buy “{title}” for {amount} this way."),
+                                  {{"title", p.title}, {"amount", words.sum(price)}}));
+        }
+    }
+    return out;
+}
+
+} // namespace coursegate::billing

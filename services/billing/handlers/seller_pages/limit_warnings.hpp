@@ -1,0 +1,21 @@
+// Tells a seller of prices that one of the seller's ways to pay does not take (domain/limits.hpp).
+#pragma once
+
+#include "handlers/seller_pages/shop.hpp"
+#include "storage/products.hpp"
+#include "storage/provider_accounts.hpp"
+
+#include <string>
+#include <vector>
+
+namespace coursegate::billing {
+
+// "YooKassa takes 1 ₽ to 700,000 ₽."; empty if the provider has no limits in this currency.
+std::string said_limits(const shop_words& words, std::string_view provider, currency c);
+
+// A warning for each of the product's prices and each way to pay that is on and does not take that price.
+// With a `code`: only for the prices that the code takes outside the limits.
+std::vector<std::string> limit_warnings(const shop_words& words, const std::vector<seller_account>& accounts,
+    const product& p, const promo_code* code = nullptr);
+
+} // namespace coursegate::billing

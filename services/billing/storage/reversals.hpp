@@ -1,0 +1,48 @@
+// Reversals: refunds and disputes as the provider reports them, wherever they began. A notice only makes the
+// payment due; the payment worker then reads the payment's reversals from the provider. The nightly comparison
+// finds the reversals whose notice was lost.
+//
+// A crash before the notice is stored: the provider resends it. A crash later: the payment is due again when
+// its lease ends. Each reversal counts once, by the provider's id.
+#pragma once
+
+#include "clients/provider.hpp"
+
+#include "coursegate/base/keyring.hpp"
+#include "coursegate/db/pool.hpp"
+#include "coursegate/events/envelope.hpp"
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace coursegate::billing {
+
+// A commit that makes a payment's reversals due wakes this topic (db::pool::on_commit).
+inline constexpr std::string_view reversals_topic = "billing.reversals";
+
+// Makes the reversals of the payment with this provider's id due, as soon as the payment is credited.
+void look_at_reversals(db::transaction& tx, const base::uuid& account_id, const std::string& object_id);
+
+struct due_reversals
+{
+    provider_account account;
+    payment_request payment;  // only payment_id and object_id are set
+    base::time_point lease{}; // its end
+    int looks = 0;
+};
+// Leases the due payments for 45 seconds, or until note_reversals().
+std::vector<due_reversals> take_due_reversals(db::transaction& tx, const base::keyring& keys, int most);
+// When the next payment is due; nothing: no payment waits.
+std::optional<base::time_point> next_due_reversals(db::transaction& tx);
+// Counts what the provider has listed. Without a list, the provider did not answer and is asked again.
+void note_reversals(db::transaction& tx, const due_reversals& due, const std::optional<listed_page>& listed);
+
+// Books a refund that we did not ask for, notifies the buyer, and revokes access if all of the order's money
+// is back. A stuck refund of ours counts as sent, as far as this refund covers it. False: call again later,
+// because the payment is not credited yet, or because a refund of ours must get its answer first.
+bool count_refund(db::transaction& tx, const base::uuid& account_id, const listed_refund& f,
+    const events::cause& because = {});
+
+} // namespace coursegate::billing
