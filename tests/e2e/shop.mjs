@@ -54,9 +54,19 @@ await onEachScreen(site, async (page, screen) => {
   await page.getByRole('button', { name: 'Don’t pay' }).click();
   await page.getByRole('heading', { name: 'The payment did not go through' }).waitFor();
   await look('refused');
-  await page.getByRole('button', { name: /^Pay/ }).first().click();
-  await atYooKassa();
-  await page.getByRole('button', { name: /^Pay .*1,500/ }).click();
+  await page.getByRole('button', { name: 'Pay $19' }).click(); // all ways are offered again, unfolded
+  await page.waitForURL(`${sandbox}/stripe/pay/*`);
+  if (screen === 'desk') await page.getByRole('button', { name: 'Pay $19' }).click();
+  else {
+    await page.getByRole('button', { name: 'Don’t pay' }).waitFor();
+    await look('stripe');
+    await page.getByRole('button', { name: 'Don’t pay' }).click();
+    await page.getByRole('heading', { name: 'You have not paid' }).waitFor();
+    await look('not-paid');
+    await page.getByRole('button', { name: /^Pay .*1,500/ }).click();
+    await atYooKassa();
+    await page.getByRole('button', { name: /^Pay .*1,500/ }).click();
+  }
   await page.getByRole('heading', { name: 'Paid: it is yours' }).waitFor();
   await look('paid');
   await page.getByRole('link', { name: 'To the videos' }).click();
