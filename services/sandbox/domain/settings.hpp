@@ -38,10 +38,14 @@ struct settings
     // Addbuyer with a new hash for a known e-mail: second (adds a buyer) | replaced | kept (keeps the old
     // hash).
     std::string same_email = "second";
-    bool repeat_listed_buyers = false;     // listbuyers shows every buyer twice
-    bool config_spends_activation = false; // does /{code}/config count as a device?
-    std::string seek = "percent";          // the unit of the player's seek position: percent | seconds
-    int boomstream_per_second = 0;         // HTTP 429 above it; 0: no limit
+    // Addmedia of a video that another subscription has: allowed | refused | moved (it leaves the others).
+    std::string second_subscription = "allowed";
+    bool info_needs_buyer = true;              // ppv/info insists on media, email and hash
+    bool buyers_begin_without_devices = false; // a new buyer has Recovery 0 until updatebuyer
+    bool repeat_listed_buyers = false;         // listbuyers shows every buyer twice
+    bool config_spends_activation = false;     // does /{code}/config count as a device?
+    std::string seek = "percent";              // the unit of the player's seek position: percent | seconds
+    int boomstream_per_second = 0;             // HTTP 429 above it; 0: no limit
 
     // Telegram; 0 means no limit
     int telegram_per_second = 30;       // messages per bot; also the burst size

@@ -155,7 +155,28 @@ TEST_CASE("lists come in three shapes, by knob or in turn")
         shapes.insert(got.is_array() ? "array" : got["Item"].is_array() ? "list" : "object");
     }
     CHECK(shapes.size() == 3);
-    CHECK(p.boom("ppv/info", {{"code", "SBXGROUP"}}).value["Items"]["Item"]["Activation"] == "20");
+    CHECK(p.boom("ppv/info", order()).value["Items"]["Item"]["Activation"] == "20");
+}
+
+TEST_CASE("what nobody knows of subscriptions is played each way")
+{
+    playing p;
+    CHECK(p.boom("ppv/info", {{"code", "SBXGROUP"}}).value["Message"] == "Parameter media is required");
+    p.control(
+        "PUT", "settings", {{"buyers_begin_without_devices", true}, {"second_subscription", "refused"}});
+    CHECK(p.boom("ppv/addbuyer", order()).value["Recovery"] == 0);
+
+    const auto in_group = [&] {
+        return p.boom("ppv/listmedia", {{"code", "SBXGROUP"}}).value["Medias"].size();
+    };
+    const auto before = in_group();
+    const auto add = [&] {
+        return p.boom("ppv/addmedia", {{"code", "S1859688"}, {"media", "V1859688"}}).value;
+    };
+    CHECK(add()["Status"] == "Failed");
+    p.control("PUT", "settings", {{"second_subscription", "moved"}});
+    CHECK(add()["Status"] == "Success");
+    CHECK(in_group() == before - 1);
 }
 
 TEST_CASE("Status may be missing on success, and numbers may all be texts")
@@ -192,6 +213,7 @@ TEST_CASE("subscriptions are made, filled and listed; media are described")
     CHECK(added.value["Period"] == 90);
     CHECK(added.value["Recovery"] == 5);
     CHECK(p.boom("ppv/update", {{"code", code}, {"activation", 9}}).value["Status"] == "Success");
+    p.control("PUT", "settings", {{"info_needs_buyer", false}});
     CHECK(p.boom("ppv/info", {{"code", code}}).value["Items"]["Item"]["Activation"] == "9");
     CHECK(p.boom("ppv/listbuyers", {{"code", code}}).value["Items"].size() == 1);
     CHECK(p.boom("ppv/deletemedia", {{"code", code}, {"media", "V1859688"}}).value["Status"] == "Success");

@@ -66,7 +66,8 @@ struct subscription
     std::string type = "password"; // subscription | password | collection
     std::optional<int> period_days;
     std::optional<base::time_point> expires_at, starts_at;
-    int activation = 20; // the initial `recovery` of a new buyer
+    int activation = 20;       // the initial `recovery` of a new buyer
+    bool bans_devices = false; // only listed: the player here never stops an earlier device
     std::vector<std::string> media;
     std::deque<buyer> buyers; // in the order they were made, deleted ones included
     std::unordered_map<std::string, std::size_t> by_hash;

@@ -94,7 +94,9 @@ struct boomstream_api::impl
 
     json add_buyer(project& of, const parameters& p, response_notes& about)
     {
-        const auto asked = asked_buyer(p);
+        auto asked = asked_buyer(p);
+        if (w.settings.buyers_begin_without_devices)
+            asked.activation = 0;
         p.required("media");
         p.required("email");
         const auto& knob = w.settings.same_email;
@@ -151,6 +153,9 @@ struct boomstream_api::impl
     json info(project& of, const parameters& p, response_notes&)
     {
         const auto& s = wanted(of, p);
+        for (const std::string name : {"media", "email", "hash"})
+            if (w.settings.info_needs_buyer && p.text(name).empty())
+                throw failure{"Parameter " + name + " is required"};
         auto item = described_subscription(s);
         return json{{"Items", json{{"Item", std::move(item)}}}}; // only this shape was recorded
     }
@@ -179,9 +184,18 @@ struct boomstream_api::impl
         p.required("media");
         auto items = json::array();
         for (const auto& media : p.list("media")) {
+            std::vector<std::string> others;
+            for (const auto& s : of.subscriptions())
+                if (s.code != code && std::ranges::find(s.media, media) != s.media.end())
+                    others.push_back(s.code);
+            if (!others.empty() && w.settings.second_subscription == "refused")
+                throw failure{"Media is already in another subscription"};
             const auto done = of.attach(code, media);
             if (!done)
                 throw failure{message_of(done.error())};
+            if (w.settings.second_subscription == "moved")
+                for (const auto& other : others)
+                    static_cast<void>(of.detach(other, media));
             items.push_back(json{{"Code", media}});
         }
         if (p.version == "1.2")
@@ -215,6 +229,8 @@ struct boomstream_api::impl
             s.period_days = *period;
         if (const auto activation = p.whole_number("activation"))
             s.activation = *activation;
+        if (const auto ban = p.optional("device_ban"))
+            s.bans_devices = *ban == "1" || *ban == "true";
         const auto time = [&](const char* name, std::string_view time_of_day,
                               std::optional<base::time_point>& out) {
             const auto text = p.optional(name);

@@ -121,7 +121,7 @@ json described_subscription(const subscription& s)
         {"Type", s.kind == subscription_kind::group ? "group" : "single"}, {"SubscriptionType", s.type},
         {"Period", s.period_days ? std::to_string(*s.period_days) : ""},
         {"AccessExpirationDate", to_moscow(s.expires_at)}, {"Activation", std::to_string(s.activation)},
-        {"AmountMedia", std::to_string(s.media.size())}};
+        {"DeviceBan", s.bans_devices ? "1" : "0"}, {"AmountMedia", std::to_string(s.media.size())}};
 }
 
 std::string to_xml(const json& body)
