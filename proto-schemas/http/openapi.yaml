@@ -2302,6 +2302,117 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '503': {$ref: '#/components/responses/Unavailable'}
 
+  /v1/courses/{course_id}/locks:
+    parameters:
+      - $ref: '#/components/parameters/CourseId'
+    get:
+      tags: [courses]
+      operationId: getLocks
+      x-scope: read
+      summary: How far the locks and the free lessons of a course are
+      responses:
+        '200':
+          description: As it is now.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/CourseLocks'}
+              example: &locks
+                asked_for: true
+                exposed_videos: 0
+                former_buyers: 3
+                free_lessons: [1140055]
+                playing_lessons: []
+                locks:
+                  - {lesson_id: 1140055, boom_media: V1140055, purpose: students, ready: true, problem: null, detail: ''}
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '404': {$ref: '#/components/responses/CourseNotFound'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+    post:
+      tags: [courses]
+      operationId: askForLocks
+      x-scope: courses
+      summary: Give each video a subscription of its own at Boomstream
+      description: |
+        Concerns every video whose subscription other lessons share, now and later. One subscription is made and tried first,
+        then the rest. Asking again repeats what Boomstream has refused, and makes nothing twice. Emits `lesson_media_changed`.
+      parameters:
+        - $ref: '#/components/parameters/Actor'
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                reason: {$ref: '#/components/schemas/Reason'}
+            example: {reason: Sales begin}
+      responses:
+        '202':
+          description: Noted; the subscriptions follow.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/CourseLocks'}
+              example: *locks
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '404': {$ref: '#/components/responses/CourseNotFound'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
+  /v1/courses/{course_id}/free-lessons:
+    parameters:
+      - $ref: '#/components/parameters/CourseId'
+    put:
+      tags: [courses]
+      operationId: putFreeLessons
+      x-scope: courses
+      summary: Say which lessons play for strangers
+      description: |
+        Replaces the list. A lesson plays at `/free/{course_id}/{lesson_id}` as soon as it is among `playing_lessons`.
+        An unknown lesson is 404 `lesson_not_found`. Emits `lesson_media_changed`.
+      parameters:
+        - $ref: '#/components/parameters/Actor'
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [lessons]
+              properties:
+                lessons:
+                  type: array
+                  maxItems: 1000
+                  items:
+                    type: object
+                    additionalProperties: false
+                    required: [lesson_id]
+                    properties:
+                      lesson_id: {type: integer, format: int64, minimum: 1}
+                reason: {$ref: '#/components/schemas/Reason'}
+            example: {lessons: [{lesson_id: 1140055}]}
+      responses:
+        '200':
+          description: Saved.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/CourseLocks'}
+              example: *locks
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '404': {$ref: '#/components/responses/CourseNotFound'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
   /v1/courses/{course_id}/subscriptions/{code}:
     parameters:
       - $ref: '#/components/parameters/CourseId'
@@ -4762,6 +4873,30 @@ components:
         boom_media: {$ref: '#/components/schemas/MediaCode'}
         subscription_code: {type: string, nullable: true}
         title: {type: string}
+    CourseLocks:
+      type: object
+      required: [asked_for, exposed_videos, former_buyers, free_lessons, playing_lessons, locks]
+      properties:
+        asked_for: {type: boolean, description: The author has asked for a lock for each video.}
+        exposed_videos: {type: integer, description: The most videos of several lessons that a new student's code opens.}
+        former_buyers: {type: integer, description: Students whose code still opens a whole subscription.}
+        free_lessons: {type: array, items: {type: integer, format: int64}, description: Those that are to play for strangers.}
+        playing_lessons: {type: array, items: {type: integer, format: int64}, description: Those that do.}
+        locks:
+          type: array
+          items:
+            type: object
+            required: [lesson_id, boom_media, purpose, ready, problem, detail]
+            properties:
+              lesson_id: {type: integer, format: int64}
+              boom_media: {type: string}
+              purpose: {type: string, enum: [students, visitors]}
+              ready: {type: boolean}
+              problem:
+                type: string
+                nullable: true
+                description: refused, not_listed, video_missing, buyer_missing, one_subscription or devices_limited.
+              detail: {type: string, description: Boomstream's words.}
     SubscriptionUse:
       type: object
       required: [subscription_code, kind, is_default, lessons, videos, exposed_lessons, sentence]

@@ -14,6 +14,7 @@
 #include "handlers/catalog/course_pages.hpp"
 #include "handlers/catalog/courses_api.hpp"
 #include "handlers/catalog/first_steps.hpp"
+#include "handlers/catalog/lock_pages.hpp"
 #include "handlers/catalog/media_api.hpp"
 #include "handlers/catalog/media_choice_page.hpp"
 #include "handlers/catalog/media_list.hpp"
@@ -66,6 +67,7 @@
 #include "handlers/student/app_visitor.hpp"
 #include "handlers/student/change_stream.hpp"
 #include "handlers/student/dashboard.hpp"
+#include "handlers/student/free_lesson.hpp"
 #include "handlers/student/lesson.hpp"
 #include "handlers/student/own_check.hpp"
 #include "handlers/student/pictures.hpp"
@@ -177,6 +179,10 @@ std::vector<http::route> routes(gateway& g)
             a_table},
         {"POST", "/v1/courses/{course_id}/media", tools(courses, reach::a_course, put_many_media_route),
             a_table},
+        {"GET", "/v1/courses/{course_id}/locks", tools(read, reach::a_course, locks_route)},
+        {"POST", "/v1/courses/{course_id}/locks", tools(courses, reach::a_course, ask_for_locks_route)},
+        {"PUT", "/v1/courses/{course_id}/free-lessons",
+            tools(courses, reach::a_course, put_free_lessons_route)},
         {"PUT", "/v1/courses/{course_id}/rules", tools(courses, reach::a_course, put_rule_route)},
         {"DELETE", "/v1/courses/{course_id}/rules", tools(courses, reach::a_course, remove_rule_route)},
         {"GET", "/v1/courses/{course_id}/left", tools(read, reach::a_course, leavers_route)},
@@ -260,6 +266,8 @@ std::vector<http::route> routes(gateway& g)
         {"GET", "/play/{secret_id}", open(play_route)},
         {"POST", "/play/{secret_id}", open(silent_player_route)},
         {"POST", "/play/{secret_id}/watched", open(watched_route)},
+        {"GET", "/free/{course_id}/{lesson_id}", open(free_lesson_page)},
+        {"GET", "/free/{course_id}/{lesson_id}/poster", open(free_poster_route)},
         {"GET", "/posters/{poster_id}", open(poster_route)},
         {"GET", "/covers/{cover_id}", open(cover_route)},
 
@@ -364,6 +372,10 @@ std::vector<http::route> routes(gateway& g)
         {"GET", "/admin/courses/{course_id}/media/csv", for_staff(g, media_csv)},
         {"GET", "/admin/courses/{course_id}/media/choice", for_staff(g, media_choice_page)},
         {"POST", "/admin/courses/{course_id}/media/choice", for_staff(g, media_choice_form), a_list},
+        {"GET", "/admin/courses/{course_id}/locks", for_staff(g, locks_page)},
+        {"POST", "/admin/courses/{course_id}/locks", for_staff(g, locks_form)},
+        {"GET", "/admin/courses/{course_id}/free-lessons", for_staff(g, free_lessons_page)},
+        {"POST", "/admin/courses/{course_id}/free-lessons", for_staff(g, free_lessons_form)},
         {"GET", "/admin/courses/{course_id}/rules", for_staff(g, rules_page)},
         {"POST", "/admin/courses/{course_id}/rules", for_staff(g, rule_form)},
 

@@ -37,7 +37,7 @@ async function connectFromNothing(page, look) {
   await page.getByText('Found by title: 51 of 51.').waitFor();
   await look('media-choice');
   await press('button', 'Accept');
-  await page.getByRole('cell', { name: 'added' }).first().waitFor();
+  await page.getByText('51 videos will be added').waitFor();
   await look('media-choice-difference');
   await press('button', 'Save the map');
   await page.getByText('The videos are saved.').waitFor();
@@ -45,6 +45,29 @@ async function connectFromNothing(page, look) {
   assert.ok(taken <= 10, `${taken} clicks and fields`);
   await page.goto(`${site}/admin/courses/${course}`);
   await page.getByText('51 lessons, all with video').waitFor();
+  await page.getByText('Locks: one code opens 51 videos').waitFor();
+  await look('locks-red');
+  await page.getByRole('link', { name: 'Make the locks' }).click();
+  await look('locks-before');
+  await page.getByRole('button', { name: 'Give each video a lock' }).click();
+  await page.getByText('Videos that you add later get their locks by themselves.').waitFor({ timeout: 120000 });
+  await look('locks');
+
+  await page.getByRole('link', { name: 'Free lessons' }).click();
+  await page.getByRole('checkbox').first().check();
+  await page.getByRole('button', { name: 'Save' }).click();
+  await page.getByText('Saved.').waitFor();
+  const watch = page.getByRole('link', { name: 'Watch as a visitor' });
+  for (let reloads = 0; (await watch.count()) === 0; reloads += 1) {
+    assert.ok(reloads < 300, 'the free lesson never played');
+    await page.reload();
+  }
+  await look('free-lessons');
+  await watch.click();
+  await page.frameLocator('iframe.player').locator('body[data-state=plays]').waitFor();
+  await look('free-lesson');
+
+  await page.goto(`${site}/admin/courses/${course}`);
   await page.locator('.steps').waitFor({ state: 'detached' }); // the last of them ticks itself once the students were read
   await page.getByRole('link', { name: 'Today' }).first().click();
   await page.getByRole('heading', { name: 'Today' }).waitFor();

@@ -14,6 +14,7 @@ await mkdir(pictures, { recursive: true });
 const notPages = [
   /\/(stream|moves|csv|receipt|file|light)$/, // event streams, tables, papers and files to take away, a word for programs
   /^\/(app\/)?play\//, // one use each; tests/e2e/site
+  /^\/free\//, // needs a ticked lesson; tests/e2e/course
   /^\/(posters|covers|school)\//, // pictures and a stylesheet
   /^\/app(\/|$)/, // inside Telegram; tests/e2e/mini_app
   /^\/login\/(google|telegram|stepik)/, // off without their settings; tests/e2e/identities

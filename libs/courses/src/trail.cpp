@@ -19,6 +19,14 @@ const trail_grant* grant_for(const trail& t, const std::string& subscription)
 // The stage that follows from the grants alone; empty if the rules must decide.
 std::optional<stage> stage_of_grants(const trail& t)
 {
+    const bool all_confirmed = std::all_of(t.media.begin(), t.media.end(), [&](const media_part& part) {
+        const auto code = subscription_of(t, part);
+        const auto* grant = code ? grant_for(t, *code) : nullptr;
+        return grant != nullptr && grant->state == "confirmed";
+    });
+    const auto has_lock = [](const media_part& part) { return part.lock_code.has_value(); };
+    if (all_confirmed && std::any_of(t.media.begin(), t.media.end(), has_lock))
+        return stage::open; // even while it moves to its lock
     const auto any = [&](auto fits) { return std::any_of(t.grants.begin(), t.grants.end(), fits); };
     if (any([](const trail_grant& g) { return g.state == "failed" && !g.next_try_at; }))
         return stage::needs_author;
@@ -28,11 +36,6 @@ std::optional<stage> stage_of_grants(const trail& t)
         return stage::asked;
     if (any([](const trail_grant& g) { return g.state == "wanted"; }))
         return stage::wanted;
-    const bool all_confirmed = std::all_of(t.media.begin(), t.media.end(), [&](const media_part& part) {
-        const auto code = subscription_of(t, part);
-        const auto* grant = code ? grant_for(t, *code) : nullptr;
-        return grant != nullptr && grant->state == "confirmed";
-    });
     if (!t.grants.empty() && all_confirmed)
         return stage::open;
     return std::nullopt;
@@ -116,7 +119,15 @@ std::string_view to_string(stage s)
 
 std::optional<std::string> subscription_of(const trail& t, const media_part& part)
 {
-    return part.subscription_code ? part.subscription_code : t.course.default_subscription;
+    const auto& authors = part.subscription_code ? part.subscription_code : t.course.default_subscription;
+    if (!part.lock_code)
+        return authors;
+    // An older student watches in the author's subscription until the grant in the lock is confirmed.
+    const auto* in_lock = grant_for(t, *part.lock_code);
+    const auto* former = authors && !part.left_former ? grant_for(t, *authors) : nullptr;
+    const bool stays = former != nullptr && former->state != "revoked" &&
+                       (in_lock == nullptr || in_lock->state != "confirmed");
+    return stays ? authors : part.lock_code;
 }
 
 std::optional<base::time_point> opens_on(const trail& t)

@@ -95,7 +95,7 @@ patterns patterns_of(stage s, const trail& t)
     case stage::wanted:
         if (t.is_given())
             return {say("The video of “{lesson}” is waiting in line to be opened."),
-                say("Look again in a few minutes.")};
+                say("Your videos open one after another, in the course's order. The lesson whose page you open goes first.")};
         if (t.provider && t.provider->is_paused)
             return {
                 say("“{lesson}” counts as done. New videos are opened a little later today, because of work at "

@@ -301,6 +301,49 @@ answer<int> read_activations(const raw& r, const unspeakable& secrets)
     return std::max(0, integer_of(find_deep(a->content, "Activation")).value_or(0));
 }
 
+answer<std::vector<listed_subscription>> read_subscriptions(const raw& r, const unspeakable& secrets)
+{
+    const auto a = accepted(r, secrets);
+    if (!a.has_value())
+        return a.error();
+    const auto items = items_of(a->content, "Items", "Code");
+    if (!items.has_value())
+        return items.error();
+    std::vector<listed_subscription> out;
+    for (const auto* item : *items) {
+        listed_subscription s;
+        s.code = text_of(member(*item, "Code"));
+        s.name = text_of(member(*item, "Name"));
+        if (s.name.empty())
+            s.name = text_of(member(*item, "Title"));
+        s.activations = integer_of(member(*item, "Activation"));
+        const auto* ban = member(*item, "DeviceBan");
+        s.bans_devices = ban != nullptr && (*ban == true || integer_of(ban) == 1);
+        if (!s.code.empty())
+            out.push_back(std::move(s));
+    }
+    return out;
+}
+
+answer<std::string> read_created(const raw& r, const unspeakable& secrets)
+{
+    const auto a = accepted(r, secrets);
+    if (!a.has_value())
+        return a.error();
+    auto code = text_of(find_deep(a->content, "Code"));
+    if (code.empty() && !a->success)
+        return refuse(outcome::unknown, "Boomstream's answer has neither a Status nor the code");
+    return code;
+}
+
+answer<void> read_accepted(const raw& r, const unspeakable& secrets)
+{
+    const auto a = accepted(r, secrets);
+    if (!a.has_value())
+        return a.error();
+    return {};
+}
+
 answer<void> read_revoke(const raw& r, const unspeakable& secrets)
 {
     const auto a = accepted(r, secrets);
@@ -346,7 +389,7 @@ answer<std::vector<video_about>> read_about(const raw& r, const unspeakable& sec
     const auto a = accepted(r, secrets);
     if (!a.has_value())
         return a.error();
-    const auto items = items_of(a->content, "Medias", "Code");
+    const auto items = items_of(a->content, member(a->content, "Medias") ? "Medias" : "Items", "Code");
     if (!items.has_value())
         return items.error();
     std::vector<video_about> out;

@@ -33,6 +33,12 @@ answer<granted> read_grant(const raw& r, const unspeakable& secrets);
 // info: the subscription's Activation; 0 where there is none.
 answer<int> read_activations(const raw& r, const unspeakable& secrets);
 
+answer<std::vector<listed_subscription>> read_subscriptions(const raw& r, const unspeakable& secrets);
+// The code of the new subscription; empty if the answer names none.
+answer<std::string> read_created(const raw& r, const unspeakable& secrets);
+// For a call whose effect the caller reads back anyway.
+answer<void> read_accepted(const raw& r, const unspeakable& secrets);
+
 // deletebuyer: "not found" is a success, because the buyer is gone either way.
 answer<void> read_revoke(const raw& r, const unspeakable& secrets);
 

@@ -149,18 +149,84 @@ async::task<answer<std::vector<listed_buyer>>> boomstream_client::list(
     co_return counted(method, answers::read_list(raw_of(*sent), secrets));
 }
 
-async::task<answer<int>> boomstream_client::activations(base::secret api_key, std::string subscription)
+async::task<answer<int>> boomstream_client::activations(access buyer)
 {
     const std::string method = "info";
     auto body = common();
-    body["code"] = subscription;
+    body["code"] = buyer.subscription;
+    body["media"] = buyer.media;
+    body["email"] = buyer.email;
+    body["hash"] = buyer.hash.expose();
+    auto text = text_of(body);
+    auto sent = co_await post(method, buyer.api_key, std::move(text), answer_limit);
+    if (!sent.has_value())
+        co_return sent.error();
+    const answers::unspeakable secrets{buyer.api_key, buyer.hash};
+    co_return counted(method, answers::read_activations(raw_of(*sent), secrets));
+}
+
+async::task<answer<std::vector<listed_subscription>>> boomstream_client::subscriptions(base::secret api_key)
+{
+    const std::string method = "list";
+    auto body = common();
+    auto text = text_of(body);
+    auto sent = co_await post(method, api_key, std::move(text), list_limit);
+    if (!sent.has_value())
+        co_return sent.error();
+    const base::secret nobody;
+    const answers::unspeakable secrets{api_key, nobody};
+    co_return counted(method, answers::read_subscriptions(raw_of(*sent), secrets));
+}
+
+async::task<answer<std::string>> boomstream_client::create(base::secret api_key, new_subscription s)
+{
+    const std::string method = "create";
+    auto body = common();
+    body["name"] = s.name;
+    body["subscription_type"] = "password";
+    body["type"] = "single";
+    body["access_expire"] = to_moscow(never_ends()); // each buyer has an end of their own
+    body["activation"] = s.activations;
+    body["device_ban"] = s.bans_devices ? 1 : 0;
+    body["ip_recovery"] = 0; // else a neighbour behind the same address would watch, too
     auto text = text_of(body);
     auto sent = co_await post(method, api_key, std::move(text), answer_limit);
     if (!sent.has_value())
         co_return sent.error();
     const base::secret nobody;
     const answers::unspeakable secrets{api_key, nobody};
-    co_return counted(method, answers::read_activations(raw_of(*sent), secrets));
+    co_return counted(method, answers::read_created(raw_of(*sent), secrets));
+}
+
+async::task<answer<void>> boomstream_client::add_video(
+    base::secret api_key, std::string subscription, std::string media)
+{
+    const std::string method = "addmedia";
+    auto body = common();
+    body["code"] = subscription;
+    body["media"] = media;
+    auto text = text_of(body);
+    auto sent = co_await post(method, api_key, std::move(text), answer_limit);
+    if (!sent.has_value())
+        co_return sent.error();
+    const base::secret nobody;
+    const answers::unspeakable secrets{api_key, nobody};
+    co_return counted(method, answers::read_accepted(raw_of(*sent), secrets));
+}
+
+async::task<answer<std::vector<video_about>>> boomstream_client::videos(
+    base::secret api_key, std::string subscription)
+{
+    const std::string method = "listmedia";
+    auto body = common();
+    body["code"] = subscription;
+    auto text = text_of(body);
+    auto sent = co_await post(method, api_key, std::move(text), list_limit);
+    if (!sent.has_value())
+        co_return sent.error();
+    const base::secret nobody;
+    const answers::unspeakable secrets{api_key, nobody};
+    co_return counted(method, answers::read_about(raw_of(*sent), secrets));
 }
 
 async::task<answer<std::vector<video_about>>> boomstream_client::about(

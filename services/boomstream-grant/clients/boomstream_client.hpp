@@ -31,7 +31,13 @@ public:
         base::secret api_key, std::string subscription, base::secret hash) override;
     async::task<answer<std::vector<listed_buyer>>> list(
         base::secret api_key, std::string subscription) override;
-    async::task<answer<int>> activations(base::secret api_key, std::string subscription) override;
+    async::task<answer<int>> activations(access buyer) override;
+    async::task<answer<std::vector<listed_subscription>>> subscriptions(base::secret api_key) override;
+    async::task<answer<std::string>> create(base::secret api_key, new_subscription s) override;
+    async::task<answer<void>> add_video(
+        base::secret api_key, std::string subscription, std::string media) override;
+    async::task<answer<std::vector<video_about>>> videos(
+        base::secret api_key, std::string subscription) override;
     async::task<answer<std::vector<video_about>>> about(
         base::secret api_key, std::vector<std::string> media) override;
     async::task<answer<std::string>> poster(std::string url) override;

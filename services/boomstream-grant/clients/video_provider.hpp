@@ -67,6 +67,22 @@ struct video_about
     std::string poster_url{};     // may hold the video's code; empty: there is none
 };
 
+struct listed_subscription
+{
+    std::string code;
+    std::string name;
+    std::optional<int> activations{}; // of a new buyer; nullopt: not stated
+    bool bans_devices = false;        // only one device plays at a time
+};
+
+// A subscription for one video, to which buyers are added by their codes.
+struct new_subscription
+{
+    std::string name;
+    int activations = 0;
+    bool bans_devices = false;
+};
+
 class video_provider
 {
 public:
@@ -89,7 +105,22 @@ public:
         base::secret api_key, std::string subscription) = 0;
 
     // On how many devices a new buyer of the subscription may watch; 0: they are not counted. Changes nothing.
-    virtual async::task<answer<int>> activations(base::secret api_key, std::string subscription) = 0;
+    // `buyer` is any buyer of the subscription: the provider may refuse to answer without one.
+    virtual async::task<answer<int>> activations(access buyer) = 0;
+
+    // All subscriptions of the project. Changes nothing.
+    virtual async::task<answer<std::vector<listed_subscription>>> subscriptions(base::secret api_key) = 0;
+
+    // Returns the new subscription's code; empty if the answer names none. Not idempotent: after an unknown
+    // outcome, look for the name in subscriptions().
+    virtual async::task<answer<std::string>> create(base::secret api_key, new_subscription s) = 0;
+
+    virtual async::task<answer<void>> add_video(
+        base::secret api_key, std::string subscription, std::string media) = 0;
+
+    // The videos of a subscription. Changes nothing.
+    virtual async::task<answer<std::vector<video_about>>> videos(
+        base::secret api_key, std::string subscription) = 0;
 
     // Details of those videos in `media` that the project has. Changes nothing.
     virtual async::task<answer<std::vector<video_about>>> about(

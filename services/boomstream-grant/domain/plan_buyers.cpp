@@ -169,6 +169,21 @@ void planner::move_end(const buyer* b, const std::vector<work*>& mine)
         plan_.moved_ends.push_back({b->id, *end});
 }
 
+void planner::order_buyers()
+{
+    const auto first_grant = [&](const new_buyer& b) {
+        return std::find_if(
+            new_.begin(), new_.end(), [&](const new_grant& g) { return g.subscription == b.subscription; });
+    };
+    std::stable_sort(plan_.buyers.begin(), plan_.buyers.end(),
+        [&](const new_buyer& a, const new_buyer& b) { return first_grant(a) < first_grant(b); });
+    std::set<std::int64_t> begun; // courses
+    for (auto& b : plan_.buyers)
+        if (const auto g = first_grant(b);
+            g != new_.end() && g->because == cause::entitled && b.way == lane::fresh)
+            b.follows = !begun.insert(b.course_id).second;
+}
+
 void planner::hurry(const buyer& b, const std::vector<work*>& mine, bool outdated)
 {
     plan::urgency out;

@@ -87,6 +87,9 @@ private:
     std::optional<base::time_point> end_of(const std::vector<work*>& mine) const;
     void move_end(const buyer* b, const std::vector<work*>& mine);
 
+    // Puts new buyers into the course's order. Of those that entitlements need, all but the first follow.
+    void order_buyers();
+
     // Updates lane, media and next try of a buyer that waits for its call or for a person.
     void hurry(const buyer& b, const std::vector<work*>& mine, bool outdated);
 

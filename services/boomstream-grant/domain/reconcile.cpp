@@ -75,6 +75,7 @@ plan planner::run()
     for (const auto& g : grants_)
         if (g.adopted && !g.closing)
             plan_.adopted.push_back(*g.adopted);
+    order_buyers();
     plan_.grants = std::move(new_);
     for (const auto& r : student_.requests)
         if (r.pending)
@@ -118,6 +119,8 @@ void planner::lessons_of(const course_settings& course)
         // A grant whose revoke was undone counts as open: it is open, or is being reopened.
         if ((undone && !undone->grant) || g.state == grant_state::confirmed || g.state == grant_state::asked)
             (g.entitled_by.empty() ? it->second.is_asked : it->second.is_lent) = true;
+        if (g.state == grant_state::confirmed || g.state == grant_state::asked)
+            it->second.subscriptions.insert(g.subscription);
         it->second.since = std::min(it->second.since, g.wanted_at);
     }
     for (const auto& [key, r] : last_)
@@ -330,7 +333,9 @@ void planner::add_grant(std::int64_t course_id, const lesson_decision& d, const 
     out.because = w.because;
     out.entitled_by = w.entitled_by;
     out.way = g.way;
-    out.clocks = d.clocks;
+    out.moves = w.moves;
+    if (!w.moves)
+        out.clocks = d.clocks;
     new_.push_back(std::move(out));
 }
 

@@ -107,6 +107,7 @@ struct new_grant
     std::string entitled_by;
     lane way = lane::fresh;
     std::optional<pass> clocks;
+    bool moves = false; // as in `wish`
 };
 
 struct new_buyer
@@ -117,7 +118,8 @@ struct new_buyer
     std::string boom_media;
     lane way = lane::fresh;
     base::time_point ends_at{};
-    bool free = true; // false: another call for this (student, subscription) is in flight; ask later
+    bool free = true;     // false: another call for this (student, subscription) is in flight; ask later
+    bool follows = false; // a later call of one purchase: it yields to all other calls of its lane
 };
 
 struct plan

@@ -186,13 +186,47 @@ private:
         }
     }
 
+    bool holds(std::int64_t lesson_id, const std::string& subscription) const
+    {
+        const auto h = held_.find(lesson_id);
+        return h != held_.end() && h->second.subscriptions.contains(subscription);
+    }
+
+    bool may_watch_everything() const
+    {
+        const auto is_whole = [&](const courses::entitlement& e) {
+            return e.lesson_id == 0 && !e.by_rule && e.holds(now_);
+        };
+        return std::any_of(done_.entitlements.begin(), done_.entitlements.end(), is_whole) &&
+               std::all_of(manual_.begin(), manual_.end(), [](const auto& m) { return m.second.open; });
+    }
+
+    // The subscription in which this student gets the video: its lock, or `authors`. Null: none yet.
+    const std::string* subscription_for(
+        std::int64_t lesson_id, const courses::media_part& part, const std::string& authors) const
+    {
+        if (!part.lock_code) {
+            // The group's code would open all other videos, and the lock is there in a few seconds.
+            const bool waits = course_.awaiting_locks.contains(part.boom_media) &&
+                               std::none_of(held_.begin(), held_.end(),
+                                   [&](const auto& h) { return h.second.subscriptions.contains(authors); });
+            return waits ? nullptr : &authors;
+        }
+        if (part.left_former || holds(lesson_id, *part.lock_code))
+            return &*part.lock_code;
+        const bool stays = holds(lesson_id, authors) && !who_->may_leave.contains(authors);
+        return stays || (course_.groups_serve_whole_course && may_watch_everything()) ? &authors
+                                                                                      : &*part.lock_code;
+    }
+
     std::vector<wish> wishes_of(std::int64_t lesson_id, const origin& o) const
     {
         std::vector<wish> out;
         for (const auto& part : course_.media.at(lesson_id)) {
-            const auto& subscription =
+            const auto& authors =
                 part.subscription_code ? part.subscription_code : course_.default_subscription;
-            if (!subscription)
+            const auto* subscription = authors ? subscription_for(lesson_id, part, *authors) : nullptr;
+            if (subscription == nullptr)
                 continue;
             const bool known = std::any_of(
                 out.begin(), out.end(), [&](const wish& w) { return w.subscription == *subscription; });
@@ -201,9 +235,12 @@ private:
             wish w;
             w.subscription = *subscription;
             w.boom_media = part.boom_media;
-            const auto attached = course_.media_since.find({lesson_id, *subscription});
+            const auto attached = course_.media_since.find({lesson_id, *authors});
             const auto video_since = attached == course_.media_since.end() ? now_ : attached->second;
-            const bool old = o.backfill || o.since < who_->since || o.since < video_since;
+            w.moves = *subscription != *authors && holds(lesson_id, *authors);
+            if (w.moves)
+                w.way = lane::backfill;
+            const bool old = w.moves || o.backfill || o.since < who_->since || o.since < video_since;
             w.because = o.because;
             w.entitled_by = o.entitled_by;
             if (old && o.because != cause::manual) {

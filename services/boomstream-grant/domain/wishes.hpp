@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -29,15 +30,19 @@ struct course_settings : courses::course
     std::map<std::int64_t, std::vector<courses::media_part>> media; // by lesson, in order of parts
     // When we first saw a video of this subscription attached to this lesson. No entry: the video is new.
     std::map<std::pair<std::int64_t, std::string>, base::time_point> media_since;
+    std::set<std::string> awaiting_locks; // videos whose lock is being made right now
+    // A student who may watch the whole course at once gets the author's group: one call, not one per lock.
+    bool groups_serve_whole_course = false;
 };
 
 struct account
 {
     base::uuid user_id{};
     std::optional<std::int64_t> stepik_user_id;
-    bool has_code = false;    // may have codes at Boomstream; false: the account was deleted
-    int code_version = 0;     // raised to replace all of the student's codes
-    base::time_point since{}; // created, or linked to Stepik where that came later
+    bool has_code = false;             // may have codes at Boomstream; false: the account was deleted
+    int code_version = 0;              // raised to replace all of the student's codes
+    base::time_point since{};          // created, or linked to Stepik where that came later
+    std::set<std::string> may_leave{}; // subscriptions whose lessons move to their locks now
 };
 
 struct pass
@@ -71,9 +76,10 @@ struct held_lesson
 {
     bool confirmed = false;
     base::time_point since{};
-    bool is_asked = true;    // confirmed, or Boomstream is being asked
-    bool is_lent = false;    // like is_asked, but only through an entitlement
-    bool has_lapsed = false; // closed because the entitlement ended
+    bool is_asked = true;                  // confirmed, or Boomstream is being asked
+    bool is_lent = false;                  // like is_asked, but only through an entitlement
+    bool has_lapsed = false;               // closed because the entitlement ended
+    std::set<std::string> subscriptions{}; // of the grants that are confirmed or being asked for
 };
 
 // A person's last request for a lesson. A revoked grant also yields one, because a revoke is sticky.
@@ -95,6 +101,7 @@ struct wish
     cause because = cause::on_pass;
     std::string entitled_by; // the entitling slice; empty: no slice can end the grant
     lane way = lane::fresh;
+    bool moves = false; // to a lock, while the lesson is open in the author's subscription
 };
 
 struct lesson_decision

@@ -29,7 +29,7 @@ async::task<void> workers::look_at_buyers()
     for (auto& l : found.lists)
         calls_.spawn("look", [this, l = std::move(l)] { return look_at_list(l.course_id, l.subscription); });
     for (auto& n : found.numbers)
-        calls_.spawn("number", [this, n = std::move(n)] { return ask_number(n.subscription, n.api_key); });
+        calls_.spawn("number", [this, n = std::move(n)] { return ask_number(n.buyer); });
 }
 
 // After a crash at any point the request is still pending, and the list is read again after its 5 s rate
@@ -75,18 +75,20 @@ async::task<void> workers::look_at_list(std::int64_t course_id, std::string subs
 }
 
 // After a crash before the answer is stored, the number is requested again in ten minutes.
-async::task<void> workers::ask_number(std::string subscription, base::secret api_key)
+async::task<void> workers::ask_number(access buyer)
 {
     auto permit = co_await permit_for(lane::fresh);
     if (!permit)
         co_return;
-    auto code = subscription;
-    const auto number = co_await provider_.activations(std::move(api_key), std::move(code));
+    const auto subscription = buyer.subscription;
+    auto number = co_await provider_.activations(std::move(buyer));
     permit.reset();
     if (!number.has_value()) {
         log::warning("a subscription's number of devices could not be read",
             {{"subscription", subscription}, {"message", number.error().message}});
-        co_return;
+        if (number.error().code != outcome::rejected)
+            co_return;
+        number = int{usual_activations}; // with no devices the player would refuse these buyers for ever
     }
     auto work = [&](db::transaction& tx) { note_number(tx, subscription, *number); };
     co_await db_.transact(work);

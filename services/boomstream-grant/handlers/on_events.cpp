@@ -16,6 +16,7 @@
 #include "storage/audits.hpp"
 #include "storage/calls.hpp"
 #include "storage/grant_requests.hpp"
+#include "storage/locks.hpp"
 #include "storage/provider_health.hpp"
 
 #include <algorithm>
@@ -109,6 +110,7 @@ struct on_course_changed
     {
         auto body = [&e](db::transaction& tx) {
             forget_unused_subscriptions(tx, e.course_id);
+            follow_lock_wishes(tx, e.course_id); // before any student is given a new video's group
             return mark_course(tx, e.course_id);
         };
         const int named = co_await db.transact(body);

@@ -11,6 +11,7 @@
 #include "storage/activations.hpp"
 #include "storage/audits.hpp"
 #include "storage/buyer_requests.hpp"
+#include "storage/calls.hpp"
 #include "storage/foreign_buyers.hpp"
 #include "storage/grant_requests.hpp"
 #include "storage/known_requests.hpp"
@@ -145,8 +146,10 @@ struct on_devices_requested
                 return false;
             if (!add_buyer_request(tx, r))
                 return true;
-            if (e.lesson_id)
+            if (e.lesson_id) {
+                put_lesson_first(tx, e.user_id, e.course_id, *e.lesson_id);
                 look_at_devices(tx, e.request_id, *e.lesson_id);
+            }
             else if (renew_activations(tx, e.user_id, e.course_id) == 0)
                 end_buyer_request(
                     tx, e.request_id, false, "Nothing of the course is open to the student at Boomstream.");
@@ -155,7 +158,7 @@ struct on_devices_requested
         const bool is_known = co_await db.transact(body);
         if (!is_known)
             co_return refuse_unwritten();
-        context.log.info(e.lesson_id ? "a player did not start" : "new devices requested",
+        context.log.info(e.lesson_id ? "a lesson does not play" : "new devices requested",
             {{"request_id", e.request_id}, {"user_id", e.user_id}, {"course_id", e.course_id}});
         co_return events::verdict::ack();
     }

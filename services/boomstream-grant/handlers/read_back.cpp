@@ -130,9 +130,9 @@ async::task<void> workers::probe_one(probe p)
         auto permit = co_await permit_for(lane::fresh);
         if (!permit)
             co_return;
-        const auto told = co_await provider_.activations(std::move(p.api_key), std::move(p.subscription));
+        const auto told = co_await provider_.subscriptions(std::move(p.api_key));
         permit.reset();
-        // Any answer about the subscription, even a rejection, proves that Boomstream accepts the key.
+        // Any answer, even a rejection, proves that Boomstream accepts the key.
         if (!told.has_value() && told.error().code != outcome::rejected) {
             if (told.error().code == outcome::misconfigured) {
                 const std::map<std::int64_t, std::string> bad{{p.course_id, told.error().message}};

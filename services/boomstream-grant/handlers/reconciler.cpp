@@ -67,7 +67,8 @@ round reconcile_round(db::transaction& tx, settings_cache& known, const base::ke
                 auto& first = first_codes[n.id];
                 first.hash_box = std::move(code.box);
                 first.hash_hmac = std::move(code.hmac);
-                if (!n.free || older == due_calls::first || static_cast<int>(out.calls.size()) >= permits)
+                if (!n.free || n.follows || older == due_calls::first ||
+                    static_cast<int>(out.calls.size()) >= permits)
                     continue;
                 const auto& course = *courses.at(n.course_id);
                 if (!course.key_works || !course.connected || course.writes_paused || course.has_ended)

@@ -5,6 +5,7 @@
 #include "storage/buyer_requests.hpp"
 #include "storage/dirty_students.hpp"
 #include "storage/grant_requests.hpp"
+#include "storage/lock_moves.hpp"
 #include "storage/moved_codes.hpp"
 #include "storage/provider_health.hpp"
 
@@ -41,7 +42,7 @@ budget::settings limits_of(const budget_settings& s, const video_provider& provi
 
 workers::workers(
     async::executor ex, db::pool& db, const base::keyring& keys, video_provider& provider, worker_settings s)
-    : db_(db), keys_(keys), provider_(provider), settings_(s),
+    : db_(db), keys_(keys), provider_(provider), settings_(s), known_courses_(s.groups_serve_whole_course),
       loops_(ex), fresh_{lane::fresh, loops_.add("fresh lane", [this] { return look_at(fresh_); })},
       backfill_{lane::backfill, loops_.add("backfill lane", [this] { return look_at(backfill_); })},
       unclear_(loops_.add("unclear calls", [this] { return look_at_unclear(); })),
@@ -56,6 +57,9 @@ workers::workers(
     auto& audits = loops_.add("audits", [this] { return next_audit(); });
     audits.set_patience(however_long);
     db.on_commit(audits_topic, audits.waker());
+    auto& locks = loops_.add("locks", [this] { return next_lock(); });
+    locks.set_patience(however_long);
+    db.on_commit(locks_topic, locks.waker());
     db.on_commit(looks_topic, unclear_.waker());
 }
 
@@ -212,6 +216,13 @@ async::task<void> workers::move_old_codes()
             next_search_ += searches_apart;
     }
     co_await db_.transact(move);
+}
+
+async::task<void> workers::move_to_locks()
+{
+    co_await db_.autocommit(end_former_buyers);
+    auto body = [this](db::transaction& tx) { move_buyers_to_locks(tx, settings_.moves_at_once); };
+    co_await db_.transact(body);
 }
 
 async::task<void> workers::report()

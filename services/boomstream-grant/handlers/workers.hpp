@@ -16,6 +16,7 @@
 #include "coursegate/db/pool.hpp"
 #include "handlers/reconciler.hpp"
 #include "storage/audits.hpp"
+#include "storage/locks.hpp"
 #include "storage/provider_health.hpp"
 #include "storage/unknown_calls.hpp"
 #include "storage/videos.hpp"
@@ -45,6 +46,7 @@ struct worker_settings
     int students_at_once = 64;                       // fresh lane; backfill takes a quarter
     int daily_audit_budget = 100;                    // repairs of a daily audit
     int moves_at_once = 50;                          // old codes that are replaced at the same time
+    bool groups_serve_whole_course = false;          // see course_settings
 };
 
 // Must be registered before the pool starts. The constructor's arguments must outlive the object.
@@ -72,6 +74,7 @@ public:
     async::task<void> report();          // every 15 s: health rows and gauges
     async::task<void> request_daily_audits();
     async::task<void> move_old_codes();   // every 15 s, see storage/moved_codes.hpp
+    async::task<void> move_to_locks();    // every 15 s, see storage/lock_moves.hpp
     async::task<void> ask_about_videos(); // every 5 s: lengths and posters, see storage/videos.hpp
 
 private:
@@ -111,7 +114,10 @@ private:
     // look_at_buyers.cpp
     async::task<void> look_at_buyers();
     async::task<void> look_at_list(std::int64_t course_id, std::string subscription);
-    async::task<void> ask_number(std::string subscription, base::secret api_key);
+    async::task<void> ask_number(access buyer);
+
+    // make_locks.cpp
+    async::task<std::chrono::microseconds> next_lock();
 
     // ask_about_videos.cpp
     async::task<void> ask_about(videos_due due);
@@ -141,10 +147,11 @@ private:
     std::multiset<base::uuid> awaited_; // buyers with a call in flight in this process
     std::map<std::int64_t, steady::time_point> noted_; // courses noted as good
     bool stopping_ = false;
-    async::workers pictures_;          // threads that decode posters
-    bool asks_about_videos_ = false;   // one batch at a time
-    bool writes_paused_ = false;       // by an operator, at the last check
-    steady::time_point next_search_{}; // for codes that several projects know
+    async::workers pictures_;                  // threads that decode posters
+    bool asks_about_videos_ = false;           // one batch at a time
+    bool writes_paused_ = false;               // by an operator, at the last check
+    steady::time_point next_look_at_wishes_{}; // for locks, in case an event was lost
+    steady::time_point next_search_{};         // for codes that several projects know
 };
 
 } // namespace coursegate::boomstream_grant

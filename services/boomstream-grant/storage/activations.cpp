@@ -1,6 +1,7 @@
 #include "storage/activations.hpp"
 
 #include "coursegate/db/transaction.hpp"
+#include "storage/calls.hpp"
 #include "storage/dirty_students.hpp"
 #include "storage/sealed.hpp"
 
@@ -29,8 +30,9 @@ constexpr db::statement set_known{"access.set_known_activations", R"(
       and l.subscription_code = b.subscription_code and l.activations > 0)"};
 
 constexpr db::statement select_numberless{"access.select_subscriptions_without_number", R"(
-    select distinct on (b.subscription_code) b.subscription_code, b.course_id
-    from buyers b left join subscription_lists l using (subscription_code)
+    select distinct on (b.subscription_code) b.subscription_code, b.course_id, b.buyer_id, b.boom_media,
+      b.hash_box, b.alias, coalesce(u.email, '') as email
+    from buyers b left join subscription_lists l using (subscription_code) left join accounts.v_users u using (user_id)
     where b.state = 'live' and b.activations_most = 0 and not b.renew and b.course_id = any($1::bigint[])
       and coalesce(l.ask_number_at, '-infinity') <= now() order by b.subscription_code, b.course_id)"};
 
@@ -92,12 +94,18 @@ std::vector<unknown_number> take_unknown_numbers(db::transaction& tx, const base
     for (const auto& row : tx.exec(select_numberless, ids)) {
         unknown_number one;
         one.course_id = get<std::int64_t>(row, "course_id");
-        one.subscription = get<std::string>(row, "subscription_code");
+        const auto id = get<base::uuid>(row, "buyer_id");
+        auto& buyer = one.buyer;
+        buyer.subscription = get<std::string>(row, "subscription_code");
+        buyer.media = get<std::string>(row, "boom_media");
+        buyer.email = get<bool>(row, "alias") ? made_up_address(id) : get<std::string>(row, "email");
+        if (auto hash = open_hash(keys, id, db::get_bytes(row, "hash_box")); hash.has_value())
+            buyer.hash = std::move(*hash);
         const auto course = std::find_if(courses.begin(), courses.end(),
             [&](const course_row& c) { return c.course_id == one.course_id; });
         std::string problem;
-        one.api_key = open_key(keys, *course, problem);
-        if (tx.exec(ask_later, one.subscription).affected_rows() == 1 && !one.api_key.empty())
+        buyer.api_key = open_key(keys, *course, problem);
+        if (tx.exec(ask_later, buyer.subscription).affected_rows() == 1 && !buyer.api_key.empty())
             out.push_back(std::move(one));
     }
     return out;

@@ -5,6 +5,7 @@
 // subscription's number of activations.
 #pragma once
 
+#include "clients/video_provider.hpp"
 #include "coursegate/base/keyring.hpp"
 #include "coursegate/db/pool.hpp"
 #include "domain/audit.hpp"
@@ -28,8 +29,7 @@ void note_activations(
 struct unknown_number
 {
     std::int64_t course_id = 0;
-    std::string subscription;
-    base::secret api_key;
+    access buyer; // one of those buyers
 };
 // Returns each subscription to one instance, at most once in ten minutes; a crash costs those ten minutes. If
 // the number is already known, the buyers get it at once (their calls become due) and the subscription is not

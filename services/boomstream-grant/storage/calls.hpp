@@ -75,6 +75,10 @@ claimed claim_calls(db::transaction& tx, const base::keyring& keys, const std::v
 // Makes the course's calls that wait for a person due again. Call it when the course's connection changes.
 void retry_waiting(db::transaction& tx, std::int64_t course_id);
 
+// The student is looking at the lesson: its waiting calls go before the rest of what they bought.
+void put_lesson_first(
+    db::transaction& tx, const base::uuid& user_id, std::int64_t course_id, std::int64_t lesson_id);
+
 // Whether this lane has a dirty student or a due call.
 bool anything_waits(db::transaction& tx, lane way);
 

@@ -20,7 +20,7 @@ namespace {
 constexpr db::statement select_due{"access.select_due_calls", R"(
     select d.* from unnest($1::bigint[], $2::boolean[]) as c (course_id, connected) cross join lateral (
       select b.buyer_id, b.user_id, b.course_id, b.subscription_code, b.boom_media, b.state,
-        b.flight, b.due_at
+        b.flight, b.due_at, b.follows
       from buyers b where b.course_id = c.course_id and b.lane = $3 and b.due_at <= now()
         and (c.connected or b.state in ('closing', 'live')) and b.asked_until is null
         -- The refusal of the key that made this call due may be newer than the list of courses.
@@ -33,7 +33,7 @@ constexpr db::statement select_due{"access.select_due_calls", R"(
         and not (b.state = 'wanted' and exists (select from buyers o where o.user_id = b.user_id
             and o.subscription_code = b.subscription_code and o.state = 'closing'
             and coalesce(o.hash_hmac = b.hash_hmac, true)))
-      order by b.due_at limit $4 for update of b skip locked) d)",
+      order by b.follows, b.due_at limit $4 for update of b skip locked) d)",
     false};
 
 constexpr db::statement look_for_work{"access.look_for_work", R"(
@@ -47,6 +47,13 @@ constexpr db::statement look_for_work{"access.look_for_work", R"(
 constexpr db::statement retry_waiting_calls{"access.retry_waiting_calls",
     "update buyers set due_at = now(), failures = 0"
     " where course_id = $1 and state = 'wanted' and due_at is null and asked_until is null"};
+
+// Skips a buyer that a worker holds: its call is about to go out anyway.
+constexpr db::statement put_first{"access.put_lesson_first", R"(
+    update buyers set follows = false, lane = 'fresh' where buyer_id in (select b.buyer_id from buyers b
+      join grants g on g.user_id = b.user_id and g.subscription_code = b.subscription_code
+      where g.user_id = $1 and g.course_id = $2 and g.lesson_id = $3 and g.state = 'wanted' and not g.moves
+        and b.state = 'wanted' for update of b skip locked))"};
 
 constexpr db::statement lock_free_students{"access.lock_free_students",
     "select user_id from students where user_id = any($1::uuid[]) order by user_id for update skip locked"};
@@ -63,7 +70,7 @@ constexpr db::statement select_call_parts{"access.select_call_parts", R"(
 // student's row was locked.
 constexpr db::statement start_flights{"access.start_flights", R"(
     update buyers b set state = case when b.state = 'wanted' then 'asked' else b.state end,
-      due_at = null, flight = b.flight + 1, asked_at = clock_timestamp(),
+      due_at = null, follows = false, flight = b.flight + 1, asked_at = clock_timestamp(),
       asked_until = now() + $3::bigint * interval '1 millisecond', read_from = null
     from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, flight)
     where b.buyer_id = t.buyer_id and b.flight = t.flight and b.asked_until is null
@@ -108,10 +115,12 @@ std::string made_up_address(const base::uuid& buyer_id)
 
 namespace {
 
-// Keyed by the time at which each call became due.
-std::multimap<base::time_point, call> read_due_calls(const pqxx::result& rows, lane way)
+// Keyed by whether a call follows, and by the time at which it became due.
+using due_order = std::multimap<std::pair<bool, base::time_point>, call>;
+
+due_order read_due_calls(const pqxx::result& rows, lane way)
 {
-    std::multimap<base::time_point, call> all;
+    due_order all;
     for (const auto& row : rows) {
         call c;
         c.buyer_id = get<base::uuid>(row, "buyer_id");
@@ -125,7 +134,7 @@ std::multimap<base::time_point, call> read_due_calls(const pqxx::result& rows, l
         c.kind = state == buyer_state::closing ? call_kind::revoke
                  : state == buyer_state::live  ? call_kind::extend
                                                : call_kind::grant;
-        all.emplace(get<base::time_point>(row, "due_at"), std::move(c));
+        all.emplace(std::pair(get<bool>(row, "follows"), get<base::time_point>(row, "due_at")), std::move(c));
     }
     return all;
 }
@@ -251,6 +260,13 @@ void retry_waiting(db::transaction& tx, std::int64_t course_id)
         tx.wake_after_commit(fresh_topic);
         tx.wake_after_commit(backfill_topic);
     }
+}
+
+void put_lesson_first(
+    db::transaction& tx, const base::uuid& user_id, std::int64_t course_id, std::int64_t lesson_id)
+{
+    if (tx.exec(put_first, user_id, course_id, lesson_id).affected_rows() > 0)
+        tx.wake_after_commit(fresh_topic);
 }
 
 bool anything_waits(db::transaction& tx, lane way)

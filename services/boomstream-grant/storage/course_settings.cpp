@@ -4,6 +4,7 @@
 #include "coursegate/courses/syllabus.hpp"
 #include "coursegate/db/transaction.hpp"
 #include "domain/moscow_time.hpp"
+#include "storage/locks.hpp"
 
 namespace coursegate::boomstream_grant {
 
@@ -22,7 +23,8 @@ constexpr db::statement insert_media_since{"access.insert_media_since", R"(
     select $1, lesson_id, code from unnest($2::bigint[], $3::text[]) as t (lesson_id, code)
     order by lesson_id, code on conflict do nothing)"};
 
-std::shared_ptr<const course_settings> read_settings(db::transaction& tx, const course_row& c)
+std::shared_ptr<const course_settings> read_settings(
+    db::transaction& tx, const course_row& c, bool groups_serve_whole_course)
 {
     auto out = std::make_shared<course_settings>();
     out->id = c.course_id;
@@ -32,6 +34,8 @@ std::shared_ptr<const course_settings> read_settings(db::transaction& tx, const 
     if (c.ends_at != never_ends())
         out->access_until = c.ends_at;
     out->reserved = c.reserved;
+    out->groups_serve_whole_course = groups_serve_whole_course;
+    out->awaiting_locks = videos_awaiting_locks(tx, c.course_id);
     const auto media = courses::media_of(tx, c.course_id);
     out->terms = terms_of(courses::structure_of(tx, c.course_id), courses::rules_of(tx, c.course_id), media);
     for (const auto& part : media)
@@ -128,7 +132,7 @@ settings_read settings_cache::get(
                 continue;
             }
         }
-        auto what = read_settings(tx, c);
+        auto what = read_settings(tx, c, groups_serve_whole_course_);
         out.all.emplace(c.course_id, what);
         out.fresh.push_back({std::move(what), c.version, now});
     }

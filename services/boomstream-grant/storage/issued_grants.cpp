@@ -36,6 +36,8 @@ void tell(news& to, const pqxx::row& row, const E& e)
 
 void tell_issued(news& to, const pqxx::row& row)
 {
+    if (get<bool>(row, "moves"))
+        return;
     auto e = about<events::grant_issued>(row);
     e.cause = get<std::string>(row, "cause");
     e.lane = get<std::string>(row, "lane");
@@ -50,6 +52,8 @@ void tell_issued(news& to, const pqxx::row& row)
 
 void tell_failed(news& to, const pqxx::row& row)
 {
+    if (get<bool>(row, "moves"))
+        return;
     auto e = about<events::grant_failed>(row);
     e.reason = get<std::string>(row, "provider_reason");
     e.attempts = get<int>(row, "attempts");

@@ -29,19 +29,20 @@ constexpr db::statement insert_grants{"access.insert_grants", R"(
           boom_media,
           stepik_user_id, state, cause, lane, passed_after, passed_before, seen_at, wanted_at, asked_at,
           asked_until,
-          confirmed_at, buyer_id, end_date, entitled_by)
+          confirmed_at, buyer_id, end_date, entitled_by, moves)
       select t.grant_id, t.user_id, t.course_id, t.lesson_id, t.code, t.media, nullif(t.stepik_user_id, 0),
         t.state, t.cause,
         t.lane, t.passed_after, t.passed_before, t.seen_at, clock_timestamp(),
         case when t.state = 'asked' then clock_timestamp() end,
         case when t.state = 'asked' then now() + $15::bigint * interval '1 millisecond' end,
-        case when t.state = 'confirmed' then clock_timestamp() end, b.buyer_id, b.end_date, nullif(t.entitled_by, '')
+        case when t.state = 'confirmed' then clock_timestamp() end, b.buyer_id, b.end_date, nullif(t.entitled_by, ''),
+        t.moves
       from unnest($1::uuid[], $2::uuid[], $3::bigint[], $4::bigint[], $5::text[], $6::text[], $7::bigint[],
           $8::text[],
           $9::text[], $10::text[], $11::timestamptz[], $12::timestamptz[], $13::timestamptz[], $14::uuid[],
-          $16::text[]) as t (grant_id, user_id,
+          $16::text[], $17::boolean[]) as t (grant_id, user_id,
           course_id, lesson_id, code, media, stepik_user_id, state, cause, lane, passed_after, passed_before,
-          seen_at, buyer_id, entitled_by)
+          seen_at, buyer_id, entitled_by, moves)
       left join buyers b on b.buyer_id = t.buyer_id
       returning g.*) select * from i where state = 'confirmed')"};
 
@@ -64,7 +65,7 @@ constexpr db::statement raise_grants{"access.raise_grants",
 // opened the lesson.
 constexpr db::statement grant_again{"access.grant_again", R"(
     update grants set state = 'wanted', cause = 'manual', entitled_by = null, lane = 'fresh', wanted_at = clock_timestamp(),
-      attempts = 0, passed_after = null, passed_before = null, seen_at = null,
+      moves = false, attempts = 0, passed_after = null, passed_before = null, seen_at = null,
       provider_reason = null, next_try_at = null, asked_at = null, asked_until = null, confirmed_at = null,
       failed_at = null,
       revoked_at = null, revoked_by = null, revoke_reason = null, buyer_id = null, end_date = null,
@@ -73,7 +74,7 @@ constexpr db::statement grant_again{"access.grant_again", R"(
 
 // Restores grants whose revoke request was taken back.
 constexpr db::statement restore_grants{"access.restore_grants", R"(
-    update grants set state = 'wanted', lane = 'fresh', wanted_at = clock_timestamp(), attempts = 0,
+    update grants set state = 'wanted', lane = 'fresh', wanted_at = clock_timestamp(), attempts = 0, moves = false,
       passed_after = null, passed_before = null, seen_at = null,
       provider_reason = null, next_try_at = null, asked_at = null, asked_until = null, confirmed_at = null,
       failed_at = null, revoked_at = null, revoked_by = null, revoke_reason = null, buyer_id = null,
@@ -116,24 +117,34 @@ constexpr db::statement reopen_grants{"access.reopen_grants",
     "update grants set closing = false, revoked_by = null, revoke_reason = null, changed_at = now()"
     " where grant_id = any($1::uuid[]) and closing"};
 
+// The buyers are due a microsecond apart, so that their calls keep the order of the plan.
 constexpr db::statement insert_buyers{"access.insert_buyers", R"(
     insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, lane,
         code_version, hash_box, hash_hmac, ends_at,
-        due_at, flight, asked_at, asked_until)
+        due_at, flight, asked_at, asked_until, follows)
     select t.buyer_id, t.user_id, t.course_id, t.code, t.media, case when t.asked then 'asked'
       else 'wanted' end, t.lane,
-      t.code_version, t.hash_box, t.hash_hmac, t.ends_at, case when not t.asked then now() end,
+      t.code_version, t.hash_box, t.hash_hmac, t.ends_at,
+      case when not t.asked then now() - (cardinality($1::uuid[]) - t.nth) * interval '1 microsecond' end,
       case when t.asked then 1 else 0 end, case when t.asked then clock_timestamp() end,
-      case when t.asked then now() + $12::bigint * interval '1 millisecond' end
+      case when t.asked then now() + $12::bigint * interval '1 millisecond' end, t.follows
     from unnest($1::uuid[], $2::uuid[], $3::bigint[], $4::text[], $5::text[], $6::text[], $7::bigint[],
         $8::bytea[], $9::bytea[],
-        $10::timestamptz[], $11::boolean[]) as t (buyer_id, user_id, course_id, code, media, lane,
-        code_version, hash_box, hash_hmac, ends_at, asked))"};
+        $10::timestamptz[], $11::boolean[], $13::boolean[]) with ordinality as t (buyer_id, user_id, course_id, code, media, lane,
+        code_version, hash_box, hash_hmac, ends_at, asked, follows, nth))"};
 
+// A buyer whose lessons have moved to their locks stays for a while: see lock_moves.hpp.
 constexpr db::statement close_buyers{"access.close_buyers", R"(
-    update buyers set state = 'closing', lane = $2, due_at = now(), failures = 0, misses = 0,
+    update buyers set state = 'closing', lane = $2, failures = 0, misses = 0,
+      due_at = now() + case when may_move and $2 = 'backfill' then interval '30 days' else interval '0' end,
       settled_at = now()
     where buyer_id = any($1::uuid[]) and (state = 'live' or (state = 'closing' and due_at > now())))"};
+
+// Such a buyer opens every video of its group, so it goes as soon as one lesson closes.
+constexpr db::statement close_former_buyers{"access.close_former_buyers", R"(
+    update buyers b set due_at = now(), lane = 'fresh' from grants g
+    where g.grant_id = any($1::uuid[]) and b.user_id = g.user_id and b.course_id = g.course_id and b.may_move
+      and b.state = 'closing' and b.due_at > now() + interval '1 hour')"};
 
 // Reopens buyers whose delete call has not gone out yet. An update that was pending before becomes due again.
 constexpr db::statement reopen_buyers{"access.reopen_buyers",
@@ -175,6 +186,7 @@ struct grant_columns
     std::vector<std::int64_t> courses, lessons, stepik_ids;
     std::vector<std::string> codes, media, states, causes, entitled_by, lanes;
     std::vector<std::optional<base::time_point>> after, before, seen;
+    std::vector<bool> moves;
 };
 
 struct buyer_columns
@@ -183,7 +195,7 @@ struct buyer_columns
     std::vector<std::int64_t> courses, versions;
     std::vector<std::string> codes, media, lanes, boxes, hmacs;
     std::vector<std::optional<base::time_point>> ends;
-    std::vector<bool> asked;
+    std::vector<bool> asked, follows;
 };
 
 struct decision_columns
@@ -333,6 +345,7 @@ private:
             coming_.hmacs.push_back(code.hash_hmac);
             coming_.ends.emplace_back(n.ends_at);
             coming_.asked.push_back(code.is_asked);
+            coming_.follows.push_back(n.follows);
             if (code.is_asked)
                 codes_asked.insert(n.subscription);
             else {
@@ -363,6 +376,7 @@ private:
             fresh_.states.emplace_back(to_string(state));
             fresh_.causes.emplace_back(to_string(n.because));
             fresh_.entitled_by.push_back(n.entitled_by);
+            fresh_.moves.push_back(n.moves);
             fresh_.lanes.emplace_back(to_string(n.way));
             fresh_.after.push_back(n.clocks ? n.clocks->after : std::nullopt);
             fresh_.before.push_back(n.clocks ? n.clocks->before : std::nullopt);
@@ -413,7 +427,8 @@ private:
         if (!coming_.ids.empty())
             put(insert_buyers, coming_.ids, coming_.users, coming_.courses, coming_.codes, coming_.media,
                 coming_.lanes, coming_.versions, db::byte_arrays(coming_.boxes),
-                db::byte_arrays(coming_.hmacs), db::times(coming_.ends), coming_.asked, claim_ms_);
+                db::byte_arrays(coming_.hmacs), db::times(coming_.ends), coming_.asked, claim_ms_,
+                coming_.follows);
     }
 
     void write_grants()
@@ -440,11 +455,13 @@ private:
             issuing_.push_back(put(insert_grants, fresh_.ids, fresh_.users, fresh_.courses, fresh_.lessons,
                 fresh_.codes, fresh_.media, fresh_.stepik_ids, fresh_.states, fresh_.causes, fresh_.lanes,
                 db::times(fresh_.after), db::times(fresh_.before), db::times(fresh_.seen), fresh_.buyers,
-                claim_ms_, fresh_.entitled_by));
+                claim_ms_, fresh_.entitled_by, fresh_.moves));
         if (!confirmed_.empty())
             issuing_.push_back(put(confirm_grants, confirmed_, confirmed_with_));
-        if (!closing_.ids.empty())
+        if (!closing_.ids.empty()) {
             put(close_grants, closing_.ids, closing_.actors, closing_.reasons);
+            put(close_former_buyers, closing_.ids);
+        }
         if (!revoked_.ids.empty())
             revoking_ = put(revoke_grants, revoked_.ids, revoked_.actors, revoked_.reasons);
     }

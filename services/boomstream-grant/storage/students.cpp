@@ -75,7 +75,7 @@ constexpr db::statement select_grants{"access.select_grants", R"(
 constexpr db::statement select_buyers{"access.select_buyers", R"(
     select buyer_id, user_id, course_id, subscription_code, boom_media, state, lane, code_version, hash_box,
       asked_until is not null as in_flight, state = 'wanted' and due_at is null as waits, ends_at,
-      move_at is not null as is_shared,
+      move_at is not null as is_shared, may_move and state = 'live' as may_move,
       state = 'closing' and move_at is not null and due_at > now() + interval '1 day' as is_spare
     from buyers where user_id = any (array(table named_students))
       -- Who comes back gets the code they had; those of before codes were named may be other projects', too.
@@ -300,6 +300,8 @@ private:
             b.ends_at = get<base::time_point>(row, "ends_at");
             b.is_shared = get<bool>(row, "is_shared");
             b.is_spare = get<bool>(row, "is_spare");
+            if (get<bool>(row, "may_move"))
+                s->who.may_leave.insert(b.subscription);
             if (!row["hash_box"].is_null())
                 out_.codes[s->who.user_id].push_back(
                     {b.id, b.course_id, b.code_version, b.is_shared, db::get_bytes(row, "hash_box")});

@@ -162,7 +162,7 @@ TEST_CASE("a wrong key pauses the course, says so, and it recovers when it is pu
         const int asked = w.stub.changes();
         co_await w.pass(102, 11); // nothing more is asked for this course
         co_await w.until_state(boris, 11, "wanted");
-        co_await w.until("probed", [&] { return w.stub.calls["info"] >= 1; });
+        co_await w.until("probed", [&] { return w.stub.calls["list"] >= 1; });
         CHECK(w.stub.changes() == asked);
         CHECK(w.one("select ok from access.v_provider_health") == "f");
         w.sql("update access.provider_health set next_probe_at = now() + interval '30 seconds'");

@@ -88,8 +88,9 @@ public:
     std::optional<int> shape;          // of lists: 0 array, 1 {"Item": …}
     std::string first_recovery = "20"; // of new buyers
     int activation = 20;               // what the subscriptions say
-    bool keeps_old_code = false;       // an e-mail that is there keeps its code, whatever is sent
-    bool replaces_code = false; // an e-mail that is there gets the one that is sent, in the place of its own
+    bool refuses_info = false;
+    bool keeps_old_code = false; // an e-mail that is there keeps its code, whatever is sent
+    bool replaces_code = false;  // an e-mail that is there gets the one that is sent, in the place of its own
     struct video
     {
         int seconds = 0;
@@ -113,7 +114,7 @@ public:
     {
         int out = 0;
         for (const auto& [method, n] : calls)
-            if (method != "listbuyers" && method != "info")
+            if (method != "listbuyers" && method != "info" && method != "list")
                 out += n;
         return out;
     }
@@ -153,6 +154,11 @@ private:
             co_return failed("Invalid API key");
         if (body.value("ver", "") != "1.2")
             unexpected.push_back("ver " + body.dump());
+        if (method == "list")
+            co_return http::response::text(200, R"({"Status": "Success", "Items": []})", "application/json");
+        if (method == "info" && (refuses_info || body.value("media", "").empty() ||
+                                    body.value("email", "").empty() || body.value("hash", "").empty()))
+            co_return failed("Parameter media is required");
         const auto code = body.at("code").get<std::string>();
         const auto sent = body.value("hash", "");
         const auto hash = word_of(sent, body.value("email", ""));
@@ -169,7 +175,9 @@ private:
                 how.reset();
             plan.pop_front();
         }
-        most_at_once = std::max(most_at_once, ++in_flight_[place]);
+        const int at_once = ++in_flight_[place];
+        if (method != "info") // it names a buyer, and changes nothing
+            most_at_once = std::max(most_at_once, at_once);
         if (latency.count() > 0)
             co_await async::sleep_for(latency);
         const bool undone = how == ugly::refuse_failed || how == ugly::not_found || how == ugly::cut_before ||

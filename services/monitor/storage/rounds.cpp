@@ -24,7 +24,8 @@ constexpr db::statement insert_round{"monitor.begin_round", R"(
           and not exists (select from monitor.rounds r where r.course_id = c.course_id and r.piece = ''
             and r.closed_at > now() - $3::bigint * interval '1 second')
           and not exists (select from access.v_grants g where g.user_id = s.user_id and g.state <> 'revoked'
-            and g.subscription_code = coalesce(m.subscription_code, c.default_subscription))
+            and (g.subscription_code = coalesce(m.subscription_code, c.default_subscription)
+              or (g.course_id, g.lesson_id) = (m.course_id, m.lesson_id)))
         order by l.module_position, l.lesson_position, m.part limit 1)
     from accounts.v_emails e join accounts.v_students s using (user_id)
     join learning.v_enrolments n on n.stepik_user_id = s.stepik_user_id and n.left_at is null

@@ -174,14 +174,14 @@ async::task<subscription_view> boomstream_project::look(base::secret api_key, st
     auto out = co_await videos(api_key, subscription, call_deadline);
     if (out.fault)
         co_return out;
-    std::string method = "info";
-    std::optional<std::string> code = std::move(subscription);
-    auto answer = co_await post(std::move(method), std::move(api_key), std::move(code), call_deadline);
+    std::string method = "list"; // ppv/info may insist on a buyer, and a new subscription has none
+    std::optional<std::string> none;
+    auto answer = co_await post(std::move(method), std::move(api_key), std::move(none), call_deadline);
     const auto got = read(answer);
     const auto items = got.fault ? std::nullopt : list_of(got.content, "items");
-    if (items && items->size() == 1) {
-        const auto kind = base::lowered(text(items->front(), "type"));
-        if (kind == "group" || kind == "single")
+    for (const auto& item : items.value_or(std::vector<json>())) {
+        const auto kind = base::lowered(text(item, "type"));
+        if (text(item, "code") == subscription && (kind == "group" || kind == "single"))
             out.kind = kind;
     }
     co_return out;

@@ -31,7 +31,12 @@ constexpr db::statement delete_old{"accounts.purge_requests",
 
 constexpr db::statement select_look{"accounts.last_look_at_devices", R"(
     select request_id from accounts.requests where kind = 'devices' and user_id = $1 and course_id = $2
-      and lesson_id = $3 and requested_at > now() - interval '10 minutes' order by requested_at desc limit 1)"};
+      and lesson_id = $3 and requested_at > now() - interval '10 minutes' and reason is distinct from 'waits'
+    order by requested_at desc limit 1)"};
+
+constexpr db::statement select_waiting{"accounts.last_wait_for_lesson", R"(
+    select 1 from accounts.requests where kind = 'devices' and user_id = $1 and course_id = $2 and lesson_id = $3
+      and requested_at > now() - interval '5 seconds')"};
 
 work_request new_request(const actor& by, const char* kind, std::int64_t course_id)
 {
@@ -160,6 +165,24 @@ base::uuid request_devices(db::transaction& tx, const actor& by, const base::uui
     e.actor = o.actor;
     outbox::add(tx, service_name, e, cause_of(by));
     return o.request_id;
+}
+
+void request_lesson_first(db::transaction& tx, const actor& by, const base::uuid& user_id,
+    std::int64_t course_id, std::int64_t lesson_id)
+{
+    if (!tx.exec(select_waiting, user_id, course_id, lesson_id).empty())
+        return;
+    auto o = new_request(by, "devices", course_id);
+    o.user_id = user_id;
+    o.lesson_id = lesson_id;
+    write_request(tx, o, "waits");
+    events::devices_requested e;
+    e.request_id = o.request_id;
+    e.user_id = user_id;
+    e.course_id = course_id;
+    e.lesson_id = lesson_id;
+    e.actor = o.actor;
+    outbox::add(tx, service_name, e, cause_of(by));
 }
 
 base::uuid request_takeover(db::transaction& tx, const actor& by, std::int64_t course_id,

@@ -49,6 +49,11 @@ base::uuid request_audit(
 base::uuid request_devices(db::transaction& tx, const actor& by, const base::uuid& user_id,
     std::int64_t course_id, std::optional<std::int64_t> lesson_to_look_at = {});
 
+// The student is at a lesson that waits in line with the rest of a purchase: its call to Boomstream is to go
+// first. Travels as devices_requested with the lesson, at most once in 5 s. A lost request costs only time.
+void request_lesson_first(db::transaction& tx, const actor& by, const base::uuid& user_id,
+    std::int64_t course_id, std::int64_t lesson_id);
+
 // Asks to assign a foreign buyer (a buyer that Coursegate did not create) to the student.
 base::uuid request_takeover(db::transaction& tx, const actor& by, std::int64_t course_id,
     const base::uuid& buyer_id, const base::uuid& user_id, bool keeps_what_is_open);

@@ -75,7 +75,13 @@ create table fixture.v_findings (course_id bigint, kind text, subscription_code 
     since timestamptz);
 create table fixture.v_waiting_calls (course_id bigint, to_open int, to_close int, to_change int);
 create table fixture.v_buyer_hashes (user_id uuid, subscription_code text, buyer_id uuid, hash_box bytea);
-create table fixture.v_media (course_id bigint, boom_media text, seconds int, poster_id uuid);
+create table fixture.v_media (course_id bigint, boom_media text, seconds int, poster_id uuid, lock_code text,
+    left_former boolean);
+create table fixture.v_locks (course_id bigint, boom_media text, purpose text, lesson_id bigint, position int,
+    is_ready boolean, problem text, detail text);
+create table fixture.v_former_buyers (course_id bigint, students int);
+create table fixture.v_free_lessons (course_id bigint, lesson_id bigint);
+create table fixture.v_free_videos (course_id bigint, lesson_id bigint, part int, boom_media text, hash text);
 create table fixture.v_media_versions (course_id bigint, version bigint);
 create table fixture.v_posters (poster_id uuid, course_id bigint, boom_media text, poster bytea);
 create table fixture.v_covers (course_id bigint, cover_id uuid, cover bytea);

@@ -108,6 +108,7 @@ async::task<http::response> products_page(const context& d, http::request& reque
             {"path", std::string(sales_path) + "/courses/" + std::to_string(c.course_id)}};
         if (c.for_buyers_since) {
             one["since"] = words.day(*c.for_buyers_since);
+            one["free_lessons_path"] = "/admin/courses/" + std::to_string(c.course_id) + "/free-lessons";
             one["modules"] = lessons_to_leave_free(c, outlines.at(c.course_id));
             if (const auto n = c.free_lessons.size(); n > 0)
                 one["free"] = words.plural(

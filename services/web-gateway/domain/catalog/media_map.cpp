@@ -161,6 +161,7 @@ std::vector<subscription_use> subscription_uses(const media_world& world)
 {
     std::map<std::string, subscription_use> uses;
     std::map<std::string, std::set<std::int64_t>> lessons;
+    std::set<std::string> unlocked; // subscriptions with a video that has no lock
     for (const auto& [code, kind] : world.kinds)
         uses[code].kind = kind;
     if (world.default_subscription)
@@ -170,6 +171,8 @@ std::vector<subscription_use> subscription_uses(const media_world& world)
         if (!code)
             continue;
         ++uses[*code].videos;
+        if (!m.lock_code)
+            unlocked.insert(*code);
         lessons[*code].insert(m.lesson_id);
     }
 
@@ -182,6 +185,8 @@ std::vector<subscription_use> subscription_uses(const media_world& world)
         const auto count = static_cast<int>(use.lessons.size());
         if (count == 0)
             use.sentence = "No lesson uses this subscription.";
+        else if (!unlocked.contains(code))
+            use.sentence = "Each of its videos has a lock of its own.";
         else if (use.kind == "group" && count > 1) {
             use.exposed_lessons = count;
             use.sentence =

@@ -4,6 +4,7 @@
 #include "handlers/boundary/staff.hpp"
 #include "handlers/catalog/course_checks.hpp"
 #include "handlers/catalog/first_steps.hpp"
+#include "handlers/catalog/lock_pages.hpp"
 #include "handlers/catalog/rule_pages.hpp"
 #include "storage/access.hpp"
 #include "storage/catalog/catalog.hpp"
@@ -62,6 +63,7 @@ struct course_view
     std::optional<provider_health> provider{};
     int leavers = 0;                // with videos open
     std::vector<first_steps> steps; // of this course, while they are shown
+    course_locks locks{};
 };
 
 nlohmann::json freshness(const page_words& words, const pages& site, const course_view& v)
@@ -258,6 +260,7 @@ async::task<http::response> admin_course_page(gateway& g, http::request& request
         v.provider = provider_health_of(tx, id);
         v.leavers = count_leavers(tx, std::vector{id})[id];
         v.steps = first_steps_in(tx, {id}, who.user_id);
+        v.locks = locks_of(tx, id);
         return v;
     };
     const auto v = co_await g.db.snapshot(body);
@@ -275,6 +278,8 @@ async::task<http::response> admin_course_page(gateway& g, http::request& request
     add_structure(data, words, v);
     if (!v.steps.empty() && rights_of(who).changes(id))
         data["first_steps"] = first_steps_json(words, g, v.course, v.steps.front(), v.reading);
+    else if (v.locks.exposed > 0) // hiding the checklist does not hide this
+        data["exposed"] = sentence_of_locks(words, v.locks);
     data["own_title"] = v.course.title;
     data["contact"] = v.course.contact;
     data["sweep_seconds"] = v.course.sweep_seconds ? std::to_string(*v.course.sweep_seconds) : std::string();

@@ -1,5 +1,6 @@
 #include "handlers/catalog/first_steps.hpp"
 
+#include "handlers/catalog/lock_pages.hpp"
 #include "storage/catalog/catalog.hpp"
 
 #include "coursegate/site/page_form.hpp"
@@ -20,6 +21,7 @@ struct one_step
     std::string_view action; // the label of the step's button, until the step is done
     bool is_done = false;
     bool is_begun = false; // a begun step is less urgent than a step not yet begun
+    bool is_grave = false; // shown in red
 };
 
 one_step keys_step(const page_words& words, const course& c, const std::optional<course_health>& reading)
@@ -58,6 +60,20 @@ one_step videos_step(const page_words& words, const std::string& path, const fir
     return out;
 }
 
+one_step locks_step(const page_words& words, const std::string& path, const course_locks& locks)
+{
+    one_step out;
+    out.path = path + "/locks";
+    out.sentence = sentence_of_locks(words, locks);
+    out.is_done = locks.exposed == 0;
+    out.is_grave = !out.is_done;
+    if (locks.has_problem())
+        out.action = say("See what Boomstream says");
+    else if (!locks.is_asked_for)
+        out.action = say("Make the locks");
+    return out;
+}
+
 one_step students_step(const page_words& words, const first_steps& s)
 {
     const auto counted = [&](int n) {
@@ -82,6 +98,8 @@ nlohmann::json first_steps_json(const page_words& words, const gateway& g, const
     std::vector<one_step> all;
     all.push_back(keys_step(words, c, reading));
     all.push_back(videos_step(words, path, steps));
+    if (steps.with_video > 0)
+        all.push_back(locks_step(words, path, steps.locks));
     all.push_back({words.text(say("A video opens when its lesson is passed")), path + "/rules", {}, true});
     all.push_back(students_step(words, steps));
     if (!g.addresses.telegram_bot.empty())
@@ -107,6 +125,7 @@ nlohmann::json first_steps_json(const page_words& words, const gateway& g, const
         one["sentence"] = s->sentence;
         one["path"] = s->path;
         one["is_done"] = s->is_done;
+        one["is_grave"] = s->is_grave;
         if (waits(*s))
             one["action"] = {{"words", words.text(s->action)}, {"is_next", s == next}};
         out["steps"].push_back(std::move(one));

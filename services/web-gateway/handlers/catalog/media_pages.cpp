@@ -120,6 +120,40 @@ nlohmann::json warnings_of_exposure(const page_words& words, const media_view& v
     return out;
 }
 
+std::string unused_columns(const page_words& words, const media_table& table)
+{
+    std::string unused;
+    for (const auto& column : table.unused)
+        unused += (unused.empty() ? "" : ", ") + column;
+    return unused.empty() ? unused
+                          : words.text(say("Columns that are not used: {columns}."), {{"columns", unused}});
+}
+
+// Sorts the changes as the course has its lessons. Many changes are folded, unless one needs a look.
+void arrange_changes(nlohmann::json& data, const page_words& words, const media_world& world, bool takes_away)
+{
+    constexpr std::size_t most_unfolded = 10;
+    auto& changes = data["changes"].get_ref<nlohmann::json::array_t&>();
+    std::map<std::int64_t, std::size_t> places;
+    for (const auto& l : world.structure)
+        places.emplace(l.id, places.size());
+    const auto place_of = [&](const nlohmann::json& change) {
+        const auto found = places.find(change.at("lesson_id").get<std::int64_t>());
+        return std::pair(found == places.end() ? places.size() : found->second, change.at("part").get<int>());
+    };
+    std::stable_sort(changes.begin(), changes.end(),
+        [&](const auto& a, const auto& b) { return place_of(a) < place_of(b); });
+    const auto count = static_cast<std::int64_t>(changes.size());
+    const bool only_adds =
+        std::ranges::all_of(changes, [](const nlohmann::json& c) { return c.at("before") == ""; });
+    const bool any_fault =
+        std::ranges::any_of(changes, [](const nlohmann::json& c) { return !c.value("fault", "").empty(); });
+    data["is_unfolded"] = takes_away || any_fault || changes.size() <= most_unfolded;
+    data["change_count"] =
+        only_adds ? words.plural(say("{n} video will be added"), say("{n} videos will be added"), count)
+                  : words.plural(say("{n} video will change"), say("{n} videos will change"), count);
+}
+
 http::response show_difference(gateway& g, const visitor& who, const media_view& v, const std::string& text,
     const media_table& table, const planned& p, const looked_into& at_boomstream)
 {
@@ -177,18 +211,14 @@ http::response show_difference(gateway& g, const visitor& who, const media_view&
                 {"lesson_title", title_of(lessons, m.lesson_id)}, {"part", m.part},
                 {"before", in_words(v.world, m)}, {"outcome", words.text(say("taken away"))}});
         }
+    arrange_changes(data, words, v.world, gone > 0);
     data["takes_away"] = gone > 0;
     data["gone"] = words.plural(say("The table does not name {n} video that the map has."),
         say("The table does not name {n} videos that the map has."), gone);
     data["may_add"] = p.may_add && gone > 0;
     data["not_added"] = p.not_added.empty() ? std::string() : said_in(g.pages, who.language, p.not_added);
     data["exposing"] = warnings_of_exposure(words, v, p);
-    std::string unused;
-    for (const auto& column : table.unused)
-        unused += (unused.empty() ? "" : ", ") + column;
-    data["unused"] = unused.empty()
-                         ? unused
-                         : words.text(say("Columns that are not used: {columns}."), {{"columns", unused}});
+    data["unused"] = unused_columns(words, table);
     data["has_bad"] = !data["bad"].empty();
     data["bad_count"] = words.plural(say("{n} row can't be saved."), say("{n} rows can't be saved."),
         static_cast<int>(data["bad"].size()));

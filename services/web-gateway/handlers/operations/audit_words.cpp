@@ -57,6 +57,8 @@ constexpr auto audit_words = std::to_array<std::pair<std::string_view, std::stri
     {"course.first_steps", say("The first steps were put aside")},
     {"course.download", say("Students of a course were downloaded")},
     {"course.for_buyers", say("A course was opened to buyers, or to everybody again")},
+    {"course.locks", say("A lock for each video was asked for")},
+    {"course.free_lessons", say("The free lessons were changed")},
     {"subscription.set", say("A subscription at Boomstream was described")},
     {"media.change", say("Videos of lessons were changed")},
     {"media.download", say("The list of videos was downloaded")},

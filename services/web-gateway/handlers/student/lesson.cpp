@@ -10,8 +10,10 @@
 #include "handlers/student/player.hpp"
 #include "storage/audit_log.hpp"
 #include "storage/catalog/catalog.hpp"
+#include "storage/catalog/locks.hpp"
 #include "storage/learning.hpp"
 #include "storage/people/students.hpp"
+#include "storage/requests.hpp"
 #include "storage/student/boomstream_codes.hpp"
 #include "storage/student/play_links.hpp"
 
@@ -258,7 +260,8 @@ struct asked_lesson
 {
     std::vector<found_lesson> in_courses;
     std::optional<play_link> waiting{};
-    typed_codes codes{}; // of the parts that are open
+    typed_codes codes{};  // of the parts that are open
+    bool is_free = false; // not open to the student, and plays for anybody
 };
 
 typed_codes codes_of(db::transaction& tx, const gateway& g, const visitor& who, const found_lesson& p)
@@ -282,10 +285,21 @@ async::task<asked_lesson> read_asked(gateway& g, http::request& request, const v
             const auto& found = out.in_courses.front();
             out.waiting = waiting_play_link(tx, who.session_id, found.t.course.id, lesson_id);
             out.codes = codes_of(tx, g, who, found);
+            out.is_free =
+                found.seen != look::open && !free_videos_of(tx, found.t.course.id, lesson_id).empty();
         }
         return out;
     };
-    co_return co_await g.db.snapshot(body);
+    auto seen = co_await g.db.snapshot(body);
+    const auto& here = seen.in_courses.front();
+    if (here.t.is_given() && (here.at == stage::wanted || here.at == stage::being_decided)) {
+        const auto by = who.acting(request);
+        auto hurry = [&](db::transaction& tx) {
+            request_lesson_first(tx, by, who.user_id, here.t.course.id, lesson_id);
+        };
+        co_await g.db.transact(hurry);
+    }
+    co_return seen;
 }
 
 // The page for staff who open the link of a student's lesson and do not have that lesson themselves. Nothing
@@ -330,7 +344,9 @@ async::task<http::response> lesson_page(gateway& g, http::request& request, cons
     const writer words(g, seen_by);
     if (seen.in_courses.size() > 1)
         co_return g.pages.show("which_course", words.choice(lesson_id_of(request), seen.in_courses), seen_by);
-    auto out = g.pages.show("lesson", words.page(seen.in_courses.front(), seen.waiting, seen.codes), seen_by);
+    auto data = words.page(seen.in_courses.front(), seen.waiting, seen.codes);
+    data["is_free"] = seen.is_free;
+    auto out = g.pages.show("lesson", data, seen_by);
     out.headers.set("Referrer-Policy", "strict-origin"); // Boomstream may check which site embeds it
     out.headers.set("Content-Security-Policy",
         "default-src 'self'; object-src 'none'; base-uri 'none'; frame-ancestors 'none'; frame-src 'self' " +

@@ -35,7 +35,10 @@ constexpr db::statement put_away{"catalog.put_first_steps_away",
 std::vector<first_steps> first_steps_in(
     db::transaction& tx, const std::vector<std::int64_t>& courses, const base::uuid& who_looks)
 {
-    return db::read_all<first_steps>(tx.exec(select_steps, courses, who_looks, most_students_counted));
+    auto out = db::read_all<first_steps>(tx.exec(select_steps, courses, who_looks, most_students_counted));
+    for (auto& steps : out)
+        steps.locks = locks_of(tx, steps.course_id);
+    return out;
 }
 
 void put_first_steps_away(db::transaction& tx, const actor& by, std::int64_t course_id)

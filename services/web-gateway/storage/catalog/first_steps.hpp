@@ -2,6 +2,7 @@
 #pragma once
 
 #include "domain/names.hpp"
+#include "storage/catalog/locks.hpp"
 
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
@@ -22,6 +23,7 @@ struct first_steps
     int students = 0;          // on Stepik
     int with_account = 0;      // students who have an account here
     bool has_telegram = false; // the viewer has linked the bot
+    course_locks locks{};
 };
 
 // Covers only those of `courses` whose checklist was not hidden.

@@ -13,7 +13,8 @@ constexpr db::statement look_up_part{"access.lacks_devices", R"(
     select exists (select from access.v_used_up d join catalog.lesson_media m on m.course_id = d.course_id
         join catalog.courses c on c.course_id = m.course_id
       where d.user_id = $1 and d.course_id = $2 and m.lesson_id = $3 and m.part = $4
-        and d.subscription_code = coalesce(m.subscription_code, c.default_subscription)) as lacks)"};
+        and d.subscription_code in (coalesce(m.subscription_code, c.default_subscription),
+          (select lock_code from access.v_media v where v.course_id = m.course_id and v.boom_media = m.boom_media))) as lacks)"};
 
 constexpr db::statement select_foreign{"access.foreign_buyers", R"(
     select f.foreign_id, f.email, f.subscription_code, f.ends_at, f.left_alone, u.id as user_id,

@@ -1,0 +1,75 @@
+-- Why: one code of a group subscription opens all its videos. So each video gets a subscription of its own, a lock, and older buyers move
+-- there slowly. A free lesson gets one more, whose buyer is any visitor. Of the many calls of one purchase only the first is urgent.
+-- Code before this migration still works: it grants in the author's subscriptions, where the videos stay.
+
+create table locks (
+    lock_id           uuid        primary key default gen_random_uuid(),
+    course_id         bigint      not null,
+    boom_media        text        not null,
+    purpose           text        not null check (purpose in ('students', 'visitors')),
+    -- From the catalog, as of the last look.
+    is_wanted         boolean     not null default true,
+    asked_at          timestamptz not null,
+    lesson_id         bigint      not null,
+    part              int         not null,
+    position          int         not null,               -- in the course
+    title             text        not null,
+    former_code       text,                               -- the subscription that the author gave the video
+    -- At Boomstream.
+    subscription_code text,                               -- null: not made yet, or the answer was lost
+    ready_at          timestamptz,                        -- read back: it holds the video
+    left_former       boolean     not null default false, -- Boomstream took the video out of the author's subscription
+    -- The work.
+    due_at            timestamptz default now(),          -- also the end of a claim; null: nothing to do
+    claims            int         not null default 0,
+    failures          int         not null default 0,     -- refusals in a row
+    problem           text        check (problem in ('refused', 'not_listed', 'video_missing', 'buyer_missing', 'one_subscription',
+                                                     'devices_limited')),
+    detail            text        not null default '',    -- Boomstream's words
+    unique (course_id, boom_media, purpose)
+);
+
+-- The buyer "visitors" of one day (UTC). Its code is no secret: the free lesson's page gives it to everybody.
+create table visitor_buyers (
+    lock_id uuid    not null references locks on delete cascade,
+    day     date    not null,
+    hash    text    not null,
+    is_live boolean not null default false, -- false: written before the call, whose outcome the list tells
+    primary key (lock_id, day)
+);
+
+alter table grants add column moves boolean not null default false; -- the lesson was open before, so no event tells of this grant
+alter table buyers
+    add column may_move boolean not null default false, -- its lessons' turn to move to their locks has come
+    add column follows  boolean not null default false; -- a later call of one purchase: it yields to all other calls of its lane
+drop index buyers_due;
+create index buyers_due on buyers (course_id, lane, follows, due_at) where due_at is not null;
+create index buyers_that_stay on buyers (user_id) where may_move and state = 'closing';
+
+create or replace view v_media as
+    select m.course_id, m.boom_media, m.seconds, m.poster_id, l.subscription_code as lock_code, l.left_former
+    from media m left join locks l on l.course_id = m.course_id and l.boom_media = m.boom_media and l.purpose = 'students'
+        and l.is_wanted and l.ready_at is not null;
+
+create view v_locks as
+    select course_id, boom_media, purpose, lesson_id, position, ready_at is not null as is_ready, problem, detail
+    from locks where is_wanted;
+
+-- Students whose code still opens a whole subscription whose videos have locks.
+create view v_former_buyers as
+    select f.course_id, count(distinct b.user_id)::int as students
+    from (select distinct course_id, former_code from locks
+          where purpose = 'students' and is_wanted and ready_at is not null and not left_former) f
+    join buyers b on b.subscription_code = f.former_code and b.course_id = f.course_id and b.state in ('live', 'closing')
+    group by f.course_id;
+
+create view v_free_videos as
+    select distinct on (l.lock_id) l.course_id, l.lesson_id, l.part, l.boom_media, b.hash
+    from locks l join visitor_buyers b using (lock_id)
+    where l.is_wanted and b.is_live and b.day >= (now() at time zone 'UTC')::date - 1 order by l.lock_id, b.day desc;
+
+-- Lessons that play for strangers now, in all their parts.
+create view v_free_lessons as
+    select course_id, lesson_id from locks l where purpose = 'visitors' and is_wanted group by course_id, lesson_id
+    having bool_and(exists (select from visitor_buyers b where b.lock_id = l.lock_id and b.is_live
+        and b.day >= (now() at time zone 'UTC')::date - 1));

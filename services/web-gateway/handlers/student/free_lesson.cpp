@@ -1,0 +1,77 @@
+#include "handlers/student/free_lesson.hpp"
+
+#include "storage/catalog/locks.hpp"
+#include "storage/student/posters.hpp"
+
+#include "coursegate/base/encoding.hpp"
+#include "coursegate/site/page_words.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <charconv>
+
+namespace coursegate::web_gateway {
+namespace {
+
+// 0, which names nothing, if the path has no number there.
+std::int64_t number_in_path(const http::request& request, const char* name)
+{
+    const auto& text = request.path_parameters.at(name);
+    std::int64_t out = 0;
+    const auto [end, failed] = std::from_chars(text.data(), text.data() + text.size(), out);
+    return failed == std::errc() && end == text.data() + text.size() ? out : 0;
+}
+
+std::vector<free_video> free_videos_named(db::transaction& tx, const http::request& request)
+{
+    return free_videos_of(tx, number_in_path(request, "course_id"), number_in_path(request, "lesson_id"));
+}
+
+} // namespace
+
+async::task<http::response> free_lesson_page(gateway& g, http::request& request)
+{
+    const auto who = co_await find_visitor(g, request);
+    const auto seen_by = who ? reader_of(*who) : reader_of(request);
+    auto body = [&](db::transaction& tx) { return free_videos_named(tx, request); };
+    const auto videos = co_await g.db.read_once(body);
+    if (videos.empty())
+        co_return g.pages.problem(404, seen_by);
+    const page_words words(g.pages, seen_by);
+    nlohmann::json data;
+    data["course_title"] = videos.front().course_title;
+    data["lesson_title"] = videos.front().lesson_title;
+    data["offer"] = videos.front().offer;
+    data["several"] = videos.size() > 1;
+    for (const auto& v : videos) {
+        const auto unnamed = videos.size() > 1
+                                 ? words.text(say("Part {number}"), {{"number", std::to_string(v.part)}})
+                                 : v.lesson_title;
+        data["parts"].push_back({{"part_title", v.title.empty() ? unnamed : v.title},
+            {"frame", g.addresses.player + "/" + base::percent_encode(v.boom_media) +
+                          "?id_recovery=" + base::percent_encode(v.hash)}});
+    }
+    auto out = g.pages.show("free_lesson", data, seen_by);
+    out.headers.set("Referrer-Policy", "strict-origin"); // Boomstream may check which site embeds it
+    out.headers.set("Content-Security-Policy",
+        "default-src 'self'; object-src 'none'; base-uri 'none'; frame-ancestors 'none'; frame-src " +
+            origin_of(g.addresses.player));
+    co_return out;
+}
+
+async::task<http::response> free_poster_route(gateway& g, http::request& request)
+{
+    auto body = [&](db::transaction& tx) -> std::optional<kept_picture> {
+        const auto videos = free_videos_named(tx, request);
+        if (videos.empty() || !videos.front().poster_id)
+            return std::nullopt;
+        return find_poster(tx, *videos.front().poster_id);
+    };
+    auto found = co_await g.db.snapshot(body);
+    auto out = found ? http::response::text(200, std::move(found->jpeg), "image/jpeg")
+                     : http::response::text(404, "");
+    out.headers.set("Cache-Control", found ? "public, max-age=3600" : "no-store");
+    co_return out;
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,14 @@
+// A lesson that plays for anybody, with the day's code of the buyer "visitors". That code opens this lesson's
+// videos only. Both routes answer 404 unless the lesson plays for strangers now.
+#pragma once
+
+#include "handlers/boundary/visitor.hpp"
+
+namespace coursegate::web_gateway {
+
+// GET /free/{course_id}/{lesson_id}
+async::task<http::response> free_lesson_page(gateway& g, http::request& request);
+// GET /free/{course_id}/{lesson_id}/poster: of its first video, as JPEG.
+async::task<http::response> free_poster_route(gateway& g, http::request& request);
+
+} // namespace coursegate::web_gateway
