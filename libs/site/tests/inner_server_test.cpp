@@ -154,7 +154,7 @@ TEST_CASE("what a use refuses is a page for people and JSON for programs")
     CHECK(page.status == 400);
     const auto why = read_part(page.body);
     REQUIRE(why);
-    CHECK(why->title == "Це не вдалося зрозуміти");
+    CHECK(why->title == "Перевірте, що ви ввели");
     CHECK(why->body.find("Електронна пошта: ") != std::string::npos);
 
     const auto json = d.ask("GET", "/v1/guests?wrong=1");
