@@ -121,7 +121,7 @@ told_refusal tell(const refused& no, const pages& p, const reader& who)
     if (no.field().empty())
         return {400, p.problem_part(400, who)};
     return {400, p.short_page(p.text(who.language, say("This could not be understood")),
-                     fault_sentence(p, who.language, no), "/dashboard", who)};
+                     fault_sentence(p, who.language, no), home_of(who), who)};
 }
 
 } // namespace coursegate::site

@@ -72,7 +72,8 @@ problem_words words_of(int status)
     case 405:
         return {say("This can't be done here"), say("Go back to the start page and try from there.")};
     case 413:
-        return {say("This is too large"), say("This page takes less at once. Go back and send less.")};
+        return {
+            say("This is too large"), say("Go back and send less: compress the file, or send a link to it.")};
     case 429:
         return {say("Too many requests"), say("Please wait a little before you try again.")};
     case 503:
@@ -82,6 +83,23 @@ problem_words words_of(int status)
         return {say("Something went wrong on our side"),
             say("It has been noted. Please try again a little later.")};
     }
+}
+
+// The name of a button that leads to `path`.
+std::string_view name_of_way(std::string_view path)
+{
+    constexpr auto names = std::to_array<std::pair<std::string_view, std::string_view>>({
+        {"/dashboard", say("Go to my courses")},
+        {"/login", say("Sign in")},
+        {"/shop", say("Back to the purchase")},
+        {"/purchases", say("Back to the purchase")},
+        {"/lessons", say("Back to the lesson")},
+        {"/profile", say("To the profile")},
+    });
+    for (const auto& [front, name] : names)
+        if (path.starts_with(front))
+            return name;
+    return path == "/" ? say("To the front page") : say("Back to where you were");
 }
 
 void note_school(nlohmann::json& out)
@@ -133,7 +151,13 @@ reader reader_of(const http::request& request)
     reader out;
     if (auto language = language_of(request); !language.empty())
         out.language = std::move(language);
+    out.has_session = cookie(request, "__Host-session").has_value();
     return out;
+}
+
+std::string home_of(const reader& who)
+{
+    return who.name || who.has_session ? "/dashboard" : "/";
 }
 
 // Every page and part in every language, and the data that all pages of a language share.
@@ -288,14 +312,15 @@ std::string pages::fill_part(std::string_view part, mustache::value data, const 
 
 http::response pages::problem(int status, const reader& who) const
 {
-    return frame(problem_part(status, who), {}, who, status);
+    // The server refuses some requests before it knows who asks. Such a page must not look like a sign-out.
+    const nlohmann::json around{{"has_session", who.has_session}};
+    return frame(problem_part(status, who), around, who, status);
 }
 
 page_part pages::problem_part(int status, const reader& who) const
 {
     const auto words = words_of(status);
-    return short_page(text(who.language, words.title), text(who.language, words.sentence),
-        who.name ? "/dashboard" : "/", who);
+    return short_page(text(who.language, words.title), text(who.language, words.sentence), home_of(who), who);
 }
 
 page_part pages::short_page(const std::string& heading, const std::string& sentence,
@@ -307,10 +332,10 @@ page_part pages::short_page(const std::string& heading, const std::string& sente
         out.body += before;
         append_html(out.body, words);
     };
-    add("<section class=\"narrow\">\n<h1>", heading);
+    add("<section class=\"narrow door\">\n<h1>", heading);
     add("</h1>\n<p>", sentence);
     add("</p>\n<p><a class=\"button\" href=\"", way_on);
-    add("\">", text(who.language, say("Go on")));
+    add("\">", text(who.language, name_of_way(way_on)));
     out.body += "</a></p>\n</section>\n";
     return out;
 }

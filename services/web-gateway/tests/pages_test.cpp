@@ -191,3 +191,12 @@ TEST_CASE("each refusal has its words, and only what is unknown is our fault")
     CHECK(says(429).status == 429);
     CHECK(has(says(418).body, "Something went wrong on our side"));
 }
+
+TEST_CASE("the button of a page that went wrong says where it leads")
+{
+    const std::pair<std::string, std::string> ways[] = {{"/", "To the front page"},
+        {"/dashboard", "Go to my courses"}, {"/login?next=%2Fshop", "Sign in"},
+        {"/shop/7", "Back to the purchase"}, {"/profile/identities", "To the profile"}};
+    for (const auto& [path, name] : ways)
+        CHECK(has(the_site().short_page("No", "No.", path, in("en")).body, path + "\">" + name + "</a>"));
+}

@@ -30,6 +30,7 @@ struct reader : listener
 {
     std::optional<std::string> name; // set only for a signed-in reader
     std::string csrf;                // for the hidden field of every form
+    bool has_session = false;        // a stranger whose browser has sent a session that nobody has looked up
     bool is_staff = false;           // the navigation shows a link to /admin
 };
 
@@ -37,6 +38,9 @@ struct reader : listener
 std::string language_of(const http::request& request);
 // An anonymous reader with the language from language_of(), else ru.
 reader reader_of(const http::request& request);
+
+// Where a page that went wrong sends this reader: "/dashboard" or "/".
+std::string home_of(const reader& who);
 
 // A navigation entry, in addition to the site's own pages.
 struct place
@@ -82,7 +86,8 @@ public:
     http::response problem(int status, const reader& who) const;
     page_part problem_part(int status, const reader& who) const;
 
-    // A page with a heading, a sentence and a button that leads to `way_on`, all in the reader's language.
+    // A page with a heading, a sentence and a button that leads to `way_on`, all in the reader's language. The
+    // button names the page that it leads to.
     page_part short_page(const std::string& heading, const std::string& sentence, const std::string& way_on,
         const reader& who) const;
 
