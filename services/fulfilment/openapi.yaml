@@ -428,6 +428,8 @@ paths:
                 package_id: {type: string, format: uuid}
                 address: {type: string, description: 'A link, of a kind that the package takes.'}
                 words: {type: string, maxLength: 2000}
+                lesson_id: {type: integer, format: int64, description: A lesson of the package's course. The work and its answer stand below it.}
+                reply_to: {type: string, format: uuid, description: 'One''s own task that is done. A reply uses a unit, needs only `words`, and keeps that task''s lesson and link.'}
                 fields: {type: object, additionalProperties: {type: string}, description: What else the package asks for.}
             example: {package_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e05, address: github.com/anna/homework, words: Only the second exercise., fields: {Group: B2}}
       responses:
@@ -576,6 +578,8 @@ components:
         words: {type: string, description: The buyer's.}
         fields: {type: object, additionalProperties: {type: string}, description: What else the buyer filled in.}
         file: {type: string, nullable: true, description: Name of the file that came with it.}
+        lesson_id: {type: integer, format: int64, nullable: true, description: The lesson that the work belongs to.}
+        reply_to: {type: string, format: uuid, nullable: true, description: The earlier task whose result the buyer replies to.}
         state: {$ref: '#/components/schemas/TaskState'}
         tries: {type: integer, description: Leases that came to nothing.}
         created_at: {type: string, format: date-time}
@@ -597,6 +601,8 @@ components:
         due_at: {type: string, format: date-time, nullable: true}
         ended_at: {type: string, format: date-time, nullable: true}
         answer: {type: string, nullable: true}
+        lesson_id: {type: integer, format: int64, nullable: true, description: The lesson that the work belongs to.}
+        reply_to: {type: string, format: uuid, nullable: true, description: The earlier task whose result the buyer replies to.}
     Quota:
       type: object
       required: [units_a_day, left, next_at, until]

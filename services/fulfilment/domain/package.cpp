@@ -43,6 +43,12 @@ site::refused missing(const std::string& field)
 
 } // namespace
 
+std::string_view too_large_for(const package& p)
+{
+    return p.address_kinds.empty() ? say("The file is larger than 5 MB. Compress it, or send a part of it.")
+                                   : say("The file is larger than 5 MB. Compress it, or send a link.");
+}
+
 package checked(package p)
 {
     site::checked_id(p.course_id, "course_id");
@@ -80,11 +86,13 @@ unit_words checked(unit_words w, const package& p)
         w.file.clear();
     w.file_name = site::checked_line(w.file_name, "file", 200);
     if (w.file.size() > largest_file)
-        throw site::invalid("file", input::sentence{std::string(say("A file may have 5 MB at most.")), {}});
+        throw site::invalid("file", input::sentence{std::string(too_large_for(p)), {}});
     const bool wants_something = !p.address_kinds.empty() || p.takes_file;
-    if (wants_something && w.address.empty() && w.file_name.empty())
+    if (wants_something && !w.reply_to && w.address.empty() && w.file_name.empty())
         throw missing(p.address_kinds.empty() ? "file" : "address");
     w.words = written_text(w.words, "words", 2000);
+    if (w.reply_to && w.words.empty())
+        throw missing("words");
     for (const auto& [name, text] : w.fields)
         if (std::none_of(p.fields.begin(), p.fields.end(),
                 [&name = name](const asked_field& f) { return f.name == name; }))

@@ -11,6 +11,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace coursegate::fulfilment {
@@ -55,8 +56,12 @@ struct unit_words
     std::map<std::string, std::string> fields{}; // by field name
     std::string file_name;                       // empty: there is none
     std::string file;                            // its bytes
+    std::optional<std::int64_t> lesson_id{};     // the lesson that the work belongs to
+    std::optional<base::uuid> reply_to{}; // the task whose answer the buyer replies to; then words are enough
 };
 inline constexpr std::size_t largest_file = 5 * 1024 * 1024;
+// What the buyer of `p` is told about a larger file: a text of the catalogue.
+std::string_view too_large_for(const package& p);
 
 // Validates and cleans the input against the package's rules. Throws `refused` naming "address", "words",
 // "file", or an extra field by its name.

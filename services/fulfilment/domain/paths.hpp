@@ -3,6 +3,7 @@
 
 #include "coursegate/base/uuid.hpp"
 
+#include <cstdint>
 #include <string>
 
 namespace coursegate::fulfilment {
@@ -19,6 +20,15 @@ inline std::string path_of_package(const base::uuid& package_id) // must match t
 inline std::string path_of_own_task(const base::uuid& task_id)
 {
     return "/work?task=" + base::to_string(task_id);
+}
+inline std::string path_of_reply(
+    const base::uuid& package_id, const base::uuid& task_id) // as in v_lesson_tasks
+{
+    return path_of_package(package_id) + "&reply_to=" + base::to_string(task_id);
+}
+inline std::string path_of_lesson(std::int64_t course_id, std::int64_t lesson_id) // web-gateway's page
+{
+    return "/lessons/" + std::to_string(lesson_id) + "?course=" + std::to_string(course_id);
 }
 
 // The staff's pages.

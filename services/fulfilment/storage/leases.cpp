@@ -34,8 +34,9 @@ constexpr db::statement take_tasks{"fulfilment.lease", R"(
         worker_id = $3, begun = $4
       where t.task_id = any (array(select task_id from free)) returning t.*)
     select t.*, p.course_id, p.title, p.category, coalesce(f.name, '') as file, coalesce(l.said, '') as said,
-      coalesce(w.name, '') as worker
+      coalesce(w.name, '') as worker, o.lesson_id, o.lesson_title, o.reply_to
     from t join fulfilment.packages p using (package_id) left join fulfilment.files f using (task_id)
+    left join fulfilment.task_topics o using (task_id)
     left join fulfilment.lease_ends l on l.token = t.token left join fulfilment.workers w on w.worker_id = t.worker_id
     order by t.free_at, t.number)"};
 

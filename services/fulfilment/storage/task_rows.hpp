@@ -7,7 +7,7 @@
 
 namespace coursegate::fulfilment {
 
-// Of a row with the columns of fulfilment.task_rows.
+// Of a row with the columns of fulfilment.task_rows and fulfilment.task_topics.
 task read_task(const pqxx::row& r);
 
 // The task's target in the audit log. The course prefix lets the course's authors see the entry.

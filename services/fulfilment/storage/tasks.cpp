@@ -14,7 +14,8 @@ namespace coursegate::fulfilment {
 
 BOOST_DESCRIBE_STRUCT(task, (),
     (task_id, number, package_id, course_id, title, category, user_id, address, words, file, tries,
-        created_at, free_at, due_at, ended_at, token, worker_id, worker, leased_until, begun))
+        created_at, free_at, due_at, ended_at, token, worker_id, worker, leased_until, begun, lesson_id,
+        lesson_title, reply_to))
 BOOST_DESCRIBE_STRUCT(past_lease, (), (worker, leased_at, ended_at, outcome, said))
 
 namespace {
@@ -23,15 +24,15 @@ using site::refusal;
 using site::refused;
 
 constexpr db::statement select_of_buyer{"fulfilment.tasks_of_buyer", R"(
-    select * from fulfilment.task_rows
+    select * from fulfilment.task_rows left join fulfilment.task_topics using (task_id)
     where user_id = $1 and ($2::uuid is null or package_id = $2) and ($3::bigint is null or number < $3)
     order by number desc limit $4)"};
 
-constexpr db::statement select_task{
-    "fulfilment.task", "select * from fulfilment.task_rows where task_id = $1"};
+constexpr db::statement select_task{"fulfilment.task",
+    "select * from fulfilment.task_rows left join fulfilment.task_topics using (task_id) where task_id = $1"};
 
 constexpr db::statement select_tasks{"fulfilment.tasks", R"(
-    select * from fulfilment.task_rows
+    select * from fulfilment.task_rows left join fulfilment.task_topics using (task_id)
     where ($1::bigint[] is null or course_id = any ($1)) and ($2::uuid is null or package_id = $2)
       and ($3::bigint is null or course_id = $3) and ($4::text is null or state = $4)
       and ($5::uuid is null or worker_id = $5) and ($6::uuid is null or user_id = $6)

@@ -30,6 +30,9 @@ struct task
     std::string words;
     std::map<std::string, std::string> fields{};
     std::string file; // the file's name; empty: no file
+    std::optional<std::int64_t> lesson_id{};
+    std::optional<std::string> lesson_title{};
+    std::optional<base::uuid> reply_to{}; // the task whose answer this task replies to
 
     task_state state = task_state::waiting;
     int tries = 0; // leases that ended without a result

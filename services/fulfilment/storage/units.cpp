@@ -4,6 +4,7 @@
 #include "storage/lease_ends.hpp"
 #include "storage/package_rows.hpp"
 #include "storage/packages.hpp"
+#include "storage/topics.hpp"
 
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/site/audit.hpp"
@@ -180,6 +181,7 @@ used_unit use_unit(db::transaction& tx, const site::actor& by, const buyer& who,
         require_try(tx, who, p->package_id, day, std::max(out.left.a_day, p->units_a_day));
         // Asked before the insert too: a file that is rolled back has been written to the disk all the same.
         require_room(tx, limits, who.user_id, p->package_id, std::ssize(said.file));
+        keep_topic(tx, wish.task_id, who.user_id, *p, said);
         if (!said.file_name.empty()) {
             tx.exec(insert_file, wish.task_id, said.file_name, db::bytes(said.file));
             confirm_room(tx, limits, who.user_id, p->package_id);

@@ -55,7 +55,7 @@ struct used_unit
 };
 
 // Creates the task and publishes unit_used in one transaction. Only calls for the same buyer and package wait
-// for each other. Throws `refused`: the errors of checked(); not_found for a package that the buyer does not
+// for each other. Throws `refused`: the errors of checked() and keep_topic(); not_found for a package that the buyer does not
 // have; conflict for a task_id that is taken, for a try beyond three times the day's units, and for a storage
 // quota that is used up. A crash before COMMIT leaves nothing; after COMMIT, a retry
 // with the same wish finds its task.

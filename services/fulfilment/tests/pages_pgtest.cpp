@@ -80,7 +80,8 @@ public:
 TEST_CASE("a buyer sends a link, somebody does it on a page, and the buyer reads the answer", "[pages]")
 {
     front_office o;
-    CHECK_THAT(o.page(o.anna, "/work"), Contains("2 requests left today") && Contains("name=\"address\""));
+    CHECK_THAT(
+        o.page(o.anna, "/work"), Contains("You can send 2 more today") && Contains("name=\"address\""));
 
     const auto wrong = o.send_link("t.me/school");
     CHECK(wrong.status == 422);
@@ -102,11 +103,56 @@ TEST_CASE("a buyer sends a link, somebody does it on a page, and the buyer reads
 
     CHECK_THAT(o.page(o.anna, sent),
         Contains(">Done</h1>") && Contains("<p>It is.</p>") && Contains("href=\"https://example.org/why\""));
-    CHECK_THAT(o.page(o.anna, "/work"), Contains("1 request left today") && Contains("It is."));
+    CHECK_THAT(o.page(o.anna, "/work"), Contains("You can send 1 more today") && Contains("It is."));
     o.leads_to(o.send_link("github.com/anna/tables"));
     CHECK_THAT(o.page(o.anna, "/work"), Contains("Again in ") && !Contains("name=\"address\""));
     CHECK(o.send_link("github.com/anna/trees").status == 422);
     CHECK(o.one("select count(*) from fulfilment.tasks") == "2");
+}
+
+TEST_CASE("homework belongs to a lesson, and its buyer can reply to the answer", "[pages]")
+{
+    front_office o;
+    o.sql("create table learning.test_structure as select * from learning.v_structure;"
+          "insert into learning.test_structure values (5, 50, 1, 'Basics', 501, 1, 'Loops', 2, false),"
+          " (6, 60, 1, 'Other', 601, 1, 'Of another course', 2, false);"
+          "create or replace view learning.v_structure as select * from learning.test_structure");
+    const auto package = o.text(o.reviews.package_id);
+    const auto send = [&](const site::visitor& who, testkit::played_gateway::fields typed) {
+        typed.emplace_back("once", o.text(base::new_uuid()));
+        return o.gateway.post(who, "/work/" + package, typed);
+    };
+    CHECK_THAT(o.page(o.anna, "/work?package=" + package + "&lesson=501"),
+        Contains("value=\"501\" selected>Loops") && !Contains("Of another course"));
+    CHECK_THAT(send(o.anna, {{"address", "github.com/anna/loops"}, {"lesson", "601"}}).text,
+        Contains("id=\"lesson-wrong\">The course has no such lesson."));
+    const auto sent = o.leads_to(send(o.anna, {{"address", "github.com/anna/loops"}, {"lesson", "501"}}));
+    const auto first = o.one("select task_id from fulfilment.tasks");
+    CHECK(send(o.anna, {{"reply_to", first}, {"words", "Well?"}}).status == 400); // there is no answer yet
+
+    const auto taken = o.lease(o.wanda).at(0);
+    CHECK(taken.lesson_id == 501);
+    o.say(o.wanda, taken, lease_word::done, "Use for.");
+    const auto form = o.one("select reply_path from fulfilment.v_lesson_tasks where answer = 'Use for.'");
+    CHECK_THAT(o.page(o.anna, sent), Contains("reply_to=" + first) && Contains("/lessons/501?course=5"));
+    CHECK_THAT(o.page(o.anna, form), Contains("name=\"reply_to\"") && !Contains("name=\"lesson\""));
+    CHECK_THAT(send(o.anna, {{"reply_to", first}}).text, Contains("id=\"words-wrong\""));
+    o.sell({o.clara.user_id, "UTC"});
+    const auto strangers = send(o.clara, {{"reply_to", first}, {"words", "Whose is it?"}});
+    CHECK(strangers.status == 400);
+    CHECK_THAT(strangers.text, !Contains("Use for."));
+    CHECK(o.one("select count(*) from fulfilment.tasks") == "1");
+
+    o.leads_to(send(o.anna, {{"reply_to", first}, {"words", "Why not while?"}}));
+    const auto reply = o.lease(o.wanda).at(0);
+    CHECK(reply.reply_to == taken.task_id);
+    CHECK(reply.address == taken.address);
+    CHECK(
+        o.one(
+            "select string_agg(sent, ', ' order by number) from fulfilment.v_lesson_tasks where lesson_id = 501") ==
+        taken.address + ", Why not while?");
+    CHECK_THAT(o.page(o.clara, "/admin/work/tasks/" + o.text(reply.task_id)),
+        Contains("Use for.") && Contains("Loops"));
 }
 
 TEST_CASE("who writes longer than a lease lasts loses no word, unless somebody else has the task", "[pages]")

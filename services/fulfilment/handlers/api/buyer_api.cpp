@@ -23,8 +23,9 @@ nlohmann::json own_json(const task& t)
 {
     const bool has_answer = has_ended(t.state) && !t.said.empty();
     return {{"task_id", json_of(t.task_id)}, {"number", t.number}, {"package_id", json_of(t.package_id)},
-        {"title", t.title}, {"state", json_of(t.state)}, {"created_at", json_of(t.created_at)},
-        {"due_at", json_of(t.due_at)}, {"ended_at", json_of(t.ended_at)},
+        {"lesson_id", json_of(t.lesson_id)}, {"reply_to", json_of(t.reply_to)}, {"title", t.title},
+        {"state", json_of(t.state)}, {"created_at", json_of(t.created_at)}, {"due_at", json_of(t.due_at)},
+        {"ended_at", json_of(t.ended_at)},
         {"answer", has_answer ? nlohmann::json(t.said) : nlohmann::json()}};
 }
 
@@ -35,6 +36,8 @@ unit_wish wish_in(site::body_reader& body)
     out.package_id = site::checked_uuid(body.text("package_id"), "package_id");
     out.said.address = body.optional_text("address").value_or("");
     out.said.words = body.optional_text("words").value_or("");
+    out.said.lesson_id = body.optional_integer("lesson_id");
+    out.said.reply_to = body.optional_text("reply_to", site::checked_uuid);
     return out;
 }
 

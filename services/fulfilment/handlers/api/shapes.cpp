@@ -26,7 +26,8 @@ nlohmann::json json_of(const task& t)
         {"category", t.category}, {"address", json_or_null(t.address)}, {"words", t.words},
         {"fields", t.fields}, {"file", json_or_null(t.file)}, {"state", json_of(t.state)}, {"tries", t.tries},
         {"created_at", json_of(t.created_at)}, {"due_at", json_of(t.due_at)},
-        {"ended_at", json_of(t.ended_at)}, {"said", json_or_null(t.said)}};
+        {"ended_at", json_of(t.ended_at)}, {"said", json_or_null(t.said)},
+        {"lesson_id", json_of(t.lesson_id)}, {"reply_to", json_of(t.reply_to)}};
     const bool is_leased = t.state == task_state::leased;
     out["token"] = is_leased ? nlohmann::json(t.token) : nlohmann::json();
     out["leased_until"] = is_leased ? json_of(t.leased_until) : nlohmann::json();

@@ -3,6 +3,7 @@
 #include "handlers/context.hpp"
 #include "handlers/pages/work_words.hpp"
 #include "storage/packages.hpp"
+#include "storage/topics.hpp"
 #include "storage/units.hpp"
 
 #include "coursegate/site/input.hpp"
@@ -67,6 +68,10 @@ answer show_unit(const context& d, const visitor& who, base::uuid task_id)
         {"lines", text_lines(t->said)}, {"has_answer", has_ended(t->state) && !t->said.empty()},
         {"sent", sent_json(words, *t)}, {"package_path", path_of_package(t->package_id)},
         {"can_cancel", t->state == task_state::waiting},
+        {"reply_path",
+            t->state == task_state::done ? path_of_reply(t->package_id, t->task_id) : std::string()},
+        {"earlier_path", t->reply_to ? path_of_own_task(*t->reply_to) : std::string()},
+        {"lesson_path", t->lesson_id ? path_of_lesson(t->course_id, *t->lesson_id) : std::string()},
         {"cancel_path", path_of_packages() + "/" + base::to_string(t->task_id) + "/cancel"}};
     co_return answer_of(d.pages.draw("work_unit", data, reader_of(who)));
 }
@@ -77,20 +82,28 @@ struct work_view
 {
     std::vector<holding> all;
     std::vector<task> sent;
-    std::optional<std::size_t> chosen{}; // index into `all`
+    std::optional<std::size_t> chosen{};  // index into `all`
+    std::vector<course_lesson> lessons{}; // to choose from; empty for a reply
+    std::optional<task> earlier{};        // the task whose answer the buyer replies to
 };
 
 // The page's query parameters.
 struct wanted_page
 {
     std::optional<base::uuid> package_id{};
-    std::optional<std::int64_t> before{}; // cursor: a unit's number
+    std::optional<std::int64_t> before{};    // cursor: a unit's number
+    std::optional<std::int64_t> lesson_id{}; // preselected in the form
+    std::optional<base::uuid> reply_to{};
 
     std::string path() const
     {
         auto out = package_id ? path_of_package(*package_id) : path_of_packages();
         if (before)
             out += (package_id ? "&before=" : "?before=") + std::to_string(*before);
+        if (package_id && lesson_id)
+            out += "&lesson=" + std::to_string(*lesson_id);
+        if (package_id && reply_to)
+            out += "&reply_to=" + base::to_string(*reply_to);
         return out;
     }
 };
@@ -111,6 +124,10 @@ work_view read_work(db::transaction& tx, const visitor& who, const wanted_page& 
         out.chosen = static_cast<std::size_t>(std::ranges::find_if(out.all, is_it) - out.all.begin());
     else if (out.all.size() == 1)
         out.chosen = 0;
+    if (what.package_id && what.reply_to)
+        out.earlier = answered_task(tx, who.user_id, *what.package_id, *what.reply_to);
+    else if (out.chosen)
+        out.lessons = lessons_of(tx, out.all.at(*out.chosen).what.course_id);
     out.sent = tasks_of(tx, who.user_id, units_on_page + 1, what.package_id, what.before);
     return out;
 }
@@ -141,6 +158,20 @@ nlohmann::json chosen_json(const site::page_words& words, const holding& h, cons
     return out;
 }
 
+// The form's part about the lesson, or about the answer that the buyer replies to.
+nlohmann::json topic_json(const work_view& view, const typed_unit& typed)
+{
+    nlohmann::json out{{"has_lessons", !view.lessons.empty()}, {"lessons", nlohmann::json::array()},
+        {"wrong_lesson", typed.wrong.field == "lesson_id" ? typed.wrong.sentence : std::string()}};
+    for (const auto& l : view.lessons)
+        out["lessons"].push_back(
+            {{"value", l.lesson_id}, {"shown", l.title}, {"is_chosen", l.lesson_id == typed.said.lesson_id}});
+    if (view.earlier)
+        out["reply"] = {
+            {"task_id", base::to_string(view.earlier->task_id)}, {"lines", text_lines(view.earlier->said)}};
+    return out;
+}
+
 std::string said_state(const site::page_words& words, const task& t)
 {
     switch (t.state) {
@@ -162,7 +193,8 @@ nlohmann::json unit_json(const site::page_words& words, const task& t, bool name
 {
     const auto sent = sent_in_short(t);
     return {{"path", path_of_own_task(t.task_id)}, {"sent", sent.empty() ? t.title : sent},
-        {"of", names_package && !sent.empty() ? t.title : std::string()}, {"state", said_state(words, t)},
+        {"of", names_package && !sent.empty() ? t.title : std::string()},
+        {"lesson", t.lesson_title.value_or("")}, {"state", said_state(words, t)},
         {"is_done", t.state == task_state::done}, {"is_open", !has_ended(t.state)},
         {"when", words.ago(t.ended_at.value_or(t.created_at))},
         {"lines", has_ended(t.state) ? text_lines(t.said) : nlohmann::json::array()}};
@@ -176,11 +208,19 @@ answer show_work(const context& d, const visitor& who, wanted_page what, typed_u
     const auto* chosen = view.chosen ? &view.all.at(*view.chosen) : nullptr;
     nlohmann::json data{{"none", view.all.empty()},
         {"is_one_of_many", chosen != nullptr && view.all.size() > 1},
-        {"heading", chosen != nullptr ? chosen->what.title : words.text(say("Services"))},
+        {"heading", chosen != nullptr ? chosen->what.title : words.text(say("Homework"))},
         // A page that shows rejected input does not update itself, so that the input stays until it is sent
         // again.
         {"from", typed.wrong.empty() ? what.path() : std::string()},
         {"fault", typed.wrong.field.empty() ? typed.wrong.sentence : std::string()}};
+    if (typed.wrong.empty()) {
+        typed.said.lesson_id = what.lesson_id;
+        if (view.earlier) {
+            typed.said.reply_to = view.earlier->task_id;
+            typed.said.fields = view.earlier->fields;
+        }
+    }
+    data.update(topic_json(view, typed));
     if (chosen != nullptr)
         data["chosen"].push_back(chosen_json(words, *chosen, typed));
     else
@@ -205,6 +245,8 @@ answer work_page(const context& d, http::request& request, const visitor& who)
     wanted_page what;
     what.package_id = query.text("package", site::checked_uuid);
     what.before = query.number("before");
+    what.lesson_id = query.number("lesson");
+    what.reply_to = query.text("reply_to", site::checked_uuid);
     query.finish();
     if (task_id)
         return show_unit(d, who, site::checked_uuid(*task_id, "task"));
@@ -221,6 +263,10 @@ unit_wish sent_unit(const http::request& request, const package& p)
         out.task_id = site::checked_uuid(text("once"), "once");
         out.said.address = text("address");
         out.said.words = text("words");
+        if (const auto lesson = text("lesson"); !lesson.empty())
+            out.said.lesson_id = site::checked_stepik_id(lesson, "lesson");
+        if (const auto earlier = text("reply_to"); !earlier.empty())
+            out.said.reply_to = site::checked_uuid(earlier, "reply_to");
         for (std::size_t i = 0; i < p.fields.size(); ++i)
             out.said.fields[p.fields[i].name] = text(input_of_field(i));
     };
@@ -269,6 +315,7 @@ answer use_form(const context& d, http::request& request, const visitor& who)
     typed.said.file.clear(); // the page can't show it again, and would copy it
     wanted_page same;
     same.package_id = package_id;
+    same.reply_to = wish.said.reply_to;
     co_return co_await show_work(d, who, same, typed);
 }
 

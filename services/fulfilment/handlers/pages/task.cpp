@@ -26,6 +26,7 @@ struct task_view
     task what;
     std::string buyer_email; // empty: the account has gone
     std::vector<past_lease> past;
+    std::optional<task> earlier{}; // the task whose answer `what` replies to
 };
 
 std::string said_standing(const site::page_words& words, const task& t, bool is_mine)
@@ -69,6 +70,8 @@ page_answer show_task(
         out.what = task_seen_by(tx, site::rights_of(who), task_id);
         out.buyer_email = email_of(tx, out.what.user_id);
         out.past = past_leases(tx, task_id);
+        if (out.what.reply_to)
+            out.earlier = task_seen_by(tx, site::rights_of(who), *out.what.reply_to);
         return out;
     };
     const auto view = co_await d.db.snapshot(body);
@@ -89,6 +92,9 @@ page_answer show_task(
         data["due"] = t.is_late(words.now())
                           ? words.text(say("was due {when}"), {{"when", words.moment(*t.due_at)}})
                           : words.text(say("due {when}"), {{"when", words.moment(*t.due_at)}});
+    if (const auto& e = view.earlier)
+        data["earlier"] = {{"number", std::to_string(e->number)}, {"path", path_of_task(e->task_id)},
+            {"lines", text_lines(e->said)}};
     for (const auto& l : view.past)
         data["past"].push_back({{"when", words.moment(l.ended_at)}, {"worker", l.worker},
             {"outcome", said_outcome(words, l)}, {"lines", text_lines(l.said)}});

@@ -32,7 +32,7 @@ std::string said_quota(const site::page_words& words, const quota& q)
 {
     constexpr auto longest_day = 25h; // when clocks are put back
     if (q.left > 0)
-        return words.plural(say("{n} request left today"), say("{n} requests left today"), q.left);
+        return words.plural(say("You can send {n} more today"), say("You can send {n} more today"), q.left);
     if (!q.next_at)
         return words.text(say("Nothing is left of it. Buy it again to go on."));
     const auto wait = *q.next_at - words.now();
@@ -59,6 +59,7 @@ nlohmann::json sent_json(const site::page_words& words, const task& t)
         if (!text.empty())
             out.push_back({{"what", std::move(what)}, {"lines", text_lines(text)}});
     };
+    add(words.text(say("Lesson")), t.lesson_title.value_or(""));
     add(words.text(say("Link")), t.address);
     add(words.text(say("File")), t.file);
     for (const auto& [name, text] : t.fields)
@@ -70,6 +71,8 @@ nlohmann::json sent_json(const site::page_words& words, const task& t)
 
 std::string sent_in_short(const task& t)
 {
+    if (t.reply_to && !t.words.empty())
+        return beginning_of(t.words, longest_line);
     std::string_view address = t.address;
     for (const std::string_view front : {"https://", "http://", "www."})
         if (address.starts_with(front))
@@ -97,16 +100,23 @@ nlohmann::json inputs_json(const site::page_words& words, const package& p, cons
             {"is_needed", false}, {"is_link", false}, {"is_file", false}, {"is_comment", false}});
         return out.back();
     };
+    const bool is_reply = typed.said.reply_to.has_value();
+    if (is_reply) {
+        auto& reply = add("words", words.text(say("Your reply or question")), "words", typed.said.words);
+        reply["is_comment"] = reply["is_needed"] = true;
+    }
     if (!p.address_kinds.empty()) {
         auto& link = add("address", words.text(say("Link")), "address", typed.said.address);
         link["is_link"] = true;
-        link["is_needed"] = !p.takes_file;
+        link["is_needed"] = !p.takes_file && !is_reply;
         link["help"] = address_examples(p.address_kinds);
     }
     if (p.takes_file) {
         auto& file = add("file", words.text(say("File")), "file", "");
         file["is_file"] = true;
-        file["is_needed"] = p.address_kinds.empty();
+        file["is_needed"] = p.address_kinds.empty() && !is_reply;
+        file["most_bytes"] = largest_file;
+        file["too_large"] = words.text(too_large_for(p));
         file["help"] = p.address_kinds.empty()
                            ? words.text(say("5 MB at most."))
                            : words.text(say("In place of the link, or beside it. 5 MB at most."));
@@ -117,7 +127,8 @@ nlohmann::json inputs_json(const site::page_words& words, const package& p, cons
         add(input_of_field(i), name, name,
             value == typed.said.fields.end() ? "" : value->second)["is_needed"] = p.fields[i].is_required;
     }
-    add("words", words.text(say("Comment")), "words", typed.said.words)["is_comment"] = true;
+    if (!is_reply)
+        add("words", words.text(say("Comment")), "words", typed.said.words)["is_comment"] = true;
     for (auto& one : out) {
         std::string by;
         for (const auto* text : {"wrong", "help"})

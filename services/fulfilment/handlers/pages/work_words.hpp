@@ -18,7 +18,7 @@ namespace coursegate::fulfilment {
 
 // "3 h 12 min", "40 min"; rounded up to whole minutes.
 std::string said_wait(const site::page_words& words, base::duration wait);
-// "2 requests left today", "Again in 3 h 12 min"
+// "You can send 2 more today", "Again in 3 h 12 min"
 std::string said_quota(const site::page_words& words, const quota& q);
 
 // A person's text as data for text_lines.part.html. A line that contains only a URL becomes a link.
