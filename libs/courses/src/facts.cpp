@@ -56,7 +56,8 @@ constexpr db::statement select_students{"student.courses", R"(
             filter (where state = 'confirmed') as open_since,
           array_agg(lent) filter (where state = 'confirmed') as open_lent,
           json_agg(json_build_object('lesson_id', lesson_id, 'subscription_code', subscription_code, 'state', state,
-            'next_try_at', next_try_at, 'asked_at', asked_at, 'lent', lent)) filter (where state <> 'confirmed') as not_open
+            'next_try_at', next_try_at, 'asked_at', asked_at, 'lent', lent, 'lent_by', entitled_by,
+            'revoked_at', revoked_at)) filter (where state <> 'confirmed') as not_open
         from (select *, (entitled_by is not null)::int + has_lapsed::int as lent from access.v_grants) g
         where user_id = u.user_id and course_id = c.course_id) given
       cross join lateral (
@@ -233,6 +234,10 @@ private:
         out.next_try_at = time("next_try_at");
         out.asked_at = time("asked_at");
         note_lent(out, from.at("lent"));
+        if (out.has_lapsed) {
+            out.lent_by = text("lent_by").value_or("");
+            out.revoked_at = time("revoked_at");
+        }
         return out;
     }
 

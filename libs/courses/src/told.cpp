@@ -14,6 +14,9 @@ using texts::say;
 constexpr std::chrono::hours fresh_for{24};
 // A longer time reflects when Stepik was polled, not how fast we were.
 constexpr std::int64_t most_seconds = 10;
+// How long the end of a purchase is news to a student who still has videos to watch.
+constexpr std::chrono::days lapse_is_news_for{14};
+constexpr std::string_view seller = "billing"; // the service whose entitlements are purchases
 
 std::optional<base::time_point> opened_at(const trail& t)
 {
@@ -27,6 +30,28 @@ std::optional<base::time_point> opened_at(const trail& t)
 int tasks_of(const trail& t)
 {
     return t.progress ? t.progress->steps_total : t.lesson.gradable_steps;
+}
+
+// Marks the lessons without tasks that count as done, and counts the lessons of each module.
+void count_done(told_course& c)
+{
+    for (auto& m : c.modules)
+        for (auto& l : m.lessons) {
+            if (l.tasks == 0)
+                l.is_done = l.video.is_watched || m.progress.is_whole() || c.progress.is_whole();
+            m.done += l.is_done ? 1 : 0;
+        }
+}
+
+// The grant that closed last because its entitlement had ended; null: none did.
+const trail_grant* last_lapsed(const student_course& c)
+{
+    const trail_grant* out = nullptr;
+    for (const auto& l : c.lessons)
+        for (const auto& g : l.grants)
+            if (g.has_lapsed && g.revoked_at && (out == nullptr || *g.revoked_at > *out->revoked_at))
+                out = &g;
+    return out;
 }
 
 class teller
@@ -50,6 +75,12 @@ public:
         else
             out.courses.front().is_first = true;
         return out;
+    }
+
+    told_course tell(const student_course& c) const
+    {
+        told_courses alone;
+        return course(c, alone);
     }
 
 private:
@@ -184,7 +215,30 @@ private:
             m.progress.words = words_of(m.progress);
         if (!out.modules.empty())
             out.progress.words = words_of(out.progress);
+        count_done(out);
+        note_lapse(c, out);
         return out;
+    }
+
+    void note_lapse(const student_course& c, told_course& out) const
+    {
+        const auto* last =
+            c.entitlements.empty() && !c.course.has_ended(view_.now) ? last_lapsed(c) : nullptr;
+        if (last == nullptr || (out.progress.open > 0 && view_.now - *last->revoked_at > lapse_is_news_for))
+            return;
+        auto& lapse = out.lapse.emplace();
+        lapse.sentence = text(say("Your access ended on {date}."), {{"date", voice_.day(*last->revoked_at)}});
+        const bool was_bought = last->lent_by == seller;
+        if (c.course.reserved)
+            lapse.link = c.course.reserved->path;
+        else if (was_bought)
+            lapse.link = "/shop?course=" + std::to_string(c.course.id);
+        if (lapse.link.empty())
+            return;
+        lapse.action = text(was_bought ? say("Buy again") : say("Buy"));
+        // The button replaces a card that only says "Buy" or "Link Stepik". A card with tasks to solve stays.
+        if (out.card && out.card->lesson.seen == look::locked && out.card->lesson.button.empty())
+            out.card.reset();
     }
 
     static told_module begin_module(const courses::lesson& first)
@@ -219,6 +273,7 @@ private:
         out.video = video_of(t, l.seen == look::open);
         out.solved = t.progress ? t.progress->steps_passed : 0;
         out.tasks = tasks_of(t);
+        out.is_done = t.progress && t.progress->passed;
         out.says_more = l.seen == look::open && says_more(t);
         if (l.seen == look::open)
             out.action = how_opened(voice_, t);
@@ -232,6 +287,8 @@ private:
                 {{"passed", voice_.number(out.solved)}, {"total", voice_.number(out.tasks)}});
             out.button = solve_;
         }
+        if (out.to_author && t.course.contact.empty() && l.at != stage::no_code)
+            out.button = text(say("Write to the author"));
         if (l.at == stage::to_be_bought)
             out.brief = text(say("Buy to open the video."));
         return out;
@@ -337,9 +394,10 @@ std::string how_far(const texts::voice& say_it, const trail& t)
 std::string how_opened(const texts::voice& say_it, const trail& t)
 {
     const auto opened = opened_at(t);
-    if (!opened || t.now - *opened > fresh_for)
+    const bool is_earned = t.progress && t.progress->passed && !t.is_given();
+    if (!opened || !is_earned || t.now - *opened > fresh_for)
         return {};
-    if (t.progress && t.progress->passed_after && !t.progress->backfill) {
+    if (t.progress->passed_after && !t.progress->backfill) {
         const auto took = std::chrono::ceil<std::chrono::seconds>(*opened - *t.progress->passed_after);
         if (took.count() >= 1 && took.count() <= most_seconds)
             return say_it.plural(say("Opened in {n} second"), say("Opened in {n} seconds"), took.count());
@@ -350,6 +408,11 @@ std::string how_opened(const texts::voice& say_it, const trail& t)
 told_courses tell_courses(const texts::voice& say_it, const student_view& v, std::string_view link_stepik)
 {
     return teller(say_it, v, link_stepik).tell();
+}
+
+told_course tell_course(const texts::voice& say_it, const student_view& v, const student_course& c)
+{
+    return teller(say_it, v, {}).tell(c);
 }
 
 } // namespace coursegate::courses

@@ -33,6 +33,9 @@ struct told_lesson
     std::string button;
     int solved = 0; // how many of `tasks` are solved
     int tasks = 0;
+    // The lesson counts in its module's line. A lesson with tasks is done when it is passed on Stepik. A lesson
+    // without tasks is done when it was watched to the end, or when all tasks of its module or course are solved.
+    bool is_done = false;
     bool unfolded = false;  // this lesson is next, and the course's card shows another lesson
     bool says_more = false; // `sentence` says more than that the video is open
 };
@@ -53,6 +56,7 @@ struct told_module
     std::int64_t module_id = 0;
     std::string title;
     told_progress progress;
+    std::int64_t done = 0; // of `lessons`
     bool unfolded = false; // the student is here
     std::vector<told_lesson> lessons;
 };
@@ -63,6 +67,14 @@ struct told_card
     told_lesson
         lesson;        // open: a new video waits; on its way: it is about to open; locked: what to solve next
     std::string words; // the lesson's progress, in words
+};
+
+// What was bought or given has ended, and nothing has taken its place.
+struct told_lapse
+{
+    std::string sentence; // "Your access ended on 22 December 2026."
+    std::string action;   // "Buy again"; empty: nothing is for sale
+    std::string link;     // where to do it
 };
 
 struct told_course
@@ -78,6 +90,7 @@ struct told_course
     std::string check; // how the last check went, or how long it takes
     told_progress progress;
     std::optional<told_card> card{};
+    std::optional<told_lapse> lapse{}; // for two weeks, and for as long as no video is open
     std::vector<told_module> modules;
 };
 
@@ -95,10 +108,12 @@ struct told_courses
 bool says_more(const trail& t);
 // "Solved 3 of 12 tasks"; empty for a lesson without any.
 std::string how_far(const texts::voice& say_it, const trail& t);
-// For an open lesson: "Opened in 3 seconds" for a day after opening, if the time is known; else empty.
+// For an open lesson that the student has earned: "Opened in 3 seconds" or "Opened", for a day; else empty.
 std::string how_opened(const texts::voice& say_it, const trail& t);
 
 // `link_stepik` as for tell_student.
 told_courses tell_courses(const texts::voice& say_it, const student_view& v, std::string_view link_stepik);
+// The same of one course of `v`.
+told_course tell_course(const texts::voice& say_it, const student_view& v, const student_course& c);
 
 } // namespace coursegate::courses

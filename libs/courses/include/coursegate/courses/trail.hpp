@@ -73,6 +73,7 @@ struct trail_grant
     std::optional<base::time_point> end_date{};
     bool is_lent = false;        // the grant ends with the entitlement that opened it
     bool has_lapsed = false;     // closed because that entitlement has ended
+    std::string lent_by{};       // of a grant that has lapsed: the service whose entitlement had opened it
     bool has_no_devices = false; // open, but plays only on devices that the student has used before
 };
 
