@@ -68,6 +68,7 @@
 #include "handlers/student/change_stream.hpp"
 #include "handlers/student/dashboard.hpp"
 #include "handlers/student/free_lesson.hpp"
+#include "handlers/student/finish.hpp"
 #include "handlers/student/lesson.hpp"
 #include "handlers/student/own_check.hpp"
 #include "handlers/student/pictures.hpp"
@@ -254,6 +255,7 @@ std::vector<http::route> routes(gateway& g)
         {"GET", "/dashboard/courses", for_visitor(g, courses_part)},
         {"GET", "/dashboard/moves", for_visitor(g, change_stream)},
         {"POST", "/dashboard/check", for_visitor(g, check_form)},
+        {"GET", "/finished/{course_id}", for_visitor(g, finish_page)},
         {"GET", "/me", for_visitor(g, me_page)},
         {"GET", "/assets/{file}", open(asset_route)},
         {"GET", "/school/{file}", open(school_file_route)},
@@ -332,16 +334,19 @@ std::vector<http::route> routes(gateway& g)
         {"GET", "/app", open(app_shell)},
         {"GET", "/app/lessons/{id}", open(app_shell)},
         {"GET", "/app/watch/{id}/{part}", open(app_shell)},
+        {"GET", "/app/finished/{course_id}", open(app_shell)},
         {"GET", "/app/profile", open(app_shell)},
         {"POST", "/app/session", open(app_session_route)},
         {"POST", "/app/session/end", for_app(g, app_sign_out_form)},
         {"GET", "/app/parts/dashboard", for_app(g, app_courses_part)},
         {"GET", "/app/parts/lessons/{id}", for_app(g, app_lesson_part)},
+        {"GET", "/app/parts/finished/{course_id}", for_app(g, app_finish_part)},
         {"GET", "/app/parts/profile", for_app(g, app_profile_part)},
         {"GET", "/app/moves", for_app(g, change_stream)},
         {"POST", "/app/dashboard/check", for_app(g, app_check_form)},
         {"POST", "/app/lessons/{id}/watch", for_app(g, app_watch_form)},
         {"POST", "/app/profile", for_app(g, app_language_form)},
+        {"POST", "/app/profile/notices", for_app(g, app_notices_form)},
         {"GET", "/app/play/{secret_id}", open(app_play_route)},
         {"POST", "/app/play/{secret_id}", open(silent_app_player_route)},
         {"POST", "/app/play/{secret_id}/watched", open(watched_route)},

@@ -69,6 +69,7 @@ async function sellSomething(page) {
   await page.getByText('It works: buyers can pay this way.').waitFor();
   await page.goto(`${site}/admin/work/new-package`);
   await page.getByLabel('Title').fill('Homework review');
+  await page.getByLabel('a file', { exact: true }).check();
   await page.getByRole('button', { name: 'Save' }).click();
   await page.getByRole('heading', { name: 'As buyers see it' }).waitFor();
   filled['{id}'].packages = page.url().split('/').pop();
@@ -82,6 +83,11 @@ async function sellSomething(page) {
   await page.getByRole('button', { name: 'It has arrived' }).click();
   await page.getByRole('heading', { name: /: paid$/ }).waitFor();
   await page.goto(`${site}/work`);
+  const file = page.getByLabel('File', { exact: true });
+  await file.setInputFiles({ name: 'large.zip', mimeType: 'application/zip', buffer: Buffer.alloc(5 * 1024 * 1024 + 1) });
+  await page.getByRole('alert').getByText('The file is larger than 5 MB').waitFor(); // before anything is sent
+  await file.setInputFiles([]);
+  await page.getByLabel('Lesson', { exact: true }).selectOption(String(lesson)); // its page shows the homework
   await page.getByLabel('Link').fill('github.com/ann/loops');
   await page.getByRole('button', { name: 'Send' }).click();
   await page.getByRole('heading', { name: 'Sent', exact: true }).waitFor();

@@ -60,7 +60,8 @@ await onEachScreen(site, async (page, screen) => {
   assert.equal(made[1], `${screen}-0@example.org`);
   assert.match(made.at(-1), /^[1-9]\d\d-\d{3}-\d{3}$/);
 
-  await page.getByRole('button', { name: 'Sign out' }).click();
+  await page.goto(`${site}/profile`);
+  await page.getByRole('main').getByRole('button', { name: 'Sign out' }).click();
   await signIn(page, site, '/dashboard', { email: made[1], code: made.at(-1) });
 }, [/422/]);
 console.log('an import with bad rows, on both screens');

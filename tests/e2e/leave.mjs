@@ -9,6 +9,7 @@ try {
   const page = await (await browser.newContext({ javaScriptEnabled: false, locale: 'en-GB' })).newPage();
   page.setDefaultTimeout(30_000);
   await signIn(page, site, '/profile', { email, code });
+  await page.locator('#more > summary').click();
   await page.getByText('What happens, and how to do it').click();
   await page.getByLabel('Type your e-mail to confirm').fill(email);
   await page.getByRole('button', { name: 'Delete my account' }).click();

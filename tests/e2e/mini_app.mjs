@@ -182,7 +182,7 @@ try {
     await heading(watching, 'Profile');
     await look(watching, 'profile');
     await watching.getByLabel('Language').selectOption('uk');
-    await watching.getByRole('button', { name: 'Save' }).click();
+    await watching.getByRole('button', { name: 'Save' }).first().click();
     await heading(watching, 'Профіль');
     assert.equal(await watching.evaluate(() => document.documentElement.lang), 'uk');
     const over = initData(student.telegram);

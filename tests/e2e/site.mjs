@@ -54,6 +54,15 @@ async function watch(page, lesson, look) {
   const button = page.getByRole('button', { name: /^Watch/ });
   await button.waitFor();
   await look('lesson');
+  const here = page.locator('#lesson-list [aria-current]');
+  const drawer = page.getByRole('button', { name: 'All lessons' });
+  assert.notEqual(await here.isVisible(), await drawer.isVisible()); // beside the player, or in a drawer
+  if (await drawer.isVisible()) {
+    await drawer.click();
+    await here.waitFor();
+    await look('lesson-drawer');
+    await page.keyboard.press('Escape');
+  }
   const address = page.url();
   await button.click();
   const player = page.frameLocator('iframe.player');
@@ -96,6 +105,12 @@ async function watch(page, lesson, look) {
   await player.getByText(/^0:/).waitFor();
   await player.getByText(/^2:[0-2]/).waitFor();
   await changeSandbox({ seek: 'percent' });
+
+  // at its end the next lesson is offered
+  assert.ok(await page.locator('.up-next').isHidden());
+  await player.getByRole('slider').press('End');
+  await page.locator('.up-next').waitFor();
+  await look('lesson-ended');
 }
 
 // A locked lesson's page in the background while its video opens: it asks for news as soon as it is looked at again.
@@ -124,8 +139,12 @@ async function lookAway(page, { course, user, later }) {
   const button = page.getByRole('button', { name: /^Watch/ });
   assert.equal(await button.count(), 0, 'a page that nobody sees asks for something');
   const began = Date.now();
+  await page.evaluate(() => document.addEventListener('animationstart', ({ animationName }) => { window.played = { ...window.played, [animationName]: true }; }));
+  await page.evaluate((name) => localStorage.setItem('awaited', JSON.stringify([name])), `${course}-${later}`); // the other tab has had the moment
   assert.ok(await hide(false) > 0, 'a page that is looked at again asks for nothing');
   await button.waitFor();
+  await page.waitForFunction(() => window.played?.shackle); // the lock opens
+  assert.ok(!(await page.evaluate(() => localStorage.getItem('awaited'))).includes(`"${course}-${later}"`), 'it would open again');
   console.log(`looked at again, the video is there after ${Date.now() - began} ms`);
   await page.waitForFunction(() => document.getAnimations().length === 0); // it unfolds
 }
@@ -136,8 +155,14 @@ async function profile(page, look) {
   await page.getByRole('button', { name: 'Save' }).first().click();
   await page.getByText('Saved.').waitFor();
   assert.equal(await page.getByLabel('Time zone').inputValue(), 'Europe/Kyiv');
-  await page.getByText('What happens, and how to do it').click();
   await look('profile');
+  await page.getByLabel('Quiet hours from').fill('22:00');
+  await page.locator('#notices').getByRole('button', { name: 'Save' }).click();
+  await page.locator('#notices').getByRole('alert').waitFor();
+  await page.waitForFunction(() => document.activeElement.id === 'quiet_from');
+  await page.locator('#more > summary').click();
+  await page.getByText('What happens, and how to do it').click();
+  await look('profile-more');
   await page.goto(`${site}/dashboard`);
 }
 
@@ -229,8 +254,8 @@ await onEachScreen(site, async (page, screen) => {
   await page.getByRole('heading', { name: 'There is nothing here' }).waitFor();
   await look('not-found');
 
-  await page.goto(`${site}/dashboard`);
-  await page.getByRole('button', { name: 'Sign out' }).click();
+  await page.goto(`${site}/profile`);
+  await page.getByRole('main').getByRole('button', { name: 'Sign out' }).click();
   await page.getByRole('heading', { name: 'Sign in' }).waitFor();
   await page.goto(`${site}/dashboard`);
   assert.match(page.url(), /\/login\?next=%2Fdashboard$/);
@@ -263,6 +288,10 @@ try {
   await phone.locator('.card').getByRole('button', { name: /^Watch/ }).waitFor(); // what is left to see
   await assertAccessible(phone, 'a finished course');
   await phone.screenshot({ path: `${pictures}/site-phone-finished.png`, scale: 'css' });
+  await phone.getByRole('link', { name: 'See your result' }).tap();
+  await phone.getByRole('link', { name: 'Share' }).waitFor();
+  await assertAccessible(phone, 'the page of a finished course');
+  await phone.screenshot({ path: `${pictures}/site-phone-result.png`, fullPage: true, scale: 'css' });
   await phone.close();
 
   // Without scripts: the same way, and a reload shows what has moved.

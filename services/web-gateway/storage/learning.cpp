@@ -19,6 +19,11 @@ constexpr db::statement select_progress{"learning.lesson_state",
     "select passed, steps_passed, steps_total, missing_steps, passed_after, passed_before, seen_at, backfill"
     " from learning.v_lesson_state where course_id = $1 and stepik_user_id = $2 and lesson_id = $3"};
 
+constexpr db::statement select_last_pass{"learning.last_pass", R"(
+    select passed_before, coalesce(backfill, false) as backfill from learning.v_lesson_state
+    where course_id = $1 and stepik_user_id = $2 and passed and passed_before is not null
+    order by passed_before desc limit 1)"};
+
 // Sorted by position in the lesson. A step that was removed from the lesson has no position and comes last.
 constexpr db::statement select_missing_steps{"learning.missing_steps", R"(
     select m.step_id, s.position from unnest($3::bigint[]) as m(step_id) left join learning.v_steps s
@@ -70,6 +75,15 @@ std::optional<trail_enrolment> enrolment_of(
     out.left_at = db::get_optional<base::time_point>(rows[0], "left_at");
     out.is_teacher = db::get<bool>(rows[0], "is_teacher");
     return out;
+}
+
+std::optional<last_pass> last_pass_of(
+    db::transaction& tx, std::int64_t course_id, std::int64_t stepik_user_id)
+{
+    const auto rows = tx.exec(select_last_pass, course_id, stepik_user_id);
+    if (rows.empty())
+        return std::nullopt;
+    return last_pass{db::get<base::time_point>(rows[0], "passed_before"), db::get<bool>(rows[0], "backfill")};
 }
 
 std::optional<trail_progress> progress_of(

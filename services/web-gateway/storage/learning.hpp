@@ -24,6 +24,15 @@ std::optional<trail_enrolment> enrolment_of(
 std::optional<trail_progress> progress_of(
     db::transaction& tx, std::int64_t course_id, std::int64_t stepik_user_id, std::int64_t lesson_id);
 
+// When the student passed their last lesson of the course. Nothing if they have passed none.
+struct last_pass
+{
+    base::time_point at{};
+    bool is_bound = false; // the lesson was passed before we first read the student: at any time until `at`
+};
+std::optional<last_pass> last_pass_of(
+    db::transaction& tx, std::int64_t course_id, std::int64_t stepik_user_id);
+
 // How reading the course from Stepik goes.
 struct course_health
 {

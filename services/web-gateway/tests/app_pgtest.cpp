@@ -344,6 +344,12 @@ TEST_CASE("the Mini App shows the student's pages, and its forms do what the sit
 
     CHECK(c.get(token, "/app/parts/profile")
               .says("<option value=\"en\" lang=\"en\" selected>English</option>"));
+    fields quiet{{"csrf", ""}, {"quiet_from", "22:00"}, {"quiet_to", ""}};
+    CHECK(c.post(token, "/app/profile/notices", quiet).says("id=\"quiet-wrong\""));
+    quiet.back().second = "07:30";
+    CHECK(c.post(token, "/app/profile/notices", quiet).header("Location") == "/profile?saved=notices");
+    CHECK(c.get(token, "/app/parts/profile").says("value=\"07:30\""));
+    CHECK(c.get(token, "/app/parts/finished/5").says("Your result will be here"));
     CHECK(c.post(token, "/app/profile", {{"language", "uk"}}).status == 204);
     CHECK(c.g.last_audit().at("/after/locale") == "uk");
     CHECK(c.get(token, "/app/parts/profile").says("Мова"));

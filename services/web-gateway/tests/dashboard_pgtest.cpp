@@ -60,7 +60,7 @@ TEST_CASE("the dashboard says of every lesson where it stands, why, and what to 
     CHECK(page.says("stroke-dasharray=\"2 3\""));
     CHECK(page.says("Your results were read from Stepik 3 minutes ago."));
     CHECK(page.says("<span class=\"facts whole\">2 of 2</span>")); // of module "Basics"
-    CHECK(page.says("<span class=\"facts\">0 of 1</span>"));       // of module "More"
+    CHECK(page.says("<span class=\"facts\">0 of 2</span>"));       // of module "More": all that is listed
 
     const auto hello = about(page, 501);
     CHECK(has(hello, "data-state=\"open\""));
@@ -148,6 +148,80 @@ TEST_CASE("what was bought opens whole, and the student goes on from where they 
     CHECK_FALSE(page.says("Opened for you"));                   // once for each lesson
 }
 
+TEST_CASE("passed and watched have marks of their own, and a module counts the ticks that it shows")
+{
+    classroom c;
+    c.sign_in();
+    const auto watch = [&](int lesson) {
+        c.g.sql("insert into accounts.watching (user_id, course_id, lesson_id, part, ended_at) values ('" +
+                c.anna + "', 5, " + std::to_string(lesson) + ", 1, now())");
+    };
+    const auto marks = [&](int lesson) {
+        const auto line = about(c.dashboard(), lesson);
+        return std::string(has(line, "#icon-passed") ? "passed" : "-") +
+               (has(line, "#icon-watched") ? " watched" : " -");
+    };
+    c.grant(504, "confirmed", "now()");
+    watch(504);
+    CHECK(marks(501) == "passed -");
+    CHECK(marks(502) == "passed -"); // its video is still on its way
+    CHECK(marks(503) == "- -");
+    CHECK(marks(504) == "- watched");
+    CHECK(c.dashboard().says("data-moment=\"m5-50\" data-reached>"));
+    CHECK(c.dashboard().says("data-moment=\"m5-51\"><rect width=\"0\""));
+
+    c.g.sql("update fixture.v_lesson_state set passed = true, steps_passed = 2 where lesson_id = 504");
+    CHECK(marks(503) == "passed -"); // it has no tasks, and its module has none left
+    CHECK(c.dashboard().says("data-moment=\"m5-51\" data-reached><rect width=\"2\""));
+}
+
+TEST_CASE("after a refund the card says when the access ended, and offers to buy again")
+{
+    classroom c;
+    c.sign_in();
+    const std::string button = "href=\"/shop?course=5\">Buy again</a>";
+    c.g.sql(
+        "update fixture.v_grants set state = 'revoked', revoked_at = '2026-01-05 12:00+00', entitled_by = 'billing',"
+        " revoked_by = 'billing', has_lapsed = true; delete from fixture.v_lesson_state");
+    CHECK(c.dashboard().says("Your access ended on 5 January 2026."));
+    CHECK(c.dashboard().says(button));
+    CHECK(
+        has(card_on(c.dashboard()), "Solve on Stepik")); // a student of the course can still earn the videos
+
+    c.g.sql("delete from fixture.v_enrolments");
+    CHECK(card_on(c.dashboard()).empty());
+    CHECK(c.dashboard().says("class=\"button\" " + button));
+
+    c.g.sql("update fixture.v_grants set entitled_by = 'guest-list'"); // a guest has bought nothing
+    CHECK(c.dashboard().says("Your access ended on"));
+    CHECK_FALSE(c.dashboard().says("Buy again"));
+
+    c.g.sql("insert into fixture.v_entitlements (slice, user_id, course_id, since) values ('shop', '" +
+            c.anna + "', 5, now())");
+    CHECK_FALSE(c.dashboard().says("Your access ended on"));
+}
+
+TEST_CASE("a finished course has a page of its own, with name, date and what comes next")
+{
+    classroom c;
+    c.sign_in();
+    CHECK(c.b.get("/finished/5").says("Your result will be here"));
+    CHECK_FALSE(c.dashboard().says("/finished/5"));
+    CHECK(c.b.get("/finished/6").status == 404);
+
+    c.g.sql("update fixture.v_lesson_state set passed = true, passed_before = '2026-01-05 12:00+00';"
+            "update fixture.v_lesson_state set passed_before = '2026-02-03 12:00+00' where lesson_id = 504");
+    CHECK(c.dashboard().says("href=\"/finished/5\""));
+    CHECK(c.b.get("/lessons/504").says("href=\"/finished/5\""));
+    const auto page = c.b.get("/finished/5");
+    CHECK(page.says("<p class=\"student\">Anna</p>"));
+    CHECK(page.says("3 lessons passed · 3 February 2026"));
+    CHECK(page.says("data-share=\"I have finished the course “Course 5”! "));
+    CHECK(page.says("href=\"/lessons/501\">Hello <span class=\"facts\">1 video is left to watch"));
+    c.g.sql("update fixture.v_lesson_state set backfill = true"); // Stepik does not say when that was
+    CHECK(c.b.get("/finished/5").says("Counted on 3 February 2026"));
+}
+
 TEST_CASE("the dashboard speaks the student's language, whatever the browser prefers")
 {
     const auto language = GENERATE(std::string("ru"), std::string("uk"));
@@ -158,7 +232,7 @@ TEST_CASE("the dashboard speaks the student's language, whatever the browser pre
         CHECK(page.says("<html lang=\"ru\">"));
         CHECK(page.says("<title>Мои курсы · Coursegate</title>"));
         CHECK(page.says("Пройдено 2 из 3 уроков · 1 видео открыто"));
-        CHECK(page.says("<span class=\"facts\">0 из 1</span>"));
+        CHECK(page.says("<span class=\"facts\">0 из 2</span>"));
         CHECK(page.says("Обновлено 3 минуты назад."));
         CHECK(has(about(page, 504), "Пока решено 1 из 2."));
         CHECK(has(about(page, 501), "aria-label=\"открыто\""));
@@ -516,6 +590,9 @@ TEST_CASE("the start page, the assets and what is not there")
     c.sign_in();
     CHECK(c.b.get("/me").header("Location") == "/dashboard");
     CHECK(c.b.get("/").says("href=\"/dashboard\""));
+    // The server has refused this without asking who it is: the page does not look like a sign-out.
+    CHECK(c.b.get("/nowhere").says("href=\"/dashboard\">Go to my courses</a>"));
+    CHECK_FALSE(c.b.get("/nowhere").says("href=\"/login\""));
 }
 
 TEST_CASE("strangers choose their language and stay on their page")

@@ -99,6 +99,7 @@ struct school : classroom
             {"GET /dashboard", {"/dashboard", whose::own}},
             {"GET /dashboard/courses", {"/dashboard/courses", whose::own}},
             {"POST /dashboard/check", {"/dashboard/check", whose::annas, {{"course", "5"}}}},
+            {"GET /finished/{course_id}", {"/finished/5", whose::annas}},
             {"GET /me", {"/me", whose::own}},
             {"GET /v1/me", {"/v1/me", whose::own}},
             {"GET /v1/me/dashboard", {"/v1/me/dashboard", whose::own}},

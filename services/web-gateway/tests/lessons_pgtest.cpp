@@ -79,6 +79,40 @@ TEST_CASE("an open lesson offers its parts in order, the lesson on Stepik and it
           "https://play.boomstream.com/BBBBBBB2?id_recovery=731904652");
 }
 
+TEST_CASE("a lesson is a place: the lessons beside it, the next video at its end, its homework below it")
+{
+    classroom c;
+    c.grant(502, "confirmed", "now()");
+    c.sign_in();
+    const auto page = c.b.get("/lessons/501");
+    CHECK(page.says("href=\"/lessons/501?course=5\" aria-current=\"page\">"));
+    CHECK(page.says("id=\"listed-module-5-50\" open>"));
+    CHECK(page.says("id=\"listed-module-5-51\">"));
+    CHECK(page.says("href=\"/lessons/504?course=5\">"));
+    CHECK(page.says("action=\"/lessons/502/watch\" data-view="));
+    CHECK_FALSE(page.says("id=\"homework\""));
+
+    c.g.sql(
+        "insert into fixture.v_goods values ('fulfilment', gen_random_uuid(), 5, 'Reviews', '/work?package=p');"
+        "insert into fixture.v_bought_goods select gen_random_uuid(), '" +
+        c.anna +
+        "', item_id, 5, now(), null from fixture.v_goods;"
+        "insert into fixture.v_lesson_tasks select who, 5, 501, 7, 'loops.py', 'done', said, now(), '/work?task=t',"
+        " '/work?package=p&reply_to=t' from (values ('" +
+        c.anna + "'::uuid, 'Use <b>for</b>.'), (gen_random_uuid(), 'Of another student')) v (who, said)");
+    const auto sent = c.b.get("/lessons/501");
+    CHECK(sent.says("href=\"/work?package=p&amp;lesson=501\">Send your work</a>"));
+    CHECK(sent.says("<p>Use &lt;b&gt;for&lt;/b&gt;.</p>"));
+    CHECK(sent.says("href=\"/work?package=p&amp;reply_to=t\">Reply</a>"));
+    CHECK_FALSE(sent.says("Of another student"));
+    CHECK_FALSE(c.b.get("/lessons/502").says("loops.py"));
+
+    c.g.sql("update fixture.v_bought_goods set until = now()"); // the answer stays
+    const auto later = c.b.get("/lessons/501");
+    CHECK(later.says("loops.py"));
+    CHECK_FALSE(later.says("/work?package="));
+}
+
 TEST_CASE("a video is played through a link that works once and is kept nowhere")
 {
     classroom c;

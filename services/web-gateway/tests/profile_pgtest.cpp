@@ -36,7 +36,9 @@ TEST_CASE("people change how they are called, their language and their time zone
                 given = value;
         const auto refused = c.b.post("/profile", wrong);
         CHECK(refused.status == 422);
-        CHECK(refused.says("role=\"alert\""));
+        CHECK(refused.says("role=\"alert\" id=\"" + field + "-wrong\"")); // beside its field
+        CHECK(refused.says("aria-describedby=\"" + field + "-wrong\" autofocus"));
+        CHECK(refused.says("value=\"K.\""));
     }
     CHECK(c.b.post("/profile", {{"csrf", "guessed"}}).status == 403);
     CHECK(c.g.everything() == before);
@@ -70,7 +72,9 @@ TEST_CASE("people say how and when they hear from us, and other slices read it")
               422);
     CHECK(c.g.everything() == before);
     const fields half{{"csrf", csrf}, {"quiet_from", "21:15"}, {"quiet_to", ""}};
-    CHECK(c.b.post("/profile/notices", half).says("value=\"21:15\"")); // what was typed is still there
+    const auto refused = c.b.post("/profile/notices", half);
+    CHECK(refused.says("value=\"21:15\" aria-invalid=\"true\"")); // what was typed is still there
+    CHECK(refused.says("id=\"quiet-wrong\">Give both the beginning and the end."));
     CHECK(c.b.post("/profile/notices", {{"csrf", csrf}, {"quiet_from", ""}, {"quiet_to", ""}}).status == 303);
     CHECK(published() == "f f UTC");
 }
@@ -212,7 +216,8 @@ TEST_CASE("a person who leaves takes everything along")
     const auto before = c.g.everything();
     const auto refused = c.b.post("/profile/delete", {{"csrf", csrf}, {"email", "anna@example.com"}});
     CHECK(refused.status == 422);
-    CHECK(refused.says("Nothing was deleted"));
+    CHECK(refused.says("id=\"delete-wrong\">Nothing was deleted"));
+    CHECK(refused.says("id=\"more\" open>"));
     CHECK(c.b.post("/profile/delete", {{"csrf", "guessed"}, {"email", "anna@example.org"}}).status == 403);
     CHECK(c.g.everything() == before);
 

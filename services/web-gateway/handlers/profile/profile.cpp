@@ -52,11 +52,27 @@ struct facts
     std::vector<listed_session> sessions;
     std::optional<std::string> phone{};
     bool email_opens = true;
+    bool has_stepik = false;
+    bool has_telegram = false;
+};
+
+// What the page says about the form that was sent last.
+struct outcome
+{
+    std::string saved{};                      // the card: "me", "notices"
+    std::string field{};                      // the input at fault, or the card if no input is
+    std::string_view wrong{};                 // a text of the catalogue
+    std::optional<own_profile> me{};          // as typed
+    std::optional<notice_settings> notices{}; // as typed
 };
 
 nlohmann::json page_data(const gateway& g, const visitor& who, const page_words& words, const facts& f)
 {
     nlohmann::json out;
+    out["has_stepik"] = f.has_stepik;
+    out["has_telegram"] = f.has_telegram;
+    out["has_bot"] = !g.addresses.telegram_bot.empty();
+    out["site"] = g.addresses.site + "/profile";
     out["email"] = shown_email(who.email);
     out["phone"] = f.phone ? "+" + *f.phone : std::string();
     out["mails"] = g.passwords.mails();
@@ -95,16 +111,17 @@ nlohmann::json page_data(const gateway& g, const visitor& who, const page_words&
     return out;
 }
 
-// Shows the page with an error or a success message. `typed` refills the form of notices.
-async::task<http::response> show(gateway& g, const visitor& who, int status, std::string_view error,
-    std::string_view done, const std::optional<notice_settings>& typed = std::nullopt)
+async::task<nlohmann::json> profile_data(gateway& g, const visitor& who, const outcome& last)
 {
     auto body = [&](db::transaction& tx) {
         facts out;
-        out.notices = typed ? *typed : notices_of(tx, who.user_id);
+        out.notices = last.notices ? *last.notices : notices_of(tx, who.user_id);
         out.sessions = sessions_of(tx, who.user_id);
-        if (auto u = find_user(tx, who.user_id))
+        if (auto u = find_user(tx, who.user_id)) {
             out.phone = std::move(u->phone);
+            out.has_stepik = u->stepik_user_id.has_value();
+            out.has_telegram = u->telegram_id.has_value();
+        }
         if (g.passwords.mails_to(who.email))
             out.email_opens = addressee_of(tx, who.email, who.user_id).opens;
         return out;
@@ -112,19 +129,47 @@ async::task<http::response> show(gateway& g, const visitor& who, int status, std
     const auto found = co_await g.db.transact(body);
     const page_words words(g.pages, who);
     auto data = page_data(g, who, words, found);
-    data["error"] = error.empty() ? std::string() : words.text(error);
-    data["done"] = done.empty() ? std::string() : words.text(done);
-    co_return g.pages.show("profile", data, words.seen_by, status);
+    data["wrong"] = data["saved"] = nlohmann::json::object();
+    if (!last.wrong.empty())
+        data["wrong"][last.field] = words.text(last.wrong);
+    if (!last.saved.empty())
+        data["saved"][last.saved] = true;
+    if (last.me) {
+        data["first_name"] = last.me->first_name;
+        data["last_name"] = last.me->last_name;
+    }
+    co_return data;
 }
 
-// `not_saved` is what the page says when something is wrong with the form.
-async::task<http::response> after_form(gateway& g, const visitor& who, async::task<void> work,
-    std::string_view not_saved, const std::optional<notice_settings>& typed = std::nullopt)
+async::task<http::response> show(gateway& g, const visitor& who, const outcome& last)
 {
-    const auto fault = co_await fault_in(g.pages, who, std::move(work));
-    if (!fault.empty())
-        co_return co_await show(g, who, 422, not_saved, "", typed);
-    co_return http::response::redirect("/profile?saved=1");
+    const auto data = co_await profile_data(g, who, last);
+    co_return g.pages.show("profile", data, reader_of(who), last.wrong.empty() ? 200 : 422);
+}
+
+async::task<http::response> show_in_app(gateway& g, const visitor& who, const outcome& last)
+{
+    auto data = co_await profile_data(g, who, last);
+    const auto seen_by = reader_of(who);
+    data["name"] = seen_by.name.value_or("");
+    co_return http::response::html(
+        last.wrong.empty() ? 200 : 422, g.pages.part("app_profile", data, seen_by));
+}
+
+outcome saved_in(const http::request& request)
+{
+    outcome out;
+    if (const auto card = request.query.get("saved"))
+        out.saved = *card == "notices" ? "notices" : "me";
+    return out;
+}
+
+async::task<http::response> show_not_deleted(gateway& g, const visitor& who, std::string_view why)
+{
+    outcome last;
+    last.field = "delete";
+    last.wrong = why;
+    co_return co_await show(g, who, last);
 }
 
 bool is_clock(std::string_view text)
@@ -134,7 +179,7 @@ bool is_clock(std::string_view text)
            text.substr(0, 2) < "24" && text.substr(3) < "60";
 }
 
-own_profile read_profile(const http::request& request, const visitor& who)
+own_profile read_profile(const http::request& request)
 {
     auto f = sent_form(request);
     own_profile out;
@@ -143,7 +188,7 @@ own_profile read_profile(const http::request& request, const visitor& who)
     out.language = f.text("language");
     out.time_zone = f.text("time_zone");
     f.finish();
-    return checked(std::move(out), who.time_zone);
+    return out;
 }
 
 // A box that is not ticked is not sent.
@@ -161,6 +206,31 @@ notice_settings read_notices(const http::request& request)
     if (!to.empty())
         out.quiet_to = to;
     return out;
+}
+
+// Saves the form of notices. The outcome has no `wrong` if that worked.
+async::task<outcome> save_notices(gateway& g, http::request& request, const visitor& who)
+{
+    outcome out;
+    auto work = [&]() -> async::task<void> {
+        out.notices = read_notices(request);
+        const auto wish = checked(*out.notices);
+        const auto by = who.acting(request);
+        const auto zone = time_zone_of(request); // the zone in which the person means these hours
+        auto body = [&](db::transaction& tx) {
+            take_time_zone(tx, who.session_id, zone);
+            change_notices(tx, by, who.user_id, wish);
+        };
+        co_await g.db.transact(body);
+    };
+    const auto fault = co_await fault_in(g.pages, who, work());
+    if (fault.empty())
+        co_return out;
+    const bool has_both = out.notices && out.notices->quiet_from && out.notices->quiet_to;
+    out.field = "quiet";
+    out.wrong = has_both ? say("Choose two different times, such as 22:00 and 07:30.")
+                         : say("Give both the beginning and the end.");
+    co_return out;
 }
 
 // An account without an e-mail needs no typed confirmation.
@@ -195,42 +265,54 @@ notice_settings checked(notice_settings wish)
 
 async::task<http::response> profile_page(gateway& g, http::request& request, const visitor& who)
 {
-    const bool saved = request.query.get("saved").has_value();
-    co_return co_await show(g, who, 200, "", saved ? say("Saved.") : std::string_view());
+    const auto last = saved_in(request);
+    co_return co_await show(g, who, last);
+}
+
+async::task<http::response> app_profile_part(gateway& g, http::request& request, const visitor& who)
+{
+    const auto last = saved_in(request);
+    co_return co_await show_in_app(g, who, last);
 }
 
 // Here and below: a crash before COMMIT changes nothing. After COMMIT the change is stored, and sending the
 // form again changes nothing more.
 async::task<http::response> profile_form(gateway& g, http::request& request, const visitor& who)
 {
+    outcome last;
     auto work = [&]() -> async::task<void> {
-        const auto wish = read_profile(request, who);
+        last.me = read_profile(request);
+        const auto wish = checked(*last.me, who.time_zone);
         const auto by = who.acting(request);
         auto body = [&](db::transaction& tx) { change_profile(tx, by, who.user_id, wish); };
         co_await g.db.transact(body);
     };
-    constexpr auto not_saved = say(
-        "Not saved: a name has at most 100 characters, and language and time zone are among those listed.");
-    co_return co_await after_form(g, who, work(), not_saved);
+    const auto fault = co_await site::find_fault(g.pages, who, work());
+    if (fault.empty())
+        co_return http::response::redirect("/profile?saved=1");
+    const bool is_name = fault.field == "first_name" || fault.field == "last_name";
+    last.field = is_name || fault.field == "time_zone" ? fault.field : "language";
+    last.wrong = is_name ? say("Use at most 100 characters.") : say("Choose from the list.");
+    co_return co_await show(g, who, last);
 }
 
 async::task<http::response> notices_form(gateway& g, http::request& request, const visitor& who)
 {
-    std::optional<notice_settings> typed;
-    auto work = [&]() -> async::task<void> {
-        typed = read_notices(request);
-        const auto wish = checked(*typed);
-        const auto by = who.acting(request);
-        const auto zone = time_zone_of(request); // the zone in which the person means these hours
-        auto body = [&](db::transaction& tx) {
-            take_time_zone(tx, who.session_id, zone);
-            change_notices(tx, by, who.user_id, wish);
-        };
-        co_await g.db.transact(body);
-    };
-    constexpr auto not_saved =
-        say("Not saved: quiet hours need a beginning and an end that differ, or neither.");
-    co_return co_await after_form(g, who, work(), not_saved, typed);
+    const auto last = co_await save_notices(g, request, who);
+    if (last.wrong.empty())
+        co_return http::response::redirect("/profile?saved=notices#notices");
+    co_return co_await show(g, who, last);
+}
+
+async::task<http::response> app_notices_form(gateway& g, http::request& request, const visitor& who)
+{
+    const auto last = co_await save_notices(g, request, who);
+    if (!last.wrong.empty())
+        co_return co_await show_in_app(g, who, last);
+    http::response out;
+    out.status = 204;
+    out.headers.set("Location", "/profile?saved=notices");
+    co_return out;
 }
 
 async::task<http::response> own_data_route(gateway& g, http::request& request, const visitor& who)
@@ -255,8 +337,8 @@ async::task<http::response> delete_account_form(gateway& g, http::request& reque
     const bool is_meant = same_email(f.text_or("email", ""), who.email);
     f.finish();
     if (!is_meant)
-        co_return co_await show(g, who, 422,
-            say("Nothing was deleted: the e-mail you typed is not the one of this account."), "");
+        co_return co_await show_not_deleted(
+            g, who, say("Nothing was deleted: the e-mail you typed is not the one of this account."));
     const auto by = who.acting(request);
     auto body = [&](db::transaction& tx) {
         if (is_only_admin(tx, who.user_id))
@@ -267,8 +349,8 @@ async::task<http::response> delete_account_form(gateway& g, http::request& reque
     };
     const bool done = co_await g.db.transact(body);
     if (!done)
-        co_return co_await show(g, who, 422,
-            say("Nothing was deleted: you are the only admin. Make somebody else an admin first."), "");
+        co_return co_await show_not_deleted(
+            g, who, say("Nothing was deleted: you are the only admin. Make somebody else an admin first."));
     auto stranger = reader_of(request);
     stranger.language = who.language;
     auto out = g.pages.show("farewell", nlohmann::json::object(), stranger);

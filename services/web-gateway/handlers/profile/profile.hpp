@@ -17,6 +17,10 @@ async::task<http::response> profile_page(gateway& g, http::request& request, con
 async::task<http::response> profile_form(gateway& g, http::request& request, const visitor& who);
 // POST /profile/notices
 async::task<http::response> notices_form(gateway& g, http::request& request, const visitor& who);
+// GET /app/parts/profile, POST /app/profile/notices: the same in the Mini App. The form answers 204 with the
+// Location of the view to show, or 422 with the view.
+async::task<http::response> app_profile_part(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> app_notices_form(gateway& g, http::request& request, const visitor& who);
 // GET /profile/data, GET /v1/me/data: everything about the person as one file.
 async::task<http::response> own_data_route(gateway& g, http::request& request, const visitor& who);
 // POST /profile/delete: deletes the account; the person confirms by typing their e-mail.

@@ -39,10 +39,6 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// Each language under its native name.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 3> own_languages{
-    {{"ru", "Русский"}, {"uk", "Українська"}, {"en", "English"}}};
-
 // Closing the page and opening it again is not always enough: some clients come back with the same launch.
 constexpr auto sign_in_again =
     say("Telegram opened this page with a sign-in that is over. Here is another way in.");
@@ -246,7 +242,8 @@ async::task<http::response> app_shell(gateway& g, http::request& request)
     data["lang"] = seen_by.language;
     data["pages"] = g.pages_in_app;
     for (const auto* name :
-        {"site.css", "app.css", "app.js", "moves.js", "player.js", "telegram.js", "icon.svg"}) {
+        {"site.css", "app.css", "app.js", "controls.js", "moves.js", "player.js", "telegram.js", "icon.svg"})
+    {
         std::string key = name;
         std::replace(key.begin(), key.end(), '.', '_');
         data["asset"][key] = g.pages.asset(name);
@@ -349,20 +346,6 @@ async::task<http::response> app_lesson_part(gateway& g, http::request& request, 
     data["choose"] = data.contains("courses");
     auto html = with_posters_of_app(g, who.user_id, g.pages.part("app_lesson", data, seen_by));
     co_return http::response::html(200, std::move(html));
-}
-
-async::task<http::response> app_profile_part(gateway& g, http::request&, const visitor& who)
-{
-    const auto seen_by = reader_of(who);
-    nlohmann::json data;
-    data["name"] = seen_by.name.value_or("");
-    data["email"] = shown_email(who.email);
-    data["site"] = g.addresses.site + "/profile";
-    data["own_languages"] = nlohmann::json::array();
-    for (const auto& [code, name] : own_languages) {
-        data["own_languages"].push_back({{"value", code}, {"shown", name}, {"chosen", code == who.language}});
-    }
-    co_return http::response::html(200, g.pages.part("app_profile", data, seen_by));
 }
 
 async::task<http::response> app_check_form(gateway& g, http::request& request, const visitor& who)

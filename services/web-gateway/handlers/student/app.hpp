@@ -16,7 +16,6 @@ async::task<http::response> app_session_route(gateway& g, http::request& request
 // For the Mini App's visitors (for_app). The parts that the app shows:
 async::task<http::response> app_courses_part(gateway& g, http::request& request, const visitor& who);
 async::task<http::response> app_lesson_part(gateway& g, http::request& request, const visitor& who);
-async::task<http::response> app_profile_part(gateway& g, http::request& request, const visitor& who);
 // The actions. Check and language answer 204, and the app then reloads its part.
 async::task<http::response> app_check_form(gateway& g, http::request& request, const visitor& who);
 async::task<http::response> app_watch_form(gateway& g, http::request& request, const visitor& who);

@@ -75,6 +75,8 @@ public:
             return std::string_view(position_);
         if (name == "is_watched")
             return l_.video.is_watched;
+        if (name == "is_done")
+            return l_.is_done;
         if (name == "is_begun")
             return l_.solved > 0 && l_.solved < l_.tasks;
         if (name == "passed")
@@ -119,13 +121,11 @@ public:
         if (name == "title")
             return std::string_view(m_.title);
         if (name == "passed")
-            return m_.progress.passed;
+            return m_.done;
         if (name == "total")
-            return m_.progress.passable;
-        if (name == "can_be_passed")
-            return m_.progress.passable > 0;
+            return std::ssize(m_.lessons);
         if (name == "is_whole")
-            return m_.progress.is_whole();
+            return m_.done == std::ssize(m_.lessons);
         if (name == "unfolded")
             return m_.unfolded;
         if (name == "lessons")
@@ -171,6 +171,12 @@ public:
             return std::string_view(c_.cover);
         if (name == "card" && card_)
             return &*card_;
+        if (name == "lapse" && c_.lapse)
+            return std::string_view(c_.lapse->sentence);
+        if (name == "lapse_action" && c_.lapse)
+            return std::string_view(c_.lapse->action);
+        if (name == "lapse_link" && c_.lapse)
+            return std::string_view(c_.lapse->link);
         if (name == "fresh")
             return std::string_view(c_.fresh);
         if (name == "may_check")

@@ -7,6 +7,7 @@
 #include "handlers/catalog/course_pages.hpp"
 #include "handlers/student/dashboard_html.hpp"
 #include "handlers/student/found_lesson.hpp"
+#include "handlers/student/lesson_place.hpp"
 #include "handlers/student/player.hpp"
 #include "storage/audit_log.hpp"
 #include "storage/catalog/catalog.hpp"
@@ -111,6 +112,8 @@ public:
             out["why"] = why(p);
             if (p.at == stage::steps_missing)
                 show_steps(p.t, out["why"]);
+            if (out["why"]["to_author"] == true && p.t.course.contact.empty() && p.at != stage::no_code)
+                out["why"]["action"] = text(say("Write to the author"));
         }
         if (student_ != nullptr)
             out["seen_as"] = {{"path", student_->path}, {"email", student_->email}};
@@ -164,6 +167,8 @@ private:
         out["state_word"] = text(word_of(l.seen));
         const bool is_to_solve = l.at == stage::steps_missing;
         out["how_far"] = is_to_solve ? how_far(reader_voice(), l.t) : std::string();
+        if (l.seen == look::open && !l.t.media.empty())
+            out["to_play"] = {{"next_id", l.t.lesson.id}, {"next_part", courses::video_of(l.t, true).part}};
         if (is_to_solve && is_its_turn)
             out["to_solve"] = tell_student(reader_voice(), l.t, l.at).link.value_or("");
         return out;
@@ -177,6 +182,7 @@ private:
         for (const auto& m : p.t.media) {
             nlohmann::json one;
             one["part"] = m.part;
+            one["is_last"] = &m == &p.t.media.back();
             one["several"] = p.t.media.size() > 1;
             one["part_title"] = !m.title.empty() ? m.title
                                 : p.t.media.size() > 1
@@ -258,11 +264,26 @@ private:
 // The requested lesson, and the unused play link to show with it.
 struct asked_lesson
 {
+    student_view view{};
     std::vector<found_lesson> in_courses;
     std::optional<play_link> waiting{};
     typed_codes codes{};  // of the parts that are open
     bool is_free = false; // not open to the student, and plays for anybody
+    lesson_homework homework{};
 };
+
+// The page's data, for a lesson that is in one course.
+nlohmann::json whole_page(const gateway& g, const reader& seen_by, const asked_lesson& seen,
+    const std::optional<play_link>& waiting, const seen_as* student = nullptr)
+{
+    const auto& found = seen.in_courses.front();
+    const texts::voice say_it(g.pages.words(), seen_by);
+    auto out = writer(g, seen_by, student).page(found, waiting, seen.codes);
+    out.update(lesson_list(say_it, seen.view, found.t, student));
+    out["homework"] = homework_json(say_it, seen.homework, found.t.lesson.id);
+    out["is_free"] = seen.is_free;
+    return out;
+}
 
 typed_codes codes_of(db::transaction& tx, const gateway& g, const visitor& who, const found_lesson& p)
 {
@@ -280,13 +301,15 @@ async::task<asked_lesson> read_asked(gateway& g, http::request& request, const v
     const auto course_id = course_id_of(request);
     auto body = [&](db::transaction& tx) {
         asked_lesson out;
-        out.in_courses = lessons_named(read_view(tx, who.user_id), lesson_id, course_id);
+        out.view = read_view(tx, who.user_id);
+        out.in_courses = lessons_named(out.view, lesson_id, course_id);
         if (out.in_courses.size() == 1) {
             const auto& found = out.in_courses.front();
             out.waiting = waiting_play_link(tx, who.session_id, found.t.course.id, lesson_id);
             out.codes = codes_of(tx, g, who, found);
             out.is_free =
                 found.seen != look::open && !free_videos_of(tx, found.t.course.id, lesson_id).empty();
+            out.homework = homework_of(tx, who.user_id, found.t.course.id, lesson_id);
         }
         return out;
     };
@@ -344,9 +367,7 @@ async::task<http::response> lesson_page(gateway& g, http::request& request, cons
     const writer words(g, seen_by);
     if (seen.in_courses.size() > 1)
         co_return g.pages.show("which_course", words.choice(lesson_id_of(request), seen.in_courses), seen_by);
-    auto data = words.page(seen.in_courses.front(), seen.waiting, seen.codes);
-    data["is_free"] = seen.is_free;
-    auto out = g.pages.show("lesson", data, seen_by);
+    auto out = g.pages.show("lesson", whole_page(g, seen_by, seen, seen.waiting), seen_by);
     out.headers.set("Referrer-Policy", "strict-origin"); // Boomstream may check which site embeds it
     out.headers.set("Content-Security-Policy",
         "default-src 'self'; object-src 'none'; base-uri 'none'; frame-ancestors 'none'; frame-src 'self' " +
@@ -366,7 +387,9 @@ async::task<http::response> lesson_as_student_page(gateway& g, http::request& re
     found_student found;
     auto body = [&](db::transaction& tx) {
         found = student_named(tx, scope_of(member_of(who)), id);
-        auto lessons = lessons_named(view_of_student(tx, rights_of(who), id), lesson_id, course_id);
+        asked_lesson lessons;
+        lessons.view = view_of_student(tx, rights_of(who), id);
+        lessons.in_courses = lessons_named(lessons.view, lesson_id, course_id);
         write_audit(tx, by, "user.see_site",
             target + "/course/" + std::to_string(course_id) + "/lesson/" + std::to_string(lesson_id), nullptr,
             nullptr);
@@ -376,8 +399,7 @@ async::task<http::response> lesson_as_student_page(gateway& g, http::request& re
     auto seen_by = reader_of(who);
     seen_by.language = found.user.locale;
     const seen_as student{path_of_student(id), name_or_email("", found.user.email)};
-    const writer words(g, seen_by, &student);
-    co_return g.pages.show("lesson", words.page(lessons.front(), std::nullopt), seen_by);
+    co_return g.pages.show("lesson", whole_page(g, seen_by, lessons, std::nullopt, &student), seen_by);
 }
 
 async::task<nlohmann::json> lesson_data(
@@ -386,7 +408,7 @@ async::task<nlohmann::json> lesson_data(
     const auto seen = co_await read_asked(g, request, who);
     const writer words(g, seen_by);
     co_return seen.in_courses.size() > 1 ? words.choice(lesson_id_of(request), seen.in_courses)
-                                         : words.page(seen.in_courses.front(), std::nullopt, seen.codes);
+                                         : whole_page(g, seen_by, seen, std::nullopt);
 }
 
 async::task<http::response> own_lesson_route(gateway& g, http::request& request, const visitor& who)

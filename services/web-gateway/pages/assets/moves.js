@@ -107,15 +107,56 @@ const lessons = () => [...page.part.querySelectorAll('[data-lesson]')];
 
 const mayMove = () => window.matchMedia('(prefers-reduced-motion: no-preference)').matches;
 
+// ---- Moments: a lock opens, a module's line fills ----
+
+// What this browser has shown as not yet reached. So a moment plays once, also for a reader who comes back from Stepik to a new page.
+let awaited = new Set();
+
+function recall() {
+  try {
+    awaited = new Set(JSON.parse(localStorage.getItem('awaited') ?? '[]'));
+  } catch {
+    // a browser that keeps nothing: this page alone remembers
+  }
+}
+
+function remember() {
+  try {
+    localStorage.setItem('awaited', JSON.stringify([...awaited]));
+  } catch {
+    // as above
+  }
+}
+
+function unlock(host) {
+  const lock = Object.assign(document.createElement('span'), { className: 'unlock', ariaHidden: 'true' });
+  lock.innerHTML = '<svg viewBox="0 0 24 24"><path d="M8 11V8a4 4 0 0 1 8 0v3"/><rect x="5.5" y="10.5" width="13" height="9.5" rx="2"/></svg>';
+  host.append(lock);
+  setTimeout(() => lock.remove(), 400); // as long as its animation in site.css
+}
+
+function playMoments() {
+  const all = [...page.part.querySelectorAll('[data-lesson], [data-moment]')];
+  const nameOf = (one) => one.dataset.moment ?? one.dataset.lesson;
+  const isReached = (one) => 'reached' in one.dataset || one.dataset.state === 'open';
+  if (all.length === 0 || document.hidden) return;
+  recall();
+  const due = all.filter((one) => isReached(one) && awaited.has(nameOf(one)));
+  for (const one of all) awaited[isReached(one) ? 'delete' : 'add'](nameOf(one));
+  remember();
+  if (!mayMove()) return;
+  const hosts = new Set();
+  for (const one of due) {
+    if (one.matches('.filled')) one.firstChild.animate({ transform: ['scaleX(0)', 'none'] }, { duration: 700, easing: 'ease-out' });
+    else [...one.querySelectorAll('.line'), ...page.part.querySelectorAll(`[data-of="${nameOf(one)}"]`)].forEach((host) => hosts.add(host));
+  }
+  hosts.forEach(unlock);
+}
+
 // A video opened before the reader's eyes.
-function celebrate(lesson) {
+function announce(lesson) {
   const name = lesson.querySelector('.title') ?? document.querySelector('h1');
   document.title = `▶ ${name.textContent}`;
-  if (!mayMove()) return;
-  for (const icon of lesson.querySelectorAll('.line .icon')) icon.animate([{ transform: 'scale(0)' }, { transform: 'scale(1.4)' }, { transform: 'none' }], 400);
-  for (const poster of page.part.querySelectorAll('.poster')) {
-    poster.animate([{ clipPath: 'circle(0)' }, { clipPath: 'circle(75%)' }], { duration: 600, easing: 'ease-out' });
-  }
 }
 
 const finished = () => [...page.part.querySelectorAll('.card.finished')];
@@ -139,12 +180,13 @@ function show(html) {
   becomeInside(page.part, whole.querySelector('[data-from]') ?? whole.body);
   if (focused && document.activeElement?.id !== focused) document.getElementById(focused)?.focus({ preventScroll: true });
   page.changed();
+  playMoments();
   const moved = lessons().filter((lesson) => (before.get(lesson.dataset.lesson) ?? lesson.dataset.state) !== lesson.dataset.state);
   const won = finished().filter((card) => !wasFinished.includes(card.id));
   if (moved.length + won.length === 0) return;
   heard.textContent = [...won.map((card) => card.querySelector('.finish').textContent), ...moved.map(saysOf)].join(' ');
   won.forEach(crown);
-  moved.filter((lesson) => lesson.dataset.state === 'open').forEach(celebrate);
+  moved.filter((lesson) => lesson.dataset.state === 'open').forEach(announce);
 }
 
 // ---- When to look ----
@@ -234,6 +276,7 @@ async function listen() {
 function wake() {
   hush();
   if (document.hidden || !page.from()) return;
+  playMoments();
   look();
   listen();
 }
@@ -257,6 +300,7 @@ export function keep(what) {
   next = Date.now() + 15_000;
   page.part.addEventListener('click', choose);
   unfold();
+  playMoments();
   document.addEventListener('visibilitychange', wake);
   window.addEventListener('online', wake);
   window.addEventListener('pageshow', (event) => event.persisted && wake());
@@ -271,6 +315,7 @@ export function shows(answer, at) {
   asked = at;
   next = at + 15_000;
   unfold();
+  playMoments();
   tick();
 }
 

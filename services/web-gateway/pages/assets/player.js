@@ -8,6 +8,7 @@ const again = 2_000;
 const most = 15; // times the site is asked, while it is still finding out
 const betweenReports = 15_000;
 const settled = 1_500; // ms from being told where to go until the player is there
+const nearEnd = 5; // seconds
 
 const watched = new WeakSet();
 const isPlayer = (frame) => /^\/(app\/)?play\//.test(frame.getAttribute('src') ?? '');
@@ -114,7 +115,11 @@ function watch(frame) {
     clearTimeout(timer);
     timer = 0;
     note.remove();
-    if (typeof data?.method === 'string') hear(data);
+    if (typeof data?.method !== 'string') return;
+    hear(data);
+    // The stylesheet offers the next lesson over a frame whose video has ended.
+    if (data.method === 'stop') frame.toggleAttribute('data-ended', !(data.time < data.duration - nearEnd));
+    if (data.method === 'play') frame.removeAttribute('data-ended');
   });
 }
 

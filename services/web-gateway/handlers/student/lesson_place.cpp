@@ -1,0 +1,97 @@
+#include "handlers/student/lesson_place.hpp"
+
+#include "handlers/student/dashboard_html.hpp"
+#include "handlers/student/found_lesson.hpp"
+
+#include "coursegate/courses/told.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <sstream>
+
+namespace coursegate::web_gateway {
+namespace {
+
+nlohmann::json listed_lesson(
+    const texts::voice& say_it, const told_lesson& l, bool is_here, const seen_as* student)
+{
+    const bool is_open = l.seen == look::open;
+    const bool is_watched = is_open && l.video.is_watched;
+    return {{"id", l.lesson_id}, {"title", l.title},
+        {"path", student != nullptr ? lesson_path(*student, l.course_id, l.lesson_id)
+                                    : path_of_lesson(l.lesson_id, l.course_id)},
+        {"state", to_string(l.seen)}, {"icon", is_watched ? std::string_view("watched") : to_string(l.seen)},
+        {"state_word", is_watched ? say_it.text(say("watched")) : l.state_word}, {"is_open", is_open},
+        {"is_watched", is_watched}, {"is_done", l.is_done}, {"is_here", is_here},
+        {"length", is_open && l.video.seconds > 0 ? courses::clock_of(l.video.seconds) : std::string()}};
+}
+
+std::string_view word_of_task(const std::string& state)
+{
+    if (state == "done")
+        return say("done");
+    if (state == "leased")
+        return say("in work");
+    return state == "failed" ? say("did not work out yet") : say("in line");
+}
+
+// A line that is only an address becomes a link.
+nlohmann::json lines_of_answer(const std::string& answer)
+{
+    auto out = nlohmann::json::array();
+    std::istringstream text(answer);
+    for (std::string line; std::getline(text, line);) {
+        const bool is_link =
+            (line.starts_with("https://") || line.starts_with("http://")) && line.find(' ') == line.npos;
+        if (!line.empty())
+            out.push_back({{"line", line}, {"is_link", is_link}});
+    }
+    return out;
+}
+
+} // namespace
+
+nlohmann::json lesson_list(
+    const texts::voice& say_it, const student_view& v, const trail& here, const seen_as* student)
+{
+    const auto course =
+        std::ranges::find_if(v.courses, [&](const auto& c) { return c.course.id == here.course.id; });
+    const auto told = courses::tell_course(say_it, v, *course);
+    nlohmann::json out;
+    out["finished_path"] = told.progress.is_whole() && student == nullptr
+                               ? "/finished/" + std::to_string(told.course_id)
+                               : std::string();
+    out["modules"] = nlohmann::json::array();
+    for (const auto& m : told.modules) {
+        nlohmann::json one{{"module_id", m.module_id}, {"title", m.title}, {"passed", m.done},
+            {"total", std::ssize(m.lessons)}, {"is_whole", m.done == std::ssize(m.lessons)},
+            {"unfolded", m.module_id == here.lesson.module_id}};
+        for (const auto& l : m.lessons)
+            one["lessons"].push_back(listed_lesson(say_it, l, l.lesson_id == here.lesson.id, student));
+        out["modules"].push_back(std::move(one));
+    }
+    return out;
+}
+
+nlohmann::json homework_json(const texts::voice& say_it, const lesson_homework& h, std::int64_t lesson_id)
+{
+    if (h.packages.empty() && h.tasks.empty())
+        return nullptr;
+    nlohmann::json out{{"tasks", nlohmann::json::array()}, {"packages", nlohmann::json::array()}};
+    for (const auto& p : h.packages)
+        out["packages"].push_back({{"path", p.path + "&lesson=" + std::to_string(lesson_id)},
+            {"named", h.packages.size() > 1 ? p.title : std::string()}});
+    for (const auto& t : h.tasks) {
+        const bool is_of_package = std::ranges::any_of(
+            h.packages, [&](const lesson_homework::package& p) { return t.reply_path.starts_with(p.path); });
+        out["tasks"].push_back({{"number", t.number}, {"sent", t.sent}, {"path", t.path},
+            {"look", t.state == "done" ? "open" : "moving"},
+            {"state_word", say_it.text(word_of_task(t.state))}, {"when", say_it.ago(t.changed_at)},
+            {"has_answer", !t.answer.empty()}, {"lines", lines_of_answer(t.answer)},
+            {"reply_path", t.state == "done" && is_of_package ? t.reply_path : std::string()}});
+    }
+    return out;
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,37 @@
+#include "storage/student/homework.hpp"
+
+#include "coursegate/db/transaction.hpp"
+
+#include <algorithm>
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr db::statement select_packages{"student.homework_packages", R"(
+    select distinct g.title, g.path from billing.v_bought_goods b join billing.v_goods g using (item_id)
+    where b.user_id = $1 and b.course_id = $2 and g.slice = 'fulfilment'
+      and b.since <= now() and (b.until is null or b.until > now())
+    order by g.title, g.path)"};
+
+constexpr db::statement select_tasks{"student.homework_tasks", R"(
+    select number, sent, state, answer, changed_at, path, reply_path from fulfilment.v_lesson_tasks
+    where user_id = $1 and course_id = $2 and lesson_id = $3 order by number desc limit 10)"};
+
+} // namespace
+
+lesson_homework homework_of(
+    db::transaction& tx, const base::uuid& user_id, std::int64_t course_id, std::int64_t lesson_id)
+{
+    lesson_homework out;
+    for (const auto& r : tx.exec(select_packages, user_id, course_id))
+        out.packages.push_back({db::get<std::string>(r, "title"), db::get<std::string>(r, "path")});
+    for (const auto& r : tx.exec(select_tasks, user_id, course_id, lesson_id))
+        out.tasks.push_back({db::get<std::int64_t>(r, "number"), db::get<std::string>(r, "sent"),
+            db::get<std::string>(r, "state"), db::get<std::string>(r, "answer"),
+            db::get<base::time_point>(r, "changed_at"), db::get<std::string>(r, "path"),
+            db::get<std::string>(r, "reply_path")});
+    std::ranges::reverse(out.tasks);
+    return out;
+}
+
+} // namespace coursegate::web_gateway

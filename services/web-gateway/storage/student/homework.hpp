@@ -1,0 +1,38 @@
+// The homework below a lesson, read from the views of fulfilment and billing. Both daemons may be down.
+#pragma once
+
+#include "coursegate/base/clock.hpp"
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace coursegate::web_gateway {
+
+struct lesson_homework
+{
+    struct package
+    {
+        std::string title;
+        std::string path; // of its form; has a query already
+    };
+    struct task
+    {
+        std::int64_t number = 0;
+        std::string sent;   // the link, the file's name or the comment
+        std::string state;  // waiting, leased, done, failed
+        std::string answer; // empty: none yet
+        base::time_point changed_at{};
+        std::string path;       // of the task's own page
+        std::string reply_path; // of the form for a reply to the answer
+    };
+    std::vector<package> packages; // of this course, whose purchase runs now
+    std::vector<task> tasks;       // the last ten for this lesson, the oldest first
+};
+
+lesson_homework homework_of(
+    db::transaction& tx, const base::uuid& user_id, std::int64_t course_id, std::int64_t lesson_id);
+
+} // namespace coursegate::web_gateway
