@@ -173,6 +173,7 @@ services:
       STEPIK_URL: "${STEPIK_URL-}"
       INNER_PORT: "8096"
       GATEWAY_TOKEN: "${GATEWAY_TOKEN_GUEST_LIST:?.env}"
+      APP_URL: "${APP_URL:?.env}"
 
   monitor:
     <<: *daemon

@@ -2,6 +2,7 @@
 #include "handlers/guest_pages.hpp"
 #include "handlers/guests_api.hpp"
 #include "handlers/invitation_pages.hpp"
+#include "handlers/link_routes.hpp"
 #include "storage/guests.hpp"
 
 #include "coursegate/runtime/accounts.hpp"
@@ -13,20 +14,23 @@ try {
     using namespace coursegate::guest_list;
 
     site::inner_settings inner;
+    std::string site_url;
     runtime::slice_daemon daemon{argc, argv, "guest-list",
-        "People who see all videos of a course without passing its lessons.",
-        [&inner](runtime::environment& env) { inner = site::read_inner_settings(env); }};
+        "People who see all videos of a course without passing its lessons.", [&](runtime::environment& env) {
+            inner = site::read_inner_settings(env);
+            site_url = env.url("APP_URL", "where people reach the site");
+        }};
     auto& db = daemon.database();
     runtime::follow_accounts(daemon, {.join = follow_account, .forget = forget_guest, .changed = recognise});
     daemon.every(std::chrono::minutes(1), "invited",
         [&db]() -> async::task<void> { co_await db.transact(recognise_all); });
 
     const site::pages pages;
+    const link_context linking{db, pages, {daemon.keys(), site_url}};
     auto routes = guest_pages(db, pages);
-    for (auto& route : invitation_pages(db, pages))
-        routes.push_back(std::move(route));
-    for (auto& route : guests_api(db, daemon.keys()))
-        routes.push_back(std::move(route));
+    for (const auto& more : {invitation_pages(db, pages), guests_api(db, linking.addresses),
+             invite_page(linking), link_pages(linking), links_api(linking)})
+        routes.insert(routes.end(), more.begin(), more.end());
     site::inner_server server{daemon, inner, pages, std::move(routes)};
     return daemon.run({}, {server});
 }

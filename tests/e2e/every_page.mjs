@@ -130,6 +130,17 @@ try {
     await page.getByRole('button', { name: 'Send again' }).waitFor();
     filled['{id}'].webhooks = new URL(page.url()).pathname.split('/').pop();
 
+    await page.goto(`${site}/admin/guests/new-link`);
+    await page.getByRole('button', { name: 'Make the link' }).click();
+    filled['{secret_token}'] = (await page.getByLabel('The link alone').inputValue()).split('/').pop();
+    filled['{id}'].links = page.url().split('/').pop();
+    await page.goto(`${site}/admin/guests`);
+    if (!await page.locator('#email').isVisible()) await page.getByText('Invite somebody').click();
+    await page.locator('#email').fill(`a-reviewer-with-a-long-address-${screen}@example.org`);
+    await page.getByRole('button', { name: 'Invite', exact: true }).click();
+    await page.getByText('Now write to your guest yourself').waitFor();
+    filled['{id}'].addresses = page.url().split('/').pop();
+
     if (!filled['{order}']) await sellSomething(page);
 
     for (route of pages) {

@@ -171,6 +171,11 @@ try {
     await guest.getByText('You are no guest of any course now.').waitFor();
     await guest.getByRole('link', { name: 'To the videos' }).click();
     await heading(guest, 'My courses');
+    const invited = await open(page, `/app${new URL(student.link).pathname}`, initData(student.guest));
+    await invited.getByRole('heading', { name: /^You are invited to/ }).waitFor();
+    await look(invited, 'invite');
+    await invited.getByRole('button', { name: 'Accept the invitation' }).click();
+    await heading(invited, 'My courses');
 
     // The bot's "watch": signed in, and playing at once.
     const watching = await open(page, `/app/watch/${student.lesson}/1`, initData(student.telegram));

@@ -125,6 +125,7 @@ spec:
             - {name: STEPIK_URL, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_URL, optional: true}}}
             - {name: INNER_PORT, value: "8096"}
             - {name: GATEWAY_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_GUEST_LIST}}}
+            - {name: APP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: APP_URL}}}
 ---
 apiVersion: v1
 kind: Service

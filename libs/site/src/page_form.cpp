@@ -30,6 +30,7 @@ constexpr auto labels = std::to_array<std::pair<std::string_view, std::string_vi
     {"lesson", say("Lesson")},
     {"table", say("Table")},
     {"name", say("What it is for")},
+    {"uses", say("How many people")},
     {"scope", say("What it may")},
     {"days", say("For how long")},
     {"url", say("Address")},

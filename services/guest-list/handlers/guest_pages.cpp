@@ -1,9 +1,10 @@
 #include "handlers/guest_pages.hpp"
 
+#include "handlers/invitation_words.hpp"
 #include "storage/guests.hpp"
+#include "storage/links.hpp"
 
 #include "coursegate/site/course_titles.hpp"
-#include "coursegate/site/days.hpp"
 #include "coursegate/site/fields.hpp"
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/page_form.hpp"
@@ -31,8 +32,10 @@ async::task<http::response> show(
 {
     const auto may = rights_of(who);
     std::vector<site::course_title> known;
+    std::vector<guest_link> made;
     auto body = [&](db::transaction& tx) {
         known = site::course_titles(tx, may.changed_courses());
+        made = links(tx, may);
         return guests(tx, may);
     };
     const auto found = co_await db.transact(body);
@@ -41,28 +44,22 @@ async::task<http::response> show(
     nlohmann::json data{{"error", error}, {"none", found.empty()}, {"no_course", known.empty()},
         {"form_first", found.empty() || !error.empty()}};
     data.update(site::json_of(typed));
+    data["any_links"] = !made.empty();
+    for (const auto& l : made)
+        data["links"].push_back({{"link_id", base::to_string(l.link_id)}, {"link_name", l.name},
+            {"course_title", site::title_in(known, l.course_id)}, {"used", l.used}, {"uses", l.uses},
+            {"link_is_" + l.state, true}});
     for (const auto& c : known)
         data["courses"].push_back({{"id", c.course_id}, {"title", c.title},
             {"chosen", typed.course == std::to_string(c.course_id)}});
     for (const auto& g : found)
         data["guests"].push_back({{"email", g.email}, {"path", path + ("/" + base::to_string(g.guest_id))},
-            {"course_title", site::title_in(known, g.course_id)}, {"waits", !g.has_account},
-            {"until", g.until ? say_it.last_day(*g.until) : std::string()},
+            {"guest_id", base::to_string(g.guest_id)}, {"course_title", site::title_in(known, g.course_id)},
+            {"waits", !g.has_account}, {"until", g.until ? say_it.last_day(*g.until) : std::string()},
             {"over", g.until && *g.until <= base::now()}});
     auto part = pages.draw("guests", data, reader_of(who));
     part.is_wide = true;
     co_return answer_of(part, error.empty() ? 200 : 422);
-}
-
-// The end of `day` in the author's time zone.
-std::optional<base::time_point> end_of(const std::string& day, const visitor& who)
-{
-    if (day.empty())
-        return std::nullopt;
-    const auto span = site::day_named(day, reader_of(who));
-    if (!span || span->to <= base::now())
-        throw site::invalid("until", "This is no day that is still to come.");
-    return span->to;
 }
 
 // A crash before COMMIT invites nobody. Inviting is idempotent, so a form that is sent again changes nothing.
@@ -73,18 +70,21 @@ async::task<http::response> invite_form(
     const auto typed = site::read_fields<typed_invitation>(f, {"until"});
     f.finish();
     const auto by = who.acting(request);
+    guest made;
     auto body = [&](db::transaction& tx) {
         invitation i;
         i.course_id = site::checked_stepik_id(typed.course, "course");
         i.email = site::checked_email(typed.email, "email");
         i.until = end_of(typed.until, who);
         must_change(who, i.course_id);
-        invite(tx, by, i);
+        made = invite(tx, by, i);
     };
     const auto error = co_await fault_in(pages, who, db.transact(body));
     if (!error.empty())
         co_return co_await show(db, pages, who, typed, error);
-    co_return http::response::redirect(path);
+    // A guest who has not come yet needs a word from the author: that page has the text.
+    co_return http::response::redirect(
+        made.has_account ? std::string(path) : path + ("/addresses/" + base::to_string(made.guest_id)));
 }
 
 async::task<http::response> end_form(db::pool& db, http::request& request, const visitor& who)

@@ -23,7 +23,7 @@ async::task<http::response> list_route(db::pool& db, const visitor& who)
 }
 
 async::task<http::response> invite_route(
-    db::pool& db, const base::keyring& keys, http::request& request, const visitor& who)
+    db::pool& db, const link_addresses& addresses, http::request& request, const visitor& who)
 {
     site::body_reader body(request);
     invitation i;
@@ -33,8 +33,14 @@ async::task<http::response> invite_route(
     body.finish();
     site::must_change(rights_of(who), i.course_id, "course_id");
     const auto by = who.acting(request);
-    auto work = [&](db::transaction& tx) { return site::json_response(201, json_of(invite(tx, by, i))); };
-    co_return co_await site::write(db, keys, request, by, work);
+    auto work = [&](db::transaction& tx) {
+        const auto made = invite(tx, by, i);
+        auto out = json_of(made);
+        if (!made.has_account)
+            out["url"] = addresses.url_of({true, made.guest_id});
+        return site::json_response(201, out);
+    };
+    co_return co_await site::write(db, addresses.keys, request, by, work);
 }
 
 async::task<http::response> remove_route(
@@ -51,14 +57,18 @@ async::task<http::response> remove_route(
 
 } // namespace
 
-std::vector<site::inner_route> guests_api(db::pool& db, const base::keyring& keys)
+std::vector<site::inner_route> guests_api(db::pool& db, const link_addresses& addresses)
 {
     return {
         {"GET", "/v1/guests", [&](http::request&, const visitor& who) { return list_route(db, who); }},
         {"POST", "/v1/guests",
-            [&](http::request& request, const visitor& who) { return invite_route(db, keys, request, who); }},
+            [&](http::request& request, const visitor& who) {
+                return invite_route(db, addresses, request, who);
+            }},
         {"DELETE", "/v1/guests/{id}",
-            [&](http::request& request, const visitor& who) { return remove_route(db, keys, request, who); }},
+            [&](http::request& request, const visitor& who) {
+                return remove_route(db, addresses.keys, request, who);
+            }},
     };
 }
 

@@ -1,7 +1,8 @@
 // The API for guests, for an author's programs; openapi.yaml describes it.
 #pragma once
 
-#include "coursegate/base/keyring.hpp"
+#include "handlers/link_addresses.hpp"
+
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/inner_server.hpp"
 
@@ -9,7 +10,7 @@
 
 namespace coursegate::guest_list {
 
-// `db` and `keys` must outlive the routes.
-std::vector<site::inner_route> guests_api(db::pool& db, const base::keyring& keys);
+// `db` and `addresses` must outlive the routes.
+std::vector<site::inner_route> guests_api(db::pool& db, const link_addresses& addresses);
 
 } // namespace coursegate::guest_list

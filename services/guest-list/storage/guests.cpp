@@ -1,5 +1,7 @@
 #include "storage/guests.hpp"
 
+#include "storage/links.hpp"
+
 #include "coursegate/db/rows.hpp"
 #include "coursegate/events/entitlement_changed.hpp"
 #include "coursegate/events/notice_wanted.hpp"
@@ -69,11 +71,26 @@ constexpr db::statement select_own{"guests.invitations_of", R"(
     from guests.guests g left join catalog.v_course_heads c using (course_id)
     where coalesce(g.user_id, g.address_of) = $1 and (g.until is null or g.until > now())
       and (g.user_id is not null or exists (select from accounts.v_emails p
-        where p.user_id = $1 and lower(p.email) = lower(g.email) and p.written_by is null)) order by 3, 2)"};
+        where p.user_id = $1 and lower(p.email) = lower(g.email) and p.written_by is null))
+    union all
+    select g.guest_id, l.course_id, coalesce(c.title, ''), l.until, false
+    from guests.link_guests g join guests.links l using (link_id) left join catalog.v_course_heads c using (course_id)
+    where g.user_id = $1 and g.state = 'in' and (l.until is null or l.until > now()) order by 3, 2)"};
 
 constexpr db::statement accept_own{"guests.accept", R"(
     update guests.guests set user_id = $2 where guest_id = $1 and user_id is null
     returning guest_id, course_id, email, user_id, user_id is not null as has_account, until, invited_at)"};
+
+constexpr db::statement accept_held{"guests.accept_by_link", R"(
+    update guests.guests set user_id = $2, address_of = $2
+    where guest_id = $1 and user_id is null and (until is null or until > now())
+    returning guest_id, course_id, email, user_id, user_id is not null as has_account, until, invited_at)"};
+
+constexpr db::statement select_holder{"guests.holder_of", R"(
+    select concat_ws(', ', nullif(trim(u.first_name || ' ' || u.last_name), ''),
+      case when e.email not like '%.invalid' then e.email end) as holder
+    from guests.guests g join accounts.v_users u using (user_id) join accounts.v_emails e using (user_id)
+    where g.guest_id = $1)"};
 
 constexpr db::statement delete_own{"guests.decline", R"(
     delete from guests.guests where guest_id = $1
@@ -168,10 +185,19 @@ std::optional<base::uuid> match(
 
 void must_be_own(db::transaction& tx, const base::uuid& user_id, const base::uuid& guest_id)
 {
-    tx.exec(select_guest, guest_id); // locks it
+    const bool is_there = !tx.exec(select_guest, guest_id).empty(); // locks it
     const auto own = invitations_of(tx, user_id);
-    if (std::ranges::find(own, guest_id, &own_invitation::guest_id) == own.end())
+    if (!is_there || std::ranges::find(own, guest_id, &own_invitation::guest_id) == own.end())
         throw site::not_found("There is no such invitation.", "id");
+}
+
+void note_accepted(
+    db::transaction& tx, const site::actor& by, const base::uuid& user_id, const pqxx::result& accepted)
+{
+    for (const auto& g : db::read_all<guest>(accepted)) {
+        site::write_audit(tx, service, by, "guest.accept", target_of(g), nullptr, account_of(user_id));
+        tell(tx, user_id, g.course_id, site::cause_of(by));
+    }
 }
 
 } // namespace
@@ -179,6 +205,19 @@ void must_be_own(db::transaction& tx, const base::uuid& user_id, const base::uui
 std::vector<guest> guests(db::transaction& tx, const site::staff_rights& may)
 {
     return db::read_all<guest>(tx.exec(select_guests, may.seen_courses()));
+}
+
+guest seen_guest(db::transaction& tx, const site::staff_rights& may, const base::uuid& guest_id)
+{
+    const auto found = db::read_first<guest>(tx.exec(select_guest, guest_id));
+    if (!found || !may.sees(found->course_id))
+        throw site::not_found("There is no such guest.", "id");
+    return *found;
+}
+
+std::string holder_of(db::transaction& tx, const base::uuid& guest_id)
+{
+    return db::get_first<std::string>(tx.exec(select_holder, guest_id), "holder").value_or("");
 }
 
 guest invite(db::transaction& tx, const site::actor& by, const invitation& i)
@@ -233,15 +272,20 @@ std::vector<own_invitation> invitations_of(db::transaction& tx, const base::uuid
 void accept(db::transaction& tx, const site::actor& by, const base::uuid& user_id, const base::uuid& guest_id)
 {
     must_be_own(tx, user_id, guest_id);
-    for (const auto& g : db::read_all<guest>(tx.exec(accept_own, guest_id, user_id))) {
-        site::write_audit(tx, service, by, "guest.accept", target_of(g), nullptr, account_of(user_id));
-        tell(tx, user_id, g.course_id, site::cause_of(by));
-    }
+    note_accepted(tx, by, user_id, tx.exec(accept_own, guest_id, user_id));
+}
+
+void accept_by_link(
+    db::transaction& tx, const site::actor& by, const base::uuid& user_id, const base::uuid& guest_id)
+{
+    note_accepted(tx, by, user_id, tx.exec(accept_held, guest_id, user_id));
 }
 
 void decline(
     db::transaction& tx, const site::actor& by, const base::uuid& user_id, const base::uuid& guest_id)
 {
+    if (leave_link(tx, by, user_id, guest_id))
+        return;
     must_be_own(tx, user_id, guest_id);
     const auto g = db::read<guest>(tx.exec(delete_own, guest_id)[0]);
     if (!g.has_account) { // the course's authors read the row, and this person has never come to them
@@ -269,11 +313,13 @@ void follow_account(db::transaction& tx, const base::uuid& from, const base::uui
     for (const auto& r : tx.exec(give_guests, from, to))
         if (db::get<bool>(r, "is_guest"))
             tell(tx, to, db::get<std::int64_t>(r, "course_id"), {});
+    follow_account_in_links(tx, from, to);
 }
 
 void forget_guest(db::transaction& tx, const base::uuid& user_id)
 {
     tx.exec(delete_left, user_id);
+    forget_in_links(tx, user_id);
 }
 
 } // namespace coursegate::guest_list

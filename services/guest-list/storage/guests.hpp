@@ -38,6 +38,11 @@ BOOST_DESCRIBE_STRUCT(guest, (), (guest_id, course_id, email, has_account, until
 // The guests of the courses that the staff member sees, the newest first.
 std::vector<guest> guests(db::transaction& tx, const site::staff_rights& may);
 
+// Throws `refused` (not_found), also for a guest of a course that the staff member may not see.
+guest seen_guest(db::transaction& tx, const site::staff_rights& may, const base::uuid& guest_id);
+// "Anna Ivanova, anna@example.org": the account for which the invitation has taken effect. Empty while it waits.
+std::string holder_of(db::transaction& tx, const base::uuid& guest_id);
+
 struct invitation
 {
     std::int64_t course_id = 0;
@@ -59,13 +64,18 @@ struct own_invitation
     std::optional<base::time_point> until{};
     bool waits = false; // for the user to accept
 };
-// The user's invitations that have not ended.
+// The user's invitations that have not ended, also those by a link (links.hpp).
 std::vector<own_invitation> invitations_of(db::transaction& tx, const base::uuid& user_id);
 
 // Both throw `refused` (not_found) if the invitation is not this user's. Accepting twice changes nothing.
 void accept(
     db::transaction& tx, const site::actor& by, const base::uuid& user_id, const base::uuid& guest_id);
 void decline(
+    db::transaction& tx, const site::actor& by, const base::uuid& user_id, const base::uuid& guest_id);
+
+// The user has the invitation's own link, and needs no proof of the address. Changes nothing if the invitation has
+// ended, is gone, or has taken effect for anybody.
+void accept_by_link(
     db::transaction& tx, const site::actor& by, const base::uuid& user_id, const base::uuid& guest_id);
 
 // Links the account to the invitations of its e-mail address; call it when an account or its address is new.

@@ -1,7 +1,9 @@
 #include "handlers/guest_pages.hpp"
 #include "handlers/guests_api.hpp"
 #include "handlers/invitation_pages.hpp"
+#include "handlers/link_routes.hpp"
 #include "storage/guests.hpp"
+#include "storage/links.hpp"
 
 #include "coursegate/runtime/accounts.hpp"
 #include "coursegate/slices/slices.hpp"
@@ -10,6 +12,8 @@
 #include "coursegate/testkit/played_gateway.hpp"
 
 #include <nlohmann/json.hpp>
+
+#include <future>
 
 using namespace coursegate;
 using namespace coursegate::guest_list;
@@ -79,6 +83,46 @@ public:
         return gateway.post(clara, "/admin/guests", {{"course", course}, {"email", email}, {"until", until}});
     }
 
+    site::visitor person(const std::string& email)
+    {
+        auto out = stranger();
+        out.user_id = base::parse_uuid(add_user(email)).value();
+        return out;
+    }
+    static site::visitor stranger()
+    {
+        site::visitor out;
+        out.language = "en";
+        out.time_zone = "UTC";
+        return out;
+    }
+    // Returns the path of the link that the author's page shows.
+    std::string path_on(const std::string& page)
+    {
+        const auto text = gateway.get(clara, page).text;
+        const std::string before = "value=\"https://school.example.org";
+        REQUIRE(text.find(before) != text.npos);
+        const auto from = text.find(before) + before.size();
+        return text.substr(from, text.find('"', from) - from);
+    }
+    // Returns the author's page of the link.
+    std::string make_link(const std::string& uses)
+    {
+        const auto made = gateway.post(clara, "/admin/guests/new-link",
+            {{"course", "5"}, {"uses", uses}, {"name", "Reviewers"},
+                {"once", base::to_string(base::new_uuid())}});
+        REQUIRE(made.status == 303);
+        return std::string(made.headers.get("Location").value());
+    }
+    bool gets_in(const site::visitor& who, const std::string& path)
+    {
+        return gateway.post(who, path, {}).headers.get("Location").value_or("") == "/dashboard";
+    }
+    bool says(const site::visitor& who, const std::string& path, const std::string& words)
+    {
+        return gateway.get(who, path).text.find(words) != std::string::npos;
+    }
+
     // web-gateway tells of somebody's account.
     void changes(const std::string& user_id, const std::string& joined_to = "")
     {
@@ -100,6 +144,7 @@ public:
     db::pool pool{loop.get_executor(), settings_as("guest-list")};
     base::keyring keys{base::secret(base::to_base64(std::string(32, 'k')))};
     site::pages pages;
+    link_context linking{pool, pages, {keys, "https://school.example.org"}};
     testkit::played_gateway gateway{loop};
     site::inner_server server{
         loop.get_executor(), slices::find("guest-list"), gateway.settings(), pages, routes()};
@@ -109,10 +154,9 @@ private:
     std::vector<site::inner_route> routes()
     {
         auto out = guest_pages(pool, pages);
-        for (auto& route : invitation_pages(pool, pages))
-            out.push_back(std::move(route));
-        for (auto& route : guests_api(pool, keys))
-            out.push_back(std::move(route));
+        for (const auto& more : {invitation_pages(pool, pages), guests_api(pool, linking.addresses),
+                 invite_page(linking), link_pages(linking), links_api(linking)})
+            out.insert(out.end(), more.begin(), more.end());
         return out;
     }
 };
@@ -275,6 +319,209 @@ TEST_CASE("what is wrong with an invitation is said beside the form, and changes
     CHECK(o.one("select count(*) from guests.guests") == "0");
 }
 
+TEST_CASE("a link lets in as many as it has uses, and the author sees who came")
+{
+    course_office o;
+    o.add_student("student@example.org");
+    o.sql(
+        "update accounts.users set first_name = 'Clara' where email like 'clara%';"
+        "insert into learning.covers (course_id, cover_id, cover, url) values (5, gen_random_uuid(), 'x', 'x')");
+    const auto page = o.make_link("2");
+    const auto path = o.path_on(page);
+    const auto anna = o.person("anna@example.org");
+    const auto boris = o.person("boris@example.org");
+    const auto vera = o.person("vera@example.org");
+    const std::string entitled = "select count(*) from access.v_entitlements where course_id = 5";
+
+    for (const auto* words : {"Clara invites you to “Course 5”", "/covers/", "%2Finvite%2F"})
+        CHECK(o.says(o.stranger(), path, words));
+    CHECK_FALSE(o.says(anna, path, "Reviewers"));
+    CHECK(o.one(entitled) == "0"); // looking takes no use
+    CHECK(o.gets_in(anna, path));
+    CHECK(o.gets_in(anna, path)); // pressed twice
+    CHECK(o.gets_in(boris, path));
+    CHECK_FALSE(o.gets_in(vera, path));
+    CHECK(o.says(vera, path, "used up"));
+    CHECK(o.says(anna, path, "You are a guest"));
+    CHECK(o.one(entitled) == "2");
+    CHECK(o.events("entitlement_changed") == "2");
+    CHECK(o.events("audit_noted") == "3");
+    CHECK(o.says(o.clara, page, "boris@example.org"));
+    CHECK(o.says(o.clara, "/admin/guests", "places taken: 2 of 2"));
+    CHECK(
+        o.one("select count(*) from guests.outbox where strpos(body, '" + path.substr(8) + "') > 0") == "0");
+
+    // A guest who declines may come back, a removed guest may not, and nobody gets their places.
+    const auto id_of = [&](const site::visitor& who) {
+        return o.one(
+            "select guest_id from guests.link_guests where user_id = '" + base::to_string(who.user_id) + "'");
+    };
+    const auto declines = "/invitations/" + id_of(anna) + "/decline";
+    CHECK(o.says(anna, "/invitations", declines));
+    CHECK(o.gateway.post(boris, declines, {}).status == 404);
+    CHECK(o.gateway.post(anna, declines, {}).status == 303);
+    CHECK(o.gateway.post(o.clara, page + "/guests/" + id_of(boris) + "/end", {}).status == 303);
+    CHECK(o.one(entitled) == "0");
+    CHECK(o.events("entitlement_changed") == "4");
+    CHECK_FALSE(o.gets_in(vera, path));
+    CHECK_FALSE(o.gets_in(boris, path));
+    CHECK(o.gets_in(anna, path));
+}
+
+TEST_CASE("a link that is closed, over or forged lets nobody in, and another author does not see it")
+{
+    course_office o;
+    const auto page = o.make_link("5");
+    const auto path = o.path_on(page);
+    const auto anna = o.person("anna@example.org");
+    CHECK(o.gets_in(anna, path));
+    const auto boris = o.person("boris@example.org");
+    auto forged = path;
+    forged.back() = forged.back() == 'A' ? 'B' : 'A';
+    for (const auto& wrong :
+        {forged, path.substr(0, 30), "/invite/" + o.one("select link_id from guests.links")}) {
+        CHECK(o.gateway.get(boris, wrong).status == 404);
+        CHECK(o.gateway.post(boris, wrong, {}).status == 404);
+    }
+    auto rival = o.clara;
+    rival.authors_of = {6};
+    CHECK(o.gateway.get(rival, page).status == 404);
+    CHECK(o.gateway.post(rival, page + "/close", {}).status == 404);
+    CHECK_FALSE(o.says(rival, "/v1/guest-links", "Reviewers"));
+    rival.roles.insert("support"); // sees every course, and lets nobody in
+    for (const auto& seen : {page, std::string("/v1/guest-links")}) {
+        CHECK(o.says(rival, seen, "Reviewers"));
+        CHECK_FALSE(o.says(rival, seen, path));
+    }
+    CHECK(o.gateway.post(rival, page + "/close", {}).status == 403);
+
+    const std::string end = GENERATE("", "expires_at", "until");
+    if (end.empty())
+        CHECK(o.gateway.post(o.clara, page + "/close", {}).status == 303);
+    else
+        o.sql("update guests.links set " + end + " = now()");
+    CHECK_FALSE(o.gets_in(boris, path));
+    CHECK(o.says(boris, path, "has ended"));
+    CHECK(o.says(anna, path, "You are a guest") == (end != "until"));
+}
+
+TEST_CASE("the last use of a link can't be taken twice")
+{
+    course_office o;
+    o.make_link("1");
+    const auto link_id = base::parse_uuid(o.one("select link_id from guests.links")).value();
+    const auto first = base::new_uuid();
+    const auto second = GENERATE(true, false) ? first : base::new_uuid(); // a second tab, or somebody else
+    site::actor by;
+    by.who = "test";
+    const auto accepts = [&](const std::function<void(db::transaction&)>& body) {
+        boost::asio::io_context loop;
+        db::pool pool{loop.get_executor(), o.settings_as("guest-list")};
+        testkit::run(loop, [&]() -> async::task<void> {
+            co_await pool.start();
+            co_await pool.transact(body);
+            co_await pool.stop();
+        });
+    };
+    std::future<void> other;
+    bool has_waited = false;
+    accepts([&](db::transaction& tx) {
+        use_link(tx, by, first, link_id);
+        other = std::async(std::launch::async,
+            [&] { accepts([&](db::transaction& later) { use_link(later, by, second, link_id); }); });
+        // This transaction commits only when the other one stands behind it.
+        has_waited = testkit::eventually(std::chrono::seconds(10), [&] {
+            return o.number(
+                       "select count(*) from pg_locks where not granted and pid in (select pid from pg_locks"
+                       " where database = (select oid from pg_database where datname = current_database()))") >
+                   0;
+        });
+    });
+    other.get();
+    CHECK(has_waited);
+    CHECK(o.one("select string_agg(user_id::text, ' ') from guests.link_guests") == base::to_string(first));
+    CHECK(o.one("select used from guests.links") == "1");
+}
+
+TEST_CASE("the form of a link names what is wrong, and makes one link when it is sent twice")
+{
+    course_office o;
+    const auto once = base::to_string(base::new_uuid());
+    const auto send = [&](const char* course, const char* uses, const char* expires) {
+        return o.gateway.post(o.clara, "/admin/guests/new-link",
+            {{"course", course}, {"uses", uses}, {"expires", expires}, {"until", "2090-01-31"},
+                {"once", once}});
+    };
+    CHECK(send("5", "0", "").status == 422);
+    CHECK(send("5", "1001", "").text.find("value=\"1001\"") != std::string::npos);
+    CHECK(send("5", "3", "2001-01-31").text.find("must be today or later") != std::string::npos);
+    CHECK(send("6", "3", "").status == 404);
+    for (int i = 0; i < 2; ++i)
+        CHECK(send("5", "3", "2089-01-31").status == 303);
+    CHECK(o.one("select string_agg(expires_at::date || ' ' || until::date, ',') from guests.links") ==
+          "2089-02-01 2090-02-01");
+    o.sql("insert into guests.links (link_id, course_id, name, uses)"
+          " select gen_random_uuid(), 5, '', 1 from generate_series(2, 200)");
+    CHECK(o.gateway.call(o.clara, "POST", "/v1/guest-links", R"({"course_id": 5, "uses": 1})")
+              .text.find("at most 200") != std::string::npos);
+}
+
+TEST_CASE(
+    "the author is told to write to an invited address, whoever has it, and its link lets one person in")
+{
+    course_office o;
+    const auto anna = o.person("anna@example.org");
+    std::vector<std::string> pages, paths, texts;
+    for (const std::string email : {"anna@example.org", "olga@example.org"}) {
+        pages.emplace_back(o.invite(email).headers.get("Location").value());
+        o.a_minute_passes();
+        paths.push_back(o.path_on(pages.back()));
+        auto text = o.gateway.get(o.clara, pages.back()).text;
+        for (const auto& own : {email, paths.back()})
+            while (text.find(own) != text.npos)
+                text.erase(text.find(own), own.size());
+        texts.push_back(text);
+    }
+    CHECK(texts[0] == texts[1]);
+    CHECK(texts[0].find("write to your guest yourself") != std::string::npos);
+    CHECK_FALSE(o.says(o.stranger(), paths[1], "olga@"));
+
+    const auto at_home = o.person("olga@home.example.org");
+    CHECK(o.gets_in(at_home, paths[1]));
+    CHECK_FALSE(o.gets_in(anna, paths[1]));
+    CHECK(o.says(o.clara, pages[1], "olga@home.example.org"));
+
+    o.proves_address(base::to_string(anna.user_id)); // on the way from the link, before the event has come
+    CHECK(o.says(anna, paths[0], "You are a guest"));
+    CHECK(o.one("select count(*) from guests.v_entitlements") == "2");
+    o.sql("delete from guests.guests");
+    CHECK(o.gateway.get(anna, paths[0]).status == 404);
+}
+
+TEST_CASE("guests and makers of links are in their own data, follow a joined account, and are forgotten")
+{
+    course_office o;
+    o.add_student("student@example.org");
+    const auto both = o.path_on(o.make_link("2"));
+    const auto anna = o.person("anna@example.org");
+    const auto again = o.person("anna@example.com");
+    CHECK(o.gets_in(anna, both));
+    CHECK(o.gets_in(again, both));
+    CHECK(o.gets_in(anna, o.path_on(o.make_link("1"))));
+    const std::string known = "select count(*) from accounts.v_personal_data where part = 'guests'";
+    CHECK(o.one(known) == "5");
+    const auto leaves = base::to_string(anna.user_id);
+    const auto stays = base::to_string(again.user_id);
+    o.sql("update accounts.users set deleted_at = now() where id = '" + leaves + "'");
+    o.changes(leaves, stays);
+    CHECK(o.one("select string_agg(user_id::text, ' ') from guests.v_entitlements") == stays + " " + stays);
+    o.sql("update accounts.users set deleted_at = now()");
+    o.changes(stays);
+    o.changes(base::to_string(o.clara.user_id));
+    CHECK(o.one(known) == "0");
+    CHECK(o.one("select sum(used) from guests.links") == "3");
+}
+
 TEST_CASE("openapi.yaml describes the API as it answers")
 {
     course_office o;
@@ -298,4 +545,27 @@ TEST_CASE("openapi.yaml describes the API as it answers")
     CHECK(api.fault_of("GET", "/v1/guests", all.status, nlohmann::json::parse(all.text)) == "");
     const auto id = nlohmann::json::parse(made.text)["guest_id"].get<std::string>();
     CHECK(o.gateway.call(o.clara, "DELETE", "/v1/guests/" + id).status == 204);
+
+    const auto ask = [&](const std::string& method, const std::string& route, const std::string& target,
+                         int status, const std::string& body = "") {
+        const auto got = o.gateway.call(o.clara, method, target, body);
+        CHECK(got.status == status);
+        const auto answer = nlohmann::json::parse(got.text);
+        CHECK(api.fault_of(method, route, got.status, answer) == "");
+        return answer;
+    };
+    const std::string all_links = "/v1/guest-links";
+    CHECK(ask("POST", all_links, all_links, 400, R"({"course_id": 5, "uses": 0})").at("field") == "uses");
+    const auto link = ask("POST", all_links, all_links, 201, R"({"course_id": 5, "uses": 2})");
+    const auto url = link.at("url").get<std::string>();
+    CHECK(o.gets_in(o.person("telegram-7@no-mail.invalid"), url.substr(url.find("/invite/"))));
+    const auto one = all_links + "/" + link.at("link_id").get<std::string>();
+    const auto came = ask("GET", all_links + "/{id}", one, 200).at("guests").at(0);
+    CHECK(came.at("email").is_null());
+    CHECK(
+        o.gateway.call(o.clara, "DELETE", one + "/guests/" + came.at("guest_id").get<std::string>()).status ==
+        204);
+    CHECK(o.one("select count(*) from guests.v_entitlements") == "0");
+    CHECK(o.gateway.call(o.clara, "DELETE", one).status == 204);
+    CHECK(ask("GET", all_links, all_links, 200).at("links").at(0).at("state") == "closed");
 }

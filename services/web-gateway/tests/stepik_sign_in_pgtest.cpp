@@ -107,6 +107,16 @@ TEST_CASE("who comes to buy, or was invited, gets an account without a course")
               "telegram-1902@no-mail.invalid 1902");
         return;
     }
+    SECTION("by any verified address that waits on a guest list, until the invitation ends")
+    {
+        s.elsewhere.emails[902] = {"vera@work.example.org", "vera@example.org"};
+        s.g.sql("insert into guests.guests (guest_id, course_id, email, until)"
+                " values (gen_random_uuid(), 5, 'Vera@example.org', now())");
+        CHECK(s.sign_in("stepik", b, "902").header("Location") == "/login");
+        s.g.sql("update guests.guests set until = null");
+        CHECK(s.sign_in("stepik", b, "902").header("Location") == "/dashboard");
+        CHECK(s.g.count("accounts.v_emails where proved_at is not null") == 1);
+    }
     SECTION("and by saying so")
     {
         REQUIRE(s.sign_in("stepik", b, "902").header("Location") == "/login");

@@ -94,6 +94,7 @@ async::task<http::response> page(
     around["here"] = request.path; // where to return after a change of language
     around["follows"] =
         answer.part->body.find(" data-from=\"") != std::string::npos; // moves.js keeps it up to date
+    around["copies"] = answer.part->body.find(" data-copy=\"") != std::string::npos; // by copy.js
     auto out = g.pages.frame(*answer.part, around, who_reads(request, who), answer.rest.status);
     if (auto when = answer.rest.headers.get("Retry-After"))
         out.headers.set("Retry-After", std::move(*when));

@@ -76,6 +76,8 @@ constexpr auto audit_words = std::to_array<std::pair<std::string_view, std::stri
     {"broadcast.send", say("A message to students was sent")},
     {"broadcast.stop", say("A message to students was stopped")},
     {"guest.invite", say("A guest was invited")},
+    {"guest.make_link", say("An invitation link was made")},
+    {"guest.close_link", say("An invitation link was closed")},
     {"guest.remove", say("A guest was removed")},
     {"guest.accept", say("A guest accepted")},
     {"guest.decline", say("A guest declined")},

@@ -49,6 +49,9 @@ constexpr db::statement select_listed{"accounts.is_listed_on_stepik",
     "select 1 from learning.v_enrolments where stepik_user_id = $1 and left_at is null"
     " limit 1"};
 
+constexpr db::statement select_awaited{"accounts.invited_email_among",
+    "select email from guests.v_awaited_emails where email = any ($1::text[]) order by email limit 1"};
+
 constexpr db::statement select_unread{"accounts.courses_without_student", R"(
     select c.course_id from unnest($2::bigint[]) as c (course_id) where not exists
       (select from learning.v_enrolments e where e.course_id = c.course_id
@@ -74,6 +77,12 @@ std::vector<std::string> lowered_emails(const stepik_account& who)
     for (const auto& email : who.emails)
         out.push_back(base::lowered(email));
     return out;
+}
+
+// A verified address of the person that waits on a guest list, in lower case.
+std::optional<std::string> invited_email(db::transaction& tx, const stepik_account& who)
+{
+    return db::get_first<std::string>(tx.exec(select_awaited, lowered_emails(who)), "email");
 }
 
 struct found_account
@@ -135,8 +144,11 @@ base::uuid create(db::transaction& tx, const base::keyring& keys, const actor& b
     wish.last_name = who.last_name;
     wish.stepik_user_id = who.id;
     wish.locale = n.language;
+    auto emails = who.emails;
+    if (const auto invited = invited_email(tx, who)) // the invitation knows the account by this address
+        std::ranges::stable_partition(emails, [&](const auto& e) { return base::lowered(e) == *invited; });
     const auto id =
-        create_newcomer(tx, keys, by, wish, {who.emails, "stepik-" + std::to_string(who.id), n.mail_domain});
+        create_newcomer(tx, keys, by, wish, {emails, "stepik-" + std::to_string(who.id), n.mail_domain});
     accept_stepik(tx, by, id, who);
     tx.exec(prove_account, id);
     return id;
@@ -192,7 +204,7 @@ stepik_arrival look_at_stepik_arrival(db::transaction& tx, const stepik_account&
     if (const auto account = account_of(tx, who))
         return arrival_at(*account);
     stepik_arrival out;
-    if (!who.courses.empty() || is_listed(tx, who.id))
+    if (!who.courses.empty() || is_listed(tx, who.id) || invited_email(tx, who))
         out.how = stepik_standing::comes_in;
     return out;
 }
@@ -206,7 +218,7 @@ stepik_arrival arrive_by_stepik(db::transaction& tx, const base::keyring& keys, 
     if (account && !account->is_proved && !account->may_be_claimed && n.starts_anew && is_student)
         account.reset();
     auto out = account ? arrival_at(*account) : stepik_arrival{};
-    if (!account && (is_student || n.needs_no_course)) {
+    if (!account && (is_student || n.needs_no_course || invited_email(tx, who))) {
         out.how = stepik_standing::comes_in;
         out.user_id = create(tx, keys, by, who, n);
     }

@@ -2,7 +2,7 @@
 // claims the account that was created for the person, if nobody has ever signed in to it and it has no role.
 // If somebody has, the person must sign in to it once by a method that they know, in the same browser.
 // Otherwise the person gets a new account, if a connected course lists them or if they need no course (buyers
-// and guests).
+// and guests, also those whose verified address waits on a guest list).
 #pragma once
 
 #include "domain/names.hpp"

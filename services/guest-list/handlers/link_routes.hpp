@@ -1,0 +1,28 @@
+// The routes of invitation links.
+#pragma once
+
+#include "handlers/link_addresses.hpp"
+
+#include "coursegate/db/pool.hpp"
+#include "coursegate/site/inner_server.hpp"
+
+#include <vector>
+
+namespace coursegate::guest_list {
+
+// It and all that it refers to must outlive the routes.
+struct link_context
+{
+    db::pool& db;
+    const site::pages& pages;
+    link_addresses addresses;
+};
+
+// /invite/<token>: the page that the invited person opens, and its button (invite_page.cpp).
+std::vector<site::inner_route> invite_page(const link_context& d);
+// The author makes a link, copies it, and sees who came (link_pages.cpp).
+std::vector<site::inner_route> link_pages(const link_context& d);
+// The same for programs; openapi.yaml describes it (links_api.cpp).
+std::vector<site::inner_route> links_api(const link_context& d);
+
+} // namespace coursegate::guest_list

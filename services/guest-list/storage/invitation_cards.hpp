@@ -1,0 +1,37 @@
+// What a person sees behind the address of an invitation: who invites, to which course, and whether it lets them in.
+#pragma once
+
+#include "coursegate/base/clock.hpp"
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+
+#include <boost/describe/class.hpp>
+
+#include <optional>
+#include <string>
+
+namespace coursegate::guest_list {
+
+// An invitation that has an address: a link for several people, or the row of one invited e-mail.
+struct invitation_ref
+{
+    bool is_personal = false;
+    base::uuid id{}; // a guest_id of guests.guests if personal, else a link_id
+};
+
+struct invitation_card
+{
+    std::string course;                   // its title
+    std::optional<base::uuid> cover_id{}; // of /covers/<id>
+    std::string host;                     // the inviter's name; may be empty
+    std::optional<base::time_point> until{};
+    // For this reader: open, in (a guest by it now), used_up, or over (expired, closed, or the reader was removed).
+    std::string state;
+};
+BOOST_DESCRIBE_STRUCT(invitation_card, (), (course, cover_id, host, until, state))
+
+// `reader` is nil for a stranger. Nothing: the invitation is gone. It names no invited address.
+std::optional<invitation_card> card_of(
+    db::transaction& tx, const invitation_ref& to, const base::uuid& reader);
+
+} // namespace coursegate::guest_list

@@ -1,0 +1,209 @@
+#include "storage/links.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/events/entitlement_changed.hpp"
+#include "coursegate/outbox/outbox.hpp"
+#include "coursegate/site/audit.hpp"
+#include "coursegate/site/json_of.hpp"
+#include "coursegate/site/refused.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::guest_list {
+namespace {
+
+constexpr std::string_view publisher = "guest-list";
+
+constexpr db::statement select_links{"guests.links", R"(
+    select l.*, guests.state_of(l) as state from guests.links l
+    where $1::bigint[] is null or course_id = any ($1) order by created_at desc, link_id)"};
+
+constexpr db::statement select_link{
+    "guests.link", "select l.*, guests.state_of(l) as state from guests.links l where link_id = $1"};
+
+constexpr db::statement lock_link{
+    "guests.lock_link", "select from guests.links where link_id = $1 for update"};
+
+constexpr db::statement count_new_links{"guests.count_new_links",
+    "select count(*) as n from guests.links where course_id = $1 and created_at > now() - interval '24 hours'"};
+
+constexpr db::statement insert_link{"guests.make_link", R"(
+    insert into guests.links as l (link_id, course_id, name, made_by, uses, expires_at, until)
+    select $1, course_id, $3, $4, $5, $6, $7 from catalog.v_course_heads where course_id = $2
+    returning l.*, guests.state_of(l) as state)"};
+
+constexpr db::statement update_closed{"guests.close_link",
+    "update guests.links set closed_at = now() where link_id = $1 and closed_at is null"};
+
+constexpr db::statement select_link_guests{"guests.guests_of_link", R"(
+    select g.guest_id, trim(u.first_name || ' ' || u.last_name) as name,
+      case when e.email not like '%.invalid' then e.email end as email, g.state, g.came_at
+    from guests.link_guests g join accounts.v_users u using (user_id) join accounts.v_emails e using (user_id)
+    where g.link_id = $1 order by g.came_at desc, g.guest_id)"};
+
+constexpr db::statement take_use{"guests.take_use", R"(
+    with taken as (update guests.links l set used = used + 1 where link_id = $1 and guests.state_of(l) = 'open'
+        and not exists (select from guests.link_guests g where g.link_id = $1 and g.user_id = $2) returning link_id)
+    insert into guests.link_guests (guest_id, link_id, user_id) select $3, link_id, $2 from taken
+    returning guest_id)"};
+
+constexpr db::statement update_returned{"guests.return_by_link", R"(
+    update guests.link_guests g set state = 'in' from guests.links l
+    where g.link_id = $1 and g.user_id = $2 and g.state = 'declined'
+      and l.link_id = $1 and guests.state_of(l) in ('open', 'used_up')
+    returning g.guest_id)"};
+
+constexpr db::statement update_removed{"guests.remove_link_guest", R"(
+    update guests.link_guests set state = 'removed' where link_id = $1 and guest_id = $2 and state <> 'removed'
+    returning user_id)"};
+
+constexpr db::statement select_link_guest{
+    "guests.link_guest", "select from guests.link_guests where link_id = $1 and guest_id = $2"};
+
+constexpr db::statement update_declined{"guests.leave_link", R"(
+    update guests.link_guests g set state = 'declined' from guests.links l
+    where g.guest_id = $1 and g.user_id = $2 and g.state = 'in' and l.link_id = g.link_id returning l.course_id)"};
+
+constexpr db::statement delete_doubles{"guests.drop_double_link_guests", R"(
+    delete from guests.link_guests where guest_id in (select guest_id from (
+      select guest_id, row_number() over (partition by link_id order by state <> 'removed', state <> 'in', came_at) as n
+      from guests.link_guests where user_id in ($1, $2)) g where n > 1))"};
+
+constexpr db::statement give_link_guests{"guests.give_link_guests", R"(
+    update guests.link_guests g set user_id = $2 from guests.links l
+    where g.user_id = $1 and l.link_id = g.link_id returning l.course_id)"};
+
+constexpr db::statement give_links{
+    "guests.give_links", "update guests.links set made_by = $2 where made_by = $1"};
+
+constexpr db::statement delete_link_guests{
+    "guests.forget_link_guest", "delete from guests.link_guests where user_id = $1"};
+
+std::string name_in_log(const guest_link& l)
+{
+    return "course/" + std::to_string(l.course_id) + "/guest-link/" + base::to_string(l.link_id);
+}
+
+void wake_grants(
+    db::transaction& tx, const base::uuid& user_id, std::int64_t course_id, const events::cause& because)
+{
+    events::entitlement_changed e;
+    e.user_id = user_id;
+    e.course_id = course_id;
+    outbox::add(tx, publisher, e, because);
+}
+
+// A guest has come or gone.
+void note_guest(db::transaction& tx, const site::actor& by, std::string_view what, std::int64_t course_id,
+    const base::uuid& guest_id, const base::uuid& user_id)
+{
+    const nlohmann::json account{{"user_id", site::json_of(user_id)}};
+    const nlohmann::json nothing;
+    const bool came = what == "guest.accept";
+    site::write_audit(tx, publisher, by, what,
+        "course/" + std::to_string(course_id) + "/guest/" + base::to_string(guest_id),
+        came ? nothing : account, came ? account : nothing);
+    wake_grants(tx, user_id, course_id, site::cause_of(by));
+}
+
+} // namespace
+
+std::vector<guest_link> links(db::transaction& tx, const site::staff_rights& may)
+{
+    return db::read_all<guest_link>(tx.exec(select_links, may.seen_courses()));
+}
+
+guest_link seen_link(db::transaction& tx, const site::staff_rights& may, const base::uuid& link_id)
+{
+    const auto found = db::read_first<guest_link>(tx.exec(select_link, link_id));
+    if (!found || !may.sees(found->course_id))
+        throw site::not_found("There is no such link.", "id");
+    return *found;
+}
+
+std::vector<link_guest> guests_of_link(db::transaction& tx, const base::uuid& link_id)
+{
+    return db::read_all<link_guest>(tx.exec(select_link_guests, link_id));
+}
+
+guest_link make_link(
+    db::transaction& tx, const site::actor& by, const base::uuid& maker, const guest_link& wish)
+{
+    if (db::get<std::int64_t>(tx.exec(count_new_links, wish.course_id)[0], "n") >= most_links_a_day)
+        throw site::invalid("course",
+            input::sentence{
+                std::string(texts::say(
+                    "A course gets at most {most} new links a day. One link can let many people in.")),
+                {{"most", std::to_string(most_links_a_day)}}});
+    const auto made_by = maker.is_nil() ? std::nullopt : std::optional(maker);
+    const auto made = db::read_first<guest_link>(tx.exec(insert_link, base::new_uuid(), wish.course_id,
+        wish.name, made_by, wish.uses, wish.expires_at, wish.until));
+    if (!made)
+        throw site::refused(site::refusal::not_found, site::slug::course_not_found,
+            "Course " + std::to_string(wish.course_id) + " is not connected here.", "course");
+    // Without the name, which may be a person's: the log outlives deleted accounts.
+    site::write_audit(tx, publisher, by, "guest.make_link", name_in_log(*made), nullptr,
+        {{"uses", made->uses}, {"expires_at", site::json_of(made->expires_at)},
+            {"until", site::json_of(made->until)}});
+    return *made;
+}
+
+void close_link(
+    db::transaction& tx, const site::actor& by, const site::staff_rights& may, const base::uuid& link_id)
+{
+    const auto l = seen_link(tx, may, link_id);
+    site::must_change(may, l.course_id);
+    if (tx.exec(update_closed, link_id).affected_rows() > 0)
+        site::write_audit(tx, publisher, by, "guest.close_link", name_in_log(l), {{"state", l.state}},
+            {{"state", "closed"}});
+}
+
+void remove_link_guest(db::transaction& tx, const site::actor& by, const site::staff_rights& may,
+    const base::uuid& link_id, const base::uuid& guest_id)
+{
+    const auto l = seen_link(tx, may, link_id);
+    site::must_change(may, l.course_id);
+    if (const auto user_id = db::get_first<base::uuid>(tx.exec(update_removed, link_id, guest_id), "user_id"))
+        note_guest(tx, by, "guest.remove", l.course_id, guest_id, *user_id);
+    else if (tx.exec(select_link_guest, link_id, guest_id).empty())
+        throw site::not_found("There is no such guest.", "guest");
+}
+
+void use_link(
+    db::transaction& tx, const site::actor& by, const base::uuid& user_id, const base::uuid& link_id)
+{
+    tx.exec(lock_link, link_id); // the next statements see the guest of a request that was under way
+    auto came = tx.exec(take_use, link_id, user_id, base::new_uuid());
+    if (came.empty())
+        came = tx.exec(update_returned, link_id, user_id);
+    if (const auto guest_id = db::get_first<base::uuid>(came, "guest_id"))
+        note_guest(tx, by, "guest.accept",
+            db::get<std::int64_t>(tx.exec(select_link, link_id)[0], "course_id"), *guest_id, user_id);
+}
+
+bool leave_link(
+    db::transaction& tx, const site::actor& by, const base::uuid& user_id, const base::uuid& guest_id)
+{
+    const auto course_id =
+        db::get_first<std::int64_t>(tx.exec(update_declined, guest_id, user_id), "course_id");
+    if (course_id)
+        note_guest(tx, by, "guest.decline", *course_id, guest_id, user_id);
+    return course_id.has_value();
+}
+
+void follow_account_in_links(db::transaction& tx, const base::uuid& from, const base::uuid& to)
+{
+    tx.exec(delete_doubles, from, to);
+    for (const auto course_id : db::column<std::int64_t>(tx.exec(give_link_guests, from, to), "course_id"))
+        wake_grants(tx, to, course_id, {});
+    tx.exec(give_links, from, to);
+}
+
+void forget_in_links(db::transaction& tx, const base::uuid& user_id)
+{
+    tx.exec(delete_link_guests, user_id);
+    tx.exec(give_links, user_id, std::optional<base::uuid>());
+}
+
+} // namespace coursegate::guest_list

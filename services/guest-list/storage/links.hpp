@@ -1,0 +1,91 @@
+// guests.links and guests.link_guests: invitation links, and the people who came by them. A link lets in whoever
+// has it and accepts, until its uses are spent, its time is over or the author closes it.
+//
+// Each change is one transaction together with entitlement_changed and its audit row. A crash before COMMIT
+// leaves nothing; after COMMIT the outbox has the events.
+#pragma once
+
+#include "coursegate/base/clock.hpp"
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+#include "coursegate/site/principal.hpp"
+#include "coursegate/site/staff.hpp"
+
+#include <boost/describe/class.hpp>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::guest_list {
+
+inline constexpr int most_uses = 1000;       // so that the list of a link's guests needs no pages
+inline constexpr int most_links_a_day = 200; // of one course, in 24 hours: links are never deleted
+inline constexpr int longest_name = 100;     // characters
+
+struct guest_link
+{
+    base::uuid link_id{};
+    std::int64_t course_id = 0;
+    std::string name;                             // for the staff alone; may be empty
+    int uses = 1;                                 // how many people it lets in
+    int used = 0;                                 // a use stays spent when its guest goes
+    std::optional<base::time_point> expires_at{}; // later it lets nobody in
+    std::optional<base::time_point> until{};      // when its guests' access ends
+    std::string state;                            // open, used_up, expired, closed
+    base::time_point created_at{};
+};
+// Its columns, and members of the API's answer.
+BOOST_DESCRIBE_STRUCT(
+    guest_link, (), (link_id, course_id, name, uses, used, expires_at, until, state, created_at))
+
+struct link_guest
+{
+    base::uuid guest_id{};
+    std::string name;                   // may be empty
+    std::optional<std::string> email{}; // nothing: the account has none
+    std::string state;                  // in, declined, removed
+    base::time_point came_at{};
+};
+// Its columns, and members of the API's answer.
+BOOST_DESCRIBE_STRUCT(link_guest, (), (guest_id, name, email, state, came_at))
+
+// ---- For the staff. A link of a course that the staff member does not see is `refused` (not_found). ----
+
+// The newest first.
+std::vector<guest_link> links(db::transaction& tx, const site::staff_rights& may);
+guest_link seen_link(db::transaction& tx, const site::staff_rights& may, const base::uuid& link_id);
+// The newest first. The caller has asked seen_link().
+std::vector<link_guest> guests_of_link(db::transaction& tx, const base::uuid& link_id);
+
+// Takes course_id, name, uses, expires_at and until from `wish`. `maker` is nil for a program. Throws `refused`
+// naming "course": course_not_found, or invalid_value after most_links_a_day.
+guest_link make_link(
+    db::transaction& tx, const site::actor& by, const base::uuid& maker, const guest_link& wish);
+
+// Both are idempotent, and throw `refused` (forbidden) if the staff member has read-only access.
+// The link's guests stay.
+void close_link(
+    db::transaction& tx, const site::actor& by, const site::staff_rights& may, const base::uuid& link_id);
+// The link does not let this person in again.
+void remove_link_guest(db::transaction& tx, const site::actor& by, const site::staff_rights& may,
+    const base::uuid& link_id, const base::uuid& guest_id);
+
+// ---- For guests ----
+
+// Makes the user a guest if the link is open; else, and for a guest of this link, changes nothing. It locks the
+// link's row, so two people never get the last use. A guest who declined comes back without a further use.
+void use_link(
+    db::transaction& tx, const site::actor& by, const base::uuid& user_id, const base::uuid& link_id);
+
+// False if the user is no guest by a link under this id.
+bool leave_link(
+    db::transaction& tx, const site::actor& by, const base::uuid& user_id, const base::uuid& guest_id);
+
+// Two accounts were merged. If both came by one link, one row stays: a removed one first, then one that is in.
+void follow_account_in_links(db::transaction& tx, const base::uuid& from, const base::uuid& to);
+// The account has ended. Links that it made go on working, without its name.
+void forget_in_links(db::transaction& tx, const base::uuid& user_id);
+
+} // namespace coursegate::guest_list

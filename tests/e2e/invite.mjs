@@ -1,0 +1,85 @@
+// invite.mjs SITE PICTURES WHO: an author makes a link and invites an address; both guests get to a playing video on a phone.
+// tests/e2e/site runs it.
+import assert from 'node:assert/strict';
+import { chromium } from 'playwright-core';
+import { assertAccessible } from './axe.mjs';
+import { flags, screens } from './browser.mjs';
+import { signIn } from './sign_in.mjs';
+
+const [site, pictures, who] = process.argv.slice(2);
+const { author, byLink, byAddress } = JSON.parse(who);
+
+const browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: flags });
+const open = async (shape) => {
+  const page = await (await browser.newContext({ ...shape, locale: 'en-GB' })).newPage();
+  page.setDefaultTimeout(120_000);
+  return page;
+};
+async function look(page, name) {
+  await assertAccessible(page, name);
+  await page.screenshot({ path: `${pictures}/invite-${name}.png`, scale: 'css' });
+}
+
+// Counts the taps on our pages. Stepik's own page takes one more.
+let taps = 0;
+async function tap(page, role, name) {
+  taps += 1;
+  await page.getByRole(role, { name }).first().tap();
+}
+async function signInByStepik(page, { user }) {
+  await tap(page, 'link', 'Sign in with Stepik');
+  await page.locator('input[name=user]').fill(String(user));
+  await page.getByRole('button', { name: 'Authorize' }).tap();
+}
+async function watch(page) {
+  await tap(page, 'button', /^Watch/);
+  await page.frameLocator('iframe.player').locator('body[data-state=plays]').waitFor();
+}
+
+try {
+  const desk = await open({ ...screens.desk, permissions: ['clipboard-read', 'clipboard-write'] });
+  await signIn(desk, site, '/admin/guests', author);
+  await desk.getByLabel('E-mail', { exact: true }).fill(byAddress.email);
+  await desk.getByRole('button', { name: 'Invite', exact: true }).click();
+  await desk.getByText('Now write to your guest yourself').waitFor();
+  await look(desk, 'address');
+
+  await desk.goto(`${site}/admin/guests`);
+  await desk.getByRole('link', { name: 'Make an invitation link' }).click();
+  await desk.getByLabel('How many people').fill('1');
+  await look(desk, 'form');
+  await desk.getByRole('button', { name: 'Make the link' }).click();
+  await desk.getByRole('button', { name: 'Copy the text' }).click();
+  await desk.getByRole('button', { name: 'Copied' }).waitFor();
+  const [words, link] = (await desk.evaluate(() => navigator.clipboard.readText())).split('\n');
+  assert.match(words, /^Vera invites you to/);
+  await look(desk, 'link');
+
+  const phone = await open(screens.phone);
+  await phone.goto(link);
+  await phone.getByRole('heading', { name: /^Vera invites you to/ }).waitFor();
+  await look(phone, 'stranger');
+  await tap(phone, 'link', 'Sign in and accept');
+  await signInByStepik(phone, byLink);
+  await tap(phone, 'button', 'Accept the invitation');
+  await watch(phone);
+  assert.equal(taps, 4);
+  console.log(`a stranger with a link: the video plays after ${taps} taps`);
+
+  taps = 0;
+  const other = await open(screens.phone);
+  await other.goto(link);
+  await other.getByText('This invitation has been used up.').waitFor();
+  await look(other, 'used-up');
+  await other.goto(`${site}/login`);
+  await signInByStepik(other, byAddress);
+  await watch(other);
+  assert.equal(taps, 2);
+  console.log(`an invited address, without its link: the video plays after ${taps} taps`);
+
+  await desk.reload();
+  await desk.getByText(byLink.email).waitFor();
+  await look(desk, 'who-came');
+} finally {
+  await browser.close();
+}
