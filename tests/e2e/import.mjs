@@ -50,6 +50,9 @@ await onEachScreen(site, async (page, screen) => {
   await page.goto(address);
   await page.getByText('Done.').waitFor({ timeout: 120_000 }); // by itself
   await look('done');
+  assert.ok((await page.getByLabel('Text to send').inputValue()).endsWith(`\n${site}/login`));
+  await page.getByRole('button', { name: 'Copy the text' }).click();
+  await page.getByRole('button', { name: 'Copied' }).waitFor();
 
   const coming = page.waitForEvent('download');
   await page.getByRole('link', { name: 'The result as CSV' }).click();

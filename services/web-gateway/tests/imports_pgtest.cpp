@@ -183,6 +183,10 @@ TEST_CASE("a started import creates who is new, once, and tells what became of t
 
     const auto page = o.author.get(path);
     CHECK(page.says("Done."));
+    CHECK_FALSE(going.says("Now invite your students"));
+    CHECK(page.says("Now invite your students"));
+    CHECK(page.says("/login</textarea>"));
+    CHECK(page.says(".copy.js"));
     CHECK(page.header("Refresh").empty());
     CHECK_FALSE(page.says("<form method=\"post\" action=\"" + path));
     const auto file = o.author.get(path + "/csv");

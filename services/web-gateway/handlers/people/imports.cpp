@@ -3,6 +3,7 @@
 #include "handlers/boundary/person_limits.hpp"
 #include "handlers/boundary/staff.hpp"
 #include "handlers/people/import_words.hpp"
+#include "handlers/sign_in/providers.hpp"
 #include "storage/accounts/profile.hpp"
 #include "storage/audit_log.hpp"
 #include "storage/people/imports.hpp"
@@ -91,6 +92,19 @@ void note_download(db::transaction& tx, const actor& by, const base::uuid& user_
 {
     write_audit(tx, by, "import.download", name_in_log(user_id) + "/import/" + base::to_string(i.import_id),
         nullptr, {{"created", i.created}});
+}
+
+// The text that the importer sends to the students. We write to nobody who has not come here.
+std::string invitation_text(const gateway& g, const http::request& request, const import_words& words)
+{
+    const auto site = g.addresses.site.empty() ? request.headers.get("Host").value_or("") : g.addresses.site;
+    const auto how =
+        providers_that_are_on(g).contains(identity_provider::stepik)
+            ? words.text(say(
+                  "The videos of our course are waiting for you. Open the link and sign in with Stepik, with the account you learn with."))
+            : words.text(say(
+                  "The videos of our course are waiting for you. Open the link and sign in with your e-mail and the code that you get from me."));
+    return how + "\n" + std::string(site) + "/login";
 }
 
 // ---- The same for the API ----
@@ -223,6 +237,10 @@ async::task<http::response> one_import_page(gateway& g, http::request& request, 
     const auto creates = words.plural(say("Create {n} student"), say("Create {n} students"), i.waiting);
     const auto fills = words.plural(say("Fill in {n} account"), say("Fill in {n} accounts"), i.fills);
     data["start"] = i.fills == 0 ? creates : i.waiting == 0 ? fills : creates + " · " + fills;
+    if (i.state == "done" && i.created + i.filled + i.known > 0) {
+        data["invitation"] = invitation_text(g, request, words);
+        data["copies"] = true;
+    }
     data["any_people"] = i.people > 0 && i.state == "done";
     data["linked"] = words.text(say("Linked: {linked} of {people}."),
         {{"linked", words.number(i.linked)}, {"people", words.number(i.people)}});
