@@ -335,6 +335,7 @@ std::vector<http::route> routes(gateway& g)
         {"GET", "/app/lessons/{id}", open(app_shell)},
         {"GET", "/app/watch/{id}/{part}", open(app_shell)},
         {"GET", "/app/finished/{course_id}", open(app_shell)},
+        {"GET", "/app/free/{course_id}/{lesson_id}", open(app_shell)},
         {"GET", "/app/profile", open(app_shell)},
         {"POST", "/app/session", open(app_session_route)},
         {"POST", "/app/session/end", for_app(g, app_sign_out_form)},

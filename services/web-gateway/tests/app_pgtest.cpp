@@ -131,13 +131,14 @@ TEST_CASE("without a bot's token there is no Mini App")
         CHECK(answer.status == 404);
         ++tried;
     }
-    CHECK(tried == 17);
+    CHECK(tried == 18);
 }
 
 TEST_CASE("the shell may stand in Telegram's frame, runs no script of others, and says what to do elsewhere")
 {
     app_classroom c;
-    for (const auto* path : {"/app", "/app/lessons/501", "/app/watch/501/1", "/app/profile"}) {
+    for (const auto* path :
+        {"/app", "/app/lessons/501", "/app/watch/501/1", "/app/free/5/501", "/app/profile"}) {
         const auto page = c.telegram.get(path);
         CHECK(page.status == 200);
         CHECK(
@@ -253,24 +254,56 @@ TEST_CASE("what Telegram has not said about somebody we know signs nobody in")
 
     CHECK(c.g.everything() == before);
 
-    // Somebody whom nobody has linked is told how that is done, in Telegram's language.
-    const auto stranger = c.start(init_data({.user = R"({"id":99,"language_code":"uk"})"}));
-    CHECK(stranger.status == 403);
-    CHECK(stranger.header("Content-Language") == "uk");
-    CHECK(stranger.says("Ми вас ще не знаємо"));
-    CHECK(stranger.says("href=\"https://watch.example.org/profile/identities/telegram/confirm?token="));
-
-    // However often that launch comes, it is one page of the site that the student is sent to.
-    const auto again = init_data({.user = R"({"id":98,"language_code":"uk"})"});
-    const auto first = c.start(again);
-    CHECK(first.status == 403);
-    CHECK(c.start(again).text == first.text);
-    CHECK(c.g.count("accounts.telegram_links where telegram_id = 98") == 1);
-    c.start(init_data({.user = R"({"id":98,"language_code":"uk"})"}));
-    CHECK(c.g.count("accounts.telegram_links where telegram_id = 98") == 2);
-
     // The second bot's people come in as well.
     CHECK(c.start(init_data({.bot = video_bot})).status == 200);
+}
+
+TEST_CASE("a stranger's launch makes one account, and offers the way to an older one")
+{
+    app_classroom c;
+    const auto data = init_data({.user = R"({"id":99,"first_name":"Oleh","language_code":"uk"})"});
+    CHECK(c.telegram.post_together("/app/session", {{"init_data", data}}, 4) == std::vector<int>(4, 200));
+    CHECK(c.g.one(
+              "select string_agg(first_name || ' ' || locale, ',') from accounts.users where telegram_id = 99"
+              " and telegram_proved_at is not null") == "Oleh uk");
+    CHECK(c.start(data).says("https://t.me/coursegate_bot?start=link"));
+    CHECK(c.get(c.token_for(data), "/app/parts/dashboard").status == 200);
+    CHECK_FALSE(c.start(init_data()).says("start=link"));
+    CHECK(c.g.count("accounts.v_new_telegram_links") == 0); // the bot has nothing to say to a sign-up
+
+    c.g.sql("update accounts.users set telegram_id = null, telegram_proved_at = null where telegram_id = 99");
+    CHECK(c.start(data).status == 403);
+    CHECK(c.g.count("accounts.users where telegram_id = 99") == 0);
+}
+
+TEST_CASE("an account that a launch made gives way to an older one, unless it holds a purchase")
+{
+    const bool has_bought = GENERATE(false, true);
+    app_classroom c;
+    c.g.sql("update accounts.users set telegram_id = null, telegram_proved_at = null");
+    const auto data = init_data();
+    const auto token = c.token_for(data);
+    if (has_bought)
+        c.g.sql(
+            "insert into fixture.v_entitlements (slice, user_id, course_id, since, source, cause)"
+            " select 'billing', id, 5, now(), 'x', 'bought' from accounts.users where telegram_id = 424242");
+    CHECK(c.start(data).says("start=link") == !has_bought);
+
+    const std::string page(64, 'a');
+    c.g.sql("insert into accounts.telegram_links (token_hash, telegram_id, expires_at) values (sha256('" +
+            page + "'), 424242, now() + interval '5 minutes')");
+    c.sign_in();
+    const auto linked =
+        c.b.post("/profile/identities/telegram/confirm", {{"csrf", c.b.csrf()}, {"token", page}});
+    CHECK(linked.status == (has_bought ? 409 : 303));
+    const int moved = has_bought ? 0 : 1;
+    CHECK(c.g.count("accounts.users where joined_to = '" + c.anna + "' and deleted_at is not null") == moved);
+    CHECK(c.g.count("accounts.v_new_telegram_links where user_id = '" + c.anna + "'") == moved);
+    CHECK(c.get(token, "/app/parts/dashboard").status == (has_bought ? 200 : 401));
+    // The page that is still open goes on in the account that has Telegram now.
+    c.token_for(data);
+    CHECK(c.g.count("accounts.sessions where signed_in_by = 'mini_app' and user_id = '" + c.anna + "'") ==
+          moved);
 }
 
 TEST_CASE("a session of the Mini App and one of the site open each its own")
@@ -458,7 +491,8 @@ TEST_CASE("nobody sees or changes in the Mini App what is another's")
     c.token_for(data);
     c.sign_in();
     REQUIRE(c.b.post("/profile/delete", {{"csrf", c.b.csrf()}, {"email", "anna@example.org"}}).status == 200);
-    CHECK(c.start(data).says("Ми вас ще не знаємо"));
+    CHECK(c.start(data).status == 403);
+    CHECK(c.g.count("accounts.users where telegram_id = 424242") == 0);
     CHECK(c.g.count("accounts.mini_app_sign_ins where user_id = '" + c.anna + "'") == 0);
 }
 

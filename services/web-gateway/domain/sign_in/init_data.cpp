@@ -102,6 +102,7 @@ init_data checked_init_data(
     if (!is_signed(out.hash, signed_text, bot_tokens))
         throw broken("it is not signed by one of our bots");
     out.is_old = is_old(fields, now);
+    out.signed_at = base::time_point(std::chrono::seconds(std::stoll(fields.at("auth_date"))));
     out.user = take(fields, "user");
     out.start_param = take(fields, "start_param");
     if (out.user.empty())

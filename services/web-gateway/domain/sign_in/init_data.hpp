@@ -23,6 +23,7 @@ struct init_data
     std::string start_param; // of the link that opened the app; may be empty
     std::string hash;        // Telegram's signature: it identifies this launch
     bool is_old = false;     // older than init_data_lasts: it can't start a session
+    base::time_point signed_at{};
 };
 
 // Throws `refused` (invalid_value), whose message never repeats a value. Reasons: too long, too many fields,

@@ -7,6 +7,7 @@
 #include "handlers/sign_in/own_passwords.hpp"
 #include "handlers/sign_in/providers.hpp"
 #include "handlers/sign_in/session_start.hpp"
+#include "storage/accounts/blank_accounts.hpp"
 #include "storage/accounts/identities.hpp"
 #include "storage/accounts/invitations.hpp"
 #include "storage/accounts/letters.hpp"
@@ -127,7 +128,7 @@ nlohmann::json linked_json(db::transaction& tx, const base::uuid& user_id, bool 
 kept_response known_or_refused(
     db::transaction& tx, const telegram_account& telegram, const char* field, std::string why)
 {
-    if (const auto whose = user_of_telegram(tx, telegram.id))
+    if (const auto whose = lasting_user_of_telegram(tx, telegram.id))
         return json_response(200, linked_json(tx, *whose, false));
     throw not_proved(field, std::move(why));
 }
@@ -171,7 +172,7 @@ kept_response link_by_token(db::transaction& tx, const call& c, const telegram_a
     const std::string& token_hash, bool asks)
 {
     // A Telegram account that is linked stays where it is, so there is nothing to ask.
-    const bool only_asks = asks && !user_of_telegram(tx, telegram.id);
+    const bool only_asks = asks && !lasting_user_of_telegram(tx, telegram.id);
     const auto opened = (only_asks ? find_telegram_invitation : take_telegram_invitation)(tx, token_hash);
     if (!opened)
         return known_or_refused(tx, telegram, "token", "This link was used already, or is too old.");
@@ -188,7 +189,7 @@ kept_response link_by_token(db::transaction& tx, const call& c, const telegram_a
 kept_response link_by_phone(db::transaction& tx, const call& c, const telegram_account& telegram,
     std::vector<base::uuid> accounts, bool asks)
 {
-    const auto own = user_of_telegram(tx, telegram.id);
+    const auto own = lasting_user_of_telegram(tx, telegram.id);
     std::erase_if(accounts, [&](const base::uuid& id) { return id == own || !is_waiting_for_owner(tx, id); });
     if (accounts.empty())
         return known_or_refused(tx, telegram, "phone", "Nobody here has this phone number.");

@@ -7,6 +7,7 @@
 #include "handlers/boundary/sign_in_log.hpp"
 #include "handlers/boundary/site.hpp"
 #include "handlers/sign_in/login_browser.hpp"
+#include "handlers/sign_in/newcomers.hpp"
 #include "handlers/sign_in/providers.hpp"
 #include "handlers/sign_in/session_start.hpp"
 #include "handlers/sign_in/telegram_links.hpp"
@@ -15,7 +16,9 @@
 #include "handlers/student/lesson.hpp"
 #include "handlers/student/pictures.hpp"
 #include "handlers/student/player.hpp"
+#include "storage/accounts/blank_accounts.hpp"
 #include "storage/accounts/identities.hpp"
+#include "storage/accounts/newcomers.hpp"
 #include "storage/accounts/profile.hpp"
 #include "storage/accounts/sessions.hpp"
 #include "storage/sign_in/mini_app.hpp"
@@ -97,7 +100,22 @@ struct telegram_user
     std::int64_t id = 0;
     std::string username;
     std::string language; // one of ours, or empty
+    std::string first_name;
+    std::string last_name;
 };
+
+// Empty if the profile would refuse the name.
+std::string launch_name(const nlohmann::json& user, const char* field)
+{
+    const auto name = user.find(field);
+    try {
+        return name != user.end() && name->is_string() ? checked_line(name->get<std::string>(), field, 100)
+                                                       : "";
+    }
+    catch (const refused&) {
+        return {};
+    }
+}
 
 // Telegram signed this JSON, so it holds no input from anybody else.
 telegram_user user_of(const std::string& json)
@@ -115,6 +133,8 @@ telegram_user user_of(const std::string& json)
     const auto language = j.find("language_code");
     if (language != j.end() && language->is_string())
         out.language = preferred_language(language->get<std::string>()).value_or("");
+    out.first_name = launch_name(j, "first_name");
+    out.last_name = launch_name(j, "last_name");
     return out;
 }
 
@@ -153,39 +173,73 @@ told_launch launch_in(const http::request& request)
 
 struct begun
 {
-    std::optional<base::uuid> user_id{};
     app_start how = app_start::is_over;
     std::string language;
+    bool is_blank = false;
 };
 
-begun begin(db::transaction& tx, const http::request& request, std::int64_t telegram_id, new_session s,
-    const std::string& proof_hash)
+// Telegram's signature proves the person as "Sign in with Telegram" on the site does.
+base::uuid sign_up_by_launch(
+    db::transaction& tx, const gateway& g, const http::request& request, const telegram_user& user)
+{
+    actor by = visitor().acting(request);
+    by.who = made_by_launch;
+    identity who;
+    who.provider = identity_provider::telegram;
+    who.subject = std::to_string(user.id);
+    who.shown = user.username;
+    new_user wish;
+    wish.first_name = user.first_name;
+    wish.last_name = user.last_name;
+    wish.locale = user.language.empty() ? reader_of(request).language : user.language;
+    const auto id = create_newcomer(
+        tx, g.keys, by, wish, {{}, "telegram-" + who.subject, mail_domain_of(g.addresses.site)});
+    link_identity(tx, by, id, who);
+    return id;
+}
+
+begun begin(db::transaction& tx, const gateway& g, const http::request& request, const telegram_user& user,
+    const init_data& launch, new_session s)
 {
     begun out;
-    out.user_id = user_of_telegram(tx, telegram_id);
-    if (!out.user_id)
+    const auto proof_hash = base::sha256(launch.hash);
+    const auto known = user_of_telegram(tx, user.id);
+    // A page that is still open makes no account for a person who has unlinked Telegram since, or has left.
+    if (!known && (is_launch_known(tx, proof_hash) || has_left_since(tx, user.id, launch.signed_at)))
         return out;
     visitor who;
-    who.user_id = *out.user_id;
-    s.user_id = *out.user_id;
+    who.user_id = known ? *known : sign_up_by_launch(tx, g, request, user);
+    s.user_id = who.user_id;
     out.how = start_app_session(tx, who.acting(request), s, proof_hash);
     if (out.how == app_start::is_over)
         return out;
     if (const auto found = find_session(tx, s.token_hash))
         out.language = found->locale;
+    out.is_blank = is_blank(tx, who.user_id);
     return out;
 }
 
-http::response session_answer(
-    const std::string& token, const std::string& language, const std::string& start_param)
+// `been_here`: where the owner of a blank account links an older account; empty for all others.
+http::response session_answer(const std::string& token, const std::string& language,
+    const std::string& start_param, const std::string& been_here = {})
 {
     nlohmann::json answer;
     answer["token"] = token;
     answer["language"] = language;
     answer["start"] = start_of(start_param);
+    answer["been_here"] = been_here;
     auto out = http::response::json(200, answer);
     out.headers.set("Cache-Control", "no-store");
     return out;
+}
+
+// The bot offers every way to prove an older account; the site's page is for a gateway that knows no bot's name.
+async::task<std::string> way_to_older_account(gateway& g, const telegram_user& user, const init_data& launch)
+{
+    if (has_bot(g))
+        co_return g.addresses.bot_link() + "?start=link";
+    const telegram_account account{user.id, user.username};
+    co_return co_await page_for_telegram(g, account, launch.hash);
 }
 
 // A launch that is too old to start a session may continue the session that it started, but only on the same
@@ -262,7 +316,7 @@ async::task<http::response> app_shell(gateway& g, http::request& request)
 
 // The token is an HMAC of Telegram's signature under our key, so the same launch gets the same token. A crash
 // before COMMIT stores nothing, and the app asks again. After a crash between COMMIT and the response, asking
-// again continues the session that was started.
+// again continues the session that was started. A stranger's account is made in the same transaction.
 async::task<http::response> app_session_route(gateway& g, http::request& request)
 {
     auto seen_by = reader_of(request);
@@ -293,7 +347,6 @@ async::task<http::response> app_session_route(gateway& g, http::request& request
     session.lasts = app_session_lasts;
     session.language = user.language;
     session.time_zone = told.time_zone;
-    const auto proof_hash = base::sha256(launch.hash);
     const notice over{say("You are signed out"), sign_in_again, ways_in(g)};
     try {
         if (launch.is_old) {
@@ -303,25 +356,18 @@ async::task<http::response> app_session_route(gateway& g, http::request& request
             sign_in_failed(g, request, "mini_app", "refused", "telegram/" + std::to_string(user.id));
             co_return show_notice(g, 403, over, seen_by);
         }
-        auto body = [&](db::transaction& tx) { return begin(tx, request, user.id, session, proof_hash); };
+        auto body = [&](db::transaction& tx) { return begin(tx, g, request, user, launch, session); };
         const auto done = co_await g.db.transact(body);
-        if (!done.user_id) {
-            sign_in_failed(g, request, "mini_app", "unknown", "telegram/" + std::to_string(user.id));
-            const telegram_account stranger{user.id, user.username};
-            const auto page = co_await page_for_telegram(g, stranger, launch.hash);
-            const notice unknown{say("We do not know you yet"),
-                say("Sign in on the site the way you know and press one button there. Then open this page "
-                    "again."),
-                {{say("Open the site"), page}}};
-            co_return show_notice(g, 403, unknown, seen_by);
-        }
         if (done.how == app_start::is_over) {
             sign_in_failed(g, request, "mini_app", "refused", "telegram/" + std::to_string(user.id));
             co_return show_notice(g, 403, over, seen_by);
         }
         if (done.how == app_start::started)
             count_sign_in("signed_in");
-        co_return session_answer(token, done.language, launch.start_param);
+        std::string been_here;
+        if (done.is_blank)
+            been_here = co_await way_to_older_account(g, user, launch);
+        co_return session_answer(token, done.language, launch.start_param, been_here);
     }
     catch (const base::dependency_down&) {
         request.log.warning("the database is not available");

@@ -3,6 +3,7 @@
 const [telegram, live] = await Promise.all([import(document.body.dataset.telegram), import(document.body.dataset.live)]);
 
 const main = document.querySelector('#main');
+const beenHere = document.querySelector('#been-here');
 const home = '/dashboard';
 
 let token = '';
@@ -10,6 +11,9 @@ let language = '';
 let trail = []; // views behind the one that is shown
 let shown = null; // its path; null: no view but a notice
 let wanted = 0; // counts views, so that an answer that comes late is dropped
+let olderAccount = telegram.kept.olderAccount ?? ''; // where a newcomer links an older account; empty for all others
+let isLinking = false; // the newcomer has gone there
+let awaited = null; // see pursue()
 
 // ---- What the server says ----
 
@@ -23,7 +27,7 @@ class Refused extends Error {
 
 const request = (path, { headers, ...options } = {}) => fetch(path, {
   ...options,
-  headers: { ...headers, ...(token && { Authorization: `Bearer ${token}` }) },
+  headers: { ...headers, 'Accept-Language': document.documentElement.lang, ...(token && { Authorization: `Bearer ${token}` }) },
   credentials: 'omit', // the site's session, where this browser has one, is nothing to the app
   redirect: 'error',
 });
@@ -47,7 +51,8 @@ async function signIn() {
   const session = await answer.json();
   token = session.token;
   language = session.language;
-  telegram.keep({ language });
+  olderAccount = session.been_here;
+  telegram.keep({ language, olderAccount });
   telegram.settle(token);
   document.documentElement.lang = language;
   return session.start;
@@ -58,7 +63,8 @@ async function signIn() {
 function notice(content) {
   shown = null;
   wanted += 1;
-  if (typeof content === 'string') main.innerHTML = content;
+  beenHere.hidden = true;
+  if (typeof content === 'string') main.innerHTML = partIn(content);
   else main.replaceChildren(content);
   telegram.mainButton(null);
   telegram.backButton(trail.length > 0 ? back : null);
@@ -81,6 +87,10 @@ function failed(error, again) {
   if (!(error instanceof Refused)) {
     notice(template('unreachable'));
     main.querySelector('[data-again]').addEventListener('click', again, { once: true });
+  } else if (error.status === 401 && isLinking) { // Telegram opens the older account now
+    isLinking = false;
+    shown = null;
+    begin();
   } else if (error.status === 401) isOver();
   else notice(error.html);
 }
@@ -88,7 +98,10 @@ function failed(error, again) {
 // ---- Views ----
 
 const addressOf = (path) => `/app${path === home ? '' : path}`;
-const partOf = (path) => `/app/parts${path}`;
+// A free lesson is the same for everybody, so the app shows the middle of the site's own page.
+const isFree = (path) => /^\/free\/\d+\/\d+$/.test(path.split(/[?#]/)[0]);
+const partOf = (path) => (isFree(path) ? path : `/app/parts${path}`);
+const partIn = (html) => (/^<!doctype/i.test(html) ? new DOMParser().parseFromString(html, 'text/html').querySelector('main').innerHTML : html);
 
 async function show(path, remember = true) {
   const mine = (wanted += 1);
@@ -102,7 +115,7 @@ async function show(path, remember = true) {
     if (path === home) trail = [];
     shown = path;
     window.history.replaceState(null, '', addressOf(path) + window.location.hash);
-    main.innerHTML = html;
+    main.innerHTML = partIn(html);
     live.shows(answer, at);
     settleView();
     window.scrollTo(0, 0);
@@ -117,6 +130,7 @@ async function show(path, remember = true) {
 }
 
 function back() {
+  awaited = null;
   show(trail.pop() ?? home, false);
 }
 
@@ -125,7 +139,63 @@ function settleView() {
   document.title = `${main.querySelector('h1')?.textContent ?? ''} · ${document.body.dataset.school}`;
   telegram.backButton(shown === home ? null : back);
   offerMain();
+  beenHere.hidden = !olderAccount;
+  if (olderAccount) beenHere.querySelector('a').href = olderAccount;
+  setTimeout(pursue); // after the view's own work
 }
+
+// ---- What was asked for before it was there ----
+
+// `step` looks at the view after each change, and says whether it is done. A tap or a minute ends the wait.
+function waitFor(step) {
+  awaited = { step, until: Date.now() + 60_000 };
+  setTimeout(pursue);
+}
+
+function pursue() {
+  const mine = awaited;
+  if (!mine || shown === null || main.hasAttribute('aria-busy')) return;
+  awaited = null; // a step may change the view
+  if (Date.now() < mine.until && !mine.step()) awaited ??= mine;
+}
+
+function openInvoice() {
+  const link = main.querySelector('a[data-now]');
+  link?.click();
+  return link !== null;
+}
+
+function playPart(part) {
+  const form = main.querySelector(`${part ? `#part-${part} ` : ''}form.player`);
+  form?.requestSubmit();
+  return form !== null || main.querySelector('iframe.player') !== null;
+}
+
+// From the paid order to its first video: on that page, in its lesson, or by way of the course's list.
+function playBought() {
+  let course = '';
+  return () => {
+    if (playPart()) return true;
+    const link = shown.startsWith('/purchases/')
+      ? !main.querySelector('[data-waits]') && main.querySelector('a[href^="/lessons/"], a.main[href^="/dashboard"]')
+      : shown === home && main.querySelector(`[data-lesson^="${course}-"][data-state=open] a[href^="/lessons/"]`);
+    if (!link) return false;
+    course = link.hash.replace('#course-', '');
+    show(link.pathname + link.search);
+    return false;
+  };
+}
+
+main.addEventListener('pointerdown', () => { awaited = null; });
+beenHere.addEventListener('click', () => { isLinking = true; });
+telegram.on('invoice_closed', ({ status }) => {
+  if (status !== 'paid') return;
+  olderAccount = ''; // the account holds a purchase now
+  telegram.keep({ olderAccount });
+  waitFor(playBought());
+});
+
+// ---- Telegram's main button ----
 
 // Telegram's main button does what the first button of the view does.
 function offerMain(isBusy = false) {
@@ -138,7 +208,7 @@ function offerMain(isBusy = false) {
 // Other daemons' pages, as their patterns name them: /guests/{id}
 const others = document.body.dataset.pages.split(' ').filter(Boolean).map((pattern) => new RegExp(`^${pattern.replaceAll('.', '\\.').replace(/\{\w+\}/g, '[^/]+')}$`));
 const isView = ({ origin, pathname }) => origin === window.location.origin
-  && (/^\/(dashboard|profile|(lessons|finished)\/\d+)$/.test(pathname) || others.some((one) => one.test(pathname)));
+  && (/^\/(dashboard|profile|(lessons|finished)\/\d+)$/.test(pathname) || isFree(pathname) || others.some((one) => one.test(pathname)));
 
 document.addEventListener('click', (event) => {
   const link = event.target.closest('a[href]');
@@ -194,7 +264,10 @@ async function send(form, pressed) {
   }
   const next = answer.headers.get('Location');
   if (next) {
-    if (await show(next)) main.querySelector('a[data-now]')?.click(); // it leads on by itself: an invoice
+    if (await show(next) && !openInvoice() && main.querySelector('[data-waits]')) { // the bot is still making the invoice
+      waitFor(openInvoice);
+      live.look();
+    }
     return;
   }
   if (answer.headers.get('Content-Type')?.startsWith('text/html')) { // what was sent has a page of its own
@@ -250,8 +323,10 @@ async function begin() {
     return;
   }
   const { path, part } = wish(start);
-  const is = await show(path, false);
-  if (is && part) main.querySelector(`#part-${part} form.player`)?.requestSubmit();
+  // A newcomer has no courses yet, and begins in the shop if it has anything.
+  const isShopping = olderAccount && path === home && others.some((one) => one.test('/shop'));
+  if (isShopping && await show('/shop', false) && main.querySelector('a[href^="/shop/"], form[action^="/shop/"]')) return;
+  if (await show(path, false) && part) waitFor(() => playPart(part)); // a video that was just bought opens in a moment
 }
 
 // The page knows what was paid. Only Telegram knows that the buyer closed the invoice without paying.
@@ -265,7 +340,7 @@ telegram.ready();
 live.keep({
   part: main,
   stream: '/app/moves',
-  from: () => (shown === null ? null : partOf(shown)),
+  from: () => (shown === null || isFree(shown) ? null : partOf(shown)),
   ask: request,
   refused: async (answer) => {
     const path = shown;

@@ -60,14 +60,14 @@ export function settle(token) {
 // ---- Events ----
 
 const inFrame = window.parent !== window;
-const hears = new Map(); // event -> what to do
+const hears = new Map(); // event -> all that is to be done
 
 export function on(event, does) {
-  hears.set(event, does);
+  hears.set(event, [...(hears.get(event) ?? []), does]);
 }
 
 function receive(event, data) {
-  hears.get(event)?.(data ?? {});
+  for (const does of hears.get(event) ?? []) does(data ?? {});
 }
 
 export function post(event, data = '') {

@@ -1,6 +1,7 @@
 #include "storage/accounts/identities.hpp"
 
 #include "domain/refused.hpp"
+#include "storage/accounts/blank_accounts.hpp"
 #include "storage/accounts/sessions.hpp"
 #include "storage/accounts/users.hpp"
 #include "storage/accounts/way_in_notices.hpp"
@@ -190,6 +191,9 @@ linking link_identity(db::transaction& tx, const actor& by, const base::uuid& us
         forget_note(tx, by, who, user_id);
         owner = owner_of(tx, who);
     }
+    std::optional<base::uuid> blank;
+    if (owner && *owner != user_id && who.provider == identity_provider::telegram && is_blank(tx, *owner))
+        blank.swap(owner);
     if (owner && *owner != user_id)
         return linking::somebody_elses;
     const auto before = held(tx, user_id);
@@ -207,6 +211,8 @@ linking link_identity(db::transaction& tx, const actor& by, const base::uuid& us
             return linking::has_another;
         end_sessions_by_way(tx, user_id, who.provider, shown.session_id);
     }
+    if (blank)
+        end_blank_account(tx, by, *blank, user_id);
     tell_of_way_in(tx, user_id, has_other ? way_in::changed : way_in::added,
         texts::say("An account was linked that opens yours: {way} {account}"),
         {{"way", std::string(title_of(who.provider))}, {"account", who.shown}});

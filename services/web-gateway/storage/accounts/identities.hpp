@@ -32,6 +32,7 @@ enum class linking
     has_another,    // the user has another account at this provider: nothing changed
 };
 // If the id was only noted, on any account, the note is removed in favour of the person who proved the id.
+// A blank account gives its Telegram id up, and ends (blank_accounts.hpp).
 // Linking is a proof, so it calls accept_proof: `shown` says where it was shown, and gets its way and e-mails
 // from `who`. With `replaces`, the new account also replaces the user's other account at this provider, and the
 // sessions begun with that account end, except the session of `shown`.

@@ -40,6 +40,11 @@ app_start start_app_session(
     return app_start::started;
 }
 
+bool is_launch_known(db::transaction& tx, const std::string& proof_hash)
+{
+    return !tx.exec(select_launch, db::bytes(proof_hash), base::uuid{}).empty();
+}
+
 std::optional<app_device> device_of(db::transaction& tx, const std::string& token_hash)
 {
     const auto rows = tx.exec(select_device, db::bytes(token_hash));

@@ -22,6 +22,8 @@ enum class app_start
 app_start start_app_session(
     db::transaction& tx, const actor& by, const new_session& s, const std::string& proof_hash);
 
+bool is_launch_known(db::transaction& tx, const std::string& proof_hash);
+
 // The device on which a launch started its session, found by the hash of the session's token.
 struct app_device
 {

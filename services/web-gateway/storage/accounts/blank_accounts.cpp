@@ -1,0 +1,54 @@
+#include "storage/accounts/blank_accounts.hpp"
+
+#include "storage/accounts/identities.hpp"
+#include "storage/accounts/profile.hpp"
+#include "storage/audit_log.hpp"
+
+#include "coursegate/db/transaction.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::web_gateway {
+namespace {
+
+// The bot has the same rule (telegram.is_blank).
+constexpr db::statement select_blank_account{"accounts.is_blank", R"(
+    select from accounts.v_app_accounts where user_id = $1
+      and not exists (select from access.v_grants where user_id = $1)
+      and not exists (select from access.v_entitlements where user_id = $1)
+      and not exists (select from billing.v_bought_goods where user_id = $1))"};
+
+constexpr db::statement note_blank_joined{
+    "accounts.note_blank_joined", "update accounts.users set joined_to = $2 where id = $1"};
+
+constexpr db::statement select_left_since{
+    "accounts.has_left_since", "select from accounts.left_chats where telegram_id = $1 and left_at >= $2"};
+
+} // namespace
+
+bool is_blank(db::transaction& tx, const base::uuid& user_id)
+{
+    return !tx.exec(select_blank_account, user_id).empty();
+}
+
+std::optional<base::uuid> lasting_user_of_telegram(db::transaction& tx, std::int64_t telegram_id)
+{
+    const auto found = user_of_telegram(tx, telegram_id);
+    return found && is_blank(tx, *found) ? std::nullopt : found;
+}
+
+void end_blank_account(db::transaction& tx, actor by, const base::uuid& blank, const base::uuid& stays)
+{
+    by.why = "Its owner has an older account.";
+    empty_account(tx, by, blank);
+    tx.exec(note_blank_joined, blank, stays);
+    write_audit(tx, by, "user.merge", name_in_log(blank), nullptr, {{"into", name_in_log(stays)}});
+    tell_linked(tx, by, blank, std::nullopt, stays);
+}
+
+bool has_left_since(db::transaction& tx, std::int64_t telegram_id, base::time_point signed_at)
+{
+    return !tx.exec(select_left_since, telegram_id, signed_at).empty();
+}
+
+} // namespace coursegate::web_gateway

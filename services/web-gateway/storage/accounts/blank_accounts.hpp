@@ -1,0 +1,31 @@
+// A blank account is one that a launch of the Mini App made, and that holds nothing yet: no other way in, no
+// purchase, no lesson. Its owner may have an older account here, so a blank account never keeps its Telegram
+// account from being linked to another one (decision 65).
+#pragma once
+
+#include "coursegate/base/clock.hpp"
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+#include "coursegate/site/principal.hpp"
+
+#include <cstdint>
+#include <optional>
+
+namespace coursegate::web_gateway {
+
+// The actor that makes these accounts; accounts.v_app_accounts knows them by this name.
+inline constexpr const char* made_by_launch = "sign-in/mini_app";
+
+bool is_blank(db::transaction& tx, const base::uuid& user_id);
+
+// As user_of_telegram, but a blank account counts as none.
+std::optional<base::uuid> lasting_user_of_telegram(db::transaction& tx, std::int64_t telegram_id);
+
+// Ends the blank account and its sessions, which frees its Telegram id. An order that is being paid at this
+// moment follows to `stays`, as after a merge.
+void end_blank_account(db::transaction& tx, actor by, const base::uuid& blank, const base::uuid& stays);
+
+// Whether the person has deleted an account since `signed_at`, when Telegram signed a launch.
+bool has_left_since(db::transaction& tx, std::int64_t telegram_id, base::time_point signed_at);
+
+} // namespace coursegate::web_gateway
