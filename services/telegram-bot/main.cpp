@@ -10,6 +10,7 @@
 #include "handlers/delivery/update_intake.hpp"
 #include "handlers/delivery/upkeep.hpp"
 #include "handlers/delivery/webhooks.hpp"
+#include "handlers/notices/linked.hpp"
 #include "handlers/notices/notices.hpp"
 #include "handlers/notices/ways_in.hpp"
 #include "handlers/routes.hpp"
@@ -97,7 +98,10 @@ void subscribe_and_schedule(runtime::slice_daemon& daemon, tools& with, telegram
 {
     subscribe_checks(daemon.subscriptions(), with);
     subscribe_notices(daemon.subscriptions(), with);
-    runtime::follow_accounts(daemon, {.forget = forget_who_left});
+    const auto greet = [&with](db::transaction& tx, const base::uuid& user_id) {
+        greet_linked(tx, with, user_id);
+    };
+    runtime::follow_accounts(daemon, {.forget = forget_who_left, .changed = greet});
     daemon.subscriptions().on<events::stars_invoice_wanted>("telegram-bot.stars",
         "telegram_bot.on_stars_invoice_wanted", on_stars_invoice_wanted{with, paying_telegram});
     daemon.subscriptions().on<events::stars_refund_wanted>("telegram-bot.stars",

@@ -16,7 +16,7 @@ namespace {
 
 using entry = std::pair<std::string_view, turn_handler>;
 
-constexpr std::array<entry, 15> commands{{
+constexpr std::array<entry, 16> commands{{
     {"start", start},
     {"help", help},
     {"courses", show_courses},
@@ -28,6 +28,7 @@ constexpr std::array<entry, 15> commands{{
     {"notify", choose_notices},
     {"site", open_site},
     {"stop", stop},
+    {"paysupport", pay_support},
     {"admin", staff_menu},
     {"link", offer_linking},
     {"menu", show_courses},

@@ -18,7 +18,7 @@ constexpr db::statement select_people{"telegram.people", R"(
     with ordinality as i (bot, chat_id, telegram_id, first_name, last_name, username, language_code, place)
     left join telegram_users p on p.telegram_id = i.telegram_id
     left join lateral (select user_id, stepik_user_id, locale, time_zone from accounts.v_students
-      where telegram_id = i.telegram_id limit 1) s on true
+      where telegram_id = i.telegram_id and not telegram.is_blank(user_id) limit 1) s on true
     -- LIMIT: by the index, never all students
     left join telegram.rights_of(s.user_id) r on true
     left join chats c on c.bot = i.bot and c.chat_id = i.chat_id

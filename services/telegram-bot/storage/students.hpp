@@ -26,6 +26,8 @@ struct student
     bool is_staff() const { return !roles.empty(); }
 };
 
+// A blank account, which the Mini App has made and which holds nothing yet, counts as none: its owner is still
+// offered the courses, and the ways to an older account.
 std::optional<student> student_on_telegram(db::transaction& tx, std::int64_t telegram_id);
 std::optional<student> student_with_id(db::transaction& tx, const base::uuid& user_id);
 

@@ -7,6 +7,7 @@
 namespace coursegate::telegram_bot {
 
 BOOST_DESCRIBE_STRUCT(way_in_notice, (), (key, telegram_id, language))
+BOOST_DESCRIBE_STRUCT(new_link, (), (telegram_id, first_name, linked_at))
 
 namespace {
 
@@ -16,7 +17,16 @@ constexpr db::statement select_untold{"telegram.untold_ways_in", R"(
     where not exists (select from messages m where m.bot = any ($1) and m.key = 'ways_in/' || n.notice_id)
     order by n.told_at limit 100)"};
 
+constexpr db::statement select_new_link{"telegram.find_new_link",
+    "select telegram_id, first_name, linked_at from accounts.v_new_telegram_links where user_id = $1"};
+
 } // namespace
+
+std::optional<new_link> find_new_link(db::transaction& tx, const base::uuid& user_id)
+{
+    const auto rows = tx.exec(select_new_link, user_id);
+    return rows.empty() ? std::nullopt : std::optional(db::read<new_link>(rows[0]));
+}
 
 std::vector<way_in_notice> untold_ways_in(db::transaction& tx, const std::vector<std::string>& bots)
 {

@@ -24,18 +24,18 @@ TEST_CASE("/start says who one is, how far, and what comes next", "[telegram]")
 {
     const std::map<std::string, std::string> wanted{
         {"en", "👋 Hello, Anna &lt;3!\n\n📚 <b>C++ from the start</b>\n"
-               "Passed 2 of 3 lessons · 1 video open\n\n👉 Next: <b>Tasks &amp; more</b>\n"
-               "Solve step 4 of this lesson on Stepik.\n"
+               "Passed 2 of 3 lessons · 1 video open\n\n👉 Next: <b>Tasks &amp; more</b>"
+               ", step 4 on Stepik\n"
                "[👉 Tasks & more](lesson_5_504)\n[🎬 My videos](my)[📂 All modules](back_5_1)\n"
                "[🔄 Check me now](check_5)"},
         {"ru", "👋 Здравствуйте, Anna &lt;3!\n\n📚 <b>C++ from the start</b>\n"
-               "Пройдено 2 из 3 уроков · 1 видео открыто\n\n👉 Дальше: <b>Tasks &amp; more</b>\n"
-               "Решите на Stepik шаг 4 этого урока.\n"
+               "Пройдено 2 из 3 уроков · 1 видео открыто\n\n👉 Дальше: <b>Tasks &amp; more</b>"
+               ", шаг 4 на Stepik\n"
                "[👉 Tasks & more](lesson_5_504)\n[🎬 Мои видео](my)[📂 Все модули](back_5_1)\n"
                "[🔄 Проверить сейчас](check_5)"},
         {"uk", "👋 Вітаю, Anna &lt;3!\n\n📚 <b>C++ from the start</b>\n"
-               "Пройдено 2 з 3 уроків · 1 відео відкрито\n\n👉 Далі: <b>Tasks &amp; more</b>\n"
-               "Виконайте на Stepik крок 4 цього уроку.\n"
+               "Пройдено 2 з 3 уроків · 1 відео відкрито\n\n👉 Далі: <b>Tasks &amp; more</b>"
+               ", крок 4 на Stepik\n"
                "[👉 Tasks & more](lesson_5_504)\n[🎬 Мої відео](my)[📂 Усі модулі](back_5_1)\n"
                "[🔄 Перевірити зараз](check_5)"}};
     school s;
@@ -302,7 +302,7 @@ TEST_CASE("whatever a stranger writes, the bot asks who they are", "[telegram]")
         t.update.what = happened::message;
         t.update.text = text;
         const auto told = seen(s.ask(handler_for(t), t));
-        CHECK_THAT(told, Contains("I do not know you yet.") && !Contains("/courses"));
+        CHECK_THAT(told, Contains("Let's get acquainted.") && !Contains("/courses"));
     }
 }
 
@@ -348,7 +348,7 @@ TEST_CASE("/help names every command", "[telegram]")
     school s;
     const auto text = seen(s.command(help));
     for (const auto* name :
-        {"/courses", "/next", "/my", "/why", "/check", "/site", "/notify", "/lang", "/stop"})
+        {"/courses", "/next", "/my", "/why", "/check", "/site", "/notify", "/lang", "/stop", "/paysupport"})
         CHECK_THAT(text, Contains(name));
     CHECK_THAT(text, !Contains("/admin"));
     s.sql("insert into accounts.user_roles (user_id, role) select id, 'support' from accounts.users");

@@ -59,7 +59,8 @@ TEST_CASE("a video that opens is told of once, however often its grants and even
     s.open(509);
     s.pass_time(3s);
     s.tell();
-    CHECK(s.last_message().find("🎉 <b>You have finished “C++ &amp; more”!</b>") != std::string::npos);
+    CHECK(s.last_message().starts_with("🎉 <b>You have finished “C++ &amp; more”!</b>"));
+    CHECK(s.count("telegram.messages") == 3); // the video is told apart
 }
 
 TEST_CASE("videos that open within a minute come in one message, in the order of the course")
@@ -78,6 +79,9 @@ TEST_CASE("videos that open within a minute come in one message, in the order of
     s.tell();
     CHECK(s.count("telegram.messages") == 2);
     CHECK(s.last_message() == "🎬 <b>2 videos have opened</b>\n\n• Lesson &lt;503&gt;\n• Lesson &lt;505&gt;");
+    CHECK(
+        s.count("telegram.messages where body like '%/app/watch/503/1%' and body not like '%/watch/505%'") ==
+        1);
 }
 
 TEST_CASE("a lesson is told of when all its parts are open, and not when a person closed it")

@@ -74,7 +74,7 @@ TEST_CASE("who wants quiet hours and never said where they live is asked for it 
     const auto t = s.turn_of(anna);
     const auto in_moscow = "[Moscow " + wall_clock("Europe/Moscow", t.voice.now()) + "]";
     const auto places = seen(s.press("notify_quiet_22", t));
-    CHECK_THAT(places, Contains("Which of these clocks shows your time?"));
+    CHECK_THAT(places, Contains("What time is it where you are?"));
     CHECK_THAT(places, Contains(in_moscow + "(notify_zone_Europe/Moscow)"));
     CHECK_THAT(places, Contains("[← Notices](notify)"));
 

@@ -74,6 +74,10 @@ TEST_CASE("only who has ordered may pay, once, in time, and what it costs")
     auto& bot = t.add();
     t.play([&]() -> async::task<void> {
         const auto link = co_await t.invoice(bot, order);
+        const auto shown = t.control("GET", "telegram/invoices/" + link.substr(link.find('$') + 1));
+        CHECK(shown["title"] == "Drawing");
+        CHECK_THAT(shown["description"].get<std::string>(),
+            Catch::Contains("Seller: School") && !Catch::Contains("Drawing"));
         const auto bobs = co_await t.pay(bob, link);
         CHECK_THAT(bobs, Catch::Contains("чужой заказ"));
         const auto strangers = co_await t.pay(joe, link);

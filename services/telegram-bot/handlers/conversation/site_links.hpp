@@ -11,6 +11,14 @@
 
 namespace coursegate::telegram_bot {
 
+// For a page that the Mini App is known to have. Groups have no Mini App, and get the site's page.
+inline button in_app(const tools& with, const std::string& path, std::string text, bool is_group = false)
+{
+    if (with.has_mini_app && !is_group)
+        return {std::move(text), button::kind::web_app, with.site + "/app" + path};
+    return {std::move(text), button::kind::link, with.site + path};
+}
+
 // `path` begins with a slash. If the Mini App has the page, the button opens it there, without a sign-in;
 // groups have no Mini App.
 inline button leading_to(const tools& with, const std::string& path, std::string text, bool is_group = false)

@@ -1,5 +1,6 @@
 #include "handlers/notices/notice_text.hpp"
 
+#include "handlers/conversation/play_button.hpp"
 #include "handlers/conversation/site_links.hpp"
 
 #include <algorithm>
@@ -9,8 +10,8 @@ namespace {
 
 using texts::say;
 
-constexpr std::size_t most_buttons = 5;
-constexpr std::size_t most_titles = 15;
+constexpr std::size_t most_titles_in_chat = 3;
+constexpr std::size_t most_titles = 15; // in a letter
 constexpr std::chrono::seconds fast_enough_to_say{10};
 
 // Titles are user input: removes line breaks, limits the length, and breaks anything that looks like a link,
@@ -38,14 +39,6 @@ std::vector<std::string> headlines(const texts::voice& voice, const opened& what
     return out;
 }
 
-std::vector<std::string> congratulations(const texts::voice& voice, const opened& what)
-{
-    std::vector<std::string> out;
-    for (const auto& title : what.finished)
-        out.push_back(voice.text(say("You have finished “{course}”!"), {{"course", tidy(title, 100)}}));
-    return out;
-}
-
 // With several videos, the slowest counts.
 std::string how_fast(const texts::voice& voice, const std::vector<opened_video>& videos)
 {
@@ -61,20 +54,6 @@ std::string and_more(const texts::voice& voice, std::size_t n)
 {
     return voice.plural(
         say("… and {n} more lesson"), say("… and {n} more lessons"), static_cast<std::int64_t>(n));
-}
-
-button watch(const tools& with, const opened_video& v, std::string text)
-{
-    // The player's URL names no course, so a lesson in several courses links to its own page, which has the
-    // player.
-    const bool names_course = v.path.find('?') != std::string::npos;
-    if (with.has_mini_app)
-        return {std::move(text), button::kind::web_app,
-            with.site + "/app" + (names_course ? v.path : "/watch/" + std::to_string(v.lesson_id) + "/1")};
-    if (!with.site.empty())
-        return {std::move(text), button::kind::link, with.site + v.path};
-    return {std::move(text), button::kind::press,
-        "lesson_" + std::to_string(v.course_id) + "_" + std::to_string(v.lesson_id)};
 }
 
 button all_videos(const tools& with, const texts::voice& voice)
@@ -118,6 +97,7 @@ std::string filled(const texts::voice& voice, const std::string& msgid, const ev
     return voice.plural(msgid, msgid, std::stoll(what.values.at("n")), with);
 }
 
+constexpr std::string_view finished_fact = "finished/";
 constexpr auto watch_until_then = say("Until then you can watch them as often as you like.");
 
 } // namespace
@@ -127,24 +107,23 @@ message notice_message(const tools& with, const texts::voice& voice, const opene
     message out;
     for (const auto& line : headlines(voice, what))
         out.html += (out.html.empty() ? "🎬 <b>" : "\n<b>") + escaped_with_links(line) + "</b>";
-    for (const auto& line : congratulations(voice, what))
-        out.html += "\n\n🎉 <b>" + escaped_with_links(line) + "</b>";
     if (what.videos.size() > 1) {
         out.html += "\n";
-        for (std::size_t i = 0; i < std::min(what.videos.size(), most_titles); ++i)
+        for (std::size_t i = 0; i < std::min(what.videos.size(), most_titles_in_chat); ++i)
             out.html += "\n• " + escaped_with_links(tidy(what.videos[i].title, 100));
-        if (what.videos.size() > most_titles)
-            out.html += "\n" + escaped(and_more(voice, what.videos.size() - most_titles));
+        if (what.videos.size() > most_titles_in_chat)
+            out.html += "\n" + escaped(and_more(voice, what.videos.size() - most_titles_in_chat));
     }
     if (const auto fast = how_fast(voice, what.videos); !fast.empty())
         out.html += "\n\n" + escaped(fast);
 
-    for (std::size_t i = 0; i < std::min(what.videos.size(), most_buttons); ++i) {
-        const auto& v = what.videos[i];
+    if (!what.videos.empty()) {
+        const auto& v = what.videos.front();
         const auto label = what.videos.size() == 1 ? voice.text(say("Watch")) : tidy(v.title, 40);
-        out.rows.push_back({watch(with, v, "▶️ " + label)});
+        const bool names_course = v.path.find('?') != std::string::npos;
+        out.rows.push_back({play_button(with, v.course_id, v.lesson_id, names_course, "▶️ " + label)});
     }
-    if (what.videos.size() > most_buttons || !what.courses.empty())
+    if (what.videos.size() > 1 || !what.courses.empty())
         out.rows.push_back({all_videos(with, voice)});
     return out;
 }
@@ -156,8 +135,6 @@ letter_text notice_letter(const tools& with, const texts::voice& voice, const op
     out.subject = lines.front();
     for (const auto& line : lines)
         out.text += line + ".\n";
-    for (const auto& line : congratulations(voice, what))
-        out.text += line + "\n";
     out.text += "\n";
     for (std::size_t i = 0; i < std::min(what.videos.size(), most_titles); ++i) {
         const auto& v = what.videos[i];
@@ -196,12 +173,26 @@ letter_text closing_letter(const tools& with, const texts::voice& voice, const c
     return out;
 }
 
+events::notice_wanted course_finished(
+    const base::uuid& user_id, std::int64_t course_id, const std::string& title)
+{
+    events::notice_wanted out(user_id, std::string(finished_fact) + std::to_string(course_id),
+        say("You have finished “{course}”!"), say("Every task is solved. Congratulations!"),
+        {{"course", title}});
+    out.course_id = course_id;
+    out.leads_to("/dashboard", say("All my videos"));
+    return out;
+}
+
 message wanted_message(const tools& with, const texts::voice& voice, const events::notice_wanted& what)
 {
     message out;
-    out.html = "🔔 <b>" + escaped_with_links(filled(voice, what.heading, what)) + "</b>\n\n" +
-               escaped_with_links(filled(voice, what.text, what));
-    if (what.link && !with.site.empty())
+    const bool is_finish = what.fact.starts_with(finished_fact);
+    out.html = (is_finish ? "🎉 <b>" : "🔔 <b>") + escaped_with_links(filled(voice, what.heading, what)) +
+               "</b>\n\n" + escaped_with_links(filled(voice, what.text, what));
+    if (is_finish)
+        out.rows.push_back({all_videos(with, voice)});
+    else if (what.link && !with.site.empty())
         out.rows.push_back({leading_to(with, *what.link, filled(voice, *what.button, what))});
     return out;
 }

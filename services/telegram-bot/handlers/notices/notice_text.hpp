@@ -35,7 +35,6 @@ struct opened
 {
     std::vector<opened_video> videos;
     std::vector<opened_course> courses;
-    std::vector<std::string> finished; // titles of courses whose last lesson was passed with these videos
 };
 
 // A course whose videos close soon.
@@ -45,7 +44,7 @@ struct closing_course
     base::time_point closes_at{};
 };
 
-// Has one button per video, for at most five videos.
+// Has one ▶, for the first video.
 message notice_message(const tools& with, const texts::voice& voice, const opened& what);
 
 struct letter_text
@@ -57,6 +56,10 @@ letter_text notice_letter(const tools& with, const texts::voice& voice, const op
 
 message closing_message(const tools& with, const texts::voice& voice, const closing_course& what);
 letter_text closing_letter(const tools& with, const texts::voice& voice, const closing_course& what);
+
+// The end of a course is a notice of its own, told once.
+events::notice_wanted course_finished(
+    const base::uuid& user_id, std::int64_t course_id, const std::string& title);
 
 message wanted_message(const tools& with, const texts::voice& voice, const events::notice_wanted& what);
 letter_text wanted_letter(const tools& with, const texts::voice& voice, const events::notice_wanted& what);

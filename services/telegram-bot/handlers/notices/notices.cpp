@@ -7,6 +7,7 @@
 #include "handlers/notices/tell_student.hpp"
 #include "handlers/notices/wanted.hpp"
 #include "storage/notices.hpp"
+#include "storage/shop.hpp"
 
 #include "coursegate/async/loop.hpp"
 #include "coursegate/events/grant_issued.hpp"
@@ -42,7 +43,10 @@ struct on_grant_issued
         o.lesson_id = e.lesson_id;
         o.is_backfill = e.lane == "backfill";
         o.confirmed_at = e.confirmed_at;
-        auto body = [&o](db::transaction& tx) { note_opening(tx, o); };
+        auto body = [&](db::transaction& tx) {
+            if (!comes_with_purchase(tx, e))
+                note_opening(tx, o);
+        };
         co_await with.db.transact(body);
         co_return events::verdict::ack();
     }

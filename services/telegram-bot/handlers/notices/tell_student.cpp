@@ -3,6 +3,7 @@
 #include "handlers/notices/wanted.hpp"
 #include "handlers/notices/ways.hpp"
 #include "storage/unasked_notices.hpp"
+#include "storage/wanted_notices.hpp"
 
 #include "coursegate/courses/view.hpp"
 
@@ -107,11 +108,8 @@ opened news_of(std::vector<opening> all, const courses_now& now)
     std::int64_t summed_up = 0;
     for (const auto& o : all) {
         const auto& course = now.at(o.course_id);
-        if (!o.is_backfill) {
+        if (!o.is_backfill)
             out.videos.push_back(course.lessons.at(o.lesson_id).video);
-            if (course.finished_by == o.lesson_id)
-                out.finished.push_back(course.title);
-        }
         else if (summed_up != o.course_id) {
             summed_up = o.course_id;
             out.courses.push_back({course.title, course.open});
@@ -214,6 +212,10 @@ std::optional<base::uuid> tell_next_student(
     for (const auto& [bot, all] : by_channel)
         write_notice_for(tx, with, *who, bot, all, now);
     schedule_listener(tx, who->user_id, decided.next_check, decided.is_urgent, !by_channel.empty());
+    // Last, because this calls the listener again.
+    for (const auto& o : decided.tell)
+        if (const auto& course = now.at(o.course_id); !o.is_backfill && course.finished_by == o.lesson_id)
+            note_wanted(tx, course_finished(who->user_id, o.course_id, course.title));
     return taken;
 }
 

@@ -1,5 +1,6 @@
 #include "handlers/notices/wanted.hpp"
 
+#include "handlers/conversation/play_button.hpp"
 #include "handlers/notices/ways.hpp"
 #include "storage/unasked_notices.hpp"
 #include "storage/wanted_notices.hpp"
@@ -52,6 +53,15 @@ std::optional<std::string> channel_of(
     return channels(tx, with, who, has_mail).channel_for(n.what.course_id, n.tried_telegram);
 }
 
+// The order's id, if the fact is billing's "order/<id>/paid"; else empty.
+std::string paid_order_in(std::string_view fact)
+{
+    constexpr std::string_view before = "order/", after = "/paid";
+    if (!fact.starts_with(before) || !fact.substr(before.size()).ends_with(after))
+        return {};
+    return std::string(fact.substr(before.size(), fact.size() - before.size() - after.size()));
+}
+
 void tell(db::transaction& tx, const tools& with, const listener& who, const wanted_notice& n,
     const std::string& bot)
 {
@@ -72,6 +82,10 @@ void tell(db::transaction& tx, const tools& with, const listener& who, const wan
     notice.bot = bot;
     notice.is_urgent = n.what.urgent;
     notice.until = n.what.until;
+    // A purchase is one message: its videos get no notice of their own (comes_with_purchase).
+    if (const auto order_id = paid_order_in(n.what.fact); !order_id.empty() && !bot.empty())
+        if (const auto play = first_play_button(tx, with, voice, who.user_id, order_id))
+            by_telegram.rows.insert(by_telegram.rows.begin(), std::vector<button>{*play});
     write_down(tx, who, notice, std::move(by_telegram), std::move(by_mail));
     tell_by(tx, n.what, notice.id);
 }

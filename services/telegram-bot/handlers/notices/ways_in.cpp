@@ -34,7 +34,8 @@ void tell(db::transaction& tx, const tools& with)
         }
         m.what.html +=
             "\n\n" +
-            voice.text(say("If it was you, all is well. If not, sign in and end what you don't know."));
+            voice.text(say(
+                "If it was you, all is well. If not, open your profile and remove what you don't recognise."));
         if (!with.site.empty())
             m.what.rows.push_back({{voice.text(say("Profile")), button::kind::link, with.site + "/profile"}});
         telegram_bot::say(tx, {m});

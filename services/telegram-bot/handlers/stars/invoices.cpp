@@ -1,5 +1,7 @@
 #include "handlers/stars/invoices.hpp"
 
+#include "handlers/conversation/wording.hpp"
+#include "storage/shop.hpp"
 #include "storage/stars.hpp"
 
 #include "coursegate/log/log.hpp"
@@ -34,6 +36,19 @@ std::optional<events::verdict> is_to_be_repeated(const base::result<telegram_ans
 bool has_bot(const tools& with, const std::string& name)
 {
     return std::ranges::find(with.bots, name, &bot::name) != with.bots.end();
+}
+
+// Telegram shows the description below the title, so it repeats only a title that had to be cut.
+std::string invoice_description(
+    const tools& with, const std::string& name, const std::optional<support_order>& order)
+{
+    if (!order)
+        return shortened(name, description_of_invoice);
+    const texts::voice voice(with.texts, {order->language.empty() ? "en" : order->language, "UTC"});
+    const auto facts =
+        voice.text(texts::say("Order no. {number}"), {{"number", std::to_string(order->number)}}) + ". " +
+        voice.text(texts::say("Seller: {seller}"), {{"seller", shortened(order->seller, 80)}});
+    return characters(name) > title_of_invoice ? shortened(name, 120) + ". " + facts : facts;
 }
 
 struct listed_transaction
@@ -104,9 +119,11 @@ async::task<events::verdict> on_stars_invoice_wanted::operator()(
     if (!has_bot(with, e.bot))
         out.refusal = "there is no bot '" + e.bot + "' any more";
     else {
+        const auto find = [&](db::transaction& tx) { return order_of_payment(tx, e.payment_id); };
+        const auto order = co_await with.db.read_once(find);
         json price{{"label", shortened(e.title, title_of_invoice)}, {"amount", e.stars}};
         const json parameters{{"title", shortened(e.title, title_of_invoice)},
-            {"description", shortened(e.title, description_of_invoice)},
+            {"description", invoice_description(with, e.title, order)},
             {"payload", base::to_string(e.payment_id)}, {"provider_token", ""}, {"currency", "XTR"},
             {"prices", json::array({std::move(price)})}};
         const auto heard = co_await telegram.call(e.bot, "createInvoiceLink", parameters.dump());

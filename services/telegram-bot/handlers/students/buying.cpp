@@ -1,6 +1,7 @@
 // Buying in the chat. Telegram allows nothing but its Stars there.
 #include "clients/gateway_client.hpp"
 #include "domain/callback.hpp"
+#include "handlers/conversation/site_links.hpp"
 #include "handlers/conversation/wording.hpp"
 #include "handlers/students/menu.hpp"
 #include "handlers/students/screens.hpp"
@@ -43,7 +44,8 @@ message invoice_message(const turn& t, const nlohmann::json& bought, std::int64_
 
 async::task<void> offer_for_stars(tools& with, const turn& t, const lesson_card& c, message& card)
 {
-    if (!t.known || !c.leads_to_site())
+    const bool is_for_stranger = !t.known && with.has_mini_app; // the Mini App makes the account
+    if (!is_for_stranger && (!t.known || !c.leads_to_site()))
         co_return;
     const wanted_lesson wanted{c.course_id, c.module_id, c.lesson.id};
     const auto look = [&](db::transaction& tx) { return find_star_offer(tx, wanted); };
@@ -51,8 +53,11 @@ async::task<void> offer_for_stars(tools& with, const turn& t, const lesson_card&
     if (!offer)
         co_return;
     const auto stars = std::to_string(offer->stars);
-    card.rows.insert(card.rows.begin(), {press(t.voice.text(say("Buy for {stars} ⭐"), {{"stars", stars}}),
-                                            "buy_" + in_button(offer->product_id) + "_" + stars)});
+    const auto label = t.voice.text(say("Buy for {stars} ⭐"), {{"stars", stars}});
+    const auto buy_it = is_for_stranger ? in_app(with, "/shop/" + base::to_string(offer->product_id), label,
+                                              t.update.is_group)
+                                        : press(label, "buy_" + in_button(offer->product_id) + "_" + stars);
+    card.rows.insert(card.rows.begin(), std::vector<button>{buy_it});
 }
 
 // After a crash before the answer is stored, the order is requested again with the same idempotency key.

@@ -18,6 +18,7 @@ const std::vector<command>& student_commands()
         {"notify", say("When and where to write to me")},
         {"lang", say("Language")},
         {"stop", say("No more notices here")},
+        {"paysupport", say("Help with a payment")},
         {"help", say("What this bot can do")},
         {"start", say("Start over")},
     };

@@ -1,8 +1,10 @@
 // Links a Telegram account to an account here. Telegram identifies the sender. The proof of the account is a
 // link from the site, a mailed code, the phone number, or a sign-in page. The gateway checks the proof.
 #include "clients/link_calls.hpp"
+#include "handlers/conversation/play_button.hpp"
 #include "handlers/conversation/questions.hpp"
 #include "handlers/conversation/wording.hpp"
+#include "handlers/notices/linked.hpp"
 #include "handlers/students/screens.hpp"
 
 #include "coursegate/input/email.hpp"
@@ -18,7 +20,7 @@ constexpr std::string_view asks_email = "link.email";
 constexpr std::string_view asks_code = "link.code";
 constexpr std::string_view before_token = "link_";
 constexpr std::string_view before_question = "link_yes_";
-constexpr auto asks_for_email = say("Write me the e-mail address of your account, and I send a code there.");
+constexpr auto asks_for_email = say("Send me your account's e-mail address, and I will mail you a code.");
 
 button other_options(const turn& t)
 {
@@ -36,15 +38,6 @@ void add_own_accounts(const tools& with, const turn& t, message& m)
     if (!with.site.empty())
         m.rows.push_back({{t.voice.text(say("Linked accounts on the site")), button::kind::link,
             with.site + "/profile/identities"}});
-}
-
-// Proofs of identity are accepted only in a private chat.
-response in_private(const turn& t)
-{
-    message m{t.voice.text(say("That is between the two of us: write to me in a private chat."))};
-    m.rows.push_back(
-        {{t.voice.text(say("Write to me")), button::kind::link, "https://t.me/" + t.bot.username}});
-    return response(std::move(m));
 }
 
 response asking(const turn& t, std::string_view step, message m)
@@ -77,11 +70,10 @@ message offer_message(const turn& t, const link_options& there)
     message m;
     const bool any = !there.page.empty() || there.by_email || there.by_phone;
     m.html = t.voice.text(
-        say("I do not know you yet. Tell me who you are, and your lessons and videos are here."));
+        say("Let's get acquainted. Tell me who you are, and your lessons and videos will appear here."));
     if (!there.page.empty()) {
-        m.html +=
-            "\n\n" + t.voice.text(say("On the site you sign in as always and press one button. The link "
-                                      "works for half an hour."));
+        m.html += "\n\n" +
+                  t.voice.text(say("Sign in on the site and confirm that this Telegram account is yours."));
         m.rows.push_back({secret_link_to(t.voice.text(say("Open the site")), there.page)});
     }
     if (there.by_email)
@@ -105,9 +97,8 @@ response ask_for_email(const turn& t, std::string_view sentence)
 // Telegram's contact button replaces the keyboard, so this must be a new message.
 response ask_for_phone(const turn& t)
 {
-    message m{
-        t.voice.text(say("Press the button below the text field. Telegram then tells me your number, and I "
-                         "look whether your teacher has written it down."))};
+    message m{t.voice.text(say(
+        "Press the button below the text field. I will look for your number in your teacher's list of students."))};
     m.rows.push_back({{t.voice.text(say("Share my phone number")), button::kind::contact, ""}});
     return response(std::move(m));
 }
@@ -126,8 +117,10 @@ message question_message(const turn& t, const linked_account& done)
         m.html += "\n\n" + (both.empty() ? std::string() : "<b>" + escaped(both) + "</b>\n") +
                   t.voice.text(maker, {{"who", escaped(a.made_by)}});
     }
-    m.html += "\n\n" + t.voice.text(say(
-                           "Say yes only if you know it: your lessons and purchases will be kept there."));
+    m.html +=
+        "\n\n" +
+        t.voice.text(say(
+            "Say yes only if you recognise these details: your lessons and purchases will be kept in this account."));
     m.rows.push_back({press(t.voice.text(say("Yes, mine")), std::string(before_question) + done.question)});
     m.rows.push_back({press(t.voice.text(say("No, not mine")), "link")});
     return m;
@@ -140,10 +133,7 @@ response linking_result(const tools& with, const turn& t, const linked_account& 
     message m;
     switch (done.how) {
     case linking::linked:
-        m.html = done.first_name.empty()
-                     ? t.voice.text(say("Done, now I know you. I will write when a video opens."))
-                     : t.voice.text(say("Done, {name}, now I know you. I will write when a video opens."),
-                           {{"name", escaped(done.first_name)}});
+        m.html = linked_words(t.voice, done.first_name);
         m.rows.push_back(to_courses(t));
         break;
     case linking::asks:
@@ -153,8 +143,7 @@ response linking_result(const tools& with, const turn& t, const linked_account& 
         m = known_already(with, t);
         break;
     case linking::wrong_code:
-        m.html = t.voice.text(
-            say("This is not the code. It has 8 digits and stands in the newest letter: try once more."));
+        m.html = t.voice.text(say("This is not the code. Send me the 8 digits from the latest letter."));
         m.rows.push_back({press(t.voice.text(say("Another letter")), "link_email")});
         m.rows.push_back({other_options(t)});
         return asking(t, asks_code, std::move(m));
@@ -191,6 +180,24 @@ response linking_result(const tools& with, const turn& t, const linked_account& 
         break;
     }
     return settled(t, std::move(m));
+}
+
+// The result of a proof, with ▶ if the account that was just linked has a video.
+async::task<response> link_with(tools& with, const turn& t, proof by, std::string value)
+{
+    const auto done = co_await link_account(with.gateway, t.update.from, by, value, t.key());
+    auto out = linking_result(with, t, done, by);
+    if (done.how != linking::linked || !with.has_mini_app)
+        co_return out;
+    const auto look = [&](db::transaction& tx) {
+        const auto who = student_on_telegram(tx, t.update.from.id);
+        return who ? first_play_button(tx, with, t.voice, who->user_id) : std::nullopt;
+    };
+    const auto play = co_await with.db.snapshot(look);
+    auto& rows = out.replies.front().what.rows;
+    if (play)
+        rows.insert(rows.begin(), std::vector<button>{*play});
+    co_return out;
 }
 
 // Explains why the text is not an e-mail address, and asks again.
@@ -237,15 +244,21 @@ async::task<response> answer_email(tools& with, const turn& t)
 
 } // namespace
 
+response in_private(const turn& t)
+{
+    message m{t.voice.text(say("Others can read this chat. Please write to me directly."))};
+    m.rows.push_back(
+        {{t.voice.text(say("Write to me")), button::kind::link, "https://t.me/" + t.bot.username}});
+    return response(std::move(m));
+}
+
 async::task<response> offer_linking(tools& with, const turn& t)
 {
     if (t.update.is_group)
         co_return in_private(t);
     if (t.update.data.starts_with(before_question)) {
         const auto question = t.update.data.substr(before_question.size());
-        const auto done =
-            co_await link_account(with.gateway, t.update.from, proof::question, question, t.key());
-        co_return linking_result(with, t, done, proof::question);
+        co_return co_await link_with(with, t, proof::question, question);
     }
     if (t.known)
         co_return settled(t, known_already(with, t));
@@ -262,15 +275,13 @@ async::task<response> link_by_token(tools& with, const turn& t)
     if (t.update.is_group)
         co_return in_private(t);
     const auto token = t.argument.substr(std::min(before_token.size(), t.argument.size()));
-    const auto done = co_await link_account(with.gateway, t.update.from, proof::token, token, t.key());
-    co_return linking_result(with, t, done, proof::token);
+    co_return co_await link_with(with, t, proof::token, token);
 }
 
 async::task<response> link_by_phone(tools& with, const turn& t)
 {
     const auto phone = t.update.phone.value_or("");
-    const auto done = co_await link_account(with.gateway, t.update.from, proof::phone, phone, t.key());
-    co_return linking_result(with, t, done, proof::phone);
+    co_return co_await link_with(with, t, proof::phone, phone);
 }
 
 async::task<response> answer_linking(tools& with, const turn& t)
@@ -279,8 +290,7 @@ async::task<response> answer_linking(tools& with, const turn& t)
         co_return settled(t, known_already(with, t));
     if (t.question && t.question->step == asks_email)
         co_return co_await answer_email(with, t);
-    const auto done = co_await link_account(with.gateway, t.update.from, proof::code, t.update.text, t.key());
-    co_return linking_result(with, t, done, proof::code);
+    co_return co_await link_with(with, t, proof::code, t.update.text);
 }
 
 } // namespace coursegate::telegram_bot

@@ -4,6 +4,7 @@
 #include "domain/pages.hpp"
 #include "handlers/conversation/site_links.hpp"
 #include "handlers/conversation/wording.hpp"
+#include "handlers/students/offers.hpp"
 #include "handlers/students/screens.hpp"
 
 #include <algorithm>
@@ -46,8 +47,13 @@ void add_next(message& to, const turn& t, const std::optional<lesson_card>& next
 {
     if (!next)
         return;
-    to.html += "\n\n👉 " + html(t.voice, say("Next:")) + " " + bold(next->lesson.title) + "\n" +
-               escaped(next->action);
+    to.html += "\n\n👉 " + html(t.voice, say("Next:")) + " " + bold(next->lesson.title);
+    constexpr std::string_view before_step = "/step/";
+    if (const auto at = next->link.rfind(before_step); at != std::string::npos)
+        to.html += ", " + html(t.voice, say("step {step} on Stepik"),
+                              {{"step", next->link.substr(at + before_step.size())}});
+    else
+        to.html += "\n" + escaped(next->action);
     to.rows.push_back(
         {press("👉 " + next->lesson.title, callback("lesson", {next->course_id, next->lesson.id}))});
 }
@@ -264,8 +270,9 @@ message first_menu(const tools& with, const turn& t, const visible_courses& s, c
 async::task<response> show_courses(tools& with, const turn& t)
 {
     const auto s = co_await find_visible_courses(with, t);
-    co_return response::in_place(
-        t, menu_page(with, t, s, callback_words(t.update.data).number(1), why_not_own(t, s)));
+    auto menu = menu_page(with, t, s, callback_words(t.update.data).number(1), why_not_own(t, s));
+    co_await add_offers(with, t, s, menu);
+    co_return response::in_place(t, std::move(menu));
 }
 
 async::task<response> show_modules(tools& with, const turn& t)
@@ -274,8 +281,11 @@ async::task<response> show_modules(tools& with, const turn& t)
     const auto course_id = pressed.number(1);
     const auto s = co_await find_visible_courses(with, t, course_id);
     const auto* c = s.course(t.bot, course_id);
-    co_return response::in_place(
-        t, c != nullptr ? modules_message(t, s, *c, pressed.number(2)) : course_gone(t));
+    if (c == nullptr)
+        co_return response::in_place(t, course_gone(t));
+    auto menu = modules_message(t, s, *c, pressed.number(2));
+    co_await add_offers(with, t, s, menu, course_id);
+    co_return response::in_place(t, std::move(menu));
 }
 
 async::task<response> show_module(tools& with, const turn& t)

@@ -155,7 +155,7 @@ async::task<response> why(tools& with, const turn& t)
     out.html = out.html.empty() ? "🎉 " + html(t.voice, say("Nothing is locked: every video is open."))
                                 : "<b>" + html(t.voice, say("What is not open yet")) + "</b>" + out.html;
     if (left_out > 0)
-        out.html += "\n\n" + html(t.voice, say("There is more: every lesson says it for itself."));
+        out.html += "\n\n" + html(t.voice, say("Open a lesson to see why it is locked."));
     out.rows.push_back({to_courses(t)});
     co_return response::in_place(t, std::move(out));
 }

@@ -105,8 +105,8 @@ message cities_message(const texts::voice& v, std::string_view own)
     message out;
     out.html =
         "🕒 <b>" + html(v, say("Time zone")) + "</b>\n" +
-        html(v, say("Which of these clocks shows your time? Quiet hours go by it. Any other time zone is "
-                    "in your profile on the site: /site"));
+        html(v,
+            say("What time is it where you are? I need your time zone for quiet hours. More zones are in your profile: /site"));
     for (const auto& p : site::cities()) {
         if (out.rows.empty() || out.rows.back().size() == 2)
             out.rows.emplace_back();

@@ -7,7 +7,7 @@
 namespace coursegate::telegram_bot {
 
 // start.cpp: the greeting and the first menu; "/start <payload>" leads to a lesson ("lesson_<id>"), to the
-// site ("site"), or links an account ("link_<token>", an invitation or a button of the site)
+// site ("site"), to the ways of linking ("link"), or links an account ("link_<token>", an invitation or a button of the site)
 async::task<response> start(tools& with, const turn& t);
 async::task<response> help(tools& with, const turn& t);
 async::task<response> only_text(tools& with, const turn& t); // to a photo, a voice message, …
@@ -29,6 +29,9 @@ async::task<response> check_now(tools& with, const turn& t); // also button "che
 // buying.cpp: an invoice in Stars
 async::task<response> buy(tools& with, const turn& t); // button "buy_<product>_<stars>"
 
+// pay_support.cpp: the person's orders and their sellers
+async::task<response> pay_support(tools& with, const turn& t);
+
 // own_settings.cpp
 async::task<response> choose_language(tools& with, const turn& t); // also button "lang_<language>"
 async::task<response> choose_notices(tools& with, const turn& t);  // also buttons "notify_…"
@@ -40,5 +43,6 @@ async::task<response> offer_linking(tools& with, const turn& t);  // to a strang
 async::task<response> link_by_token(tools& with, const turn& t);  // "/start link_<token>"
 async::task<response> link_by_phone(tools& with, const turn& t);  // somebody shared their own number
 async::task<response> answer_linking(tools& with, const turn& t); // questions "link.…"
+response in_private(const turn& t); // to a group: proofs and orders belong in a private chat
 
 } // namespace coursegate::telegram_bot

@@ -3,6 +3,7 @@
 #include "handlers/conversation/wording.hpp"
 #include "handlers/students/commands.hpp"
 #include "handlers/students/menu.hpp"
+#include "handlers/students/offers.hpp"
 #include "handlers/students/screens.hpp"
 
 namespace coursegate::telegram_bot {
@@ -16,16 +17,28 @@ std::string greeting(const turn& t)
            "\n\n";
 }
 
-// Explains the bot and offers to link the account. The courses are one tap away.
+// Shows what there is to watch and to buy. A school that offers nothing to strangers has only its students, so
+// there the bot explains itself and offers to link the account.
 async::task<response> welcome(tools& with, const turn& t)
 {
+    const auto s = co_await find_visible_courses(with, t);
+    auto offers = co_await offers_in(with, t, s);
+    if (!offers.rows.empty()) {
+        offers.html =
+            greeting(t) + offers.html + "\n\n" +
+            html(t.voice,
+                say("Have you studied or bought here already? Tell me first, so that you don't pay twice."));
+        offers.rows.push_back({press(t.voice.text(say("I have been here before")), "link")});
+        offers.rows.push_back({press(t.voice.text(say("Lessons and modules")), "courses")});
+        co_return response(std::move(offers));
+    }
     auto out = co_await offer_linking(with, t);
     auto& first = out.replies.front().what;
     first.html = greeting(t) +
                  html(t.voice, say("Pass a lesson of your course on Stepik, and its video opens by itself. "
                                    "Here you see what is open and what is still missing, and you hear when "
                                    "something opens.")) +
-                 "\n\n" + first.html;
+                 "\n\n" + (offers.html.empty() ? "" : offers.html + "\n\n") + first.html;
     co_return out;
 }
 
@@ -37,6 +50,8 @@ async::task<response> start(tools& with, const turn& t)
     const std::string_view payload = t.argument;
     if (payload.starts_with("link_"))
         co_return co_await link_by_token(with, t);
+    if (payload == "link")
+        co_return co_await offer_linking(with, t);
     if (payload == "site")
         co_return co_await open_site(with, t);
     // "lesson_<id>", or with its course before it.
@@ -46,7 +61,9 @@ async::task<response> start(tools& with, const turn& t)
     if (!t.known)
         co_return co_await welcome(with, t);
     const auto s = co_await find_visible_courses(with, t);
-    co_return response(first_menu(with, t, s, greeting(t)));
+    auto menu = first_menu(with, t, s, greeting(t));
+    co_await add_offers(with, t, s, menu);
+    co_return response(std::move(menu));
 }
 
 async::task<response> help(tools& with, const turn& t)

@@ -1,0 +1,21 @@
+// What there is for a person who has no course yet: the courses, their free lessons, and their prices in Stars.
+// The buttons open the Mini App, which makes the account.
+#pragma once
+
+#include "handlers/conversation/turn.hpp"
+#include "handlers/students/visible_courses.hpp"
+
+#include <cstdint>
+
+namespace coursegate::telegram_bot {
+
+// One paragraph for each of the bot's first courses, and buttons to watch and to buy. There are no buttons if
+// nothing is free or for sale, or if `s` holds the person's own courses. `only_course`: 0 for all.
+async::task<message> offers_in(
+    tools& with, const turn& t, const visible_courses& s, std::int64_t only_course = 0);
+
+// Puts the buttons of offers_in above those of a menu.
+async::task<void> add_offers(
+    tools& with, const turn& t, const visible_courses& s, message& menu, std::int64_t only_course = 0);
+
+} // namespace coursegate::telegram_bot

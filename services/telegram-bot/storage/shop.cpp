@@ -1,0 +1,75 @@
+#include "storage/shop.hpp"
+
+#include "coursegate/db/rows.hpp"
+
+namespace coursegate::telegram_bot {
+
+BOOST_DESCRIBE_STRUCT(star_product, (), (course_id, product_id, title, stars, seller, contact))
+BOOST_DESCRIBE_STRUCT(free_lesson, (), (course_id, lesson_id))
+BOOST_DESCRIBE_STRUCT(
+    support_order, (), (order_id, number, title, state, created_at, stars, seller, contact, is_own, language))
+
+namespace {
+
+constexpr db::statement select_star_products{"telegram.star_products", R"(
+    select course_id, product_id, title, stars, seller, contact from billing.v_star_products
+    order by course_id, is_whole_course desc, stars, product_id)"};
+
+constexpr db::statement select_free_lessons{
+    "telegram.free_lessons", "select course_id, lesson_id from access.v_free_lessons"};
+
+constexpr db::statement select_payers_orders{"telegram.orders_of_payer", R"(
+    select o.order_id, o.number, o.title, o.state, o.created_at, o.stars, o.seller, o.contact,
+      coalesce(s.telegram_id = $1, false) as is_own, coalesce(s.locale, '') as language
+    from (select order_id from billing.v_support_orders join accounts.v_students using (user_id) where telegram_id = $1
+      union select order_id from star_payments join billing.v_star_payment_orders using (payment_id)
+        where telegram_id = $1) theirs
+    join billing.v_support_orders o using (order_id) left join accounts.v_students s using (user_id)
+    order by o.state in ('expired', 'cancelled'), o.created_at desc limit 3)"};
+
+constexpr db::statement select_payments_order{"telegram.order_of_payment", R"(
+    select o.order_id, o.number, o.title, o.state, o.created_at, o.stars, o.seller, o.contact,
+      true as is_own, coalesce(s.locale, '') as language
+    from billing.v_star_payment_orders p join billing.v_support_orders o using (order_id)
+    left join accounts.v_students s using (user_id) where p.payment_id = $1)"};
+
+// $5: when the pass was read; null: no pass counts.
+constexpr db::statement select_with_purchase{"telegram.comes_with_purchase", R"(
+    select from access.v_entitlements where slice = 'billing' and user_id = $1 and course_id = $2
+      and coalesce(lesson_id = $3, true) and $4::timestamptz between since and since + interval '10 minutes'
+      and (not by_rule or coalesce($5::timestamptz <= since, true)) limit 1)"};
+
+} // namespace
+
+bool comes_with_purchase(db::transaction& tx, const events::grant_issued& e)
+{
+    return e.cause != "manual" &&
+           !tx.exec(select_with_purchase, e.user_id, e.course_id, e.lesson_id, e.wanted_at, e.seen_at)
+                .empty();
+}
+
+shop_window read_shop_window(db::transaction& tx)
+{
+    shop_window out;
+    for (const auto& r : tx.exec(select_star_products))
+        out.products.push_back(db::read<star_product>(r));
+    for (const auto& r : tx.exec(select_free_lessons))
+        out.free_lessons.push_back(db::read<free_lesson>(r));
+    return out;
+}
+
+std::vector<support_order> orders_of_payer(db::transaction& tx, std::int64_t telegram_id)
+{
+    std::vector<support_order> out;
+    for (const auto& r : tx.exec(select_payers_orders, telegram_id))
+        out.push_back(db::read<support_order>(r));
+    return out;
+}
+
+std::optional<support_order> order_of_payment(db::transaction& tx, const base::uuid& payment_id)
+{
+    const auto rows = tx.exec(select_payments_order, payment_id);
+    return rows.empty() ? std::nullopt : std::optional(db::read<support_order>(rows[0]));
+}
+
+} // namespace coursegate::telegram_bot

@@ -1,0 +1,109 @@
+// What the bot says of the shop: to a newcomer, and to a buyer who needs help.
+#include "school.hpp"
+
+#include "handlers/notices/linked.hpp"
+
+using namespace coursegate;
+using namespace coursegate::telegram_bot;
+using namespace coursegate::telegram_bot::tests;
+
+namespace {
+
+const std::string product_on_sale = "0197a1b2-7088-7008-8033-200000000000";
+
+// The course costs 250 Stars, and its second lesson is free.
+void open_star_shop(school& s)
+{
+    s.sql(R"(
+    with s as (insert into billing.sellers (seller_id, name, contact)
+        values (gen_random_uuid(), 'A & B', 'help@example.org') returning seller_id),
+      a as (insert into billing.provider_accounts (account_id, seller_id, provider, settings, currencies, waits, notice_token)
+        select gen_random_uuid(), seller_id, 'stars', '{}', '{XTR}', '30 min', 'x' from s),
+      p as (insert into billing.products (product_id, seller_id, title, term, state)
+        select '0197a1b2-7088-7008-8033-200000000000', seller_id, 'All of it', 'forever', 'on_sale' from s returning product_id),
+      c as (insert into billing.product_contents (product_id, course_id) select product_id, 5 from p)
+    insert into billing.prices (product_id, currency, amount) select product_id, 'XTR', 250 from p;
+    create or replace view access.v_free_lessons as select 5::bigint as course_id, 502::bigint as lesson_id)");
+}
+
+} // namespace
+
+TEST_CASE("a newcomer is greeted with what there is, also after a look into the Mini App", "[telegram]")
+{
+    school s;
+    open_star_shop(s);
+    const auto buy_it = "[Buy for 250 ⭐](https://site.example/app/shop/" + product_on_sale + ")";
+    const auto hello = seen(s.command(start, s.turn_of(stranger)));
+    CHECK_THAT(hello, Contains("📚 <b>C++ from the start</b>\nFree to watch: “Loops”\nAll of it · 250 ⭐"));
+    CHECK_THAT(hello, Contains("[▶️ Watch a free lesson](https://site.example/app/free/5/502)\n" +
+                               buy_it + "\n[I have been here before](link)"));
+    for (const auto* data : {"courses", "back_5", "lesson_5_504"})
+        CHECK_THAT(seen(s.press(data, s.turn_of(stranger))), Contains(buy_it));
+    CHECK_THAT(seen(s.command(start)), !Contains("⭐"));
+
+    s.sql(
+        "insert into accounts.users (id, email, created_by, telegram_id, telegram_proved_at, locale)"
+        " values (gen_random_uuid(), 'telegram-701@no-mail.invalid', 'sign-in/mini_app', 701, now(), 'en')");
+    CHECK(seen(s.command(start, s.turn_of(stranger))) == hello);
+    s.sql(
+        "insert into guests.guests (guest_id, course_id, email, user_id) select gen_random_uuid(), 5, email, id"
+        " from accounts.users where telegram_id = 701");
+    CHECK(s.turn_of(stranger).known.has_value());
+
+    s.main.courses = {6}; // another seller's bot
+    CHECK_THAT(seen(s.press("courses", s.turn_of(4711))), !Contains("⭐"));
+}
+
+TEST_CASE("/paysupport names the order and its seller, to the buyer and the payer alone", "[telegram]")
+{
+    school s;
+    open_star_shop(s);
+    s.with->app_pages = {"/purchases/{order}"};
+    s.sql(R"(
+    insert into billing.orders (order_id, seller_id, product_id, user_id, email, title, term, contents, currency, full_price, total,
+        expires_at)
+      select product_id, seller_id, product_id, id, '', title, term, '[]', 'XTR', 250, 250, now() + interval '30 min'
+      from billing.products, accounts.users;
+    insert into billing.payments (payment_id, order_id, account_id, currency, amount, state, request_key)
+      select order_id, order_id, account_id, 'XTR', 250, 'open', order_id from billing.orders, billing.provider_accounts)");
+    CHECK_THAT(
+        seen(s.command(pay_support)), Contains("(https://site.example/app/purchases/" + product_on_sale));
+    CHECK_THAT(seen(s.command(pay_support)),
+        Contains("Order no. " + s.one("select number from billing.orders")) &&
+            Contains("All of it · 250 ⭐") && Contains("Seller: A &amp; B\nhelp@example.org"));
+    CHECK_THAT(seen(s.command(pay_support, s.turn_of(stranger))),
+        Contains("no orders") && Contains("help@example.org") && !Contains("Order no."));
+
+    s.sql("insert into telegram.star_payments (charge_id, bot, telegram_id, payment_id, stars, paid_at)"
+          " select 'c', 'main', 701, payment_id, 250, now() from billing.payments");
+    const auto to_payer = seen(s.command(pay_support, s.turn_of(stranger)));
+    CHECK_THAT(to_payer, Contains("Order no.") && !Contains("/purchases/"));
+    auto in_group = s.turn_of(anna);
+    in_group.update.is_group = true;
+    CHECK_THAT(seen(s.command(pay_support, std::move(in_group))), !Contains("Order no."));
+}
+
+TEST_CASE("a person who has linked Telegram on the site is greeted once, with a video", "[telegram]")
+{
+    school s;
+    s.with->bots = {s.main};
+    const auto hear = [&] {
+        auto body = [&](db::transaction& tx) { greet_linked(tx, *s.with, s.anna_id); };
+        s.run([&]() -> async::task<void> { co_await s.with->db.transact(body); });
+        return s.number("select count(*) from telegram.messages");
+    };
+    const auto link_through = [&](const std::string& daemon) {
+        s.sql(
+            "insert into accounts.audit_log (who, what, target, after, request_id, through) select 'user/' || id,"
+            " 'identity.link', 'user/' || id, '{\"way\": \"telegram\"}', 'r', " +
+            daemon + " from accounts.users");
+    };
+    s.sql("insert into telegram.chats (bot, chat_id) values ('main', 700)");
+    link_through("'telegram-bot'"); // the turn has answered already
+    CHECK(hear() == 0);
+    link_through("null");
+    CHECK(hear() == 1);
+    CHECK(hear() == 1);
+    CHECK_THAT(
+        s.one("select body from telegram.messages"), Contains("Done, Anna") && Contains("/app/watch/501/1"));
+}
