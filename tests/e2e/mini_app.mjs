@@ -86,6 +86,52 @@ async function passOnStepik({ course, user, lesson }) {
   assert.ok(done.ok, `passing: ${done.status}`);
 }
 
+async function control(path, body) {
+  const done = await fetch(`${sandbox}/control/telegram/${path}`, body && { method: 'POST',
+    headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body) });
+  assert.ok(done.ok, `${path}: ${done.status}`);
+  return done.json();
+}
+
+// Asks the sandbox until `probe` finds something.
+async function found(what, probe) {
+  for (const until = Date.now() + 60_000; Date.now() < until;) {
+    const seen = await probe();
+    if (seen) return seen;
+  }
+  throw new Error(`in vain: ${what}`);
+}
+
+// From /start to a bought video that plays; returns the taps after /start. Telegram's sheet "Pay" is one of them.
+async function strangerBuys(page, user, watchesFirst, look) {
+  let taps = 0;
+  const tap = (deed) => { taps += 1; return deed(); };
+  await control('send', { user, text: '/start' });
+  const hello = await found('the greeting', async () => (await control(`chat?user=${user}`)).messages.find((m) => m.from.is_bot));
+  assert.match(hello.text, /The whole course · 250 ⭐/);
+  const button = hello.reply_markup.inline_keyboard.flat().find(({ text }) => text.includes(watchesFirst ? 'free lesson' : 'Buy for 250'));
+  const frame = await tap(() => open(page, button.web_app.url.slice(site.length), initData(user)));
+  const plays = () => frame.frameLocator('iframe.player').locator('body[data-state=plays]').waitFor();
+  if (watchesFirst) {
+    await plays();
+    await look(frame, 'free');
+    await tap(() => frame.getByRole('link', { name: 'Get the whole course' }).click());
+  }
+  await heading(frame, 'The whole course');
+  assert.match(await frame.getByRole('link', { name: 'I have been here before' }).getAttribute('href'), /\?start=link$/);
+  await look(frame, 'product');
+  await tap(() => frame.getByRole('button', { name: /250/ }).first().click());
+  const [, { slug }] = await (await page.waitForFunction(() => events.find(([type]) => type === 'web_app_open_invoice'))).jsonValue();
+  const { checkout } = await tap(() => control('pay', { user, invoice: slug }));
+  await found('the payment', async () => (await control(`checkouts/${checkout}`)).state === 'paid');
+  await says(page, 'invoice_closed', { slug, status: 'paid' });
+  await frame.locator('iframe.player[src^="/app/play/"]').waitFor();
+  await plays();
+  assert.ok(await frame.locator('#been-here').isHidden());
+  await look(frame, 'bought');
+  return taps;
+}
+
 try {
   await onEachScreen(telegram, async (page, screen) => {
     const student = students[screen];
@@ -196,10 +242,15 @@ try {
     await heading(leaving, 'Ви вийшли');
     await heading(await open(page, '/app', over), 'You are signed out');
 
+    // A stranger never leaves Telegram; on the phone the way leads through the free lesson.
+    const taps = await strangerBuys(page, student.stranger, screen === 'phone', look);
+    assert.ok(taps <= 4, `${taps} taps`);
+    console.log(`${screen}: ${taps} taps from /start to a bought video that plays`);
+
+    // The menu button shows a newcomer the shop.
+    await (await open(page, '/app', initData(99))).getByText('The whole course').first().waitFor();
+
     // Ways in that lead nowhere say what to do.
-    const unknown = await open(page, '/app', initData(99));
-    await heading(unknown, 'We do not know you yet');
-    await look(unknown, 'unknown');
     await heading(await open(page, '/app', null), 'Telegram did not say who you are');
     await heading(await open(page, '/app', `${initData(student.telegram)}0`), 'You are not signed in');
     await page.goto(`${site}/app`);
