@@ -541,7 +541,7 @@ components:
         product_id: {type: string, format: uuid}
         seller_id: {type: string, format: uuid}
         title: {type: string}
-        about: {type: string, description: A paragraph on each line.}
+        about: {type: string, description: CommonMark without HTML and pictures.}
         term: {$ref: '#/components/schemas/Term'}
         days: {type: integer, nullable: true}
         opens: {$ref: '#/components/schemas/Opening'}

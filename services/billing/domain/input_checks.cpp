@@ -33,16 +33,4 @@ std::string written_line(std::string_view text, const std::string& field, std::s
     return not_longer(input::cleaned(text), field, most);
 }
 
-std::string written_text(std::string_view text, const std::string& field, std::size_t most)
-{
-    std::string out;
-    while (!text.empty()) {
-        const auto end = text.find('\n');
-        if (const auto line = input::cleaned(text.substr(0, end)); !line.empty())
-            out += (out.empty() ? "" : "\n") + line;
-        text = end == text.npos ? std::string_view() : text.substr(end + 1);
-    }
-    return not_longer(std::move(out), field, most);
-}
-
 } // namespace coursegate::billing

@@ -19,7 +19,5 @@ site::refused wrong(
 // One cleaned line; empty if nothing was typed. Throws `refused` naming `field` if the line has more than
 // `most` characters.
 std::string written_line(std::string_view text, const std::string& field, std::size_t most);
-// Like written_line, for several lines: each line is a paragraph, and empty lines are dropped.
-std::string written_text(std::string_view text, const std::string& field, std::size_t most);
 
 } // namespace coursegate::billing

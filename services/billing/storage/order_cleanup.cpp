@@ -1,6 +1,7 @@
 #include "storage/order_cleanup.hpp"
 
 #include "storage/order_rows.hpp"
+#include "storage/refund_requests.hpp"
 
 #include "coursegate/events/notice_wanted.hpp"
 #include "coursegate/outbox/outbox.hpp"
@@ -116,6 +117,7 @@ void forget_buyer(db::transaction& tx, const base::uuid& user_id)
     for (const auto& order_id : cancelled)
         settle(tx, order_id);
     tx.exec(delete_rights_of_who_left, user_id);
+    forget_requests(tx, all);
     tx.exec(update_pseudonym, all, base::new_uuid());
 }
 

@@ -1,8 +1,10 @@
 #include "storage/products.hpp"
 
 #include "domain/input_checks.hpp"
+#include "domain/markdown.hpp"
 #include "storage/account_rows.hpp"
 #include "storage/shop_limits.hpp"
+#include "storage/seller_terms.hpp"
 
 #include "coursegate/base/words.hpp"
 #include "coursegate/db/rows.hpp"
@@ -172,7 +174,7 @@ product checked_product(db::transaction& tx, product p)
     p.title = written_line(p.title, "title", 120);
     if (p.title.empty())
         throw wrong("title", say("Buyers want to know what it is: write a title."));
-    p.about = written_text(p.about, "about", 4000);
+    p.about = written_markdown(p.about, "about", 4000);
     if (p.term == term::days && (p.days < 1 || p.days > 3650))
         throw wrong("days", say("For how many days does it open? From 1 to 3650."));
     if (p.term == term::until && !p.until)
@@ -201,6 +203,8 @@ product checked_product(db::transaction& tx, product p)
         throw wrong("contents", say("Choose what is in it: the course, or some of its modules or lessons."));
     if (p.state == "on_sale" && p.prices.empty())
         throw wrong("prices", say("What is on sale has a price: write at least one."));
+    if (p.state == "on_sale" && waits_for_terms(tx, p.seller_id))
+        throw wrong("state", say("First fill in the seller's details and terms: Sales, “Seller and terms”."));
     return p;
 }
 

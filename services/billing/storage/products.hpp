@@ -45,7 +45,7 @@ struct product
     base::uuid product_id{};
     base::uuid seller_id{};
     std::string title;
-    std::string about; // a paragraph on each line
+    std::string about; // Markdown
     billing::term term = billing::term::forever;
     int days = 0;                            // of the term `days`
     std::optional<base::time_point> until{}; // of the term `until`

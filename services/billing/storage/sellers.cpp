@@ -34,7 +34,7 @@ constexpr db::statement select_unsold_courses{"billing.courses_to_sell", R"(
     order by title, h.course_id)"};
 
 constexpr db::statement upsert_seller{"billing.save_seller",
-    "insert into billing.sellers (seller_id, name, contact) values ($1, $2, $3)"
+    "insert into billing.sellers (seller_id, name, contact, needs_terms) values ($1, $2, $3, true)"
     " on conflict (seller_id) do update set name = excluded.name, contact = excluded.contact"};
 
 constexpr db::statement insert_sold_courses{"billing.sell_courses", R"(

@@ -19,10 +19,11 @@ struct shown_part
     base::uuid product_id{};
     std::int64_t course_id = 0;
     std::string course; // its title
-    std::string cover;  // the course's picture: "/covers/<id>"; empty: none
+    std::string cover;  // the path of the product's picture, else of the course's; empty: none
     std::string part;   // title of the module, lesson or other daemon's goods; empty: the whole course
     int lessons = 0;
     int videos = 0;
+    int seconds = 0;  // of the videos whose length is known
     std::string path; // for another daemon's goods: where the buyer uses them
 };
 std::vector<shown_part> parts_of(db::transaction& tx, const std::vector<base::uuid>& products);
@@ -47,6 +48,9 @@ std::set<base::uuid> products_had(db::transaction& tx, const base::uuid& user_id
 std::set<base::uuid> products_to_renew(db::transaction& tx, const base::uuid& user_id);
 // When the user's term of this product ends, if buying the product again would extend that term.
 std::optional<base::time_point> renewable_until(
+    db::transaction& tx, const base::uuid& user_id, const base::uuid& product_id);
+// When the term would end after that renewal.
+std::optional<base::time_point> end_after_renewal(
     db::transaction& tx, const base::uuid& user_id, const base::uuid& product_id);
 
 } // namespace coursegate::billing

@@ -1,3 +1,5 @@
+#include "storage/order_cleanup.hpp"
+#include "storage/refund_requests.hpp"
 #include "tests/till.hpp"
 
 #include "coursegate/testkit/process.hpp"
@@ -53,6 +55,11 @@ public:
                 {"code", code}});
         CHECK(answer.status == 303);
         return answer.headers.get("Location").value_or("");
+    }
+    // As a browser does it.
+    testkit::played_gateway::answer followed(const testkit::played_gateway::answer& a)
+    {
+        return a.status == 303 ? gateway.get(anna, a.headers.get("Location").value()) : a;
     }
     // What was asked a moment ago is not asked again at once.
     std::string shown_later(const std::string& path)
@@ -161,7 +168,10 @@ TEST_CASE("a promo code shows its price before anything is paid, and a wrong one
           base::to_string(s.seller) + "', 'SPRING', 20)");
     const auto path = "/shop/" + base::to_string(s.product);
     const auto tries = [&](const std::string& code) {
-        return s.gateway.post(s.anna, path + "/order", {{"once", "x"}, {"email", ""}, {"code", code}});
+        const auto sent =
+            s.gateway.post(s.anna, path + "/order", {{"once", "x"}, {"email", ""}, {"code", code}});
+        CHECK(sent.headers.get("Location") == path + "?code=" + code); // so the back button finds a page
+        return s.followed(sent);
     };
     CHECK(says(tries("SUMMER").text, "There is no such code."));
     const auto page = tries("spring").text;
@@ -173,8 +183,8 @@ TEST_CASE("a promo code shows its price before anything is paid, and a wrong one
     // Typed and not applied: nobody pays a price that they have not seen.
     const auto unseen = s.gateway.post(s.anna, path + "/order",
         {{"once", "y"}, {"way", "yookassa RUB 150000"}, {"email", "anna@example.org"}, {"code", "spring"}});
-    CHECK(unseen.status == 200);
-    CHECK(says(unseen.text, "Buy for 1,200"));
+    CHECK(unseen.status == 303);
+    CHECK(says(s.followed(unseen).text, "Buy for 1,200"));
 }
 
 TEST_CASE("promo codes can't be guessed: after ten wrong ones a right one is not looked at either", "[buyer]")
@@ -187,7 +197,7 @@ TEST_CASE("promo codes can't be guessed: after ten wrong ones a right one is not
         testkit::played_gateway::fields sent{{"once", "x"}, {"email", "anna@example.org"}, {"code", code}};
         if (!way.empty())
             sent.emplace_back("way", way);
-        return s.gateway.post(s.anna, path + "/order", sent);
+        return s.followed(s.gateway.post(s.anna, path + "/order", sent));
     };
     for (int i = 0; i < 20; ++i)
         CHECK(tries("SPRING").status == 200);
@@ -212,6 +222,80 @@ TEST_CASE("promo codes can't be guessed: after ten wrong ones a right one is not
     CHECK(says(page, "Your code counts then."));
     s.sql("update billing.code_tries set since = now() - interval '1 hour'");
     CHECK(tries("SPRING").status == 200);
+}
+
+TEST_CASE("no address orders anything, and a buyer's choice survives sign-in and a second tab", "[buyer]")
+{
+    shop_front s;
+    s.sql(
+        "insert into learning.stepik_modules (course_id, module_id, position, title) values (5, 51, 1, 'One');"
+        "insert into learning.stepik_lessons (course_id, lesson_id, module_id, position, title, steps_amount,"
+        " gradable_steps, first_seen_at) select 5, 500 + n, 51, n, 'Lesson', 1, 1, now() from generate_series(1, 2) n;"
+        "insert into catalog.lesson_media (course_id, lesson_id, part, boom_media)"
+        " values (5, 501, 1, 'AAAAAAA1'), (5, 502, 1, 'AAAAAAA2')");
+    const auto path = "/shop/" + base::to_string(s.product);
+    site::visitor stranger;
+    stranger.language = "en";
+    const auto next = path + "?lesson=502&way=" + base::percent_encode("crypto_pay USDT 20000000");
+    CHECK(says(s.gateway.get(stranger, "/shop?course=5&lesson=502").text,
+        "/login?next=" + base::percent_encode(next)));
+    const auto page = s.shown(next);
+    CHECK(says(page, "data-may-go-on"));
+    CHECK(s.value_of(page, "way") == "crypto_pay USDT 20000000");
+    CHECK(s.shown(next + "&code=WRONG").find("data-may-go-on") == std::string::npos);
+    CHECK(s.one("select count(*) from billing.orders") == "0");
+
+    s.gateway.post(s.anna, path + "/order",
+        {{"once", "x"}, {"way", "crypto_pay USDT 20000000"}, {"lesson", s.value_of(page, "lesson")}});
+    const auto to = s.buys(s.shown(path)); // in a tab that knows no lesson
+    s.there.pay(s.object());
+    s.look();
+    CHECK(says(s.shown(to), "href=\"/lessons/502?course=5\" data-plays=\"lesson\" data-starts"));
+}
+
+TEST_CASE("a buyer asks for the money by the scale that held at the order, and gets it once", "[buyer]")
+{
+    shop_front s;
+    const auto set_scale = [&](const std::string& days, const std::string& percents) {
+        s.sql(
+            "insert into billing.seller_terms select seller_id, clock_timestamp(), 'company', 'School Ltd', '7707083893',"
+            " 'https://school.test/offer', '', 'We keep **little**.', '" +
+            days + "', '" + percents + "' from billing.sellers");
+    };
+    set_scale("{7,30}", "{100,50}");
+    const auto page = s.shown("/shop/" + base::to_string(s.product));
+    for (const auto* line :
+        {"School Ltd", "tax number 7707083893", "https://school.test/offer", "All money back within 7 days"})
+        CHECK(says(page, line));
+    CHECK(says(s.shown("/shops/" + base::to_string(s.seller) + "/terms"), "<strong>little</strong>"));
+    const auto to = s.buys(page);
+    const auto purchase = to.substr(0, to.find('?'));
+    const auto asks = [&](const site::visitor& who) {
+        return s.gateway.post(who, purchase + "/refund-request", {{"reason", "Too hard"}}).status;
+    };
+    CHECK(asks(s.anna) == 422); // nothing is paid
+    s.there.pay(s.object());
+    s.look();
+    set_scale("{1}", "{10}");
+    s.sql("update billing.orders set paid_at = now() - interval '8 days', ends_at = now()");
+    CHECK(asks(s.anna) == 422); // used up
+    s.sql("update billing.orders set ends_at = null");
+    CHECK(says(s.shown(purchase), "By the terms of this order 750"));
+    CHECK(asks(s.somebody("eve@example.org")) == 404);
+    CHECK(asks(s.anna) == 303);
+    CHECK(asks(s.anna) == 303);
+    CHECK(says(s.shown(purchase), "You have asked for the money back."));
+
+    const auto order_id = base::parse_uuid(purchase.substr(purchase.rfind('/') + 1)).value();
+    for (int times = 0; times < 2; ++times)
+        s.write([&](db::transaction& tx) {
+            grant_refund(tx, s.clara, order_id, {75000, currency::rub}, "asked");
+        });
+    CHECK(s.one("select sum(amount) from billing.refunds") == "75000");
+    CHECK(s.one("select state from billing.orders") == "refunded");
+    CHECK(says(s.one("select data from billing.v_personal_data"), "Too hard"));
+    s.write([&](db::transaction& tx) { forget_buyer(tx, s.anna.user_id); });
+    CHECK(s.one("select count(*) from billing.refund_requests where reason <> ''") == "0");
 }
 
 TEST_CASE("what is paid in two tabs is there once, and its buyer reads that the rest comes back", "[buyer]")
@@ -306,7 +390,14 @@ TEST_CASE("who has a month and comes to renew it reads that no day is lost", "[b
     s.there.pay(s.object());
     s.look();
     CHECK(says(s.shown(path), "no day is lost"));
-    CHECK(says(s.shown(path), "Buy for 1,500"));
+    const auto page = s.shown(path);
+    const auto from = page.find("Renew until ");
+    REQUIRE(from != page.npos);
+    const auto promised = page.substr(from + 12, page.find(" for 1,500", from) - from - 12);
+    s.buys(page);
+    s.there.pay(s.object());
+    s.look();
+    CHECK(says(s.shown(path), "Paid until " + promised));
 }
 
 TEST_CASE(

@@ -150,7 +150,7 @@ TEST_CASE("an author begins to sell, and each step to the first sale ticks itsel
     CHECK(o.post(o.egor, "", with("6")) == 303);
     CHECK(o.post(o.egor, "", with("6")) == 303); // a double click
     CHECK(o.one("select count(*) from billing.sellers") == "2");
-    CHECK(has(o.shown(o.egor, ""), "3 steps to the first sale"));
+    CHECK(has(o.shown(o.egor, ""), "4 steps to the first sale"));
 
     const auto seller = o.one("select seller_id from billing.seller_courses where course_id = 6");
     const auto path = "/products/" + back_office::new_id();
@@ -160,7 +160,16 @@ TEST_CASE("an author begins to sell, and each step to the first sale ticks itsel
     CHECK(o.post(o.egor, path + "/state", {{"state", "on_sale"}}) == 422); // for how much?
     product[4].second = "1 500,50";
     CHECK(o.post(o.egor, path, product) == 303);
+    CHECK(o.post(o.egor, path + "/state", {{"state", "on_sale"}}) == 422); // on which terms?
+    back_office::fields terms{{"seller", seller}, {"kind", "self_employed"}, {"legal_name", "Egor Orlov"},
+        {"tax_number", "500100732259"}, {"offer", "https://egor.test/offer"}, {"privacy", "We keep little."}};
+    CHECK(o.post(o.egor, "/terms", terms) == 422); // when does money go back?
+    terms.insert(terms.end(), {{"days-1", "7"}, {"percent-1", "100"}});
+    CHECK(o.post(o.author, "/terms", terms) == 404);
+    CHECK(o.post(o.egor, "/terms", terms) == 303);
     CHECK(o.post(o.egor, path + "/state", {{"state", "on_sale"}}) == 303);
+    CHECK(has(o.shown(o.egor, path), "value=\"https://site.test/shop/"));
+    CHECK(has(o.shown(o.author, ""), "Buyers look for an offer")); // Clara sold before there were terms
     CHECK(
         o.one(
             "select amount from billing.prices r join billing.products p using (product_id) where p.seller_id = '" +

@@ -56,18 +56,25 @@ std::string said_size(
 {
     int lessons = 0;
     int videos = 0;
+    int seconds = 0;
     std::string goods;
     for (const auto& p : parts) {
         lessons += p.lessons;
         videos += p.videos;
+        seconds += p.seconds;
         if (!p.path.empty())
             goods += (goods.empty() ? "" : " · ") + p.part;
     }
     if (lessons == 0 && !goods.empty())
         return goods == title ? std::string() : goods;
+    std::string length;
+    if (seconds >= 90 * 60)
+        length = " · " + words.plural(say("{n} hour"), say("{n} hours"), (seconds + 1800) / 3600);
+    else if (seconds >= 60)
+        length = " · " + words.plural(say("{n} minute"), say("{n} minutes"), (seconds + 30) / 60);
     return (videos > 0 ? words.plural(say("{n} video"), say("{n} videos"), videos)
                        : words.plural(say("{n} lesson"), say("{n} lessons"), lessons)) +
-           (goods.empty() ? "" : " · " + goods);
+           length + (goods.empty() ? "" : " · " + goods);
 }
 
 std::string path_of_product(const base::uuid& product_id)

@@ -19,7 +19,7 @@ bool is_in_app(const site::visitor& who);
 
 // "for ever", "until 5 January 2027"
 std::string said_term(const site::page_words& words, const product& p);
-// "51 videos · Homework review"; counts lessons if there are no videos yet. Empty if the text would only
+// "51 videos · 7 hours · Homework review"; counts lessons if there are no videos yet. Empty if the text would only
 // repeat the product's title.
 std::string said_size(
     const site::page_words& words, const std::vector<shown_part>& parts, const std::string& title);

@@ -8,6 +8,7 @@
 #include "storage/orders.hpp"
 #include "storage/payments.hpp"
 #include "storage/strangers.hpp"
+#include "storage/product_pages.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/input.hpp"
@@ -18,6 +19,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <limits>
 
 namespace coursegate::billing {
 namespace {
@@ -109,9 +111,11 @@ async::task<http::response> order_form(const context& d, http::request& request,
     typed_order typed;
     typed.email = f.text_or("email", "");
     typed.code = f.text_or("code", "");
+    typed.lesson_id =
+        site::checked_number(f.text_or("lesson", "0"), "lesson", 0, std::numeric_limits<std::int64_t>::max());
     f.finish();
-    if (!way)
-        co_return co_await show_product(d, who, product_id, typed);
+    if (!way) // by a redirect, so that the back button and a reload show the discount again
+        co_return http::response::redirect(path_with(product_id, typed));
 
     const bool is_lent = co_await needs_own_way(d, who, product_id);
     if (is_lent)
@@ -139,9 +143,16 @@ async::task<http::response> order_form(const context& d, http::request& request,
     typed.refusal = co_await begin_try(d, who, typed.code);
     if (typed.refusal)
         co_return co_await show_product(d, who, product_id, typed);
-    auto place = [&](db::transaction& tx) { return place_order(tx, wish); };
+    auto place = [&](db::transaction& tx) {
+        auto out = place_order(tx, wish);
+        if (!out.refusal && typed.lesson_id != 0)
+            note_lesson_came_from(tx, wish.order_id, typed.lesson_id);
+        return out;
+    };
     const auto placed = co_await d.db.transact(place);
     co_await end_try(d, who, typed.code, placed.refusal);
+    if (placed.refusal == order_refusal::price_changed && !typed.code.empty()) // typed, and not applied
+        co_return http::response::redirect(path_with(product_id, typed));
     if (placed.refusal) {
         typed.refusal = placed.refusal;
         co_return co_await show_product(d, who, product_id, typed);

@@ -2,6 +2,7 @@
 
 #include "domain/purchase_stage.hpp"
 #include "domain/settling.hpp"
+#include "handlers/buyer_pages/after_paying.hpp"
 #include "handlers/buyer_pages/offer.hpp"
 #include "storage/openings.hpp"
 #include "handlers/buyer_pages/other_ways.hpp"
@@ -42,6 +43,7 @@ enum class arrival
 struct purchase_view
 {
     billing::order order;
+    after_paying after;
     money left; // to be paid
     std::vector<payment> payments;
     std::vector<refund> refunds;
@@ -83,6 +85,7 @@ purchase_view read_purchase(db::transaction& tx, const visitor& who, const base:
 {
     purchase_view out;
     out.order = own_order(tx, who, order_id);
+    out.after = read_after_paying(tx, out.order);
     out.left = lacking(tx, out.order);
     out.payments = payments_of(tx, order_id);
     out.refunds = refunds_of(tx, order_id);
@@ -318,7 +321,7 @@ nlohmann::json purchase_data(const site::page_words& words, const purchase_view&
                 {"why", r.is_by_itself ? words.text(said_reason(r)) : std::string()}});
     data["has_receipt"] = v.order.paid_at.has_value() && v.order.total.parts > 0;
     data["seller"] = v.sold_by ? v.sold_by->name : std::string();
-    data["contact"] = v.sold_by ? v.sold_by->contact : std::string();
+    add_after_paying(data, words, v.after);
     return data;
 }
 

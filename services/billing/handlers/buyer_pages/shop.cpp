@@ -1,13 +1,17 @@
 #include "handlers/buyer_pages/shop.hpp"
 
+#include "handlers/buyer_pages/markdown_html.hpp"
 #include "handlers/buyer_pages/offer.hpp"
+#include "handlers/buyer_pages/story.hpp"
 #include "storage/code_tries.hpp"
+#include "storage/payments.hpp"
 #include "storage/product_views.hpp"
 #include "storage/products.hpp"
 #include "storage/sellers.hpp"
 #include "storage/shop_window.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/site/input.hpp"
 #include "coursegate/site/part.hpp"
 #include "coursegate/site/person.hpp"
 #include "coursegate/site/reading.hpp"
@@ -17,6 +21,8 @@
 
 #include <algorithm>
 #include <functional>
+#include <limits>
+#include <map>
 #include <set>
 #include <vector>
 
@@ -32,12 +38,16 @@ struct shop_shelf
     std::vector<product> products;
     std::vector<shown_part> parts;
     std::set<base::uuid> had; // products that the visitor owns
+    std::map<base::uuid, std::pair<seller, std::optional<seller_terms>>> sellers; // of the products
 };
 
-shop_shelf read_shelf(db::transaction& tx, std::int64_t course_id, std::int64_t lesson_id, const visitor& who)
+shop_shelf read_shelf(db::transaction& tx, std::int64_t course_id, std::int64_t lesson_id, const visitor& who,
+    const base::uuid& seller_id = {})
 {
     shop_shelf out;
     out.products = on_sale(tx, course_id);
+    if (!seller_id.is_nil())
+        std::erase_if(out.products, [&](const product& p) { return p.seller_id != seller_id; });
     const auto opening = lesson_id == 0 ? std::set<base::uuid>() : products_opening(tx, course_id, lesson_id);
     const auto opens_it = [&](const product& p) { return opening.contains(p.product_id); };
     if (std::ranges::any_of(out.products, opens_it)) // else show the course's other products
@@ -48,7 +58,49 @@ shop_shelf read_shelf(db::transaction& tx, std::int64_t course_id, std::int64_t 
     out.parts = parts_of(tx, ids);
     if (!who.user_id.is_nil())
         out.had = products_had(tx, who.user_id);
+    for (const auto& p : out.products)
+        if (!out.sellers.contains(p.seller_id))
+            if (auto s = find_seller(tx, p.seller_id))
+                out.sellers[p.seller_id] = {std::move(*s), terms_of(tx, p.seller_id)};
     return out;
+}
+
+nlohmann::json shelf_data(const site::page_words& words, const shop_shelf& shelf, const visitor& who)
+{
+    nlohmann::json data{{"none", shelf.products.empty()}, {"products", nlohmann::json::array()},
+        {"heading", words.text(say("Shop"))}};
+    for (const auto& p : shelf.products) {
+        auto card = card_of(words, p, shelf.parts, who);
+        card["is_had"] = shelf.had.contains(p.product_id);
+        data["products"].push_back(std::move(card));
+    }
+    for (const auto& [id, one] : shelf.sellers)
+        data["laws"].push_back(law_data(words, one.first, one.second));
+    return data;
+}
+
+// On top plays what the first of the first few products has to show.
+async::task<http::response> front_part(const context& d, const visitor& who)
+{
+    product_story story;
+    auto body = [&](db::transaction& tx) {
+        auto out = read_shelf(tx, 0, 0, who);
+        for (std::size_t i = 0; i < std::min<std::size_t>(out.products.size(), 3); ++i) {
+            story = story_of(tx, out.products[i].product_id);
+            if (!story.free_lesson.empty() || !story.texts.trailer.empty())
+                break;
+        }
+        return out;
+    };
+    const auto shelf = co_await d.db.snapshot(body);
+    if (shelf.products.empty())
+        co_return http::response::text(204, "");
+    const site::page_words words(d.pages, who);
+    auto data = shelf_data(words, shelf, who);
+    if (story.has_poster) // the product's picture stands on its card below
+        story.cover.clear();
+    data["story"] = story_data(words, story, "");
+    co_return answer_of(d.pages.draw("shop_front", data, reader_of(who)));
 }
 
 // ---- One product ----
@@ -59,6 +111,9 @@ struct product_view
     std::vector<shown_part> parts;
     std::vector<shown_module> modules;
     std::optional<seller> sold_by;
+    std::optional<seller_terms> terms;
+    product_story story;
+    std::optional<base::time_point> renews_until{};
     std::vector<offered_way> ways;
     std::optional<order_refusal> refusal;
     bool has_code = false; // a valid promo code is applied
@@ -117,6 +172,10 @@ product_view read_product_view(
     out.parts = parts_of(tx, {product_id});
     out.modules = modules_of(tx, product_id);
     out.sold_by = find_seller(tx, out.what.seller_id);
+    out.terms = terms_of(tx, out.what.seller_id);
+    out.story = story_of(tx, product_id);
+    if (!who.user_id.is_nil())
+        out.renews_until = end_after_renewal(tx, who.user_id, product_id);
     out.refusal = typed.refusal;
     out.goes_on_from = renewable_until(tx, who.user_id, product_id);
     out.ways = offered_ways(tx, out.what.seller_id, quoted_prices(tx, out, typed, who), who);
@@ -162,20 +221,40 @@ std::string said_refusal(const site::page_words& words, order_refusal r)
     return {};
 }
 
-nlohmann::json ways_for_page(const site::page_words& words, const std::vector<offered_way>& ways)
+// A code that counts only after sign-in may have lowered the price, or left nothing to pay.
+bool is_chosen(const offered_way& w, const typed_order& typed)
+{
+    if (w.provider.empty())
+        return !typed.way.empty();
+    return typed.way.starts_with(w.provider + " " + std::string(to_string(w.price.currency)) + " ");
+}
+
+std::string said_button(const site::page_words& words, const offered_way& w)
+{
+    return words.text(w.provider == "crypto_pay" ? say("In cryptocurrency, {price}")
+                      : w.provider == "stars"    ? say("With Stars, {price}")
+                      : w.provider == "transfer" ? say("By transfer, {price}")
+                                                 : say("By card, {price}"),
+        {{"price", shown(w.price, words.language())}});
+}
+
+nlohmann::json ways_for_page(const site::page_words& words, const product_view& v, typed_order typed)
 {
     auto out = nlohmann::json::array();
-    for (const auto& w : ways)
-        out.push_back(
-            {{"key", w.key()}, {"price", shown(w.price, words.language())}, {"is_free", w.price.parts == 0},
-                {"how", w.provider.empty() ? std::string() : said_way(words, w.provider)}});
+    for (const auto& w : v.ways) {
+        typed.way = w.key();
+        out.push_back({{"key", w.key()}, {"price", shown(w.price, words.language())},
+            {"is_free", w.price.parts == 0}, {"button", said_button(words, w)},
+            {"sign_in", "/login?next=" + base::percent_encode(path_with(v.what.product_id, typed))},
+            {"how", w.provider.empty() ? std::string() : said_way(words, w.provider)}});
+    }
     return out;
 }
 
 nlohmann::json product_data(const context& d, const site::page_words& words, const product_view& v,
     const typed_order& typed, const visitor& who)
 {
-    nlohmann::json data{{"title", v.what.title}, {"about", lines_of(v.what.about)},
+    nlohmann::json data{{"title", v.what.title}, {"about", html_of_markdown(v.what.about, 2)},
         {"size", said_size(words, v.parts, v.what.title)}, {"term", said_term(words, v.what)},
         {"is_had", v.is_had}, {"is_draft", v.what.state != "on_sale"},
         {"action", path_of_product(v.what.product_id) + "/order"},
@@ -186,7 +265,8 @@ nlohmann::json product_data(const context& d, const site::page_words& words, con
     if (v.goes_on_from)
         data["ends"] = words.last_day(*v.goes_on_from);
     data["goods"] = ways_to_goods(v.parts);
-    data["cover"] = v.parts.empty() ? std::string() : v.parts.front().cover;
+    data["story"] = story_data(words, v.story, v.parts.empty() ? std::string() : v.parts.front().cover);
+    data["has_modules"] = !v.modules.empty();
     for (const auto& m : v.modules) {
         auto lessons = nlohmann::json::array();
         for (const auto& l : m.lessons)
@@ -195,10 +275,13 @@ nlohmann::json product_data(const context& d, const site::page_words& words, con
             {"count",
                 words.plural(say("{n} lesson"), say("{n} lessons"), static_cast<int>(m.lessons.size()))}});
     }
-    data["seller"] = v.sold_by ? v.sold_by->name : std::string();
+    if (v.sold_by)
+        data["law"] = law_data(words, *v.sold_by, v.terms);
+    if (v.renews_until)
+        data["renews_until"] = words.day(*v.renews_until);
     data["contact"] = v.sold_by ? v.sold_by->contact : std::string();
 
-    auto ways = ways_for_page(words, v.ways);
+    auto ways = ways_for_page(words, v, typed);
     if (!ways.empty()) {
         data["first"].push_back(ways.front());
         ways.erase(ways.begin());
@@ -225,10 +308,13 @@ nlohmann::json product_data(const context& d, const site::page_words& words, con
     data["error"] = typed.error;
     if (v.refusal && !v.is_had) // else the page says so anyway
         data[is_about_code(*v.refusal) ? "code_error" : "error"] = said_refusal(words, *v.refusal);
-    auto next = path_of_product(v.what.product_id);
-    if (!typed.code.empty())
-        next += "?code=" + base::percent_encode(typed.code);
-    data["sign_in"] = "/login?next=" + base::percent_encode(next);
+    data["path"] = path_of_product(v.what.product_id);
+    data["lesson"] = typed.lesson_id == 0 ? std::string() : std::to_string(typed.lesson_id);
+    // Whoever turns out to own the product already, or has something to read or to type, decides anew.
+    data["may_go_on"] = !v.ways.empty() && is_chosen(v.ways.front(), typed) && !v.refusal &&
+                        !v.goes_on_from && typed.error.empty() &&
+                        (!email.empty() || !needs_email(v.ways.front().provider));
+    data["asks_email"] = !typed.way.empty() && email.empty();
     return data;
 }
 
@@ -249,6 +335,19 @@ bool is_try(const visitor& who, const std::string& code)
 }
 
 } // namespace
+
+std::string path_with(const base::uuid& product_id, const typed_order& typed)
+{
+    std::string query;
+    const auto add = [&](const std::string& name, const std::string& value) {
+        if (!value.empty())
+            query += (query.empty() ? "?" : "&") + name + "=" + base::percent_encode(value);
+    };
+    add("code", typed.code);
+    add("lesson", typed.lesson_id == 0 ? std::string() : std::to_string(typed.lesson_id));
+    add("way", typed.way);
+    return path_of_product(product_id) + query;
+}
 
 async::task<std::optional<order_refusal>> begin_try(const context& d, const visitor& who, std::string code)
 {
@@ -276,7 +375,8 @@ async::task<http::response> show_product(
         typed.refusal = co_await begin_try(d, who, typed.code);
     const bool may_try = tries_code && !typed.refusal;
     auto body = [&](db::transaction& tx) { return read_product_view(tx, product_id, typed, who); };
-    const auto view = co_await d.db.snapshot(body);
+    auto view = co_await d.db.snapshot(body);
+    std::ranges::stable_partition(view.ways, [&](const offered_way& w) { return is_chosen(w, typed); });
     if (may_try)
         co_await end_try(d, who, typed.code, view.refusal);
     const site::page_words words(d.pages, who);
@@ -291,6 +391,10 @@ async::task<http::response> product_page(const context& d, http::request& reques
 {
     typed_order typed;
     typed.code = request.query.get("code").value_or("");
+    typed.way = request.query.get("way").value_or("");
+    if (const auto lesson = request.query.get("lesson"))
+        typed.lesson_id =
+            site::checked_number(*lesson, "lesson", 0, std::numeric_limits<std::int64_t>::max());
     const auto id = site::path_uuid(request, "product");
     co_return co_await visited_product(d, who, id, typed);
 }
@@ -300,20 +404,37 @@ async::task<http::response> shop_page(const context& d, http::request& request, 
     site::query_reader query(request);
     const auto course_id = query.id("course").value_or(0);
     const auto lesson_id = query.id("lesson").value_or(0);
+    const bool is_front = query.text("front").has_value();
     query.finish();
+    if (is_front)
+        co_return co_await front_part(d, who);
     auto body = [&](db::transaction& tx) { return read_shelf(tx, course_id, lesson_id, who); };
     const auto shelf = co_await d.db.snapshot(body);
     if (course_id != 0 && shelf.products.size() == 1) {
-        const typed_order nothing;
-        co_return co_await visited_product(d, who, shelf.products.front().product_id, nothing);
+        typed_order typed;
+        typed.lesson_id = lesson_id;
+        co_return co_await visited_product(d, who, shelf.products.front().product_id, typed);
     }
-    const site::page_words words(d.pages, who);
-    nlohmann::json data{{"none", shelf.products.empty()}, {"products", nlohmann::json::array()}};
-    for (const auto& p : shelf.products) {
-        auto card = card_of(words, p, shelf.parts, who);
-        card["is_had"] = shelf.had.contains(p.product_id);
-        data["products"].push_back(std::move(card));
-    }
+    auto data = shelf_data(site::page_words(d.pages, who), shelf, who);
+    if (lesson_id != 0)
+        for (auto& card : data["products"])
+            card["path"] = card["path"].get<std::string>() + "?lesson=" + std::to_string(lesson_id);
+    co_return answer_of(d.pages.draw("shop", data, reader_of(who)));
+}
+
+async::task<http::response> sellers_shop_page(const context& d, http::request& request, const visitor& who)
+{
+    const auto seller_id = site::path_uuid(request, "seller");
+    std::optional<seller> found;
+    auto body = [&](db::transaction& tx) {
+        found = find_seller(tx, seller_id);
+        return read_shelf(tx, 0, 0, who, seller_id);
+    };
+    const auto shelf = co_await d.db.snapshot(body);
+    if (!found)
+        throw site::not_found("There is no such seller.");
+    auto data = shelf_data(site::page_words(d.pages, who), shelf, who);
+    data["heading"] = found->name;
     co_return answer_of(d.pages.draw("shop", data, reader_of(who)));
 }
 

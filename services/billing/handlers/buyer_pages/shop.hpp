@@ -10,8 +10,12 @@
 namespace coursegate::billing {
 
 // Lists all products on sale, or (?course=, ?lesson=) those that open part of a course or one of its lessons.
-// If the filter leaves one product, shows that product's page.
+// If the filter leaves one product, shows that product's page. ?front=1: the part that web-gateway puts
+// on the school's front page, or 204 if nothing is on sale.
 async::task<http::response> shop_page(const context& d, http::request& request, const visitor& who);
+async::task<http::response> sellers_shop_page(const context& d, http::request& request, const visitor& who);
+// ?code=: a promo code; ?lesson=: the lesson that the buyer came from; ?way=: the way to pay that the buyer chose
+// before signing in. No parameter orders anything: shop.js sends the form if this browser has pressed "Buy".
 async::task<http::response> product_page(const context& d, http::request& request, const visitor& who);
 
 // Call before a promo code is checked. Returns too_many_codes if the visitor has typed too many wrong codes
@@ -28,7 +32,11 @@ struct typed_order
     std::string code{};
     std::optional<order_refusal> refusal{}; // why the order was refused
     std::string error{};                    // any other error
+    std::int64_t lesson_id = 0;             // that the buyer came from; 0: none
+    std::string way{};                      // an offered_way's key, chosen before signing in
 };
+// The product's address, with the code, the lesson and the way of `typed`.
+std::string path_with(const base::uuid& product_id, const typed_order& typed);
 async::task<http::response> show_product(
     const context& d, const visitor& who, base::uuid product_id, typed_order typed);
 

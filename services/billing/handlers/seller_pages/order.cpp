@@ -6,6 +6,7 @@
 #include "storage/openings.hpp"
 #include "storage/payments.hpp"
 #include "storage/provider_accounts.hpp"
+#include "storage/refund_requests.hpp"
 #include "storage/refunds.hpp"
 
 #include "coursegate/site/reading.hpp"
@@ -22,6 +23,7 @@ using texts::say;
 struct whole_order
 {
     billing::order order;
+    refund_standing request;
     std::vector<payment> payments;
     std::vector<refund> refunds;
     std::vector<dispute> disputes;
@@ -46,6 +48,7 @@ whole_order read_whole_order(db::transaction& tx, const visitor& who, const base
 {
     whole_order out;
     out.order = order_to_run(tx, who, order_id);
+    out.request = refund_standing_of(tx, out.order);
     out.payments = payments_of(tx, order_id);
     out.refunds = refunds_of(tx, order_id);
     out.disputes = disputes_of(tx, order_id);
@@ -99,6 +102,17 @@ struct order_writer : shop_words
         for (const auto& [at, what] : all)
             out.push_back({{"when", moment(at)}, {"what", what}});
         return out;
+    }
+
+    // The buyer's request for the money, while it waits for an answer.
+    nlohmann::json refund_request(const refund_standing& r) const
+    {
+        if (!r.waits)
+            return {};
+        const bool is_due = r.due && r.due->parts > 0;
+        const auto amount = is_due ? *r.due : r.left;
+        return {{"why", r.reason}, {"is_due", is_due}, {"is_late", r.due && !is_due}, {"sum", sum(amount)},
+            {"parts", std::to_string(amount.parts)}};
     }
 
     // Open bank transfers: only the seller can see their money arrive.
@@ -232,6 +246,9 @@ async::task<http::response> show_order(
             w.to_enrol->has_stepik
                 ? say("Bought, but the buyer is not enrolled on Stepik yet: videos wait for that.")
                 : say("Bought, but the buyer has not linked a Stepik account and is not enrolled yet: videos wait for that."));
+    data["request"] = words.refund_request(w.request);
+    if (w.request.state == "declined")
+        data["declined"] = w.request.answer;
     data["timeline"] = words.timeline(w);
     data["awaited"] = words.awaited(w);
     data["stuck"] = words.stuck(w);

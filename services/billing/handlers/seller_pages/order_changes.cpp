@@ -7,6 +7,7 @@
 #include "handlers/seller_pages/shop.hpp"
 #include "storage/disputes.hpp"
 #include "storage/payments.hpp"
+#include "storage/refund_requests.hpp"
 #include "storage/refunds.hpp"
 
 #include "coursegate/site/input.hpp"
@@ -15,6 +16,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <limits>
 
 namespace coursegate::billing {
 namespace {
@@ -79,6 +81,26 @@ async::task<http::response> refund_form(const context& d, http::request& request
     };
     const typed_refund typed{amount, reason, "refund"};
     co_return co_await change_order(d, request, who, call, change, typed);
+}
+
+// Answers a buyer's request for the money: "grant" has the amount that the button named, in the currency's
+// smallest part; else "answer" says why not.
+async::task<http::response> request_answer_form(const context& d, http::request& request, const visitor& who)
+{
+    auto f = site::sent_form(request);
+    const auto call = site::once_per_form(who, request, f);
+    const auto grant = f.text_if_sent("grant");
+    const auto answer = f.text_or("answer", "");
+    f.finish();
+    const auto by = who.acting(request);
+    const order_change change = [&](db::transaction& tx, const order& o) {
+        if (!grant)
+            return decline_refund(tx, by, o.order_id, answer);
+        const auto parts = site::checked_number(*grant, "grant", 0, std::numeric_limits<std::int64_t>::max());
+        grant_refund(tx, by, o.order_id, {parts, o.total.currency},
+            d.pages.text(who.language, say("at the buyer's request")));
+    };
+    co_return co_await change_order(d, request, who, call, change, no_refund);
 }
 
 async::task<http::response> cancel_form(const context& d, http::request& request, const visitor& who)

@@ -1,3 +1,4 @@
+#include "handlers/buyer_pages/story.hpp"
 #include "handlers/seller_pages/pages.hpp"
 #include "handlers/seller_pages/shop.hpp"
 #include "handlers/seller_pages/start.hpp"
@@ -5,6 +6,7 @@
 #include "storage/payments.hpp"
 #include "storage/products.hpp"
 #include "storage/provider_accounts.hpp"
+#include "storage/refund_requests.hpp"
 #include "storage/refunds.hpp"
 #include "storage/sale_notices.hpp"
 #include "storage/sales.hpp"
@@ -15,7 +17,6 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 namespace coursegate::billing {
@@ -40,6 +41,9 @@ struct overview
     std::vector<unowned_money> unowned;
     std::vector<sold_course> courses_left; // courses without a seller
     std::string notices;
+    std::vector<waiting_request> requests;
+    bool has_terms = false;
+    bool waits_for_terms = false;
 };
 
 overview read_overview(db::transaction& tx, const visitor& who, const std::optional<std::string>& asked,
@@ -64,6 +68,9 @@ overview read_overview(db::transaction& tx, const visitor& who, const std::optio
     out.differences = differences_of(tx, id);
     out.unowned = unowned(tx, id);
     out.courses_left = courses_to_sell(tx, site::rights_of(who));
+    out.requests = waiting_requests(tx, id);
+    out.has_terms = terms_of(tx, id).has_value();
+    out.waits_for_terms = waits_for_terms(tx, id);
     out.notices = notices_for(tx, id, who.user_id);
     return out;
 }
@@ -76,7 +83,7 @@ struct first_step
     std::string path;
 };
 
-std::array<first_step, 3> first_steps(const overview& o)
+std::vector<first_step> first_steps(const overview& o)
 {
     const bool has_sold = o.month.orders > 0;
     const bool is_priced =
@@ -86,9 +93,14 @@ std::array<first_step, 3> first_steps(const overview& o)
     const bool is_paid = has_sold || std::ranges::any_of(o.accounts, &seller_account::is_on);
     const auto offer =
         o.products.empty() ? o.shops.path("/new-product") : path_of_offer(o.products.front().product_id);
-    return {{{is_priced, say("Say what you sell, and for how much"), say("Make a product"), offer},
+    std::vector<first_step> out{
+        {is_priced, say("Say what you sell, and for how much"), say("Make a product"), offer},
         {is_paid, say("Choose how you get paid"), say("Choose"), o.shops.path("/money")},
-        {is_on_sale, say("Put the product on sale"), say("To the product"), offer}}};
+        {is_on_sale, say("Put the product on sale"), say("To the product"), offer}};
+    if (o.has_terms || o.waits_for_terms) // an older seller goes on selling, and is asked among the needs
+        out.insert(out.end() - 1,
+            {o.has_terms, say("Say who sells, and on which terms"), say("Fill in"), o.shops.path("/terms")});
+    return out;
 }
 
 struct overview_writer : shop_words
@@ -137,6 +149,14 @@ struct overview_writer : shop_words
             out.push_back({{"sentence", std::move(sentence)}, {"facts", std::move(facts)},
                 {"path", std::move(path)}, {"way", text(way)}});
         };
+        for (const auto& r : o.requests)
+            add(text(say("The buyer of order {number} asks for the money back"),
+                    {{"number", std::to_string(r.number)}}),
+                r.reason, path_of_order(r.order_id), say("To the order"));
+        if (!o.has_terms && !o.waits_for_terms)
+            add(text(say("Say who sells, and on which terms")),
+                text(say("Buyers look for an offer and refund terms before they pay.")),
+                o.shops.path("/terms"), say("Fill in"));
         for (const auto& a : o.awaited)
             add(text(say("Has {total} arrived for order {number}?"),
                     {{"total", sum(a.payment.amount)}, {"number", std::to_string(a.order_number)}}),
@@ -220,7 +240,7 @@ struct overview_writer : shop_words
     }
 
     const overview& o;
-    std::array<first_step, 3> steps;
+    std::vector<first_step> steps;
 };
 
 } // namespace
@@ -253,7 +273,8 @@ async::task<http::response> show_overview(
     words.add_numbers(data, days);
     data["funnel"] = words.way_to_pay();
     data["has_funnel"] = o.funnel.seen + o.funnel.ordered > 0;
-    data["shop"] = d.site_url + "/shop";
+    data["link"] = d.site_url + path_of_shop(o.shops.now().seller_id);
+    data["terms_form"] = o.shops.path("/terms");
     data["seller_name"] = o.shops.now().name;
     data["contact"] = o.shops.now().contact;
     for (const auto& c : o.courses_left)

@@ -6,6 +6,7 @@
 #include "handlers/seller_pages/shop.hpp"
 #include "storage/outline.hpp"
 #include "storage/products.hpp"
+#include "storage/seller_terms.hpp"
 
 #include "coursegate/site/days.hpp"
 #include "coursegate/site/fields.hpp"
@@ -139,6 +140,7 @@ product product_to_change(db::transaction& tx, const visitor& who, const base::u
 struct product_form
 {
     run_shops shops;
+    bool has_terms = false;
     std::map<std::int64_t, std::vector<outlined_module>> outlines; // by course
     std::vector<good> goods;                                       // of other daemons
     std::optional<product> saved;
@@ -197,6 +199,7 @@ async::task<http::response> show_form(const context& d, const visitor& who, std:
         out.shops = shops_of(tx, who, seller);
         if (out.shops.none())
             throw site::not_found("There is no such product.");
+        out.has_terms = terms_of(tx, out.shops.now().seller_id).has_value();
         std::vector<std::int64_t> courses;
         for (const auto& c : out.shops.now().courses) {
             courses.push_back(c.course_id);
@@ -230,6 +233,8 @@ async::task<http::response> show_form(const context& d, const visitor& who, std:
             {"chosen", (typed.opening == "by_passing") == needs_passing(o)}});
     data["heading"] = f.saved ? f.saved->title : words.text(say("A new product"));
     if (f.saved) {
+        data["link"] = d.site_url + path_of_product(product_id);
+        data["terms_form"] = f.has_terms ? std::string() : f.shops.path("/terms");
         data["saved"] = card_of(words, *f.saved, f.parts, who);
         data["saved"]["is_on_sale"] = f.saved->state == "on_sale";
         data["saved"]["how_it_opens"] = how_it_opens(words, f.saved->opens);
@@ -259,11 +264,29 @@ async::task<http::response> show_form(const context& d, const visitor& who, std:
 async::task<http::response> new_product_page(const context& d, http::request& request, const visitor& who)
 {
     site::query_reader query(request);
-    const auto seller = query.text("seller");
+    auto seller = query.text("seller");
+    const auto item = query.text("item"); // another daemon's goods, which the product then holds alone
     query.finish();
+    std::optional<typed_product> begun;
+    if (item) {
+        const auto item_id = site::checked_uuid(*item, "item");
+        auto find = [&](db::transaction& tx) {
+            for (const auto& shop : shops_of(tx, who, std::nullopt).all)
+                for (const auto& course : shop.courses)
+                    for (const auto& g : goods_of(tx, {course.course_id}))
+                        if (g.item_id == item_id) {
+                            seller = base::to_string(shop.seller_id);
+                            begun.emplace().title = g.title;
+                            begun->opens.insert(key_of({g.course_id, 0, 0, g.item_id}));
+                        }
+        };
+        co_await d.db.snapshot(find);
+        if (!begun) // nobody sells its course yet
+            co_return http::response::redirect(std::string(sales_path));
+    }
     const auto id = base::new_uuid();
     const site::fault nothing;
-    co_return co_await show_form(d, who, seller, id, std::nullopt, nothing);
+    co_return co_await show_form(d, who, seller, id, begun, nothing);
 }
 
 async::task<http::response> product_form_page(const context& d, http::request& request, const visitor& who)

@@ -183,7 +183,8 @@ page_answer show_package(const context& d, const visitor& who, base::uuid packag
     beginning.address_kinds = {address_kind::any};
     const auto typed = sent ? *sent : typed_again(view.saved.value_or(beginning));
 
-    nlohmann::json data{{"action", path_of_form(package_id)}, {"is_saved", view.saved.has_value()},
+    nlohmann::json data{{"action", path_of_form(package_id)}, {"package_id", base::to_string(package_id)},
+        {"is_saved", view.saved.has_value()},
         {"heading", view.saved ? view.saved->title : words.text(say("A new package"))},
         {"no_course", view.courses.empty()}, {"takes_file", typed.contains("takes_file")}};
     for (const auto& [input, text] : typed)

@@ -5,7 +5,9 @@
 #include "handlers/boundary/boundary.hpp"
 #include "handlers/boundary/more_proof.hpp"
 #include "handlers/boundary/person_limits.hpp"
+#include "handlers/boundary/site_addresses.hpp"
 #include "handlers/boundary/staff.hpp"
+#include "handlers/boundary/visitor.hpp"
 #include "handlers/forward/inner_answer.hpp"
 #include "handlers/forward/inner_daemons.hpp"
 #include "handlers/forward/onward_request.hpp"
@@ -82,6 +84,19 @@ http::response say_on_page(const gateway& g, int status, const reader& seen_by)
     return g.pages.problem(status, seen_by);
 }
 
+// A part with data-shop="…" gets shop.js, which puts players in the place of posters.
+bool is_of_shop(const site::page_part& part)
+{
+    return part.body.find(" data-shop=\"") != std::string::npos;
+}
+
+void allow_player(const gateway& g, http::response& out)
+{
+    out.headers.set("Content-Security-Policy",
+        "default-src 'self'; object-src 'none'; base-uri 'none'; frame-ancestors 'none'; frame-src 'self' " +
+            origin_of(g.addresses.player));
+}
+
 async::task<http::response> page(
     gateway& g, http::request& request, const visitor& who, const destination& to)
 {
@@ -95,9 +110,46 @@ async::task<http::response> page(
     around["follows"] =
         answer.part->body.find(" data-from=\"") != std::string::npos; // moves.js keeps it up to date
     around["copies"] = answer.part->body.find(" data-copy=\"") != std::string::npos; // by copy.js
+    if (is_of_shop(*answer.part))
+        around["shop_player"] = origin_of(g.addresses.player);
     auto out = g.pages.frame(*answer.part, around, who_reads(request, who), answer.rest.status);
+    if (is_of_shop(*answer.part))
+        allow_player(g, out);
     if (auto when = answer.rest.headers.get("Retry-After"))
         out.headers.set("Retry-After", std::move(*when));
+    co_return out;
+}
+
+// The school's front page shows a stranger what is on sale. If nothing is, or the shop does not answer, `plain`
+// shows the page without it.
+async::task<http::response> front_page(
+    gateway& g, http::request& request, destination_ptr shop, http::handler plain)
+{
+    std::optional<site::page_part> shelf;
+    const auto signed_in = co_await find_visitor(g, request);
+    if (!signed_in) {
+        site::caller by;
+        by.who.language = reader_of(request).language;
+        by.address = request.remote_address;
+        by.request_id = request.request_id;
+        http::client_request onward;
+        onward.method = "GET";
+        onward.url = shop->route.path + "?front=1";
+        try {
+            auto answer = co_await shop->all.ask(shop->daemon, std::move(onward), by);
+            auto taken = co_await take_answer(g, std::move(answer), by.who);
+            if (taken.rest.status == 200)
+                shelf = std::move(taken.part);
+        }
+        catch (const std::runtime_error& no) { // down, slow or broken
+            request.log.warning("the front page goes without the shop", {{"detail", no.what()}});
+        }
+    }
+    if (!shelf)
+        co_return co_await plain(request);
+    const nlohmann::json data{{"shelf", shelf->body}, {"shop_player", origin_of(g.addresses.player)}};
+    auto out = g.pages.show("front", data, reader_of(request));
+    allow_player(g, out);
     co_return out;
 }
 
@@ -273,6 +325,12 @@ std::vector<http::route> with_inner_routes(gateway& g, inner_daemons& d, std::ve
             out.back().admit = admission_to(g, to);
             if (r.app)
                 add_to_app(g, to, out);
+            if (r.method == "GET" && r.path == "/shop" && r.open_to == slices::audience::anybody)
+                for (auto& home : own)
+                    if (home.method == "GET" && home.pattern == "/")
+                        home.handler = [&g, to, plain = home.handler](http::request& request) {
+                            return front_page(g, request, to, plain);
+                        };
         }
     own.insert(own.end(), std::make_move_iterator(out.begin()), std::make_move_iterator(out.end()));
     return own;

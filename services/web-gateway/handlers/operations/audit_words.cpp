@@ -97,6 +97,7 @@ constexpr auto audit_words = std::to_array<std::pair<std::string_view, std::stri
     {"order.give", say("A product was given")},
     {"order.look_up", say("A gift was addressed to somebody who is no student or buyer of the giver")},
     {"order.cancel", say("An order was cancelled")},
+    {"order.decline_refund", say("The seller has declined the refund")},
     {"order.refund", say("Money was paid back")},
     {"refund.again", say("A refund was tried again")},
     {"refund.by_hand", say("Money was paid back by hand")},

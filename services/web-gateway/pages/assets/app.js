@@ -218,7 +218,8 @@ document.addEventListener('click', (event) => {
   const stays = token && isView(url) && link.dataset.outside === undefined && main.contains(link);
   if (!stays && !telegram.isThere) return; // outside Telegram a link is a link
   event.preventDefault();
-  if (stays) show(url.pathname + url.search);
+  if (stays && link.dataset.plays === 'lesson') show(url.pathname + url.search).then((is) => is && main.querySelector('form.player')?.requestSubmit());
+  else if (stays) show(url.pathname + url.search);
   else telegram.openOutside(url);
 });
 

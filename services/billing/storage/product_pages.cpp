@@ -1,0 +1,135 @@
+#include "storage/product_pages.hpp"
+
+#include "domain/input_checks.hpp"
+#include "domain/markdown.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/db/transaction.hpp"
+#include "coursegate/images/images.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+namespace coursegate::billing {
+
+BOOST_DESCRIBE_STRUCT(page_texts, (), (trailer, teacher, teacher_about, questions))
+BOOST_DESCRIBE_STRUCT(allowance, (), (title, units_a_day, due_hours))
+BOOST_DESCRIBE_STRUCT(product_story, (), (cover, face, free_lesson, free_title, has_poster, students))
+BOOST_DESCRIBE_STRUCT(first_video, (), (course_id, lesson_id, title))
+
+namespace {
+
+using texts::say;
+
+constexpr images::limits cover_limits{1280, 720, 120 * 1024};
+constexpr images::limits face_limits{256, 256, 20 * 1024};
+
+constexpr db::statement select_story{"billing.story_of", R"(
+    with sold as (select distinct course_id from billing.product_contents where product_id = $1 and item_id is null),
+      pictures as (select kind, '/shop/' || product_id || '/pictures/' || picture_id as path
+        from billing.product_pictures where product_id = $1)
+    select coalesce(t.trailer, '') as trailer, coalesce(t.teacher, '') as teacher,
+      coalesce(t.teacher_about, '') as teacher_about, coalesce(t.questions, '') as questions,
+      coalesce((select path from pictures where kind = 'cover'), '') as cover,
+      coalesce((select path from pictures where kind = 'face'), '') as face,
+      coalesce('/free/' || f.course_id || '/' || f.lesson_id, '') as free_lesson, coalesce(f.lesson_title, '') as free_title,
+      coalesce((select v.poster_id is not null from catalog.v_lesson_media m join access.v_media v using (course_id, boom_media)
+        where m.course_id = f.course_id and m.lesson_id = f.lesson_id order by m.part limit 1), false) as has_poster,
+      (select coalesce(sum(students), 0)::bigint from learning.v_course_health join sold using (course_id)) as students
+    from (select) one left join billing.product_pages t on t.product_id = $1
+    left join (select s.course_id, s.lesson_id, s.lesson_title
+      from sold join access.v_free_lessons using (course_id) join learning.v_structure s using (course_id, lesson_id)
+      where not s.vanished order by s.course_id, s.module_position, s.lesson_position limit 1) f on true)"};
+
+constexpr db::statement select_allowances{"billing.allowances_of", R"(
+    select g.title, a.units_a_day::int, ceil(a.due_seconds / 3600.0)::int as due_hours
+    from billing.product_contents c join billing.v_goods g using (item_id) join fulfilment.v_allowances a using (item_id)
+    where c.product_id = $1 order by g.title)"};
+
+constexpr db::statement upsert_texts{"billing.save_page_texts", R"(
+    insert into billing.product_pages (product_id, trailer, teacher, teacher_about, questions) values ($1, $2, $3, $4, $5)
+    on conflict (product_id) do update set trailer = excluded.trailer, teacher = excluded.teacher,
+      teacher_about = excluded.teacher_about, questions = excluded.questions)"};
+
+constexpr db::statement upsert_picture{"billing.save_picture", R"(
+    insert into billing.product_pictures (product_id, kind, picture_id, jpeg) values ($1, $2, gen_random_uuid(), $3)
+    on conflict (product_id, kind) do update set picture_id = excluded.picture_id, jpeg = excluded.jpeg)"};
+
+constexpr db::statement delete_picture{
+    "billing.remove_picture", "delete from billing.product_pictures where product_id = $1 and kind = $2"};
+
+constexpr db::statement select_picture{"billing.find_picture",
+    "select jpeg from billing.product_pictures where product_id = $1 and picture_id = $2"};
+
+constexpr db::statement update_came_from{
+    "billing.note_lesson_came_from", "update billing.orders set came_from_lesson = $2 where order_id = $1"};
+
+// An order replaces the unpaid one before it, in a second tab for example, and inherits its lesson.
+constexpr db::statement select_first_video{"billing.first_video_of", R"(
+    select s.course_id, s.lesson_id, coalesce(s.lesson_title, '') as title
+    from billing.orders o join billing.entitlements e using (order_id)
+    join learning.v_structure s on s.course_id = e.course_id and s.lesson_id = coalesce(e.lesson_id, s.lesson_id)
+    where o.order_id = $1 and not s.vanished
+      and exists (select from catalog.v_lesson_media m where m.course_id = s.course_id and m.lesson_id = s.lesson_id)
+    order by (s.lesson_id = (select b.came_from_lesson from billing.orders b
+        where b.user_id = o.user_id and b.product_id = o.product_id and b.came_from_lesson is not null
+          and b.created_at between o.created_at - interval '1 day' and o.created_at
+        order by b.created_at desc limit 1)) is true desc,
+      s.course_id, s.module_position, s.lesson_position, s.lesson_id limit 1)"};
+
+} // namespace
+
+product_story story_of(db::transaction& tx, const base::uuid& product_id)
+{
+    const auto rows = tx.exec(select_story, product_id);
+    auto out = db::read<product_story>(rows[0]);
+    out.texts = db::read<page_texts>(rows[0]);
+    out.allowances = db::read_all<allowance>(tx.exec(select_allowances, product_id));
+    return out;
+}
+
+void save_page_texts(db::transaction& tx, const base::uuid& product_id, const page_texts& wish)
+{
+    const auto trailer = written_line(wish.trailer, "trailer", 500);
+    if (!trailer.empty() && !is_web_address(trailer))
+        throw wrong("trailer", say("Paste the video's whole address: it begins with https://."));
+    const auto teacher = written_line(wish.teacher, "teacher", 100);
+    const auto about = written_markdown(wish.teacher_about, "teacher_about", 1000);
+    if (teacher.empty() && !about.empty())
+        throw wrong("teacher", say("Write the teacher's name, too."));
+    const auto questions = written_markdown(wish.questions, "questions", 6000);
+    const auto read = questions_in(questions);
+    if (!questions.empty() && (read.empty() || !questions.starts_with(read.front().asked)))
+        throw wrong("questions", say("Begin with a question: a line that ends with a question mark."));
+    tx.exec(upsert_texts, product_id, trailer, teacher, about, questions);
+}
+
+void save_picture(
+    db::transaction& tx, const base::uuid& product_id, const std::string& kind, std::string_view file)
+{
+    if (file.empty()) {
+        tx.exec(delete_picture, product_id, kind);
+        return;
+    }
+    const auto jpeg = images::make_photo(file, kind == "face" ? face_limits : cover_limits);
+    if (!jpeg.has_value())
+        throw wrong(kind, say("Choose a JPEG or a PNG of at most 16 megapixels."));
+    tx.exec(upsert_picture, product_id, kind, db::bytes(*jpeg));
+}
+
+std::optional<std::string> find_picture(
+    db::transaction& tx, const base::uuid& product_id, const base::uuid& picture_id)
+{
+    const auto found = tx.exec(select_picture, product_id, picture_id);
+    return found.empty() ? std::nullopt : std::optional(db::get_bytes(found[0], "jpeg"));
+}
+
+void note_lesson_came_from(db::transaction& tx, const base::uuid& order_id, std::int64_t lesson_id)
+{
+    tx.exec(update_came_from, order_id, lesson_id);
+}
+
+std::optional<first_video> first_video_of(db::transaction& tx, const base::uuid& order_id)
+{
+    return db::read_first<first_video>(tx.exec(select_first_video, order_id));
+}
+
+} // namespace coursegate::billing

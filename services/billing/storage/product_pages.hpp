@@ -1,0 +1,68 @@
+// What a product's page shows beside title, text and price, and which video a buyer sees first.
+#pragma once
+
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace coursegate::billing {
+
+// What the seller writes. Each member may be empty.
+struct page_texts
+{
+    std::string trailer; // a web address
+    std::string teacher;
+    std::string teacher_about; // Markdown
+    std::string questions;     // as questions_in() reads them
+};
+
+// How much a package gives.
+struct allowance
+{
+    std::string title;
+    int units_a_day = 0;
+    std::optional<int> due_hours{};
+};
+
+struct product_story
+{
+    page_texts texts;
+    std::string cover; // paths of the seller's pictures; empty: none
+    std::string face;
+    std::string
+        free_lesson; // "/free/5/501": the first lesson of the product's courses that plays for strangers
+    std::string free_title;
+    bool has_poster = false;   // of the free lesson
+    std::int64_t students = 0; // of the product's courses, at Stepik
+    std::vector<allowance> allowances;
+};
+product_story story_of(db::transaction& tx, const base::uuid& product_id);
+
+// Throws `refused` naming "trailer", "teacher", "teacher_about" or "questions".
+void save_page_texts(db::transaction& tx, const base::uuid& product_id, const page_texts& wish);
+
+// `kind`: "cover" or "face". Encodes `file` anew as a small JPEG, so that only its pixels are kept; an empty
+// file removes the picture. Throws `refused` naming `kind`.
+void save_picture(
+    db::transaction& tx, const base::uuid& product_id, const std::string& kind, std::string_view file);
+std::optional<std::string> find_picture(
+    db::transaction& tx, const base::uuid& product_id, const base::uuid& picture_id);
+
+void note_lesson_came_from(db::transaction& tx, const base::uuid& order_id, std::int64_t lesson_id);
+
+struct first_video
+{
+    std::int64_t course_id = 0;
+    std::int64_t lesson_id = 0;
+    std::string title;
+};
+// Among the lessons with a video that a paid order opens: the lesson from which the buyer came to this
+// product, else the first lesson.
+std::optional<first_video> first_video_of(db::transaction& tx, const base::uuid& order_id);
+
+} // namespace coursegate::billing

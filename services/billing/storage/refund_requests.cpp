@@ -1,0 +1,141 @@
+#include "storage/refund_requests.hpp"
+
+#include "domain/input_checks.hpp"
+#include "storage/account_rows.hpp"
+#include "storage/refunds.hpp"
+#include "storage/seller_terms.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/db/transaction.hpp"
+#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/outbox/outbox.hpp"
+#include "coursegate/site/audit.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace coursegate::billing {
+
+BOOST_DESCRIBE_STRUCT(refund_standing, (), (state, reason, answer))
+BOOST_DESCRIBE_STRUCT(waiting_request, (), (order_id, number, reason))
+
+namespace {
+
+using texts::say;
+
+constexpr db::statement select_request{"billing.refund_request",
+    "select state, reason, answer, asked_at from billing.refund_requests where order_id = $1"};
+
+constexpr db::statement insert_request{
+    "billing.ask_for_refund", "insert into billing.refund_requests (order_id, reason) values ($1, $2)"};
+
+constexpr db::statement update_request{"billing.answer_refund_request",
+    "update billing.refund_requests set state = $2, answer = $3 where order_id = $1"};
+
+// Authors who run the shop, and administrators who hear of its orders.
+constexpr db::statement select_told_of_request{"billing.who_hears_of_request", R"(
+    select distinct p.user_id from accounts.v_roles p
+    where (p.role = 'author' and not exists (select from billing.seller_courses c where c.seller_id = $1
+        and not exists (select from accounts.v_roles r
+          where r.user_id = p.user_id and r.role = 'author' and r.course_id = c.course_id)))
+      or (p.role = 'admin' and exists (select from billing.sale_notices n where n.seller_id = $1 and n.user_id = p.user_id)))"};
+
+constexpr db::statement select_waiting_requests{"billing.waiting_requests", R"(
+    select order_id, o.number, r.reason from billing.refund_requests r join billing.orders o using (order_id)
+    where o.seller_id = $1 and r.state = 'asked' and o.state = 'paid' order by r.asked_at)"};
+
+constexpr db::statement blank_requests{"billing.forget_requests",
+    "update billing.refund_requests set reason = '', answer = '' where order_id = any ($1)"};
+
+} // namespace
+
+refund_standing refund_standing_of(db::transaction& tx, const order& o)
+{
+    const auto found = tx.exec(select_request, o.order_id);
+    auto out = db::read_first<refund_standing>(found).value_or(refund_standing{});
+    if (o.state != order_state::paid || !o.paid_at)
+        return out;
+    out.left = o.total;
+    for (const auto& r : refunds_of(tx, o.order_id))
+        if (!r.is_by_itself && r.amount.currency == o.total.currency)
+            out.left.parts -= r.amount.parts;
+    const bool is_used_up = o.ends_at && *o.ends_at <= base::now();
+    out.may_ask = found.empty() && !o.is_given && out.left.parts > 0 && !is_used_up;
+    out.waits = out.state == "asked";
+    const auto asked_at = found.empty() ? base::now() : db::get<base::time_point>(found[0], "asked_at");
+    const auto terms = terms_of(tx, o.seller_id, o.created_at);
+    if (auto percent = terms ? terms->percent_back(asked_at - *o.paid_at) : std::nullopt) {
+        if (*percent > 0 && o.total.currency == currency::stars) // Telegram returns all Stars or none
+            percent = 100;
+        const auto kept = o.total.parts * (100 - *percent) / 100;
+        out.due = money{std::max<std::int64_t>(0, out.left.parts - kept), o.total.currency};
+    }
+    return out;
+}
+
+void ask_for_refund(db::transaction& tx, const base::uuid& order_id, const std::string& reason)
+{
+    const auto o = locked_order(tx, order_id);
+    const auto standing = refund_standing_of(tx, o);
+    if (!standing.state.empty())
+        return;
+    if (!standing.may_ask)
+        throw wrong("reason", say("This order has no money that could go back. Write to the seller."));
+    const auto why = written_line(reason, "reason", 500);
+    if (why.empty())
+        throw wrong("reason", say("Tell the seller in a few words why."));
+    tx.exec(insert_request, order_id, why);
+    const auto id = base::to_string(order_id);
+    for (const auto& user_id :
+        db::column<base::uuid>(tx.exec(select_told_of_request, o.seller_id), "user_id")) {
+        events::notice_wanted n(user_id, "sale/" + id + "/refund-asked",
+            say("A buyer asks for the money back"), say("“{title}”, order {number}"),
+            {{"title", o.title}, {"number", std::to_string(o.number)}});
+        n.leads_to("/admin/sales/orders/" + id, say("To the order"));
+        outbox::add(tx, "billing", n);
+    }
+}
+
+void grant_refund(db::transaction& tx, const site::actor& by, const base::uuid& order_id, const money& amount,
+    const std::string& reason)
+{
+    if (!refund_standing_of(tx, locked_order(tx, order_id)).waits)
+        return;
+    tx.exec(update_request, order_id, std::string("granted"), std::string());
+    decide_refund(tx, by, {order_id, amount, true, reason});
+}
+
+void decline_refund(
+    db::transaction& tx, const site::actor& by, const base::uuid& order_id, const std::string& answer)
+{
+    const auto o = locked_order(tx, order_id);
+    if (!refund_standing_of(tx, o).waits)
+        return;
+    const auto why = written_line(answer, "answer", 500);
+    if (why.empty())
+        throw wrong("answer", say("Tell the buyer in a few words why."));
+    tx.exec(update_request, order_id, std::string("declined"), why);
+    const auto id = base::to_string(order_id);
+    events::notice_wanted n(o.user_id, "order/" + id + "/refund-declined",
+        say("The seller has declined the refund"), say("“{title}”, order {number}"),
+        {{"title", o.title}, {"number", std::to_string(o.number)}});
+    n.leads_to("/purchases/" + id, say("To the order"));
+    if (!has_buyer_left(tx, o.user_id))
+        outbox::add(tx, "billing", n, site::cause_of(by));
+    site::write_audit(tx, "billing", by, "order.decline_refund",
+        shown_at(tx, o.seller_id, "order/" + std::to_string(o.number)), nullptr, nullptr);
+}
+
+std::vector<waiting_request> waiting_requests(db::transaction& tx, const base::uuid& seller_id)
+{
+    return db::read_all<waiting_request>(tx.exec(select_waiting_requests, seller_id));
+}
+
+void forget_requests(db::transaction& tx, const std::vector<base::uuid>& orders)
+{
+    tx.exec(blank_requests, orders);
+}
+
+} // namespace coursegate::billing

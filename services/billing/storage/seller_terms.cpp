@@ -1,0 +1,103 @@
+#include "storage/seller_terms.hpp"
+
+#include "domain/input_checks.hpp"
+#include "domain/markdown.hpp"
+#include "storage/account_rows.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/db/transaction.hpp"
+#include "coursegate/site/audit.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <chrono>
+
+namespace coursegate::billing {
+
+BOOST_DESCRIBE_STRUCT(
+    seller_terms, (), (kind, legal_name, tax_number, offer, refunds, privacy, refund_days, refund_percents))
+
+namespace {
+
+using texts::say;
+
+constexpr std::size_t longest_document = 40'000;
+
+constexpr db::statement select_terms{"billing.terms_of", R"(
+    select kind, legal_name, tax_number, offer, refunds, privacy, refund_days, refund_percents
+    from billing.seller_terms where seller_id = $1
+    order by case when since <= coalesce($2::timestamptz, 'infinity') then since end desc nulls last, since limit 1)"};
+
+constexpr db::statement insert_terms{"billing.save_terms", R"(
+    insert into billing.seller_terms (seller_id, kind, legal_name, tax_number, offer, refunds, privacy, refund_days,
+      refund_percents) values ($1, $2, $3, $4, $5, $6, $7, $8, $9))"};
+
+constexpr db::statement select_waits{"billing.waits_for_terms", R"(
+    select from billing.sellers s where seller_id = $1 and needs_terms
+      and not exists (select from billing.seller_terms t where t.seller_id = s.seller_id))"};
+
+void check_scale(const seller_terms& t)
+{
+    for (std::size_t i = 1; i < t.refund_days.size(); ++i)
+        if (t.refund_days[i] <= t.refund_days[i - 1] || t.refund_percents[i] >= t.refund_percents[i - 1])
+            throw wrong("scale", say("Each further line has more days and a smaller percentage."));
+}
+
+seller_terms checked_terms(seller_terms t)
+{
+    if (t.kind != "company" && t.kind != "sole_proprietor" && t.kind != "self_employed" && t.kind != "person")
+        throw wrong("kind", say("Choose who you are by law."));
+    t.legal_name = written_line(t.legal_name, "legal_name", 200);
+    if (t.legal_name.empty())
+        throw wrong("legal_name", say("Write the name as it stands in your documents."));
+    t.tax_number = written_line(t.tax_number, "tax_number", 30);
+    const auto digits = std::ranges::count_if(t.tax_number, [](char c) { return c >= '0' && c <= '9'; });
+    if (digits < 5 && !(t.kind == "person" && t.tax_number.empty()))
+        throw wrong("tax_number", say("Write your tax number."));
+    t.offer = written_markdown(t.offer, "offer", longest_document);
+    if (t.offer.empty())
+        throw wrong("offer", say("Paste the text, or a link to it."));
+    check_scale(t);
+    t.refunds = written_markdown(t.refunds, "refunds", longest_document);
+    if (t.refunds.empty() && t.refund_days.empty())
+        throw wrong("refunds", say("Say when money goes back: by days, in words, or with a link."));
+    t.privacy = written_markdown(t.privacy, "privacy", longest_document);
+    if (t.privacy.empty())
+        throw wrong("privacy", say("Paste the text, or a link to it."));
+    return t;
+}
+
+} // namespace
+
+std::optional<std::int64_t> seller_terms::percent_back(base::time_point::duration after) const
+{
+    for (std::size_t i = 0; i < refund_days.size(); ++i)
+        if (after <= std::chrono::days(refund_days[i]))
+            return refund_percents[i];
+    return refund_days.empty() ? std::nullopt : std::optional<std::int64_t>(0);
+}
+
+std::optional<seller_terms> terms_of(
+    db::transaction& tx, const base::uuid& seller_id, std::optional<base::time_point> at)
+{
+    return db::read_first<seller_terms>(tx.exec(select_terms, seller_id, at));
+}
+
+void save_terms(db::transaction& tx, const site::actor& by, const base::uuid& seller_id, seller_terms wish)
+{
+    const auto t = checked_terms(std::move(wish));
+    tx.exec(insert_terms, seller_id, t.kind, t.legal_name, t.tax_number, t.offer, t.refunds, t.privacy,
+        t.refund_days, t.refund_percents);
+    site::write_audit(tx, "billing", by, "seller.change", shown_at(tx, seller_id, "seller"), nullptr,
+        {{"kind", t.kind}, {"legal_name", t.legal_name}, {"refund_days", t.refund_days},
+            {"refund_percents", t.refund_percents}});
+}
+
+bool waits_for_terms(db::transaction& tx, const base::uuid& seller_id)
+{
+    return !tx.exec(select_waits, seller_id).empty();
+}
+
+} // namespace coursegate::billing

@@ -1,0 +1,33 @@
+#include "domain/markdown.hpp"
+#include "handlers/buyer_pages/markdown_html.hpp"
+
+#include <catch2/catch.hpp>
+
+using namespace coursegate::billing;
+
+TEST_CASE("a seller's text has lists, bold and links, and nothing that runs or loads", "[markdown]")
+{
+    CHECK(html_of_markdown("# Aim\n- **one** [two](https://a.test)", 2) ==
+          "<h2>Aim</h2>\n<ul>\n<li><strong>one</strong> <a href=\"https://a.test\">two</a></li>\n</ul>\n");
+    CHECK(html_of_markdown("the <b> tag", 2) == "<p>the &lt;b&gt; tag</p>\n");
+    for (const auto* typed : {"<script>alert(1)</script>", "[x](javascript:alert(1))",
+             "[x](JaVa&#83;cript:1)", "<data:text/html,x>", "![x](https://a.test/x.png)",
+             "[![x](y)](/logout)", "a <img src=x onerror=y>", "[x](//a.test)", "<div data-from=\"/x\">"})
+    {
+        const auto html = html_of_markdown(typed, 2);
+        INFO(html);
+        CHECK(html.starts_with("<p>"));
+        CHECK(html.find('<', 1) == html.rfind("</p>"));
+        CHECK(html.find('"') == html.npos);
+    }
+}
+
+TEST_CASE("a stored text keeps its paragraphs and nested lists, and questions their answers", "[markdown]")
+{
+    CHECK(written_markdown("\r\n a \r\n\r\n\r\n- b\r\n  - c\r\n", "about", 20) == "a\n\n- b\n  - c");
+    CHECK_THROWS(written_markdown("abc\nabc", "about", 6));
+    const auto all = questions_in("Why?\nWhy not?\n\nSo.\n\nHow?\nThus.");
+    REQUIRE(all.size() == 2);
+    CHECK(all[0].answer == "Why not?\n\nSo.\n\n");
+    CHECK(all[1].asked == "How?");
+}

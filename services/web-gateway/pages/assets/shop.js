@@ -1,0 +1,127 @@
+// The shop's pages: a poster becomes its player, an order goes on after sign-in, a link is copied. Without this script each poster is a
+// link, and the buyer presses "Buy" once more.
+const { player, playerScript } = document.querySelector('script[data-player]').dataset;
+const wishLasts = 3_600_000; // ms; as long as the link in a sign-in letter
+const patience = 180_000; // for a bought video to open
+
+// ---- Posters ----
+
+async function pageAt(address, options) {
+  const answer = await fetch(address, options).catch(() => null);
+  return new DOMParser().parseFromString(answer?.ok ? await answer.text() : '', 'text/html');
+}
+
+// Looks at the lesson until its video is open. The looks also have this lesson opened before the others.
+async function boughtFrame(poster) {
+  for (const began = Date.now(); poster.isConnected && Date.now() - began < patience;) {
+    const page = await pageAt(poster.href);
+    const form = page.querySelector('form.player');
+    if (form) {
+      const body = new URLSearchParams(new FormData(form));
+      return (await pageAt(form.getAttribute('action'), { method: 'POST', body })).querySelector('iframe.player');
+    }
+    const waiting = page.querySelector('iframe.player');
+    if (waiting) return waiting;
+    if (Date.now() - began > 20_000 && !page.querySelector('[data-moves=true]')) break; // the lesson is to be passed first
+    await new Promise((resolve) => { setTimeout(resolve, 1_500); });
+  }
+  return null;
+}
+
+function trailerFrame(poster) {
+  return Object.assign(document.createElement('iframe'), {
+    className: 'player',
+    src: poster.href,
+    title: poster.textContent.trim(),
+    allow: 'autoplay; encrypted-media; fullscreen; picture-in-picture',
+    referrerPolicy: 'strict-origin',
+  });
+}
+
+const frameOf = {
+  lesson: boughtFrame,
+  trailer: trailerFrame,
+  free: async (poster) => (await pageAt(poster.href)).querySelector('iframe.player'),
+};
+const tried = new WeakSet(); // a tap on one of these follows the link, whose page says why nothing plays
+
+async function play(poster) {
+  tried.add(poster);
+  const [frame] = await Promise.all([frameOf[poster.dataset.plays](poster), import(playerScript)]);
+  if (frame) poster.replaceWith(frame);
+  return frame;
+}
+
+function startBought() {
+  const poster = document.querySelector('[data-starts]');
+  if (poster && !tried.has(poster)) play(poster);
+}
+new MutationObserver(startBought).observe(document.body, { childList: true, subtree: true });
+startBought();
+
+// ---- The order ----
+
+// Only a press of "Buy" on this site writes the wish, so no link from elsewhere can order anything. The wish is used once.
+const stored = (use) => {
+  try {
+    return use();
+  } catch {
+    return null; // a browser that keeps nothing
+  }
+};
+const order = document.querySelector('#order');
+const product = document.querySelector('#order, .offer form')?.getAttribute('action').replace(/\/order$/, '');
+const partsOf = (way) => Number(way.split(' ').pop());
+const kindOf = (way) => way.slice(0, way.lastIndexOf(' '));
+
+function goOn() {
+  const wish = stored(() => JSON.parse(localStorage.getItem('wish')));
+  if (wish?.product !== product) return;
+  stored(() => localStorage.removeItem('wish'));
+  const button = order.querySelector('button.main');
+  const isAsWished = partsOf(button.value) === 0 || (kindOf(button.value) === kindOf(wish.way) && partsOf(button.value) <= partsOf(wish.way));
+  if ('mayGoOn' in order.dataset && isAsWished && Date.now() - wish.at < wishLasts) order.requestSubmit(button);
+}
+
+if (order) {
+  const { email } = order.elements; // an address does not belong into the URL that carries the promo code
+  email.value = stored(() => sessionStorage.getItem('receipt')) ?? email.value;
+  stored(() => sessionStorage.removeItem('receipt'));
+  order.addEventListener('submit', ({ submitter }) => {
+    if (!submitter?.name) stored(() => sessionStorage.setItem('receipt', email.value));
+  });
+  order.elements.code.addEventListener('keydown', (event) => { // Enter would press "Buy"
+    if (event.key !== 'Enter') return;
+    event.preventDefault();
+    order.requestSubmit(event.target.nextElementSibling);
+  });
+  if ('asksEmail' in order.dataset) email.focus();
+  goOn();
+}
+
+// The price at the bottom of a phone gives way to the button itself.
+const till = document.querySelector('.till');
+if (till) {
+  new IntersectionObserver((seen) => till.classList.toggle('away', seen.at(-1).isIntersecting))
+    .observe(document.querySelector('.offer .card .main'));
+}
+
+// ---- Taps ----
+
+if (navigator.clipboard) document.querySelectorAll('[data-copied]').forEach((button) => button.removeAttribute('hidden'));
+
+document.addEventListener('click', async (event) => {
+  const target = event.target.closest('[data-way], [data-plays], [data-copied]');
+  if (!target) return;
+  const { way, plays, copied } = target.dataset;
+  if (way) stored(() => localStorage.setItem('wish', JSON.stringify({ product, way, at: Date.now() })));
+  else if (copied) {
+    await navigator.clipboard.writeText(target.previousElementSibling.value);
+    target.textContent = copied;
+  } else if (!tried.has(target) && !event.ctrlKey && !event.metaKey && (plays !== 'trailer' || target.origin === player)) {
+    event.preventDefault();
+    const frame = await play(target);
+    if (frame) frame.focus();
+    else window.location.assign(target.href);
+  }
+});
