@@ -1,15 +1,22 @@
 """A shop whose money is the sandbox's: who sells there clicks it together as any author would."""
 import re
+import struct
+import zlib
 
 SHOP = {"shop_id": "100500", "secret": "test_sandbox-shop-key", "tax_system": "2", "vat_code": "1"}
 APP = {"secret": "42:sandbox-crypto-pay-token-known-to-all", "receipts": "nobody"}
 STRIPE = {"secret": "sk_test_sandbox", "receipts": "nobody"}
+TERMS = {"kind": "sole_proprietor", "legal_name": "ИП Иванова Вера Павловна", "tax_number": "500100732259",
+         "days-1": "14", "percent-1": "100", "days-2": "30", "percent-2": "50",
+         "offer": "Это учебный магазин: деньги здесь ненастоящие.\n\n1. Продавец открывает покупателю доступ к видео курса.\n2. Доступ личный.",
+         "privacy": "Мы храним имя, почту и заказы, чтобы открывать видео и присылать чеки. Удалить аккаунт можно в профиле."}
 
 
 def open_shop(author, control, course, title, prices, about="", for_buyers=False):
     """`author` is a Visitor who may change the course, `control(method, path, body)` the sandbox's control API, `prices` are {"RUB": "1500"}.
     Returns the path of the product's page."""
     author.send("/admin/sales", "/admin/sales", name="Coursegate School", contact="school@example.org")
+    author.send("/admin/sales/terms", "/admin/sales/terms", **TERMS)
     for provider, settings in (("yookassa", SHOP), ("stripe", STRIPE), ("crypto_pay", APP)):
         path = f"/admin/sales/money/{provider}"
         address = re.search(r'id="notices"[^>]* value="([^"]+)"', author.send(path, path, **settings))[1]
@@ -30,6 +37,39 @@ def put_on_sale(author, prices, **typed):
     product = re.search(r"/admin/sales/products/([0-9a-f-]{36})/state", page)[1]
     author.send(f"/admin/sales/products/{product}", f"/admin/sales/products/{product}/state", state="on_sale")
     return product
+
+
+def _png(width, height, colour_at):
+    def chunk(kind, content):
+        return struct.pack(">I", len(content)) + kind + content + struct.pack(">I", zlib.crc32(kind + content))
+    rows = b"".join(b"\0" + b"".join(bytes(colour_at(x, y)) for x in range(width)) for y in range(height))
+    return (b"\x89PNG\r\n\x1a\n" + chunk(b"IHDR", struct.pack(">IIBBBBB", width, height, 8, 2, 0, 0, 0))
+            + chunk(b"IDAT", zlib.compress(rows)) + chunk(b"IEND", b""))
+
+
+def _editor(x, y):
+    """Lines of code in a dark window, before a gradient."""
+    if not (120 <= x < 680 and y >= 70):
+        return 40 + x // 8, 70 + y // 12, 200 - y // 8
+    line, word = (y - 110) // 36, (x - 160) // 70
+    indent = (0, 1, 1, 2, 1, 0, 0, 1, 1, 0)[line % 10]
+    if line >= 0 and (y - 110) % 36 < 12 and indent <= word < indent + 3 + line * 7 % 3 and (x - 160) % 70 < 58:
+        return ((242, 184, 97), (141, 180, 255), (111, 211, 151), (230, 234, 241))[(line + word) % 4]
+    return 22, 27, 38
+
+
+def _bust(x, y):
+    is_inside = (x - 88) ** 2 + (y - 70) ** 2 < 32 ** 2 or (x - 88) ** 2 + (y - 178) ** 2 < 66 ** 2
+    return (255, 255, 255) if is_inside else (110, 90 + y // 4, 210)
+
+
+def tell_story(author, product):
+    """Fills in the page of a product, whose path is `product`: pictures, teacher and questions."""
+    page = f"/admin/sales/products/{product.split('/')[-1]}/page"
+    author.send(page, page, cover=_png(800, 450, _editor), face=_png(176, 176, _bust), teacher="Вера Иванова",
+                teacher_about="Десять лет пишет на Python и шесть лет учит тех, кто начинает с нуля.",
+                questions="Я никогда не программировал. Получится?\nДа: курс начинается с первой строки кода.\n\n"
+                          "Можно смотреть с телефона?\nДа, на сайте и в **Telegram**.")
 
 
 def sell_work(author, course, title, prices, about="", a_day=3):

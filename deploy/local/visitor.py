@@ -4,6 +4,7 @@ import http.cookiejar
 import urllib.error
 import urllib.parse
 import urllib.request
+import uuid
 
 
 class Refused(Exception):
@@ -61,9 +62,15 @@ class Visitor:
             self.send(link, urllib.parse.urlsplit(link).path)
 
     def get(self, path, fields=None):
-        body = None if fields is None else urllib.parse.urlencode(fields).encode()
+        """With `fields` it posts them; bytes among them are files."""
+        body, headers = None if fields is None else urllib.parse.urlencode(fields).encode(), {}
+        if any(isinstance(value, bytes) for value in (fields or {}).values()):
+            boundary = uuid.uuid4().hex
+            body = b"".join(f'--{boundary}\r\nContent-Disposition: form-data; name="{name}"\r\n\r\n'.encode()
+                            + (value if isinstance(value, bytes) else value.encode()) + b"\r\n" for name, value in fields.items())
+            body, headers = body + f"--{boundary}--\r\n".encode(), {"Content-Type": f"multipart/form-data; boundary={boundary}"}
         try:
-            with self._open(urllib.request.Request(urllib.parse.urljoin(self.site, path), body), timeout=30) as answer:
+            with self._open(urllib.request.Request(urllib.parse.urljoin(self.site, path), body, headers), timeout=30) as answer:
                 return answer.read().decode("utf-8", "replace")
         except urllib.error.HTTPError as e:
             if e.code >= 500:

@@ -15,6 +15,7 @@ const notPages = [
   /\/(stream|moves|csv|receipt|file|light)$/, // event streams, tables, papers and files to take away, a word for programs
   /^\/(app\/)?play\//, // one use each; tests/e2e/site
   /^\/free\//, // needs a ticked lesson; tests/e2e/course
+  /^\/shop\/\{product\}\/pictures\//, // tests/e2e/shop
   /^\/(posters|covers|school)\//, // pictures and a stylesheet
   /^\/app(\/|$)/, // inside Telegram; tests/e2e/mini_app
   /^\/login\/(google|telegram|stepik)/, // off without their settings; tests/e2e/identities
@@ -62,6 +63,13 @@ async function putOnSale(page, title, price) {
 async function sellSomething(page) {
   await page.goto(`${site}/admin/sales`);
   await page.getByRole('button', { name: 'Start selling' }).click();
+  await page.goto(`${site}/admin/sales/terms`);
+  filled['{seller}'] = await page.locator('[name=seller]').inputValue();
+  await page.getByLabel('Self-employed').check();
+  for (const [name, value] of Object.entries({ legal_name: 'Anna Ivanova', tax_number: '500100732259', offer: '# Subject\nAccess to videos.',
+    'days-1': '14', 'percent-1': '100', privacy: 'https://example.org/privacy' })) await page.locator(`[name="${name}"]`).fill(value);
+  await page.getByRole('button', { name: 'Save' }).click();
+  await page.waitForURL(`${site}/admin/sales`);
   await page.goto(`${site}/admin/sales/money/transfer`);
   await page.getByLabel('What buyers transfer to').fill('Anna Ivanova, account 40802 810 9 0000 0012345');
   await page.getByLabel('Who issues receipts').selectOption('nobody');
@@ -74,7 +82,9 @@ async function sellSomething(page) {
   await page.getByRole('heading', { name: 'As buyers see it' }).waitFor();
   filled['{id}'].packages = page.url().split('/').pop();
   await page.getByRole('link', { name: 'Sell it' }).click();
-  await page.getByLabel('Homework review').check();
+  assert.equal(await page.getByLabel('Title').inputValue(), 'Homework review');
+  assert.equal(await page.getByRole('checkbox', { checked: true }).count(), 1); // the package, and no course by mistake
+  await page.locator(`[name="opens-${course}.0.0"]`).check();
   await page.goto(`${site}/shop/${await putOnSale(page, 'Python with homework reviews', '4900')}`);
   await page.getByRole('button', { name: /^Buy for/ }).click();
   await page.getByRole('heading', { name: 'Waiting for your transfer' }).waitFor();

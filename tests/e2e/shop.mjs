@@ -17,6 +17,60 @@ async function work(path, body) {
   return answer.json();
 }
 
+// From "I want this" to the provider's page. Returns the number of taps.
+async function buyAsStranger(page, stepik, hasScript) {
+  const taps = [page.getByRole('link', { name: /^Buy for/ }), page.getByRole('main').getByRole('link', { name: /Stepik/ }).first(),
+    page.locator(`button[name=allow][value="${stepik}"]`), ...(hasScript ? [] : [page.getByRole('button', { name: /^Buy for/ })])];
+  for (const next of taps) await next.click();
+  await page.waitForURL(`${sandbox}/yookassa/pay/*`);
+  return taps.length;
+}
+
+async function strangersWay(page, screen, look) {
+  const plays = () => page.frameLocator('iframe.player').locator('body[data-state=plays]').waitFor();
+  await page.goto(site);
+  await page.getByRole('link', { name: 'Watch a free lesson' }).waitFor();
+  await look('front');
+  await page.getByRole('link', { name: 'Python from the beginning' }).click();
+  await page.getByRole('link', { name: 'Watch a free lesson' }).click();
+  await plays();
+  assert.equal(page.url(), `${site}${shop}`); // in the place of its poster
+  await page.getByRole('link', { name: 'All money back within 14 days' }).click();
+  await page.getByText('50 % back within 30 days').waitFor();
+  await look('terms');
+
+  await page.goto(`${site}${shop}?lesson=${students.strangers.lesson}`);
+  const taps = await buyAsStranger(page, students.strangers[screen], true) + 1;
+  const atProvider = page.url();
+  await page.goto(`${site}${shop}?way=yookassa%20RUB%20150000`); // as a link on a foreign page would
+  await page.waitForLoadState('networkidle');
+  assert.ok(await page.getByRole('button', { name: /^Buy for/ }).isVisible(), 'an address alone has ordered');
+  await page.goto(atProvider);
+  const watched = page.waitForRequest(`${site}/lessons/${students.strangers.lesson}/watch`);
+  await page.getByRole('button', { name: /^Pay .*1,500/ }).click();
+  await watched;
+  await plays();
+  assert.match(page.url(), /\/purchases\//);
+  await look('paid-playing');
+  console.log(`${screen}: ${taps} taps from "I want this" to a playing video`);
+
+  if (screen === 'phone') {
+    await page.getByText('Ask for the money back').click();
+    await page.getByLabel('What did not suit you?').fill('Too easy');
+    await look('money-back');
+    await page.getByRole('button', { name: 'Send the request' }).click();
+    await page.getByText('You have asked for the money back.').waitFor();
+
+    const plain = await page.context().browser().newContext({ javaScriptEnabled: false, locale: 'en-GB', viewport: { width: 320, height: 640 } });
+    const tab = await plain.newPage();
+    await tab.goto(`${site}${shop}`);
+    console.log(`without JavaScript: ${await buyAsStranger(tab, students.strangers.plain, false)} taps to YooKassa`);
+    await plain.close();
+  }
+  await page.goto('about:blank');
+  await page.context().clearCookies();
+}
+
 await onEachScreen(site, async (page, screen) => {
   const student = students[screen];
   const look = async (name) => {
@@ -24,6 +78,8 @@ await onEachScreen(site, async (page, screen) => {
     await page.screenshot({ path: `${pictures}/shop-${screen}-${name}.png`, fullPage: true, scale: 'css' });
   };
   const atYooKassa = () => page.waitForURL(`${sandbox}/yookassa/pay/*`);
+
+  await strangersWay(page, screen, look);
 
   // a stranger looks around, and signs in
   await page.goto(`${site}/shop`);

@@ -23,7 +23,7 @@ import losses  # noqa: E402
 from processes import Trouble, call, say, take_port  # noqa: E402
 from system import System  # noqa: E402
 import services  # noqa: E402
-from shop import open_shop, sell_work, show_work  # noqa: E402
+from shop import open_shop, sell_work, show_work, tell_story  # noqa: E402
 from visitor import Refused, Visitor  # noqa: E402
 
 FOLDER = services.ROOT / ".local" / os.environ.get("DEMO_FOLDER", "demo")
@@ -90,8 +90,12 @@ def fill_shop(system, author, student):
     site = system.place("url", "web-gateway")
     try:
         seller = Visitor(site, author)
-        open_shop(seller, system.control, losses.COURSE, "Основы Python: все уроки сразу", {"RUB": "1500", "USD": "19", "USDT": "18", "XTR": "900"},
-                  "Все видео открыты с первого дня, в любом порядке.")
+        course = open_shop(seller, system.control, losses.COURSE, "Основы Python: все уроки сразу", {"RUB": "1500", "USD": "19", "USDT": "18", "XTR": "900"},
+                           "# Чему вы научитесь\n- Писать **свои программы** с первого урока\n- Работать со строками, списками и файлами\n"
+                           "- Читать чужой код и [документацию](https://docs.python.org/3/)")
+        tell_story(seller, course)
+        free = system.control("GET", "subscriptions")["lessons"][0]["lesson"]
+        call("PUT", f"{site}/v1/courses/{losses.COURSE}/free-lessons", {"lessons": [{"lesson_id": free}]}, system.secret("ADMIN_API_TOKEN"))
         reviews = sell_work(seller, losses.COURSE, "Проверка домашних заданий", {"RUB": "2000", "USDT": "24"},
                             "Пришлите ссылку на решение: автор прочитает код и ответит, что исправить.")
         show_work(seller, Visitor(site, student), PEOPLE["student"], reviews)
