@@ -120,7 +120,7 @@ async::task<http::response> order_form(const context& d, http::request& request,
     const bool is_lent = co_await needs_own_way(d, who, product_id);
     if (is_lent)
         co_return http::response::redirect(
-            "/profile/way-in?needed=1&next=" + base::percent_encode(path_of_product(product_id)));
+            "/profile/way-in?needed=1&next=" + base::percent_encode(path_with(product_id, typed)));
 
     const auto chosen = offered_way::from(*way);
     order_wish wish;

@@ -278,7 +278,7 @@ nlohmann::json product_data(const context& d, const site::page_words& words, con
     if (v.sold_by)
         data["law"] = law_data(words, *v.sold_by, v.terms);
     if (v.renews_until)
-        data["renews_until"] = words.day(*v.renews_until);
+        data["renews_until"] = words.last_day(*v.renews_until);
     data["contact"] = v.sold_by ? v.sold_by->contact : std::string();
 
     auto ways = ways_for_page(words, v, typed);

@@ -8,6 +8,7 @@
 #include "storage/provider_accounts.hpp"
 #include "storage/refund_requests.hpp"
 #include "storage/refunds.hpp"
+#include "storage/seller_terms.hpp"
 
 #include "coursegate/site/reading.hpp"
 
@@ -55,7 +56,9 @@ whole_order read_whole_order(db::transaction& tx, const visitor& who, const base
     out.missing = lacking(tx, out.order);
     out.to_enrol = enrolment_missing_for(tx, order_id);
     out.has_buyer_left = has_buyer_left(tx, out.order.user_id);
-    out.is_self_employed = is_self_employed(accounts_of(tx, out.order.seller_id));
+    const auto terms = terms_of(tx, out.order.seller_id);
+    out.is_self_employed =
+        (terms && terms->kind == "self_employed") || is_self_employed(accounts_of(tx, out.order.seller_id));
     return out;
 }
 

@@ -120,6 +120,25 @@ async::task<http::response> page(
     co_return out;
 }
 
+// Sets `shelf` if the shop has something for the front page. Returns the rest of the shop's answer.
+async::task<http::response> ask_for_shelf(
+    gateway& g, http::request& request, const destination& shop, std::optional<site::page_part>& shelf)
+{
+    site::caller by;
+    by.who.language = reader_of(request).language;
+    by.address = request.remote_address;
+    by.request_id = request.request_id;
+    http::client_request onward;
+    onward.method = "GET";
+    onward.url = shop.route.path + "?front=1";
+    auto body_hash = base::sha256(onward.body);
+    auto answer = co_await shop.all.ask(shop.daemon, std::move(onward), by, std::move(body_hash));
+    auto taken = co_await take_answer(g, std::move(answer), by.who);
+    if (taken.rest.status == 200)
+        shelf = std::move(taken.part);
+    co_return std::move(taken.rest);
+}
+
 // The school's front page shows a stranger what is on sale. If nothing is, or the shop does not answer, `plain`
 // shows the page without it.
 async::task<http::response> front_page(
@@ -128,20 +147,11 @@ async::task<http::response> front_page(
     std::optional<site::page_part> shelf;
     const auto signed_in = co_await find_visitor(g, request);
     if (!signed_in) {
-        site::caller by;
-        by.who.language = reader_of(request).language;
-        by.address = request.remote_address;
-        by.request_id = request.request_id;
-        http::client_request onward;
-        onward.method = "GET";
-        onward.url = shop->route.path + "?front=1";
+        const person_limits::work look = [&] { return ask_for_shelf(g, request, *shop, shelf); };
         try {
-            auto answer = co_await shop->all.ask(shop->daemon, std::move(onward), by);
-            auto taken = co_await take_answer(g, std::move(answer), by.who);
-            if (taken.rest.status == 200)
-                shelf = std::move(taken.part);
+            co_await g.person_limits.serve_stranger(shop->daemon.name, caller_network(request), look);
         }
-        catch (const std::runtime_error& no) { // down, slow or broken
+        catch (const std::runtime_error& no) { // down, slow, busy or broken
             request.log.warning("the front page goes without the shop", {{"detail", no.what()}});
         }
     }

@@ -1,4 +1,4 @@
-// The shop's pages: a poster becomes its player, an order goes on after sign-in, a link is copied. Without this script each poster is a
+// The shop's pages: a poster becomes its player, and an order goes on after sign-in. Without this script each poster is a
 // link, and the buyer presses "Buy" once more.
 const { player, playerScript } = document.querySelector('script[data-player]').dataset;
 const wishLasts = 3_600_000; // ms; as long as the link in a sign-in letter
@@ -108,17 +108,12 @@ if (till) {
 
 // ---- Taps ----
 
-if (navigator.clipboard) document.querySelectorAll('[data-copied]').forEach((button) => button.removeAttribute('hidden'));
-
 document.addEventListener('click', async (event) => {
-  const target = event.target.closest('[data-way], [data-plays], [data-copied]');
+  const target = event.target.closest('[data-way], [data-plays]');
   if (!target) return;
-  const { way, plays, copied } = target.dataset;
+  const { way, plays } = target.dataset;
   if (way) stored(() => localStorage.setItem('wish', JSON.stringify({ product, way, at: Date.now() })));
-  else if (copied) {
-    await navigator.clipboard.writeText(target.previousElementSibling.value);
-    target.textContent = copied;
-  } else if (!tried.has(target) && !event.ctrlKey && !event.metaKey && (plays !== 'trailer' || target.origin === player)) {
+  else if (!tried.has(target) && !event.ctrlKey && !event.metaKey && (plays !== 'trailer' || target.origin === player)) {
     event.preventDefault();
     const frame = await play(target);
     if (frame) frame.focus();
