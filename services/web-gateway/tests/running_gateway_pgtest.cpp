@@ -226,6 +226,8 @@ struct running_gateway::impl
         for (const auto& view : slice.reads) {
             const auto schema = view.substr(0, view.find('.'));
             const auto name = view.substr(view.find('.') + 1);
+            if (std::string_view(published_by_others).find("fixture." + name + " ") == std::string_view::npos)
+                continue; // the real view stays, and a test fills the tables behind it
             script += "create schema if not exists " + schema + "; drop view if exists " + view +
                       " cascade;" + "create view " + view + " as select * from fixture." + name + ";" +
                       "grant usage on schema " + schema + " to " + slice.role() + "; grant select on " +
