@@ -37,6 +37,7 @@ It runs. Open in a browser:
   as a student       {door}/student    Ann; in a private window you are both at once
   as a buyer         {site}/shop          Ann buys the course at "YooKassa": its videos open at once
                      {site}/work          homework reviews; the author does them in {site}/admin/work
+  letters            {letters}
   play students      {sandbox}/          pass a step or a lesson by clicking
   on their phones    {sandbox}/phone     write /start to the bot, pass a lesson, and see the notice arrive
 
@@ -114,7 +115,7 @@ def show_ways_in(system):
     open_door(port, PEOPLE, make_link)
     with open(os.open(CTL, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "w", encoding="ascii") as file:
         json.dump({"pid": os.getpid(), "program": str(system.ctl_program), "environment": system.ctl_settings()}, file)
-    say(WHERE.format(door=f"http://127.0.0.1:{port}", sandbox=sandbox, site=site, token=token, logs=LOGS, pid=os.getpid(),
+    say(WHERE.format(door=f"http://127.0.0.1:{port}", sandbox=sandbox, site=site, letters=system.letters, token=token, logs=LOGS, pid=os.getpid(),
                      daemons=", ".join(f"{d.process.pid} {d.name}" for d in system.daemons),
                      metrics=", ".join(f":{d.admin_port} {d.name}" for d in system.daemons)))
 

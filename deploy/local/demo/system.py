@@ -9,6 +9,7 @@ import subprocess
 import time
 
 import services
+from letters import open_mailbox
 from processes import Daemon, Trouble, call, done, say, take_port
 
 
@@ -61,6 +62,7 @@ class System:
                 say(f"port {wanted} ({program}) is taken; using {self.ports[program]} instead")
         self.inner_ports = {program: take_port(int(wanted)) for program, wanted in services.all_with("INNER_PORT").items()}
         self.daemons = []
+        self.letters = "go to the mail server of SMTP_URL"
 
     def place(self, kind, name):
         """What stands in braces in a demo.env."""
@@ -120,11 +122,19 @@ class System:
 
     def start_daemons(self):
         inherited = {name: value for name, value in os.environ.items() if not name.startswith("PG") and name != "PORT"}
+        mail = {}
+        if not inherited.get("SMTP_URL"):
+            smtp, page = take_port(8025), take_port(8026)
+            open_mailbox(smtp, page)
+            mail = {"SMTP_URL": f"smtp://127.0.0.1:{smtp}/demo.example.org", "MAIL_FROM": "school@example.org"}
+            self.letters = f"http://127.0.0.1:{page}/          sign in with any address, and read its code here"
         several = {}  # {a port that others know: [(port, admin port) of each instance]}
         for port, program in enumerate(services.programs(), 9080):
             count = self.counts.get(program, 1)
             for number in range(1, count + 1):
                 own = {name: value for name, value in services.environment(program, self.place).items() if value}
+                if program == "web-gateway":
+                    own.update(mail)
                 own.update(HOST="127.0.0.1", ADMIN_PORT=str(take_port(port)))
                 for setting, ports in (("PORT", self.ports), ("INNER_PORT", self.inner_ports)):
                     if program in ports:

@@ -1,0 +1,47 @@
+"""The demo's mail server: it delivers nothing, and shows the letters on a page."""
+import collections
+import email
+import email.policy
+import html
+import http.server
+import logging
+import re
+import threading
+
+from aiosmtpd.controller import Controller
+
+PAGE = """<!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="color-scheme" content="light dark"><link rel="icon" href="data:,"><title>Letters</title>
+<style>body {{ font: 1rem/1.5 system-ui; max-width: 40rem; margin: 2rem auto; padding: 0 1rem; overflow-wrap: anywhere }}
+article {{ border-top: 1px solid gray }} article > div {{ white-space: pre-wrap; margin-bottom: 1rem }}</style>
+<main><h1>Letters</h1><p>What the site has sent, the newest first. Nothing leaves this machine. <a href="/">Look again</a></p>{}</main></html>"""
+
+
+def shown(letter):
+    text = re.sub(r"https?://\S+", r'<a href="\g<0>">\g<0></a>', html.escape(letter.get_content()))
+    return f"<article><h2>{html.escape(letter['Subject'])}</h2><p>To {html.escape(letter['To'])}</p><div>{text}</div></article>"
+
+
+def open_mailbox(smtp_port, page_port):
+    """Both servers end with the process."""
+    letters = collections.deque(maxlen=100)
+
+    class Mailbox:
+        async def handle_DATA(self, _server, _session, envelope):
+            letters.appendleft(shown(email.message_from_bytes(envelope.content, policy=email.policy.default)))
+            return "250 OK"
+
+    class Page(http.server.BaseHTTPRequestHandler):
+        def do_GET(self):
+            self.send_response(200)
+            self.send_header("Content-Type", "text/html; charset=utf-8")
+            self.send_header("Cache-Control", "no-store")
+            self.end_headers()
+            self.wfile.write(PAGE.format("".join(list(letters))).encode())
+
+        def log_message(self, *_):
+            pass
+
+    logging.getLogger("mail.log").setLevel(logging.ERROR)
+    Controller(Mailbox(), hostname="127.0.0.1", port=smtp_port, server_hostname="demo", ready_timeout=30).start()
+    threading.Thread(target=http.server.ThreadingHTTPServer(("127.0.0.1", page_port), Page).serve_forever, daemon=True).start()
