@@ -107,6 +107,36 @@ bool has(const std::string& page, std::string_view text)
 } // namespace
 
 TEST_CASE(
+    "what one person bought in two accounts is shown to the seller, and goes back by one button", "[seller]")
+{
+    back_office o;
+    const auto buys = [&] {
+        const auto order = o.order();
+        const auto payment = o.want(order, "transfer");
+        o.ask(payment);
+        const auto path = "/orders/" + base::to_string(order);
+        REQUIRE(o.post(o.author, path + "/arrived",
+                    {{"once", back_office::new_id()}, {"payment", base::to_string(payment.payment_id)},
+                        {"amount", "1500"}}) == 303);
+        return path;
+    };
+    const auto first = buys();
+    const auto second = buys();
+    CHECK(o.shown(o.author, "").find("Bought twice") == std::string::npos);
+    const auto stays = o.one("select user_id from billing.orders order by number limit 1");
+    o.sql("update accounts.users set deleted_at = now(), joined_to = '" + stays + "' where id <> '" + stays +
+          "' and id in (select user_id from billing.orders); update billing.orders set user_id = '" + stays +
+          "'; update billing.entitlements set user_id = '" + stays + "'");
+    CHECK(has(o.shown(o.author, ""), "Bought twice: orders"));
+    CHECK(has(o.shown(o.author, second), "paid for the same in both"));
+    CHECK(o.shown(o.author, first).find("in both") == std::string::npos);
+    CHECK(o.post(o.author, second + "/refund",
+              {{"once", back_office::new_id()}, {"amount", "1500"}, {"reason", "Bought twice"}}) == 303);
+    CHECK(o.shown(o.author, "").find("Bought twice") == std::string::npos);
+    CHECK(o.one("select state from billing.orders order by number limit 1") == "paid");
+}
+
+TEST_CASE(
     "gifts tell an author of few strangers a day, each with an audit row, and go to no other author's note",
     "[seller]")
 {

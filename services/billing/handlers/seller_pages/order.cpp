@@ -4,6 +4,7 @@
 #include "handlers/seller_pages/shop.hpp"
 #include "storage/disputes.hpp"
 #include "storage/openings.hpp"
+#include "storage/double_purchases.hpp"
 #include "storage/payments.hpp"
 #include "storage/provider_accounts.hpp"
 #include "storage/refund_requests.hpp"
@@ -29,6 +30,7 @@ struct whole_order
     std::vector<refund> refunds;
     std::vector<dispute> disputes;
     money missing;
+    std::vector<double_purchase> doubles;
     bool has_buyer_left = false;
     std::optional<missing_enrolment> to_enrol;
     bool is_self_employed = false; // the seller
@@ -53,6 +55,7 @@ whole_order read_whole_order(db::transaction& tx, const visitor& who, const base
     out.payments = payments_of(tx, order_id);
     out.refunds = refunds_of(tx, order_id);
     out.disputes = disputes_of(tx, order_id);
+    out.doubles = double_purchases(tx, out.order.seller_id, order_id);
     out.missing = lacking(tx, out.order);
     out.to_enrol = enrolment_missing_for(tx, order_id);
     out.has_buyer_left = has_buyer_left(tx, out.order.user_id);
@@ -186,6 +189,9 @@ struct order_writer : shop_words
         }
         if (all.parts > 0)
             data["left"] = amount_for("refund", all);
+        if (all.parts > 0 && !w.doubles.empty())
+            data["twice"] = {{"first", std::to_string(w.doubles.front().first_number)},
+                {"amount", typed(all)}, {"total", sum(all)}};
         data["reason"] = sent.form == "refund" ? sent.reason : std::string();
         data["refund_was_sent"] = sent.form == "refund";
         data["dispute_was_sent"] = sent.form == "dispute";

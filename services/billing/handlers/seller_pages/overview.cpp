@@ -3,6 +3,7 @@
 #include "handlers/seller_pages/shop.hpp"
 #include "handlers/seller_pages/start.hpp"
 #include "storage/differences.hpp"
+#include "storage/double_purchases.hpp"
 #include "storage/payments.hpp"
 #include "storage/products.hpp"
 #include "storage/provider_accounts.hpp"
@@ -37,6 +38,7 @@ struct overview
     std::vector<seller_account> accounts;
     std::vector<awaited_payment> awaited;
     std::vector<stuck_refund> stuck;
+    std::vector<double_purchase> doubles;
     std::vector<difference> differences;
     std::vector<unowned_money> unowned;
     std::vector<sold_course> courses_left; // courses without a seller
@@ -65,6 +67,7 @@ overview read_overview(db::transaction& tx, const visitor& who, const std::optio
     out.accounts = accounts_of(tx, id);
     out.awaited = awaited_by_hand(tx, id);
     out.stuck = stuck_refunds(tx, id);
+    out.doubles = double_purchases(tx, id);
     out.differences = differences_of(tx, id);
     out.unowned = unowned(tx, id);
     out.courses_left = courses_to_sell(tx, site::rights_of(who));
@@ -165,6 +168,11 @@ struct overview_writer : shop_words
             add(text(say("{total} of order {number} can't go back by itself"),
                     {{"total", sum(s.refund.amount)}, {"number", std::to_string(s.order_number)}}),
                 s.email, path_of_order(s.order_id), say("Send it back"));
+        for (const auto& twice : o.doubles)
+            add(text(say("Bought twice: orders {first} and {number}"),
+                    {{"first", std::to_string(twice.first_number)},
+                        {"number", std::to_string(twice.number)}}),
+                twice.email + " · " + twice.title, path_of_order(twice.order_id), say("Send it back"));
         for (const auto& a : o.accounts)
             if (a.is_on && !a.trouble.empty())
                 add(text(say("{provider} refuses your keys"), {{"provider", provider(a.provider)}}),

@@ -1,0 +1,31 @@
+#include "storage/double_purchases.hpp"
+
+#include "coursegate/db/rows.hpp"
+
+namespace coursegate::billing {
+
+BOOST_DESCRIBE_STRUCT(double_purchase, (), (order_id, number, first_number, email, title))
+
+namespace {
+
+constexpr db::statement select_double_purchases{"billing.double_purchases", R"(
+    select distinct on (b.number) b.order_id, b.number, a.number as first_number, b.email, b.title
+    from billing.orders b join billing.orders a on a.user_id = b.user_id and a.number < b.number and a.state = 'paid'
+      and a.contents @> b.contents and b.contents @> a.contents
+      and a.begins_at < coalesce(b.ends_at, 'infinity') and b.begins_at < coalesce(a.ends_at, 'infinity')
+    where b.seller_id = $1 and ($2::uuid is null or b.order_id = $2) and b.state = 'paid'
+      and b.user_id in (select joined_to from accounts.v_joined_accounts)
+      and b.total > 0 and b.given_by is null and coalesce(b.ends_at > now(), true)
+      and not exists (select from jsonb_to_recordset(b.contents) as c(item_id uuid) where c.item_id is not null)
+      and not exists (select from billing.payments p join billing.refunds r using (payment_id) where p.order_id = b.order_id)
+    order by b.number, a.number limit 50)"};
+
+} // namespace
+
+std::vector<double_purchase> double_purchases(
+    db::transaction& tx, const base::uuid& seller_id, const std::optional<base::uuid>& order_id)
+{
+    return db::read_all<double_purchase>(tx.exec(select_double_purchases, seller_id, order_id));
+}
+
+} // namespace coursegate::billing

@@ -1,0 +1,30 @@
+// Orders that bought what their buyer had already. Billing refuses such an order, so they appear only when two
+// accounts are joined.
+#pragma once
+
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::billing {
+
+struct double_purchase
+{
+    base::uuid order_id{}; // the later order, whose money should go back
+    std::int64_t number = 0;
+    std::int64_t first_number = 0; // of the order that stays
+    std::string email;
+    std::string title;
+};
+
+// Pairs of paid orders of one buyer with the same lessons and overlapping times, the oldest first. Packages of
+// work add up, so they don't count. A pair is gone once the seller has decided any refund of the later order.
+// `order_id`: look at this later order alone.
+std::vector<double_purchase> double_purchases(
+    db::transaction& tx, const base::uuid& seller_id, const std::optional<base::uuid>& order_id = {});
+
+} // namespace coursegate::billing
