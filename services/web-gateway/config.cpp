@@ -211,6 +211,23 @@ std::vector<base::secret> read_other_bots(runtime::environment& env)
     return out;
 }
 
+std::set<std::string> read_ways_off(runtime::environment& env)
+{
+    std::istringstream names(env.text("SIGN_IN_WAYS_OFF",
+        "ways to sign in that the site does not offer, comma separated: email, code, password, telegram, stepik, google",
+        ""));
+    std::set<std::string> out;
+    for (std::string entry; std::getline(names, entry, ',');) {
+        const std::string name(base::trimmed(entry));
+        if (name == "email" || name == "code" || name == "password" || provider_named(name))
+            out.insert(name);
+        else
+            env.fault("SIGN_IN_WAYS_OFF: '" + name +
+                      "' is none of email, code, password, telegram, stepik, google");
+    }
+    return out;
+}
+
 provider_settings read_providers(runtime::environment& env, const std::string& stepik_url)
 {
     provider_settings out;
@@ -255,6 +272,9 @@ provider_settings read_providers(runtime::environment& env, const std::string& s
         env.fault("STEPIK_LOGIN_CLIENT_ID and STEPIK_LOGIN_CLIENT_SECRET belong together: one is missing");
     if (!stepik.client_id.empty())
         out.stepik = stepik;
+    out.ways_off = read_ways_off(env);
+    if (out.ways_off.contains("stepik"))
+        out.stepik.reset();
     if (out.site.empty() && (out.google || out.telegram || out.stepik))
         env.fault("APP_URL is missing: browsers that sign in elsewhere would not know where to come back to");
     return out;

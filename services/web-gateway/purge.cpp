@@ -11,6 +11,7 @@
 #include "storage/event_log/feed.hpp"
 #include "storage/people/imports.hpp"
 #include "storage/requests.hpp"
+#include "storage/sign_in/email_sign_ins.hpp"
 #include "storage/sign_in/mini_app.hpp"
 #include "storage/sign_in/sign_in.hpp"
 #include "storage/sign_in/sign_in_attempts.hpp"
@@ -50,6 +51,7 @@ async::task<void> purge(db::pool& db)
     co_await purge_one(db, "play_links", purge_play_links);
     co_await purge_one(db, "sign_in_attempts", purge_sign_in_attempts);
     co_await purge_one(db, "sign_in_links", purge_sign_in_links);
+    co_await purge_one(db, "email_sign_ins", purge_email_sign_ins);
     co_await purge_one(db, "telegram_consents", purge_consents);
     co_await purge_one(db, "telegram_links", purge_telegram_links);
     co_await purge_one(db, "telegram_codes", purge_telegram_codes);

@@ -50,8 +50,11 @@
 #include "handlers/profile/block_sender.hpp"
 #include "handlers/profile/own_account.hpp"
 #include "handlers/profile/own_email.hpp"
+#include "handlers/profile/own_merge.hpp"
 #include "handlers/profile/own_password.hpp"
 #include "handlers/profile/profile.hpp"
+#include "handlers/sign_in/been_before.hpp"
+#include "handlers/sign_in/by_email.hpp"
 #include "handlers/sign_in/identities.hpp"
 #include "handlers/sign_in/methods_to_keep.hpp"
 #include "handlers/sign_in/password.hpp"
@@ -391,6 +394,12 @@ std::vector<http::route> routes(gateway& g)
         {"GET", "/login", open(login_page)},
         {"POST", "/login", guessed(login_form)},
         {"POST", "/login/letter", guessed(mail_link_form)},
+        {"POST", "/login/email", guessed(email_letter_form)},
+        {"GET", "/login/email", open(email_code_page)},
+        {"POST", "/login/email/code", open(email_code_form)},
+        {"GET", "/login/email/link", open(email_link_page)},
+        {"POST", "/login/email/link", open(email_link_form)},
+        {"GET", "/login/add", for_visitor(g, add_way_page)},
         {"POST", "/logout", for_halfway_visitor(g, logout_form)},
         {"GET", "/login/second-factor", for_halfway_visitor(g, factor_code_page)},
         {"POST", "/login/second-factor", for_halfway_visitor(g, factor_code_form)},
@@ -430,6 +439,9 @@ std::vector<http::route> routes(gateway& g)
         {"GET", "/login/link", open(link_page)},
         {"POST", "/login/link", open(link_form)},
         {"GET", "/profile/identities", for_visitor(g, identities_page)},
+        {"GET", "/profile/join", for_visitor(g, own_merge_page)},
+        {"POST", "/profile/join", for_visitor(g, own_merge_form)},
+        {"POST", "/profile/join/begin", for_visitor(g, begin_own_merge_form)},
         {"POST", "/profile/identities/{way}/link", for_visitor(g, link_identity_form)},
         {"POST", "/profile/identities/{way}/unlink", for_visitor(g, unlink_identity_form)},
         {"POST", "/profile/identities/telegram/bot", for_visitor(g, own_bot_link_form)},

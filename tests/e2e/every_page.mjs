@@ -34,7 +34,7 @@ const queries = {
 };
 // Told so on purpose: a link that nobody made.
 const refused = { '/profile/identities/telegram/confirm': 404, '/block-sender': 404 };
-const leadsOn = ['/login', '/login/password', '/login/link']; // who is signed in
+const leadsOn = ['/login', '/login/password', '/login/link', '/login/email', '/login/email/link', '/login/add']; // who is signed in
 // Pictures of the main pages, in docs/pictures when asked for.
 const shown = { '/': 'home', '/dashboard': 'dashboard', '/lessons/{id}': 'lesson', '/admin/grants': 'grants',
   '/admin/students/{id}': 'student', '/admin/courses/{course_id}/media': 'media-map', '/admin/numbers': 'numbers',

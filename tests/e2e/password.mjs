@@ -57,6 +57,7 @@ await onEachScreen(site, async (page, screen) => {
   };
   const ask = async (address) => {
     await page.goto(`${site}/login?next=%2Fprofile`);
+    await page.locator('details.ways > summary').click();
     await page.getByRole('link', { name: 'Sign in with your own password' }).click();
     await look('sign-in');
     await page.getByRole('link', { name: 'No password yet, or forgotten?' }).click();

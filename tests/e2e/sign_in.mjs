@@ -17,7 +17,7 @@ export async function signIn(page, site, path, { email, code }) {
   await page.goto(`${site}/login?next=${encodeURIComponent(path)}`);
   const folded = page.locator('details.ways:not([open]) > summary'); // where Stepik or Telegram come first
   if (await folded.count() > 0) await folded.click();
-  await page.getByLabel('E-mail').fill(email);
+  await page.locator('#email').fill(email);
   await page.getByLabel('Code, 9 digits').fill(code);
   await page.getByRole('button', { name: 'Sign in' }).click();
   await page.waitForURL((url) => !(url.pathname === '/login' && url.search));

@@ -301,6 +301,7 @@ spec:
             - {name: TELEGRAM_WIDGET_URL, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_WIDGET_URL, optional: true}}}
             - {name: STEPIK_LOGIN_CLIENT_ID, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_LOGIN_CLIENT_ID, optional: true}}}
             - {name: STEPIK_LOGIN_CLIENT_SECRET, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_LOGIN_CLIENT_SECRET, optional: true}}}
+            - {name: SIGN_IN_WAYS_OFF, valueFrom: {secretKeyRef: {name: coursegate, key: SIGN_IN_WAYS_OFF, optional: true}}}
             - {name: SMTP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: SMTP_URL, optional: true}}}
 ---
 apiVersion: v1

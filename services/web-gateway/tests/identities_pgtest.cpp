@@ -48,7 +48,7 @@ TEST_CASE("the sign-in page leads to each way, and each way out carries what mus
     const auto sent = http::query::parse(location.substr(location.find('?') + 1));
     for (const auto* name : {"state", "nonce", "code_challenge"})
         CHECK(sent.get(name).value_or("").size() == 43);
-    REQUIRE(google.cookies().size() == 1);
+    REQUIRE(google.cookies().size() == 2);
     CHECK(google.cookies()[0] == "__Host-attempt=" + b.cookies["__Host-attempt"] +
                                      "; Path=/; Max-Age=600; HttpOnly; Secure; SameSite=Lax");
     CHECK(
@@ -125,8 +125,8 @@ TEST_CASE("a sign-in that was begun comes back once, to the same browser, within
     CHECK(b.is_signed_in());
     CHECK(w.come_back("stepik", away, copy, "777").status == 403); // once
     CHECK_FALSE(copy.is_signed_in());
-    // Loaded again by who is in: on to the courses.
-    CHECK(b.get(w.last_callback).header("Location") == "/dashboard");
+    // Loaded again by who is in: on to what they came for.
+    CHECK(b.get(w.last_callback).header("Location") == "/me");
     CHECK(b.is_signed_in());
 
     const auto late = copy.get("/login/stepik");

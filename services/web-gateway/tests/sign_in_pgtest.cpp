@@ -60,7 +60,7 @@ TEST_CASE("the session's cookie is for HTTP, this host, https and no other site'
     CHECK(page.cookies()[0] == "__Host-login=" + b.cookies["__Host-login"] +
                                    "; Path=/; Max-Age=86400; HttpOnly; Secure; SameSite=Lax");
     const auto done = b.sign_in("anna@example.org", "123456789");
-    REQUIRE(done.cookies().size() == 3);
+    REQUIRE(done.cookies().size() == 4);
     CHECK(done.cookies()[0] ==
           "__Host-session=" + b.token() + "; Path=/; Max-Age=2592000; HttpOnly; Secure; SameSite=Lax");
     CHECK(done.cookies()[1] == "__Host-login=; Path=/; Max-Age=0; HttpOnly; Secure; SameSite=Lax");

@@ -142,7 +142,7 @@ TEST_CASE("the widget has a page of its own, and what it brings belongs to the b
     const auto fresh = consent(424242, std::chrono::minutes(4));
     CHECK(other.get(back + fresh).header("Location") == "/me");
     CHECK(other.is_signed_in());
-    CHECK(other.get(back + fresh).header("Location") == "/dashboard");
+    CHECK(other.get(back + fresh).header("Location") == "/me");
     CHECK(w.g.last_audit().at("/after/signed_in_by") == "telegram");
 
     w.g.sql("update accounts.telegram_consents set forget_at = now()");

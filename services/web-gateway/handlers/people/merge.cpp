@@ -89,6 +89,21 @@ std::string count_or_nothing(std::size_t n)
 
 } // namespace
 
+nlohmann::json merge_preview(const page_words& words, const merge_plan& plan)
+{
+    nlohmann::json data;
+    data["from"] = base::to_string(plan.leaves.id);
+    data["stays"] = full_name(plan.stays);
+    data["leaves"] = full_name(plan.leaves);
+    data["leaves_email"] = shown_email(plan.leaves.email);
+    data["moves"] = listed(words, plan.moves);
+    data["ends"] = listed(words, plan.ends);
+    data["opens"] = count_or_nothing(plan.opens.size());
+    data["closes"] = count_or_nothing(plan.closes.size());
+    data["sessions"] = count_or_nothing(static_cast<std::size_t>(plan.sessions));
+    return data;
+}
+
 async::task<http::response> merge_page(gateway& g, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");
@@ -114,15 +129,7 @@ async::task<http::response> merge_page(gateway& g, http::request& request, const
     if (!is_wrong) {
         const page_words words(g.pages, who);
         data["id"] = base::to_string(id);
-        data["from"] = base::to_string(plan.leaves.id);
-        data["stays"] = full_name(plan.stays);
-        data["leaves"] = full_name(plan.leaves);
-        data["leaves_email"] = shown_email(plan.leaves.email);
-        data["moves"] = listed(words, plan.moves);
-        data["ends"] = listed(words, plan.ends);
-        data["opens"] = count_or_nothing(plan.opens.size());
-        data["closes"] = count_or_nothing(plan.closes.size());
-        data["sessions"] = count_or_nothing(static_cast<std::size_t>(plan.sessions));
+        data.update(merge_preview(words, plan));
         data["once"] = base::to_string(base::new_uuid());
     }
     co_return show_admin(g, who, "/admin/students", "merge", std::move(data), is_wrong ? 422 : 200);

@@ -3,8 +3,16 @@
 
 #include "handlers/boundary/boundary.hpp"
 #include "handlers/boundary/visitor.hpp"
+#include "storage/accounts/merges.hpp"
+
+#include "coursegate/site/page_words.hpp"
+
+#include <nlohmann/json_fwd.hpp>
 
 namespace coursegate::web_gateway {
+
+// For the template part `merge_plan`, and the names of both accounts.
+nlohmann::json merge_preview(const page_words& words, const merge_plan& plan);
 
 // GET /admin/students/{id}/merge?from=…: what would happen; changes nothing.
 async::task<http::response> merge_page(gateway& g, http::request& request, const visitor& who);

@@ -3,6 +3,7 @@
 #include "handlers/sign_in/own_passwords.hpp"
 #include "storage/accounts/letters.hpp"
 #include "storage/accounts/way_in_notices.hpp"
+#include "storage/sign_in/email_sign_ins.hpp"
 
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/pages.hpp"
@@ -73,9 +74,32 @@ letter_words words_of(std::string_view kind)
         say("If it was you, all is well. If not, sign in and end what you don't know:"), "/profile"};
 }
 
+// The digits stand first, where a phone's notification shows them. The letter is the same for every address.
+mail::letter sign_in_letter(const gateway& g, const mail::queued_letter& due, const std::string& secret)
+{
+    const auto digits = secret.substr(0, email_code_digits);
+    const auto text = [&](std::string_view msgid) {
+        return g.pages.text(due.language, msgid, {{"code", digits}});
+    };
+    mail::letter out;
+    out.to = due.to;
+    out.from_name = name_of_school();
+    out.subject = text(say("{code} is your code to sign in"));
+    out.text =
+        text(say("Your code to sign in: {code}. It works for 10 minutes.")) + "\n\n" +
+        text(say("Or open this link. It works once, within an hour:")) + "\n" + g.addresses.site +
+        "/login/email/link?token=" + secret.substr(email_code_digits) + "\n\n" +
+        text(say(
+            "Give the code and the link to nobody. If you did not ask for this letter, just delete it.")) +
+        "\n";
+    return out;
+}
+
 mail::letter written(
     const gateway& g, const mail::queued_letter& due, const std::string& secret, const std::string& email)
 {
+    if (due.kind == email_sign_in_letter)
+        return sign_in_letter(g, due, secret);
     const auto words = words_of(due.kind);
     const auto text = [&](std::string_view msgid) {
         return g.pages.text(due.language, msgid, {{"email", email}});

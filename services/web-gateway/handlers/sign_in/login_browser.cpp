@@ -169,6 +169,11 @@ async::task<sign_in_try> begin_try(gateway& g, const http::request& request, con
     co_return out;
 }
 
+bool is_mistyped_address(const std::string& email)
+{
+    return email.find('@') != email.npos && known_form_of(email).empty();
+}
+
 std::string known_form_of(const std::string& email)
 {
     try {

@@ -91,5 +91,8 @@ async::task<sign_in_try> begin_try(
 
 // The e-mail in its stored form; empty if it is not a valid address.
 std::string known_form_of(const std::string& email);
+// Whether the text was meant as an address and can't be one, such as "анна@example.org". To say so tells nothing
+// about accounts.
+bool is_mistyped_address(const std::string& email);
 
 } // namespace coursegate::web_gateway

@@ -11,14 +11,20 @@
 
 namespace coursegate::web_gateway {
 
+bool is_invitation_page(std::string_view path)
+{
+    return path.starts_with("/invit");
+}
+
 bool is_for_strangers(const std::string& next)
 {
     const auto path = next.substr(0, next.find_first_of("?#"));
     const auto fits = [&](const slices::route& r) {
         return r.method == "GET" && r.open_to == slices::audience::anybody && slices::meet(r.path, path);
     };
-    return std::ranges::any_of(
-        slices::all(), [&](const slices::slice& s) { return std::ranges::any_of(s.routes, fits); });
+    return is_invitation_page(path) || std::ranges::any_of(slices::all(), [&](const slices::slice& s) {
+        return std::ranges::any_of(s.routes, fits);
+    });
 }
 
 std::string mail_domain_of(const std::string& site)

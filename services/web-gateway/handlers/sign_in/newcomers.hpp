@@ -4,11 +4,13 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 namespace coursegate::web_gateway {
 
-// Whether the page `next`, of any daemon, is open to anonymous visitors.
+// Whether the page `next`, of any daemon, is open to anonymous visitors, or is an invitation.
 bool is_for_strangers(const std::string& next);
+bool is_invitation_page(std::string_view path);
 
 // The domain for placeholder e-mails: the site's own host name. That domain exists, and only the site's
 // operator could receive mail there.

@@ -3,11 +3,13 @@
 #include "domain/sign_in/session.hpp"
 #include "domain/sign_in/sign_in.hpp"
 #include "handlers/boundary/sign_in_log.hpp"
+#include "handlers/sign_in/destination.hpp"
 #include "handlers/sign_in/login_browser.hpp"
 #include "handlers/sign_in/methods_to_keep.hpp"
 #include "handlers/sign_in/own_passwords.hpp"
 #include "handlers/sign_in/providers.hpp"
 #include "handlers/sign_in/session_start.hpp"
+#include "handlers/sign_in/sign_in.hpp"
 #include "storage/accounts/identities.hpp"
 #include "storage/accounts/known_person.hpp"
 #include "storage/accounts/letters.hpp"
@@ -90,11 +92,13 @@ http::response show(const gateway& g, const http::request& request, std::string_
     nlohmann::json data;
     data["email"] = s.email.size() <= 254 ? s.email : std::string();
     data["next"] = s.next.empty() ? std::string() : safe_next(s.next);
+    data["sign_in"] = with_next("/login", s.next);
+    data["by_letter"] = with_next("/login/password/letter", s.next);
     data["token"] = s.token;
     data["held"] = s.held;
     data["error"] = std::move(error);
     data["mails"] = g.passwords.mails();
-    data["here"] = "/login";
+    data["here"] = data["sign_in"];
     return show_to_browser(g, request, purpose, page, data, status);
 }
 
@@ -207,7 +211,7 @@ async::task<http::response> try_password(gateway& g, http::request& request, con
     }
     count_sign_in("signed_in");
     co_await renew(g, who.fitting->user_id, who.fitting->hash, password);
-    auto answer = signed_in_answer(token, s.next);
+    auto answer = signed_in_answer(token, s.next, "password");
     remember_browser(g, s.email, answer);
     co_return answer;
 }
@@ -215,10 +219,11 @@ async::task<http::response> try_password(gateway& g, http::request& request, con
 // ---- Letters ----
 
 // One transaction stores the link, its letter, and the count for the limit.
-void send_link(db::transaction& tx, const gateway& g, const addressee& to, const std::string& token)
+void send_link(db::transaction& tx, const gateway& g, const addressee& to, const std::string& token,
+    const std::string& next)
 {
     remember_password_link(tx, to.opened(), base::sha256(token));
-    write_way_in(tx, g.keys, to, "password_link", base::secret(token));
+    write_way_in(tx, g.keys, to, "password_link", token_and_next(token, next));
 }
 
 // ---- Setting ----
@@ -242,22 +247,24 @@ std::optional<base::uuid> use_link(db::transaction& tx, const http::request& req
 }
 
 // A person who is already signed in is led to the profile, which shows that a password is set.
-async::task<http::response> gone_link(gateway& g, http::request& request)
+async::task<http::response> gone_link(gateway& g, http::request& request, std::string next)
 {
     const auto here = co_await find_visitor(g, request);
     if (here)
-        co_return http::response::redirect("/profile/password");
+        co_return http::response::redirect(next.empty() ? "/profile/password" : safe_next(next));
     sign_in_failed(g, request, "password_link", "refused");
-    co_return say_why(g, reader_of(request), 404, link_heading, link_is_gone, "/login/password/letter");
+    co_return say_why(
+        g, reader_of(request), 404, link_heading, link_is_gone, with_next("/login/password/letter", next));
 }
 
 // If the form was sent twice, the second request finds the session that the first one started.
-async::task<http::response> set_already(gateway& g, http::request& request, const std::string& session_token)
+async::task<http::response> set_already(
+    gateway& g, http::request& request, const std::string& session_token, const std::string& next)
 {
     const bool is_in = co_await goes_on(g, session_token);
     if (is_in)
-        co_return signed_in_answer(session_token, "");
-    co_return co_await gone_link(g, request);
+        co_return signed_in_answer(session_token, next, "password");
+    co_return co_await gone_link(g, request, next);
 }
 
 // Adds the other sign-in methods of the link's owner to the form.
@@ -287,7 +294,7 @@ async::task<http::response> set_by_link(gateway& g, http::request& request, cons
     const auto owner = co_await g.db.transact(look);
     const auto session_token = token_by(g, request, s.token);
     if (!owner) // before anything is hashed
-        co_return co_await set_already(g, request, session_token);
+        co_return co_await set_already(g, request, session_token, s.next);
     if (const auto fault = fault_of_password(s.password, s.again, about); !fault.empty()) {
         const auto again = co_await with_ways(g, request, s, *owner);
         co_return show(g, request, set_purpose, "set_password", again, in_words(g, request, fault), 422);
@@ -298,9 +305,9 @@ async::task<http::response> set_by_link(gateway& g, http::request& request, cons
     auto body = [&](db::transaction& tx) { return use_link(tx, request, s, hash, session); };
     const auto done = co_await g.db.transact(body);
     if (!done)
-        co_return co_await set_already(g, request, session_token);
+        co_return co_await set_already(g, request, session_token, s.next);
     count_sign_in("signed_in");
-    co_return signed_in_answer(session_token, "");
+    co_return signed_in_answer(session_token, s.next, "password");
 }
 
 // Shared by the forms for anonymous people: answers 503 while the database is down or hashing is overloaded.
@@ -327,7 +334,9 @@ async::task<http::response> send_letter(gateway& g, http::request& request, cons
     auto mine = co_await begin_try(g, request, keys, aim::letter);
     auto wait = mine.wait;
     if (!wait) {
-        auto body = [&](db::transaction& tx) { return ask_for_password_letter(tx, g, keys, email, token); };
+        auto body = [&](db::transaction& tx) {
+            return ask_for_password_letter(tx, g, keys, email, token, std::nullopt, s.next);
+        };
         wait = co_await g.db.transact(body);
         mine.failed();
     }
@@ -335,7 +344,7 @@ async::task<http::response> send_letter(gateway& g, http::request& request, cons
         co_return must_come_later(g, request, letter_purpose, "password_letter", s, *wait);
     nlohmann::json data;
     data["done"] = true;
-    data["here"] = "/login";
+    data["sign_in"] = data["here"] = with_next("/login", s.next);
     co_return show_to_browser(g, request, letter_purpose, "password_letter", data);
 }
 
@@ -345,7 +354,7 @@ async::task<http::response> show_set(gateway& g, http::request& request, const s
     auto body = [&](db::transaction& tx) { return owner_of_password_link(tx, hash); };
     const auto owner = co_await g.db.transact(body);
     if (!owner)
-        co_return co_await gone_link(g, request);
+        co_return co_await gone_link(g, request, s.next);
     const auto listed = co_await with_ways(g, request, s, *owner);
     co_return show(g, request, set_purpose, "set_password", listed);
 }
@@ -354,13 +363,13 @@ async::task<http::response> show_set(gateway& g, http::request& request, const s
 
 std::optional<std::chrono::seconds> ask_for_password_letter(db::transaction& tx, const gateway& g,
     const attempt_keys& keys, const std::string& email, const std::string& token,
-    const std::optional<base::uuid>& only)
+    const std::optional<base::uuid>& only, const std::string& next)
 {
     const auto s = sign_in_standing_of(tx, keys, "");
     if (const auto wait = must_wait(s.failures, s.now))
         return wait;
     note_failure(tx, keys); // each letter counts as a failed try, so nobody can flood a mailbox
-    send_link(tx, g, addressee_of(tx, email, only), token); // same statements for an unknown e-mail
+    send_link(tx, g, addressee_of(tx, email, only), token, next); // same statements for an unknown e-mail
     return std::nullopt;
 }
 
@@ -381,10 +390,12 @@ std::string_view fault_of_password(
 
 async::task<http::response> password_page(gateway& g, http::request& request)
 {
+    if (!is_way_on(g, "password"))
+        co_return not_here(g, request);
     sent s;
     s.next = request.query.get("next").value_or("");
     const auto who = co_await find_visitor(g, request);
-    if (who)
+    if (who && s.next != own_merge_path) // who joins two accounts signs in to the second one
         co_return http::response::redirect(safe_next(s.next));
     co_return show(g, request, sign_in_purpose, "password", s);
 }
@@ -393,44 +404,54 @@ async::task<http::response> password_page(gateway& g, http::request& request)
 // response leaves a session whose token nobody knows; it shows in the person's list and expires.
 async::task<http::response> password_form(gateway& g, http::request& request)
 {
+    if (!is_way_on(g, "password"))
+        co_return not_here(g, request);
     const auto s =
         read_form(request, {{"email", &sent::email}, {"password", &sent::password}, {"next", &sent::next}});
     if (const auto complaint = complaint_about(g, request, sign_in_purpose, s.csrf); !complaint.empty()) {
         sign_in_failed(g, request, "password", "refused", s.email);
         co_return show(g, request, sign_in_purpose, "password", s, in_words(g, request, complaint), 403);
     }
+    if (is_mistyped_address(s.email))
+        co_return show(
+            g, request, sign_in_purpose, "password", s, fault_of_address(g, request, s.email), 422);
     co_return co_await guarded(g, request, s, try_password);
 }
 
 async::task<http::response> password_letter_page(gateway& g, http::request& request)
 {
-    if (!g.passwords.mails())
+    if (!g.passwords.mails() || !is_way_on(g, "password"))
         co_return not_here(g, request);
-    const sent nothing;
-    co_return show(g, request, letter_purpose, "password_letter", nothing);
+    sent s;
+    s.next = request.query.get("next").value_or("");
+    co_return show(g, request, letter_purpose, "password_letter", s);
 }
 
 // A crash before COMMIT stores nothing, and the person asks again. After COMMIT the timer of any gateway
 // sends the letter.
 async::task<http::response> password_letter_form(gateway& g, http::request& request)
 {
-    if (!g.passwords.mails())
+    if (!g.passwords.mails() || !is_way_on(g, "password"))
         co_return not_here(g, request);
-    const auto s = read_form(request, {{"email", &sent::email}});
+    const auto s = read_form(request, {{"email", &sent::email}, {"next", &sent::next}});
     if (const auto complaint = complaint_about(g, request, letter_purpose, s.csrf); !complaint.empty())
         co_return show(
             g, request, letter_purpose, "password_letter", s, in_words(g, request, complaint), 403);
+    if (is_mistyped_address(s.email))
+        co_return show(
+            g, request, letter_purpose, "password_letter", s, fault_of_address(g, request, s.email), 422);
     co_return co_await guarded(g, request, s, send_letter);
 }
 
 async::task<http::response> set_password_page(gateway& g, http::request& request)
 {
-    if (!g.passwords.mails())
+    if (!g.passwords.mails() || !is_way_on(g, "password"))
         co_return not_here(g, request);
     sent s;
     s.token = request.query.get("token").value_or("");
+    s.next = request.query.get("next").value_or("");
     if (!is_token(s.token))
-        co_return co_await gone_link(g, request);
+        co_return co_await gone_link(g, request, s.next);
     co_return co_await guarded(g, request, s, show_set);
 }
 
@@ -438,10 +459,10 @@ async::task<http::response> set_password_page(gateway& g, http::request& request
 // the same browser sends the form again and gets the session that was started.
 async::task<http::response> set_password_form(gateway& g, http::request& request)
 {
-    if (!g.passwords.mails())
+    if (!g.passwords.mails() || !is_way_on(g, "password"))
         co_return not_here(g, request);
-    const auto s =
-        read_form(request, {{"token", &sent::token}, {"password", &sent::password}, {"again", &sent::again}});
+    const auto s = read_form(request, {{"token", &sent::token}, {"password", &sent::password},
+                                          {"again", &sent::again}, {"next", &sent::next}});
     if (!is_token(s.token))
         co_return g.pages.problem(403, reader_of(request));
     if (const auto complaint = complaint_about(g, request, set_purpose, s.csrf); !complaint.empty())

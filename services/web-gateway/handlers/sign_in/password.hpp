@@ -28,10 +28,10 @@ async::task<http::response> set_password_page(gateway& g, http::request& request
 async::task<http::response> set_password_form(gateway& g, http::request& request);
 
 // Returns how long to wait if the limit is reached. Nothing: the letter is queued, if the account exists.
-// `only`: the account of a person who is signed in.
+// `only`: the account of a person who is signed in. `next`: where the link leads on to.
 std::optional<std::chrono::seconds> ask_for_password_letter(db::transaction& tx, const gateway& g,
     const attempt_keys& keys, const std::string& email, const std::string& token,
-    const std::optional<base::uuid>& only = {});
+    const std::optional<base::uuid>& only = {}, const std::string& next = {});
 
 // What is wrong with a new password, as a text of the catalogue; empty if it is fine. `about`: the person's
 // names and e-mail.

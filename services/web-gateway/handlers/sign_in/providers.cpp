@@ -4,8 +4,11 @@
 #include "domain/sign_in/session.hpp"
 #include "handlers/boundary/more_proof.hpp"
 #include "handlers/boundary/sign_in_log.hpp"
+#include "handlers/sign_in/been_before.hpp"
+#include "handlers/sign_in/destination.hpp"
 #include "handlers/sign_in/identity_proofs.hpp"
 #include "handlers/sign_in/newcomers.hpp"
+#include "handlers/sign_in/own_passwords.hpp"
 #include "handlers/sign_in/session_start.hpp"
 #include "handlers/sign_in/sign_in_links.hpp"
 #include "handlers/sign_in/stepik_sign_in.hpp"
@@ -29,7 +32,6 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr auto not_signed_in = say("You are not signed in");
 constexpr auto not_linked = say("Nothing was linked");
 constexpr auto too_old = say("This sign-in took too long or was begun in another window. Please try again.");
 constexpr auto not_agreed = say("You did not agree at {way}. Try again, or choose another way.");
@@ -39,8 +41,8 @@ constexpr auto email_known =
         "your profile.");
 constexpr auto nobody = say(
     "No account here is linked to this {way} account. Sign in another way, then link {way} in your profile.");
-constexpr auto of_another =
-    say("This {way} account is linked to another person here. Sign in as that person and unlink it first.");
+constexpr auto of_another = say(
+    "This {way} account is linked to another person here. If that account is yours, too, you can join the two.");
 constexpr auto has_another =
     say("You have linked another {way} account. Unlink that one first, then link this one.");
 constexpr auto session_over =
@@ -82,12 +84,22 @@ async::task<base::result<std::string>> address_of(
 // signed-in person goes on; nobody is signed in by it.
 async::task<http::response> too_late(gateway& g, http::request& request, identity_provider w)
 {
+    const auto next = remembered_destination(request);
     const auto here = co_await find_visitor(g, request);
     if (here)
-        co_return http::response::redirect(std::string(home));
+        co_return http::response::redirect(safe_next(next));
     sign_in_failed(g, request, name_of(w), "refused");
-    co_return say_why(
-        g, reader_of(request), 403, not_signed_in, too_old, "/login/" + std::string(name_of(w)));
+    co_return back_to_sign_in(g, request, 403, too_old, title_of(w), next);
+}
+
+// Says why the attempt has failed, and leads back to where it began.
+http::response attempt_failed(const gateway& g, const http::request& request, const sign_in_attempt& a,
+    int status, std::string_view sentence)
+{
+    if (!a.session_id)
+        return back_to_sign_in(g, request, status, sentence, title_of(a.provider), a.next);
+    return say_why(g, reader_of(request), status, not_linked, sentence,
+        a.next.empty() ? identities_address : a.next, title_of(a.provider));
 }
 
 // A crash leaves an unused attempt, which expires in ten minutes.
@@ -97,12 +109,11 @@ async::task<http::response> send_away(
     const auto cookie = new_token();
     a.cookie_hash = base::sha256(cookie);
     a.provider = w;
-    const std::string back = a.session_id ? identities_address : "/login";
     const auto address = co_await address_of(g, w, cookie);
     if (!address.has_value()) {
         request.log.warning(
             "a sign-in could not begin", {{"way", name_of(w)}, {"detail", address.error().detail}});
-        co_return say_why(g, reader_of(request), 502, not_signed_in, no_answer, back, title_of(w));
+        co_return attempt_failed(g, request, a, 502, no_answer);
     }
     auto body = [&](db::transaction& tx) { return remember_attempt(tx, a); };
     const bool remembered = co_await g.db.transact(body);
@@ -110,6 +121,7 @@ async::task<http::response> send_away(
         co_return say_why(g, reader_of(request), 403, not_linked, session_over, "/login");
     auto out = http::response::redirect(*address);
     out.headers.add("Set-Cookie", set_cookie(attempt_cookie, cookie, attempt_lasts));
+    remember_destination(out, a.next);
     out.headers.set("Cache-Control", "no-store");
     co_return out;
 }
@@ -122,6 +134,7 @@ enum class sign_in_result
     email_known, // an account that somebody uses has the address
     email_noted, // the same, but nobody has shown that the address is that account's
     nobody,
+    been_before, // a further account would be made in a browser that has been signed in
 };
 
 // A verified e-mail claims the account that waits for its owner, or gets a new one. It never opens an account
@@ -159,6 +172,11 @@ sign_in_result sign_in(db::transaction& tx, const gateway& g, const http::reques
         signing.user_id = *owner;
         link_identity(tx, signing.acting(request), *owner, who);
     }
+    const bool may_sign_up = who.verified_emails.empty()
+                                 ? who.provider == identity_provider::telegram && is_for_strangers(a.next)
+                                 : !find_user_by_email(tx, who.verified_emails.front());
+    if (!owner && may_sign_up && !a.replaces && has_been_signed_in(request))
+        return sign_in_result::been_before;
     if (!owner && !who.verified_emails.empty()) {
         owner = account_by_email(tx, g, request, who, a.replaces);
         if (!owner)
@@ -167,7 +185,7 @@ sign_in_result sign_in(db::transaction& tx, const gateway& g, const http::reques
     }
     // Telegram gives no e-mail, and most people with an unknown Telegram account already have an account here
     // that is not linked yet. So create an account only for a public page.
-    if (!owner && who.provider == identity_provider::telegram && is_for_strangers(a.next)) {
+    if (!owner && may_sign_up) {
         actor by = signing.acting(request);
         by.who = "sign-in/telegram";
         new_user wish;
@@ -190,11 +208,10 @@ http::response ask_for_own_way(const gateway& g, const http::request& request, i
     const std::string& next, bool may_begin)
 {
     const auto who = reader_of(request);
-    const auto onward = "next=" + base::percent_encode(safe_next(next));
     nlohmann::json data;
     data["sentence"] = g.pages.text(who.language, email_known, {{"way", std::string(title_of(w))}});
-    data["sign_in"] = "/login?" + onward;
-    data["anew"] = may_begin ? path_to_provider(w, "") + "?anew=1&" + onward : std::string();
+    data["sign_in"] = data["here"] = with_next("/login", next);
+    data["anew"] = may_begin ? with_next(path_to_provider(w, "") + "?anew=1", next) : std::string();
     auto out = g.pages.show("email_known", data, who, 403);
     out.headers.set("Cache-Control", "no-store");
     return out;
@@ -210,8 +227,10 @@ async::task<http::response> sign_in_answer(
     const auto done = co_await g.db.transact(body);
     if (done == sign_in_result::signed_in) {
         count_sign_in("signed_in");
-        co_return signed_in_answer(token, a.next);
+        co_return signed_in_answer(token, a.next, name_of(who.provider));
     }
+    if (done == sign_in_result::been_before)
+        co_return ask_if_been_before(g, request, who.provider, a.next);
     sign_in_failed(g, request, name_of(who.provider), "unknown",
         who.verified_emails.empty() ? std::string(name_of(who.provider)) + "/" + who.subject
                                     : who.verified_emails.front());
@@ -221,7 +240,7 @@ async::task<http::response> sign_in_answer(
     }
     if (done != sign_in_result::nobody)
         co_return ask_for_own_way(g, request, who.provider, a.next, done == sign_in_result::email_noted);
-    co_return say_why(g, reader_of(request), 403, not_signed_in, nobody, "/login", title_of(who.provider));
+    co_return attempt_failed(g, request, a, 403, nobody);
 }
 
 // Both sides are proved: the external account by the round trip, and our account by the session that started
@@ -244,9 +263,9 @@ async::task<http::response> link_answer(
         out.headers.set("Cache-Control", "no-store");
         co_return out;
     }
-    co_return say_why(g, reader_of(*here), 409, not_linked,
-        done == linking::somebody_elses ? of_another : has_another, identities_address,
-        title_of(who.provider));
+    const bool is_anothers = done == linking::somebody_elses;
+    co_return say_why(g, reader_of(*here), 409, not_linked, is_anothers ? of_another : has_another,
+        std::string(is_anothers ? own_merge_path : identities_address), title_of(who.provider));
 }
 
 async::task<http::response> came_back(gateway& g, http::request& request, identity_provider w)
@@ -261,23 +280,21 @@ async::task<http::response> came_back(gateway& g, http::request& request, identi
     const auto attempt = co_await g.db.transact(body);
     if (!attempt || (attempt->is_late && !attempt->session_id))
         co_return co_await too_late(g, request, w);
-    const std::string back = attempt->session_id ? identities_address : "/login";
-    const auto heading = attempt->session_id ? not_linked : not_signed_in;
     if (attempt->is_late)
-        co_return say_why(g, reader_of(request), 403, heading, too_old, back);
+        co_return attempt_failed(g, request, *attempt, 403, too_old);
     if (request.query.get("error"))
-        co_return say_why(g, reader_of(request), 403, heading, not_agreed, back, title_of(w));
+        co_return attempt_failed(g, request, *attempt, 403, not_agreed);
     const auto not_proved = [&](const base::error& why) {
         sign_in_failed(g, request, name_of(w), "not_proved", {}, why.detail);
         if (why.code == oidc_errc::refused) // the browser's proof is old or invalid
-            return say_why(g, reader_of(request), 403, heading, too_old, back);
-        return say_why(g, reader_of(request), 502, heading, no_answer, back, title_of(w));
+            return attempt_failed(g, request, *attempt, 403, too_old);
+        return attempt_failed(g, request, *attempt, 502, no_answer);
     };
     if (w == identity_provider::stepik && !attempt->session_id) {
         auto came = co_await prove_by_stepik(g, request);
         if (!came.has_value())
             co_return not_proved(came.error());
-        co_return co_await came_by_stepik(g, request, std::move(*came), attempt->next);
+        co_return co_await came_by_stepik(g, request, std::move(*came), attempt->next, attempt->replaces);
     }
     const auto who = co_await prove(g, request, w, *cookie);
     if (!who.has_value())
@@ -308,7 +325,7 @@ site_addresses addresses_of(const provider_settings& s, std::string player)
 }
 
 identity_providers::identity_providers(http::client& web, const provider_settings& s)
-    : site(s.site), telegram_bot_token(s.telegram_bot_token)
+    : site(s.site), telegram_bot_token(s.telegram_bot_token), ways_off(s.ways_off)
 {
     if (s.google)
         google = std::make_unique<oidc_client>(web, *s.google);
@@ -330,6 +347,11 @@ std::string identity_providers::callback_of(identity_provider w) const
     return site + "/login/" + std::string(name_of(w)) + "/callback";
 }
 
+bool is_way_on(const gateway& g, const std::string& way)
+{
+    return !g.providers.ways_off.contains(way) && (way != "email" || g.passwords.mails());
+}
+
 std::set<identity_provider> providers_that_are_on(const gateway& g)
 {
     std::set<identity_provider> out;
@@ -339,13 +361,14 @@ std::set<identity_provider> providers_that_are_on(const gateway& g)
         out.insert(identity_provider::telegram);
     if (g.providers.stepik)
         out.insert(identity_provider::stepik);
+    std::erase_if(
+        out, [&](identity_provider w) { return g.providers.ways_off.contains(std::string(name_of(w))); });
     return out;
 }
 
 std::string path_to_provider(identity_provider w, const std::string& next)
 {
-    return "/login/" + std::string(name_of(w)) +
-           (next.empty() ? std::string() : "?next=" + base::percent_encode(safe_next(next)));
+    return with_next("/login/" + std::string(name_of(w)), next);
 }
 
 nlohmann::json providers_for_page(const gateway& g, const std::string& language, const std::string& next)
@@ -391,20 +414,25 @@ async::task<http::response> provider_callback_page(gateway& g, http::request& re
     try {
         // This sign-in did not start here: it comes from a login_url button of the bot.
         if (w == identity_provider::telegram && !g.providers.telegram_bot_token.empty() &&
-            request.query.get("hash") && !request.query.get("state"))
+            !g.providers.ways_off.contains("telegram") && request.query.get("hash") &&
+            !request.query.get("state"))
             co_return co_await widget_came(g, request);
         if (!w || !is_on(g, *w))
             co_return nothing_here(g, request);
         auto out = co_await came_back(g, request, *w);
-        out.headers.add("Set-Cookie", clear_cookie(attempt_cookie));
+        // An older tab that comes back must not end the attempt of a newer one.
+        const auto cookie = attempt_in(request);
+        const auto state = request.query.get("state");
+        if (!cookie || !state || base::equal_in_constant_time(*state, state_of(g, *cookie)))
+            out.headers.add("Set-Cookie", clear_cookie(attempt_cookie));
         co_return out;
     }
     catch (const refused&) {
         // Another user got the e-mail at the same moment.
-        co_return say_why(g, reader_of(request), 409, not_signed_in, too_old, "/login");
+        co_return back_to_sign_in(g, request, 409, too_old, "", remembered_destination(request));
     }
     catch (const db::constraint_violation&) {
-        co_return say_why(g, reader_of(request), 409, not_signed_in, too_old, "/login");
+        co_return back_to_sign_in(g, request, 409, too_old, "", remembered_destination(request));
     }
     catch (const base::dependency_down&) {
     }
@@ -420,7 +448,7 @@ async::task<http::response> widget_page(gateway& g, http::request& request)
         co_return nothing_here(g, request);
     const auto cookie = attempt_in(request);
     if (!cookie)
-        co_return say_why(g, reader_of(request), 403, not_signed_in, too_old, "/login");
+        co_return back_to_sign_in(g, request, 403, too_old, "", remembered_destination(request));
     nlohmann::json data;
     data["script"] = g.providers.telegram_widget_url + "/js/telegram-widget.js?22";
     data["bot"] = g.addresses.telegram_bot;

@@ -34,6 +34,7 @@ struct provider_settings
     std::string telegram_bot_username{}; // for the Mini App's link and the widget; empty: not set
     std::string telegram_web_url = "https://web.telegram.org"; // may frame the Mini App
     std::string telegram_link_url = "https://t.me";            // what links to bots begin with
+    std::set<std::string> ways_off{};                          // SIGN_IN_WAYS_OFF
 };
 
 site_addresses addresses_of(const provider_settings& s, std::string player);
@@ -51,11 +52,15 @@ struct identity_providers
     std::vector<base::secret> app_bot_tokens; // of the bots whose initData we trust
     std::string telegram_widget_url;
     std::string telegram_frame; // an origin
+    std::set<std::string> ways_off;
 
     std::string callback_of(identity_provider w) const; // the redirect URI to register there
 };
 
-// The providers that are set up.
+// `way`: "email", "code" or "password". E-mail also needs a mail server.
+bool is_way_on(const gateway& g, const std::string& way);
+
+// The providers that are set up and not switched off.
 std::set<identity_provider> providers_that_are_on(const gateway& g);
 
 // The path that starts a sign-in through `w`. `next`: where to go afterwards, or empty.

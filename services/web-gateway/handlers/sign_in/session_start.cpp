@@ -3,6 +3,7 @@
 #include "domain/sign_in/session.hpp"
 #include "handlers/boundary/browser_settings.hpp"
 #include "handlers/boundary/visitor.hpp"
+#include "handlers/sign_in/been_before.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/metrics/metrics.hpp"
@@ -49,11 +50,14 @@ async::task<bool> goes_on(gateway& g, const std::string& token)
     co_return co_await g.db.transact(body);
 }
 
-http::response signed_in_answer(const std::string& token, const std::string& next)
+http::response signed_in_answer(
+    const std::string& token, const std::string& next, std::string_view signed_in_by)
 {
     auto out = http::response::redirect(safe_next(next));
     out.headers.add("Set-Cookie", set_cookie(session_cookie, token, session_lasts));
     out.headers.add("Set-Cookie", clear_cookie(login_cookie));
+    if (!signed_in_by.empty())
+        remember_way(out, signed_in_by);
     out.headers.set("Cache-Control", "no-store");
     return out;
 }

@@ -33,8 +33,10 @@ async::task<bool> goes_on(gateway& g, const std::string& token);
 // (storage/accounts/stepik_arrivals).
 inline constexpr std::string_view stepik_cookie = "__Host-stepik";
 
-// Redirects to `next` and sets the session's cookie.
-http::response signed_in_answer(const std::string& token, const std::string& next);
+// Redirects to `next` and sets the session's cookie. The browser remembers `signed_in_by` (been_before.hpp);
+// empty: the person was signed in already.
+http::response signed_in_answer(
+    const std::string& token, const std::string& next, std::string_view signed_in_by = {});
 
 // A page with one sentence and a link onward; heading and sentence are texts of the catalogue. The responses
 // of both functions are never cached.

@@ -3,8 +3,12 @@
 #include "domain/sign_in/session.hpp"
 #include "domain/sign_in/sign_in.hpp"
 #include "domain/user.hpp"
+#include "handlers/boundary/arrival.hpp"
+#include "handlers/boundary/more_proof.hpp"
 #include "handlers/boundary/sign_in_log.hpp"
+#include "handlers/sign_in/destination.hpp"
 #include "handlers/sign_in/login_browser.hpp"
+#include "handlers/sign_in/newcomers.hpp"
 #include "handlers/sign_in/own_passwords.hpp"
 #include "handlers/sign_in/permanent_method.hpp"
 #include "handlers/sign_in/providers.hpp"
@@ -20,6 +24,7 @@
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/input/code.hpp"
+#include "coursegate/input/email.hpp"
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/pages.hpp"
@@ -59,6 +64,7 @@ struct said
     std::string error{};
     bool is_mailed = false; // a link was mailed, if the account exists
     std::string next_step{};
+    std::string email_error{}; // of the form for signing in by e-mail alone
 };
 
 // The most common methods come first. The other methods are folded away, if any method comes before them.
@@ -76,16 +82,22 @@ async::task<http::response> show_login(
     data["error"] = above.error;
     data["is_mailed"] = above.is_mailed;
     data["next_step"] = above.next_step;
-    data["mails"] = g.passwords.mails();
+    data["purpose"] = co_await purpose_of(g, request, next);
+    data["email_error"] = above.email_error;
+    data["by_email"] = is_way_on(g, "email");
+    data["no_code"] = !is_way_on(g, "code");
+    data["no_password"] = !is_way_on(g, "password");
     auto ways = providers_for_page(g, reader_of(request).language, next);
     data["first"] = ways.at("first");
     const bool came_by_stepik = data["stepik"].contains("has_account"); // and needs another method once
     for (auto& way : data["first"])
         way["main"] = way["main"].get<bool>() && !came_by_stepik;
     data["others"] = ways.at("others");
-    data["folds"] = !ways.at("first").empty();
+    const bool has_others = is_way_on(g, "code") || is_way_on(g, "password") || !ways.at("others").empty();
+    data["folds"] = has_others && (!ways.at("first").empty() || is_way_on(g, "email"));
+    data["has_first"] = !ways.at("first").empty();
     data["unfolded"] = !above.error.empty() || above.is_mailed || !above.next_step.empty() || came_by_stepik;
-    data["here"] = "/login";
+    data["here"] = with_next("/login", next);
     co_return show_to_browser(g, request, login_purpose, "login", data, status);
 }
 
@@ -139,6 +151,7 @@ struct attempt
     base::secret code;
     new_session session;    // without its user
     std::string mail_token; // for the letter, if one is needed
+    std::string next;
 };
 
 attempt attempt_of(const gateway& g, const http::request& request, const typed& t, const std::string& token)
@@ -149,6 +162,7 @@ attempt attempt_of(const gateway& g, const http::request& request, const typed& 
     out.code = base::secret(input::typed_code(t.code));
     out.session = session_for(request, token, "code");
     out.mail_token = new_token();
+    out.next = t.next;
     return out;
 }
 
@@ -186,7 +200,7 @@ tried try_once(db::transaction& tx, const gateway& g, const http::request& reque
         if (g.passwords.mails_to(a.email)) {
             out.result = try_result::mailed;
             remember_mailed_link(tx, user_id, base::sha256(a.mail_token));
-            write_letter(tx, g.keys, user_id, "sign_in_link", base::secret(a.mail_token));
+            write_letter(tx, g.keys, user_id, "sign_in_link", token_and_next(a.mail_token, a.next));
         }
         return out;
     }
@@ -213,6 +227,27 @@ std::optional<std::chrono::seconds> mail_link(db::transaction& tx, const gateway
     return std::nullopt;
 }
 
+async::task<http::response> refuse_address(gateway& g, const http::request& request, int status,
+    std::string email, std::string next, std::string error)
+{
+    said above;
+    above.email_error = std::move(error);
+    typed t;
+    t.email = std::move(email);
+    t.next = std::move(next);
+    co_return co_await show_login(g, request, status, above, t);
+}
+
+std::string fault_of_address(const gateway& g, const http::request& request, const std::string& email)
+{
+    const auto read = input::email_in(email);
+    if (!read.value)
+        return said_in(g.pages, reader_of(request).language, read.wrong);
+    return is_nobodys(*read.value)
+               ? in_words(g, request, say("This is not an e-mail address such as name@example.org."))
+               : std::string();
+}
+
 http::response signed_out()
 {
     auto out = http::response::redirect("/login");
@@ -224,10 +259,21 @@ http::response signed_out()
 async::task<http::response> login_page(gateway& g, http::request& request)
 {
     typed t;
-    t.next = request.query.get("next").value_or("");
-    const auto who = co_await find_visitor(g, request);
-    if (who && !request.query.get("again")) {
-        auto on = http::response::redirect(safe_next(t.next));
+    t.next = request.query.get("resume") ? remembered_destination(request)
+                                         : request.query.get("next").value_or("");
+    std::optional<arrival> came;
+    try {
+        came = co_await find_arrival(g, token_of(request));
+    }
+    catch (const base::dependency_down&) {
+        request.log.warning("the database is not available");
+    }
+    // A page for anybody takes a person whose second factor is missing for a stranger, and sends them here.
+    const bool lacks_factor = came && for_any_page(came->who.shown) != lacking::nothing;
+    if (came && !request.query.get("again") && (!lacks_factor || is_for_strangers(t.next))) {
+        const more_proof_needed factor(lacking::factor, safe_next(t.next));
+        auto on = lacks_factor ? lead_to_proof(g, request, came->who, factor)
+                               : http::response::redirect(safe_next(t.next));
         on.headers.set("Cache-Control", "no-store");
         co_return on;
     }
@@ -240,6 +286,8 @@ async::task<http::response> login_page(gateway& g, http::request& request)
 // replaced has ended, so the person signs in again. The same holds if the outcome of COMMIT is unknown.
 async::task<http::response> login_form(gateway& g, http::request& request)
 {
+    if (!is_way_on(g, "code"))
+        co_return g.pages.problem(404, reader_of(request));
     std::string csrf;
     const auto t = form_in(request, csrf);
     said above;
@@ -248,10 +296,11 @@ async::task<http::response> login_form(gateway& g, http::request& request)
         above.error = in_words(g, request, complaint);
         co_return co_await show_login(g, request, 403, above, t);
     }
-    // Input that can't be a code does not count as a guess.
-    if (input::typed_code(t.code).size() != code_digits) {
+    // Input that can't be a code or an address does not count as a guess.
+    if (is_mistyped_address(t.email) || input::typed_code(t.code).size() != code_digits) {
         sign_in_failed(g, request, "code", "wrong", t.email);
-        above.error = in_words(g, request, wrong);
+        above.error = is_mistyped_address(t.email) ? fault_of_address(g, request, t.email)
+                                                   : in_words(g, request, wrong);
         co_return co_await show_login(g, request, 422, above, t);
     }
 
@@ -270,7 +319,7 @@ async::task<http::response> login_form(gateway& g, http::request& request)
         }
         if (done.result == try_result::signed_in) {
             count_sign_in("signed_in");
-            auto answer = signed_in_answer(token, path_to_lasting_way(t.next));
+            auto answer = signed_in_answer(token, path_to_lasting_way(t.next), "code");
             remember_browser(g, t.email, answer);
             co_return answer;
         }
@@ -301,7 +350,7 @@ async::task<http::response> login_form(gateway& g, http::request& request)
 // sends the letter.
 async::task<http::response> mail_link_form(gateway& g, http::request& request)
 {
-    if (!g.passwords.mails())
+    if (!is_way_on(g, "email"))
         co_return g.pages.problem(404, reader_of(request));
     std::string csrf;
     const auto t = form_in(request, csrf);

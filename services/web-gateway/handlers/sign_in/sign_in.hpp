@@ -14,8 +14,15 @@ namespace coursegate::web_gateway {
 // Open to anybody.
 async::task<http::response> login_page(gateway& g, http::request& request);
 async::task<http::response> login_form(gateway& g, http::request& request);
-// POST /login/letter: a link by mail instead of the code; only if a mail server is set up.
+// POST /login/letter: a link by mail instead of the code; only if a mail server is set up. The page
+// offers by_email.hpp in its place; this route serves the pages of the previous version that are still open.
 async::task<http::response> mail_link_form(gateway& g, http::request& request);
+
+// The sign-in page, with `error` at the form for signing in by e-mail alone.
+async::task<http::response> refuse_address(gateway& g, const http::request& request, int status,
+    std::string email, std::string next, std::string error);
+// What is wrong with an address that a letter should go to, in the reader's words; empty: nothing.
+std::string fault_of_address(const gateway& g, const http::request& request, const std::string& email);
 
 // For visitors.
 async::task<http::response> logout_form(gateway& g, http::request& request, const visitor& who);

@@ -5,6 +5,7 @@
 #include "handlers/boundary/more_proof.hpp"
 #include "handlers/boundary/sign_in_log.hpp"
 #include "handlers/boundary/visitor.hpp"
+#include "handlers/sign_in/destination.hpp"
 #include "handlers/sign_in/login_browser.hpp"
 #include "handlers/sign_in/own_passwords.hpp"
 #include "handlers/sign_in/permanent_method.hpp"
@@ -85,13 +86,13 @@ std::optional<sign_in_link> use_link(
 }
 
 // A signed-in person goes on; nobody is signed in by a used or expired link.
-async::task<http::response> gone(gateway& g, http::request& request)
+async::task<http::response> gone(gateway& g, http::request& request, std::string next)
 {
     const auto here = co_await find_visitor(g, request);
     if (here)
-        co_return http::response::redirect(std::string(home));
+        co_return http::response::redirect(safe_next(next));
     sign_in_failed(g, request, "link", "refused");
-    co_return say_why(g, reader_of(request), 404, heading, is_gone, "/login");
+    co_return say_why(g, reader_of(request), 404, heading, is_gone, with_next("/login", next));
 }
 
 } // namespace
@@ -139,6 +140,7 @@ async::task<http::response> make_own_link_route(gateway& g, http::request& reque
 async::task<http::response> link_page(gateway& g, http::request& request)
 {
     const auto token = request.query.get("token").value_or("");
+    const auto next = request.query.get("next").value_or("");
     bool is_good = false;
     try {
         const auto hash = base::sha256(token);
@@ -150,9 +152,10 @@ async::task<http::response> link_page(gateway& g, http::request& request)
         co_return database_is_away(g, request);
     }
     if (!is_good)
-        co_return co_await gone(g, request);
+        co_return co_await gone(g, request, next);
     nlohmann::json data;
     data["token"] = token;
+    data["next"] = next.empty() ? next : safe_next(next);
     co_return show_to_browser(g, request, csrf_purpose, "link", data);
 }
 
@@ -162,11 +165,13 @@ async::task<http::response> link_form(gateway& g, http::request& request)
 {
     std::string token;
     std::string csrf;
+    std::string next;
     try {
         if (is_form_type(request.headers.get("Content-Type").value_or(""))) {
             auto f = form::parse(request.body);
             csrf = f.text("csrf");
             token = f.text("token");
+            next = f.text_or("next", "");
             f.finish();
         }
     }
@@ -175,8 +180,7 @@ async::task<http::response> link_form(gateway& g, http::request& request)
     }
     if (!is_token(token) || !complaint_about(g, request, csrf_purpose, csrf).empty()) {
         const auto here = co_await find_visitor(g, request); // the button was pressed twice
-        co_return here ? http::response::redirect(std::string(home))
-                       : g.pages.problem(403, reader_of(request));
+        co_return here ? http::response::redirect(safe_next(next)) : g.pages.problem(403, reader_of(request));
     }
     try {
         const auto session_token = token_by(g, request, token);
@@ -187,15 +191,16 @@ async::task<http::response> link_form(gateway& g, http::request& request)
         if (used)
             count_sign_in("signed_in");
         const bool is_in = used || co_await goes_on(g, session_token);
+        const auto way = used ? used->signed_in_by : std::string();
+        const auto onward = next.empty() ? way_back_of(request) : next;
         if (is_in)
-            co_return signed_in_answer(session_token, used && used->signed_in_by == "staff_link"
-                                                          ? path_to_lasting_way(way_back_of(request))
-                                                          : way_back_of(request));
+            co_return signed_in_answer(
+                session_token, way == "staff_link" ? path_to_lasting_way(onward) : onward, way);
     }
     catch (const base::dependency_down&) {
         co_return database_is_away(g, request);
     }
-    co_return co_await gone(g, request);
+    co_return co_await gone(g, request, next);
 }
 
 // Nothing in this request binds the browser to the person, so an attacker could send a link that signs the

@@ -4,6 +4,8 @@
 #include "domain/sign_in/session.hpp"
 #include "handlers/boundary/sign_in_log.hpp"
 #include "handlers/boundary/visitor.hpp"
+#include "handlers/sign_in/been_before.hpp"
+#include "handlers/sign_in/destination.hpp"
 #include "handlers/sign_in/login_browser.hpp"
 #include "handlers/sign_in/newcomers.hpp"
 #include "handlers/sign_in/providers.hpp"
@@ -31,7 +33,7 @@ std::optional<std::string> proof_in(const http::request& request)
 // A crash before COMMIT stores nothing, and the person presses the button again. After a crash between COMMIT
 // and the response, the account exists, and the next try signs in to it.
 async::task<http::response> come_in(
-    gateway& g, http::request& request, stepik_account who, std::string next, bool starts_anew)
+    gateway& g, http::request& request, stepik_account who, std::string next, bool starts_anew, bool is_new)
 {
     const auto token = new_token(); // never reuse a token that the browser brought
     const auto session = session_for(request, token, "stepik");
@@ -41,29 +43,31 @@ async::task<http::response> come_in(
     n.mail_domain = mail_domain_of(g.addresses.site);
     n.starts_anew = starts_anew;
     n.needs_no_course = starts_anew || is_for_strangers(next);
+    n.asks_first = !is_new && has_been_signed_in(request);
     auto body = [&](db::transaction& tx) {
         visitor signing;
         actor by = signing.acting(request);
         by.who = "sign-in/stepik";
         const auto arrived = arrive_by_stepik(tx, g.keys, by, who, n);
-        if (arrived.how != stepik_standing::comes_in) {
+        if (arrived.how == stepik_standing::has_account || arrived.how == stepik_standing::not_listed)
             remember_stepik_proof(tx, base::sha256(cookie), {who, next});
-            return false;
-        }
+        if (arrived.how != stepik_standing::comes_in)
+            return arrived.how;
         signing.user_id = arrived.user_id;
         auto begun = session;
         begun.user_id = arrived.user_id;
         start_session(tx, signing.acting(request), begun);
-        return true;
+        return arrived.how;
     };
-    const bool is_in = co_await g.db.transact(body);
-    if (is_in) {
+    const auto how = co_await g.db.transact(body);
+    if (how == stepik_standing::would_be_new)
+        co_return ask_if_been_before(g, request, identity_provider::stepik, next);
+    if (how == stepik_standing::comes_in) {
         count_sign_in("signed_in");
-        co_return signed_in_answer(token, next);
+        co_return signed_in_answer(token, next, "stepik");
     }
     sign_in_failed(g, request, "stepik", "unknown", "stepik/" + std::to_string(who.id));
-    auto out =
-        http::response::redirect(next.empty() ? "/login" : "/login?next=" + base::percent_encode(next));
+    auto out = http::response::redirect(with_next("/login", next));
     out.headers.add("Set-Cookie", set_cookie(stepik_cookie, cookie, stepik_proof_lasts));
     out.headers.set("Cache-Control", "no-store");
     co_return out;
@@ -72,7 +76,7 @@ async::task<http::response> come_in(
 } // namespace
 
 async::task<http::response> came_by_stepik(
-    gateway& g, http::request& request, stepik_visitor v, std::string next)
+    gateway& g, http::request& request, stepik_visitor v, std::string next, bool is_new)
 {
     bool is_known = false;
     std::vector<std::int64_t> courses;
@@ -86,7 +90,7 @@ async::task<http::response> came_by_stepik(
     auto who = v.who;
     if (!is_known)
         who = co_await g.providers.stepik->look_closer(std::move(v), std::move(courses));
-    co_return co_await come_in(g, request, std::move(who), std::move(next), false);
+    co_return co_await come_in(g, request, std::move(who), std::move(next), false, is_new);
 }
 
 async::task<nlohmann::json> stepik_notice(gateway& g, const http::request& request)
@@ -134,10 +138,12 @@ async::task<nlohmann::json> stepik_notice(gateway& g, const http::request& reque
 async::task<http::response> start_anew_form(gateway& g, http::request& request)
 {
     std::string csrf;
+    bool wants_to_buy = false;
     try {
         if (is_form_type(request.headers.get("Content-Type").value_or(""))) {
             auto f = form::parse(request.body);
             csrf = f.text("csrf");
+            wants_to_buy = f.text_or("wants", "") == "shop";
             f.finish();
         }
     }
@@ -146,13 +152,15 @@ async::task<http::response> start_anew_form(gateway& g, http::request& request)
     }
     const auto hash = proof_in(request);
     if (!complaint_about(g, request, login_purpose, csrf).empty() || !hash)
-        co_return http::response::redirect("/login");
+        co_return http::response::redirect(with_next("/login", remembered_destination(request)));
     try {
         auto body = [&](db::transaction& tx) { return find_stepik_proof(tx, *hash); };
         auto proof = co_await g.db.transact(body);
         if (!proof) // too old: the button leads to Stepik again
-            co_return http::response::redirect("/login");
-        co_return co_await come_in(g, request, std::move(proof->who), std::move(proof->next), true);
+            co_return http::response::redirect(with_next("/login", remembered_destination(request)));
+        if (wants_to_buy)
+            proof->next = "/shop";
+        co_return co_await come_in(g, request, std::move(proof->who), std::move(proof->next), true, true);
     }
     catch (const base::dependency_down&) {
     }

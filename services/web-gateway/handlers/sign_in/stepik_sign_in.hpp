@@ -14,9 +14,10 @@
 
 namespace coursegate::web_gateway {
 
-// Handles a person who has just given consent at Stepik and wants to go to `next`.
+// Handles a person who has just given consent at Stepik and wants to go to `next`. `is_new`: the person has
+// answered "Been here before?" with no.
 async::task<http::response> came_by_stepik(
-    gateway& g, http::request& request, stepik_visitor v, std::string next);
+    gateway& g, http::request& request, stepik_visitor v, std::string next, bool is_new);
 
 // What the sign-in page tells the person whom Stepik has proved in this browser: {"who", "has_account"
 // {"email", "may_begin", "way", "way_address"}, "not_listed" {"site"}}. Null: there is no such person.

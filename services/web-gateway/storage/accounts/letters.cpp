@@ -54,6 +54,19 @@ void write_way_in(db::transaction& tx, const base::keyring& keys, const addresse
         to.opens ? std::optional(token) : std::nullopt, std::nullopt, language);
 }
 
+void write_sign_in_letter(db::transaction& tx, const base::keyring& keys, const std::string& to,
+    const std::string& language, const base::secret& secret)
+{
+    mail::queued_letter out;
+    out.kind = email_sign_in_letter;
+    out.to = to;
+    out.language = language;
+    const auto id = base::to_string(out.id);
+    out.secret_box = keys.seal(owner_of(id), secret);
+    out.until = base::now() + links_live;
+    mail::put(tx, out);
+}
+
 base::secret token_in(const base::keyring& keys, const mail::queued_letter& l)
 {
     if (l.secret_box.empty())

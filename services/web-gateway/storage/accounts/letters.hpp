@@ -28,6 +28,12 @@ void write_letter(db::transaction& tx, const base::keyring& keys, const base::uu
 void write_way_in(db::transaction& tx, const base::keyring& keys, const addressee& to,
     const std::string& kind, const base::secret& token, const std::optional<std::string>& language = {});
 
+// The letter of signing in by e-mail alone, to an address that need not have an account. `secret`: the digits,
+// then the link's token.
+inline constexpr const char* email_sign_in_letter = "email_sign_in";
+void write_sign_in_letter(db::transaction& tx, const base::keyring& keys, const std::string& to,
+    const std::string& language, const base::secret& secret);
+
 // Empty if the letter has no token. Throws runtime_error if SECRET_KEY does not decrypt it.
 base::secret token_in(const base::keyring& keys, const mail::queued_letter& l);
 

@@ -38,7 +38,10 @@ constexpr db::statement take_link{"accounts.take_password_link",
     "delete from accounts.password_links where token_hash = $1 and expires_at > now() returning user_id"};
 
 constexpr db::statement delete_links{"accounts.delete_password_links", R"(with mailed as (
-    delete from accounts.sign_in_links where user_id = $1 and signed_in_by = 'mail_link') delete from accounts.password_links where user_id = $1)"};
+    delete from accounts.sign_in_links where user_id = $1 and signed_in_by = 'mail_link'),
+    letters as (delete from accounts.email_sign_ins where used_at is null
+      and lower(email) = (select lower(email) from accounts.users where id = $1 and email_proved_at is not null))
+    delete from accounts.password_links where user_id = $1)"};
 
 constexpr db::statement upsert_hash{"accounts.set_password",
     "insert into accounts.password_hashes (user_id, hash) values ($1, $2)"

@@ -218,7 +218,10 @@ stepik_arrival arrive_by_stepik(db::transaction& tx, const base::keyring& keys, 
     if (account && !account->is_proved && !account->may_be_claimed && n.starts_anew && is_student)
         account.reset();
     auto out = account ? arrival_at(*account) : stepik_arrival{};
-    if (!account && (is_student || n.needs_no_course || invited_email(tx, who))) {
+    const bool signs_up = !account && (is_student || n.needs_no_course || invited_email(tx, who));
+    if (signs_up && n.asks_first)
+        out.how = stepik_standing::would_be_new;
+    else if (signs_up) {
         out.how = stepik_standing::comes_in;
         out.user_id = create(tx, keys, by, who, n);
     }

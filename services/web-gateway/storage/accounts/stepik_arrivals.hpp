@@ -25,8 +25,9 @@ inline constexpr std::chrono::minutes stepik_proof_lasts{30};
 enum class stepik_standing
 {
     comes_in,
-    has_account, // somebody has signed in to it before, by another method
-    not_listed,  // no course here lists the person
+    has_account,  // somebody has signed in to it before, by another method
+    not_listed,   // no course here lists the person
+    would_be_new, // only with `asks_first`: nothing was made
 };
 
 struct stepik_arrival
@@ -43,6 +44,7 @@ struct stepik_newcomer
     std::string mail_domain;      // of the address that Boomstream gets in place of an e-mail
     bool starts_anew = false;     // create a new account; the existing one loses only the Stepik id
     bool needs_no_course = false; // comes to buy, or was invited
+    bool asks_first = false;      // make no account: the person may have one already
 };
 
 identity identity_of(const stepik_account& who);

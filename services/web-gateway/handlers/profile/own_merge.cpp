@@ -1,0 +1,155 @@
+#include "handlers/profile/own_merge.hpp"
+
+#include "domain/refused.hpp"
+#include "domain/sign_in/proof.hpp"
+#include "domain/sign_in/session.hpp"
+#include "handlers/boundary/more_proof.hpp"
+#include "handlers/people/merge.hpp"
+#include "handlers/sign_in/destination.hpp"
+#include "handlers/sign_in/session_start.hpp"
+#include "storage/accounts/merges.hpp"
+#include "storage/accounts/own_merges.hpp"
+#include "storage/accounts/owner_proofs.hpp"
+
+#include "coursegate/base/encoding.hpp"
+#include "coursegate/site/page_form.hpp"
+#include "coursegate/site/page_words.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr std::string_view join_cookie = "__Host-join";
+constexpr auto came_by_staff = say(
+    "You came by a code or a link from the staff of a course, and that does not count here. Sign in by a way of "
+    "your own, or ask the author to join the accounts.");
+constexpr auto both_have_roles = say("Both accounts have a role here. Ask an admin to join them.");
+
+struct first_sign_in
+{
+    base::uuid user_id{};
+    std::int64_t at = 0; // microseconds since 1970, by the database's clock
+};
+
+std::int64_t in_microseconds(base::time_point t)
+{
+    return std::chrono::duration_cast<std::chrono::microseconds>(t.time_since_epoch()).count();
+}
+
+// The sign-in to another account in this browser, if it is fresh.
+std::optional<first_sign_in> first_sign_in_of(
+    const gateway& g, const http::request& request, const visitor& who)
+{
+    const auto header = request.headers.get("Cookie");
+    const auto box = base::from_base64(cookie_of(header.value_or(""), join_cookie).value_or(""));
+    if (!box.has_value())
+        return std::nullopt;
+    const auto kept = g.keys.open({"cookie", join_cookie, "first"}, *box);
+    if (!kept.has_value())
+        return std::nullopt;
+    const auto& text = kept->expose();
+    const auto blank = text.find(' ');
+    const first_sign_in out{*base::parse_uuid(text.substr(0, blank)), std::stoll(text.substr(blank + 1))};
+    const bool is_fresh = out.at > in_microseconds(who.shown.now - sign_in_is_fresh);
+    const bool is_earlier = out.at < in_microseconds(who.shown.signed_in_at);
+    return is_fresh && is_earlier && out.user_id != who.user_id ? std::optional(out) : std::nullopt;
+}
+
+bool is_owners_session(db::transaction& tx, const visitor& who)
+{
+    return who.shown.signed_in_by != "code" && who.shown.signed_in_by != "staff_link" &&
+           !lender_of(tx, who.session_id);
+}
+
+// Nothing unless both sign-ins count. Throws `refused` if both accounts have a role. Each sign-in by an own way
+// has put the authors out of its account (owner_proofs.hpp), so all ways in move, as they do for an admin.
+std::optional<merge_plan> own_plan(
+    db::transaction& tx, const visitor& who, const std::optional<first_sign_in>& first)
+{
+    if (!first || !is_owners_session(tx, who) || !sign_in_still_counts(tx, first->user_id, first->at))
+        return std::nullopt;
+    const auto stays = account_that_stays(tx, who.user_id, first->user_id);
+    return plan_merge(tx, stays, stays == who.user_id ? first->user_id : who.user_id, true);
+}
+
+} // namespace
+
+async::task<http::response> own_merge_page(gateway& g, http::request& request, const visitor& who)
+{
+    const auto first = first_sign_in_of(g, request, who);
+    if (first)
+        require_fresh_sign_in(who);
+    std::optional<merge_plan> plan;
+    std::string_view error;
+    try {
+        auto body = [&](db::transaction& tx) {
+            error = is_owners_session(tx, who) ? std::string_view() : came_by_staff;
+            plan = own_plan(tx, who, first);
+        };
+        co_await g.db.transact(body);
+    }
+    catch (const refused&) {
+        error = both_have_roles;
+    }
+    const page_words words(g.pages, who);
+    nlohmann::json data;
+    data["error"] = error.empty() ? std::string() : words.text(error);
+    data["done"] = request.query.get("done").has_value();
+    if (plan) {
+        data["plan"] = merge_preview(words, *plan);
+        data["plan"]["stays_email"] = shown_email(plan->stays.email);
+    }
+    co_return g.pages.show("own_merge", data, reader_of(who));
+}
+
+async::task<http::response> begin_own_merge_form(gateway& g, http::request&, const visitor& who)
+{
+    const std::string path(own_merge_path);
+    require_fresh_sign_in(who, path);
+    auto body = [&](db::transaction& tx) { return is_owners_session(tx, who); };
+    const bool counts = co_await g.db.transact(body);
+    if (!counts)
+        co_return http::response::redirect(path);
+    const base::secret first(
+        base::to_string(who.user_id) + " " + std::to_string(in_microseconds(who.shown.signed_in_at)));
+    const auto box = base::to_base64(g.keys.seal({"cookie", join_cookie, "first"}, first));
+    auto out = http::response::redirect(with_next("/login?again=1", path));
+    out.headers.add("Set-Cookie", set_cookie(join_cookie, box, sign_in_is_fresh));
+    co_return out;
+}
+
+// One transaction, including the requests to other daemons. After a crash between COMMIT and the response the
+// accounts are joined and the browser is signed out; every way in that moved leads to the one account.
+async::task<http::response> own_merge_form(gateway& g, http::request& request, const visitor& who)
+{
+    const std::string path(own_merge_path);
+    require_fresh_sign_in(who, path);
+    auto f = sent_form(request);
+    const auto shown_to_leave = f.text("from");
+    f.finish();
+    const auto first = first_sign_in_of(g, request, who);
+    const auto token = new_token();
+    auto session = session_for(request, token, who.shown.signed_in_by);
+    auto by = who.acting(request);
+    by.why = "The owner has signed in to both accounts.";
+    auto body = [&](db::transaction& tx) {
+        const auto plan = own_plan(tx, who, first);
+        if (!plan || base::to_string(plan->leaves.id) != shown_to_leave)
+            return false;
+        merge_accounts(tx, by, plan->stays.id, plan->leaves.id, true);
+        visitor staying;
+        staying.user_id = session.user_id = plan->stays.id;
+        session.factor_at = staying.user_id == who.user_id ? who.shown.factor_at : std::nullopt;
+        start_session(tx, staying.acting(request), session);
+        return true;
+    };
+    const bool is_done = co_await g.db.transact(body);
+    if (!is_done)
+        co_return http::response::redirect(path);
+    auto out = signed_in_answer(token, path + "?done=1");
+    out.headers.add("Set-Cookie", clear_cookie(join_cookie));
+    co_return out;
+}
+
+} // namespace coursegate::web_gateway

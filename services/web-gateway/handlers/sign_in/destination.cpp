@@ -1,0 +1,134 @@
+#include "handlers/sign_in/destination.hpp"
+
+#include "domain/sign_in/session.hpp"
+#include "handlers/sign_in/newcomers.hpp"
+#include "storage/sign_in/offers.hpp"
+
+#include "coursegate/base/encoding.hpp"
+#include "coursegate/site/pages.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <array>
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr std::string_view destination_cookie = "__Host-next";
+constexpr std::chrono::hours destination_lasts{1};
+
+// "/shop/<id>", and what is below it.
+std::optional<base::uuid> product_in(std::string_view path)
+{
+    constexpr std::string_view shop = "/shop/";
+    if (!path.starts_with(shop))
+        return std::nullopt;
+    path.remove_prefix(shop.size());
+    const auto id = base::parse_uuid(path.substr(0, path.find('/')));
+    return id.has_value() ? std::optional(*id) : std::nullopt;
+}
+
+// As billing writes money. All these currencies have two decimal places.
+std::string written_price(std::int64_t parts, std::string_view sign, bool is_english)
+{
+    const std::string hard_space = "\u00a0";
+    auto out = std::to_string(parts / 100);
+    for (auto at = out.size(); at > 3; at -= 3)
+        out.insert(at - 3, is_english ? "," : hard_space);
+    if (parts % 100 != 0)
+        out += (is_english ? "." : ",") + std::to_string(100 + parts % 100).substr(1);
+    const bool is_in_front = is_english && (sign == "$" || sign == "€");
+    return is_in_front ? std::string(sign) + out : out + hard_space + std::string(sign);
+}
+
+// Empty unless the price is beyond doubt: a promo code changes it, and of several currencies the buyer chooses one.
+std::string certain_price(const offer_on_sale& offer, const std::string& query, const std::string& language)
+{
+    constexpr std::array<std::pair<std::string_view, std::string_view>, 4> signs{
+        {{"RUB", "₽"}, {"UAH", "₴"}, {"USD", "$"}, {"EUR", "€"}}};
+    if (!http::query::parse(query).get("code").value_or("").empty())
+        return {};
+    const auto is_named = [&](const auto& price) { return query.find(price.first) != query.npos; };
+    const bool names_currency = std::ranges::any_of(offer.prices, is_named);
+    std::vector<std::string> possible;
+    for (const auto& [currency, sign] : signs) {
+        const auto price = offer.prices.find(std::string(currency));
+        if (price != offer.prices.end() && (!names_currency || is_named(*price)))
+            possible.push_back(written_price(price->second, sign, language == "en"));
+    }
+    return possible.size() == 1 ? possible.front() : std::string();
+}
+
+} // namespace
+
+std::string with_next(const std::string& path, const std::string& next)
+{
+    if (next.empty())
+        return path;
+    if (path == "/login" && next == own_merge_path) // else the first account's session would lead on at once
+        return with_next("/login?again=1", next);
+    return path + (path.find('?') == path.npos ? "?next=" : "&next=") + base::percent_encode(safe_next(next));
+}
+
+base::secret token_and_next(const std::string& token, const std::string& next)
+{
+    return base::secret(next.empty() ? token : token + "&next=" + base::percent_encode(safe_next(next)));
+}
+
+void remember_destination(http::response& answer, const std::string& next)
+{
+    answer.headers.add("Set-Cookie",
+        next.empty() ? clear_cookie(destination_cookie)
+                     : set_cookie(destination_cookie, base::to_base64(next), destination_lasts));
+}
+
+std::string remembered_destination(const http::request& request)
+{
+    const auto header = request.headers.get("Cookie");
+    const auto next = base::from_base64(cookie_of(header.value_or(""), destination_cookie).value_or(""));
+    return next.has_value() && !next->empty() ? safe_next(*next) : std::string();
+}
+
+async::task<std::string> purpose_of(gateway& g, const http::request& request, std::string next)
+{
+    const auto language = reader_of(request).language;
+    const auto end = std::min(next.find_first_of("?#"), next.size());
+    const auto path = next.substr(0, end);
+    if (path == own_merge_path)
+        co_return g.pages.text(language, say("Now sign in to your other account."));
+    if (is_invitation_page(path))
+        co_return g.pages.text(language, say("Sign in to accept the invitation."));
+    const auto product_id = product_in(path);
+    if (!product_id)
+        co_return std::string();
+    std::optional<offer_on_sale> offer;
+    try {
+        auto body = [&](db::transaction& tx) { return find_offer(tx, *product_id); };
+        offer = co_await g.db.transact(body);
+    }
+    catch (const base::dependency_down&) {
+        request.log.warning("the database is not available");
+    }
+    if (!offer)
+        co_return std::string();
+    const auto price = certain_price(*offer, next.substr(std::min(end + 1, next.size())), language);
+    const values with{{"title", offer->title}, {"price", price}};
+    co_return g.pages.text(language,
+        price.empty() ? say("Sign in to buy “{title}”.") : say("Sign in to buy “{title}” for {price}."),
+        with);
+}
+
+http::response back_to_sign_in(const gateway& g, const http::request& request, int status,
+    std::string_view sentence, std::string_view way_title, const std::string& next)
+{
+    const auto who = reader_of(request);
+    nlohmann::json data;
+    data["sentence"] = g.pages.text(who.language, sentence, {{"way", std::string(way_title)}});
+    data["sign_in"] = data["here"] = with_next("/login", next);
+    auto out = g.pages.show("email_known", data, who, status);
+    out.headers.set("Cache-Control", "no-store");
+    return out;
+}
+
+} // namespace coursegate::web_gateway

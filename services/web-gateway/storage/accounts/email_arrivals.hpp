@@ -1,0 +1,36 @@
+// Finds the account of a person who has just proved an e-mail address by a letter (decision 64).
+#pragma once
+
+#include "domain/names.hpp"
+
+#include "coursegate/base/keyring.hpp"
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+#include "coursegate/site/principal.hpp"
+
+#include <string>
+
+namespace coursegate::web_gateway {
+
+enum class email_standing
+{
+    opens,    // an account has proved the address, or waits for its owner
+    is_new,   // no account has the address
+    is_noted, // somebody uses an account that has the address as a note; the owner may begin a new account
+    is_held,  // the same, but the account keeps the address: it has a role, or an admin wrote the address
+};
+
+struct email_arrival
+{
+    email_standing how = email_standing::is_new;
+    base::uuid user_id{}; // set if `opens`
+};
+
+// Changes nothing. Locks the address until the transaction ends, so two letters make one account.
+email_arrival look_at_email_arrival(db::transaction& tx, const std::string& email);
+
+// Accepts the proof and returns the account; makes the account unless `found.how` is `opens`. Not for `is_held`.
+base::uuid arrive_by_email(db::transaction& tx, const base::keyring& keys, actor by, const std::string& email,
+    const email_arrival& found, const std::string& language);
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,97 @@
+#include "storage/sign_in/email_sign_ins.hpp"
+
+#include "storage/sign_in/sign_in_attempts.hpp"
+
+#include "coursegate/db/rows.hpp"
+
+namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(email_sign_in, (), (sign_in_id, email, next))
+
+namespace {
+
+constexpr db::statement insert_email_sign_in{"accounts.remember_email_sign_in", R"(
+    insert into accounts.email_sign_ins (sign_in_id, email, next, link_hash, code_hmac, browser_hash, code_until, expires_at)
+    values ($1, $2, $3, $4, $5, $6, now() + make_interval(mins => $7), now() + make_interval(mins => $8)))"};
+
+constexpr db::statement select_of_browser{"accounts.email_sign_in_of_browser", R"(
+    select sign_in_id, email, next from accounts.email_sign_ins
+    where sign_in_id = $1 and browser_hash = $2 and used_at is null and expires_at > now())"};
+
+constexpr db::statement select_of_link{"accounts.email_sign_in_of_link", R"(
+    select sign_in_id, email, next from accounts.email_sign_ins
+    where link_hash = $1 and used_at is null and expires_at > now() for update)"};
+
+constexpr db::statement select_next_of_link{
+    "accounts.next_of_email_link", "select next from accounts.email_sign_ins where link_hash = $1"};
+
+// The row locks make concurrent guesses count one after the other.
+constexpr db::statement select_open_codes{"accounts.open_email_codes", R"(
+    select sign_in_id, email, next, code_hmac = $3 as fits, wrong_tries from accounts.email_sign_ins
+    where lower(email) = lower($1) and browser_hash = $2 and used_at is null and code_until > now() and wrong_tries < $4
+    order by sign_in_id for update)"};
+
+constexpr db::statement count_wrong_code{"accounts.count_wrong_email_code",
+    "update accounts.email_sign_ins set wrong_tries = wrong_tries + 1 where sign_in_id = $1"};
+
+constexpr db::statement mark_letter_used{
+    "accounts.use_email_sign_in", "update accounts.email_sign_ins set used_at = now() where sign_in_id = $1"};
+
+constexpr db::statement purge_expired_letters{"accounts.purge_email_sign_ins",
+    "delete from accounts.email_sign_ins where sign_in_id in"
+    " (select sign_in_id from accounts.email_sign_ins where expires_at < now() limit $1)"};
+
+} // namespace
+
+void remember_email_sign_in(db::transaction& tx, const email_sign_in& s, const email_secrets& secrets)
+{
+    tx.exec(insert_email_sign_in, s.sign_in_id, s.email, s.next, db::bytes(secrets.link_hash),
+        db::bytes(secrets.code_hmac), db::bytes(secrets.browser_hash),
+        static_cast<int>(email_code_lasts.count()), static_cast<int>(mailed_link_lasts.count()));
+}
+
+std::optional<email_sign_in> email_sign_in_of_browser(
+    db::transaction& tx, const base::uuid& sign_in_id, const std::string& browser_hash)
+{
+    return db::read_first<email_sign_in>(tx.exec(select_of_browser, sign_in_id, db::bytes(browser_hash)));
+}
+
+std::optional<email_sign_in> email_sign_in_of_link(db::transaction& tx, const std::string& link_hash)
+{
+    return db::read_first<email_sign_in>(tx.exec(select_of_link, db::bytes(link_hash)));
+}
+
+std::string next_of_email_link(db::transaction& tx, const std::string& link_hash)
+{
+    return db::get_first<std::string>(tx.exec(select_next_of_link, db::bytes(link_hash)), "next")
+        .value_or("");
+}
+
+tried_email_code try_email_code(db::transaction& tx, const std::string& email, const email_secrets& typed)
+{
+    tried_email_code out;
+    const auto open = tx.exec(select_open_codes, email, db::bytes(typed.browser_hash),
+        db::bytes(typed.code_hmac), email_code_tries);
+    for (const auto& r : open)
+        if (db::get<bool>(r, "fits")) {
+            out.fitting = db::read<email_sign_in>(r);
+            return out;
+        }
+    for (const auto& r : open) {
+        tx.exec(count_wrong_code, db::get<base::uuid>(r, "sign_in_id"));
+        out.may_try_again = out.may_try_again || db::get<int>(r, "wrong_tries") + 1 < email_code_tries;
+    }
+    return out;
+}
+
+void use_email_sign_in(db::transaction& tx, const base::uuid& sign_in_id)
+{
+    tx.exec(mark_letter_used, sign_in_id);
+}
+
+int purge_email_sign_ins(db::transaction& tx, int most)
+{
+    return static_cast<int>(tx.exec(purge_expired_letters, most).affected_rows());
+}
+
+} // namespace coursegate::web_gateway

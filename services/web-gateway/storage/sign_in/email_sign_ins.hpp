@@ -1,0 +1,58 @@
+// accounts.email_sign_ins: letters that prove an address. Each has eight digits and a link; the first of the two
+// that signs in uses the letter up. Wrong digits and further letters never end a link, so nobody can lock the
+// owner of an address out.
+#pragma once
+
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+
+#include <chrono>
+#include <optional>
+#include <string>
+
+namespace coursegate::web_gateway {
+
+inline constexpr std::size_t email_code_digits = 8;
+inline constexpr std::chrono::minutes email_code_lasts{10};
+inline constexpr int email_code_tries = 5;
+
+struct email_sign_in
+{
+    base::uuid sign_in_id{};
+    std::string email;
+    std::string next;
+};
+
+// Each is 32 raw bytes.
+struct email_secrets
+{
+    std::string link_hash{};
+    std::string code_hmac{};
+    std::string browser_hash{};
+};
+
+// The link lasts as long as every mailed link (sign_in_attempts.hpp).
+void remember_email_sign_in(db::transaction& tx, const email_sign_in& s, const email_secrets& secrets);
+
+// Nothing if another browser asked for the letter, or the letter is used up or expired.
+std::optional<email_sign_in> email_sign_in_of_browser(
+    db::transaction& tx, const base::uuid& sign_in_id, const std::string& browser_hash);
+// Nothing if the link is unknown, used up or expired. Locks the letter until the transaction ends.
+std::optional<email_sign_in> email_sign_in_of_link(db::transaction& tx, const std::string& link_hash);
+// The page that the link leads to, also after its use; empty if the link is unknown.
+std::string next_of_email_link(db::transaction& tx, const std::string& link_hash);
+
+struct tried_email_code
+{
+    std::optional<email_sign_in> fitting{}; // locked until the transaction ends
+    bool may_try_again = false;
+};
+// Compares the digits with every letter that this browser has asked for to this address, because letters
+// overtake each other. Wrong digits count against each of these letters.
+tried_email_code try_email_code(db::transaction& tx, const std::string& email, const email_secrets& typed);
+
+void use_email_sign_in(db::transaction& tx, const base::uuid& sign_in_id);
+
+int purge_email_sign_ins(db::transaction& tx, int most);
+
+} // namespace coursegate::web_gateway

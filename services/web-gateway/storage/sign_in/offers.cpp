@@ -1,0 +1,25 @@
+#include "storage/sign_in/offers.hpp"
+
+#include "coursegate/db/rows.hpp"
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr db::statement select_offer{
+    "accounts.find_offer", "select title, currency, amount from billing.v_offers where product_id = $1"};
+
+} // namespace
+
+std::optional<offer_on_sale> find_offer(db::transaction& tx, const base::uuid& product_id)
+{
+    const auto rows = tx.exec(select_offer, product_id);
+    if (rows.empty())
+        return std::nullopt;
+    offer_on_sale out{db::get<std::string>(rows[0], "title")};
+    for (const auto& r : rows)
+        if (const auto currency = db::get_optional<std::string>(r, "currency"))
+            out.prices[*currency] = db::get<std::int64_t>(r, "amount");
+    return out;
+}
+
+} // namespace coursegate::web_gateway

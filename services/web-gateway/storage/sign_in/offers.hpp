@@ -1,0 +1,23 @@
+// What billing has on sale, as far as the sign-in page names it.
+#pragma once
+
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+
+namespace coursegate::web_gateway {
+
+struct offer_on_sale
+{
+    std::string title;
+    std::map<std::string, std::int64_t> prices{}; // by currency ("RUB"), in its smallest parts
+};
+
+// Nothing for a draft, a withdrawn product, or an unknown id.
+std::optional<offer_on_sale> find_offer(db::transaction& tx, const base::uuid& product_id);
+
+} // namespace coursegate::web_gateway

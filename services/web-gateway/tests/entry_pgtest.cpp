@@ -1,0 +1,291 @@
+// Anybody gets in and keeps one account: by an e-mail address alone, without losing the page they came for,
+// asked before a second account, and able to join two.
+#include "elsewhere.hpp"
+
+#include "domain/sign_in/sign_in.hpp"
+#include "purge.hpp"
+
+using namespace coursegate;
+using namespace coursegate::web_gateway;
+using namespace coursegate::web_gateway::tests;
+
+namespace {
+
+const std::string product_path = "/shop/00000000-0000-7000-8000-000000000001";
+const std::string back_to_product = "/login?next=" + base::percent_encode(product_path);
+
+struct open_school : site_with_providers
+{
+    open_school()
+    {
+        mail::settings nowhere;
+        nowhere.url = base::secret("smtp://127.0.0.1:1");
+        nowhere.from = "site@example.org";
+        site.wiring().passwords.mail = nowhere;
+        elsewhere.people["vera"] = {{"sub", "t-vera"}, {"id", 42}};
+    }
+
+    struct letter
+    {
+        std::string page; // where the digits are typed
+        std::string digits;
+        std::string link;
+    };
+
+    static seen_page asks(browser& b, const std::string& email)
+    {
+        return b.post("/login/email",
+            {{"csrf", b.get("/login?again=1").hidden("csrf")}, {"email", email}, {"next", product_path}});
+    }
+    letter letter_for(browser& b, const std::string& email)
+    {
+        g.sql("delete from accounts.mail_queue");
+        const auto asked = asks(b, email);
+        REQUIRE(asked.status == 303);
+        const auto due = g.take_letter();
+        REQUIRE(due);
+        CHECK(due->email == email);
+        return {asked.header("Location"), due->token.substr(0, 8),
+            "/login/email/link?token=" + due->token.substr(8)};
+    }
+    static seen_page types(browser& b, const letter& l, const std::string& digits)
+    {
+        const auto page = b.get(l.page);
+        return b.post("/login/email/code", {{"csrf", page.hidden("csrf")}, {"id", page.hidden("id")},
+                                               {"next", page.hidden("next")}, {"code", digits}});
+    }
+    static seen_page presses(browser& b, const letter& l, const std::string& anew = {})
+    {
+        const auto page = b.get(l.link);
+        return b.post("/login/email/link",
+            {{"csrf", page.hidden("csrf")}, {"token", page.hidden("token")}, {"anew", anew}});
+    }
+    std::string whose(browser& b)
+    {
+        return g.one("select user_id from accounts.sessions where token_hash = sha256('" + b.token() + "')");
+    }
+    int accounts() { return g.count("accounts.users where deleted_at is null"); }
+};
+
+} // namespace
+
+TEST_CASE("an address alone makes an account, claims one or signs in, and the page is the same each time")
+{
+    open_school s;
+    const auto noted = s.make("noted@example.org", "123456789");
+    std::vector<std::string> pages;
+    std::vector<std::string> owners;
+    for (const std::string email : {"fresh@example.org", "noted@example.org", "fresh@example.org"}) {
+        auto b = s.visitor();
+        const auto l = s.letter_for(b, email);
+        auto page = b.get(l.page);
+        for (const auto& part : {email, page.hidden("csrf"), page.hidden("id")})
+            for (auto at = page.text.find(part); at != std::string::npos; at = page.text.find(part))
+                page.text.erase(at, part.size());
+        pages.push_back(page.text);
+        CHECK(s.types(b, l, l.digits.substr(0, 4) + " " + l.digits.substr(4)).header("Location") ==
+              product_path);
+        owners.push_back(s.whose(b));
+        CHECK(b.get(l.page).header("Location") == back_to_product); // the back button
+        CHECK(b.get(back_to_product).header("Location") == product_path);
+        CHECK(b.get(l.link).header("Location") == product_path);
+        CHECK(s.visitor().get(l.link).status == 404);
+    }
+    CHECK(pages[1] == pages[0]);
+    CHECK(pages[2] == pages[0]);
+    CHECK(owners == std::vector<std::string>{owners[0], noted, owners[0]});
+    CHECK(s.g.count("accounts.users where email_proved_at is not null and first_code_hmac is null") == 2);
+
+    auto b = s.visitor();
+    const auto ended = s.letter_for(b, "fresh@example.org");
+    auto owner = s.visitor();
+    s.presses(owner, s.letter_for(owner, "fresh@example.org"));
+    REQUIRE(owner.post("/profile/sessions/end-all", {{"csrf", owner.csrf()}}).status == 303);
+    CHECK(b.get(ended.link).status == 404);
+    s.g.sql("update accounts.email_sign_ins set expires_at = now()");
+    s.g.run([&]() -> async::task<void> { co_await purge(s.g.db()); });
+    CHECK(s.g.count("accounts.email_sign_ins") == 0);
+}
+
+TEST_CASE("digits have five tries and ten minutes in one browser, and nobody can end the owner's link")
+{
+    open_school s;
+    auto b = s.visitor();
+    const auto l = s.letter_for(b, "vera@example.org");
+    auto other = s.visitor();
+    CHECK(other.get(l.page).header("Location") == back_to_product);
+    CHECK(s.types(b, l, "123").says("has 8 digits"));
+    for (int i = 1; i <= 5; ++i)
+        CHECK(s.types(b, l, l.digits == "00000000" ? "11111111" : "00000000")
+                  .says(i < 5 ? "do not fit" : "count no more"));
+    CHECK(s.types(b, l, l.digits).status == 422);
+    const auto late = s.letter_for(other, "vera@example.org");
+    s.g.sql("update accounts.email_sign_ins set code_until = now()");
+    CHECK(s.types(other, late, late.digits).status == 422);
+    for (int i = 2; i < failures_per_account; ++i)
+        CHECK(s.asks(other, "vera@example.org").status == 303);
+    CHECK(s.asks(other, "Vera@example.org").status == 429);
+    CHECK(s.asks(other, "telegram-42@no-mail.invalid").status == 422);
+    CHECK(s.accounts() == 0);
+    auto phone = s.visitor();
+    CHECK(s.presses(phone, l).header("Location") == product_path);
+    CHECK(phone.is_signed_in());
+}
+
+TEST_CASE("a letter does not open an account whose owner came another way")
+{
+    open_school s;
+    const auto used = s.make("vera@example.org", "123456789");
+    auto owner = s.visitor();
+    owner.sign_in("vera@example.org", "123456789");
+    REQUIRE(s.link("telegram", owner, "vera").status == 303);
+    auto b = s.visitor();
+    const auto l = s.letter_for(b, "vera@example.org");
+    CHECK(s.types(b, l, l.digits).header("Location") == l.link);
+    CHECK(b.get(l.link).says("a letter alone does not open"));
+    CHECK(s.presses(b, l).header("Location") == l.link);
+    CHECK(s.presses(b, l, "on").header("Location") == product_path);
+    CHECK(b.is_signed_in());
+    CHECK(s.whose(b) != used);
+}
+
+TEST_CASE("every form for an address names a Cyrillic letter in it")
+{
+    open_school s;
+    auto b = s.visitor();
+    const std::string email = "анна@example.org";
+    const auto at = [&](const std::string& path) {
+        return b.post(path, {{"csrf", b.get(path).hidden("csrf")}, {"email", email}});
+    };
+    for (const auto& page : {s.asks(b, email), b.sign_in(email, "123456789"), at("/login/password"),
+             at("/login/password/letter")})
+    {
+        CHECK(page.status == 422);
+        CHECK(page.says("Cyrillic"));
+    }
+}
+
+TEST_CASE("the sign-in page says what is being bought, and no detour forgets it")
+{
+    open_school s;
+    s.g.sql(R"(insert into billing.sellers (seller_id, name) values (gen_random_uuid(), 'School');
+        insert into billing.provider_accounts (account_id, seller_id, provider, settings, currencies, waits, notice_token)
+          select gen_random_uuid(), seller_id, 'transfer', '{}', '{RUB}', '3 days', 'x' from billing.sellers;
+        insert into billing.products (product_id, seller_id, title, term, state)
+          select '00000000-0000-7000-8000-000000000001', seller_id, 'Python', 'forever', 'draft' from billing.sellers;
+        insert into billing.prices select product_id, 'RUB', 150000 from billing.products)");
+    auto b = s.visitor();
+    CHECK_FALSE(b.get(back_to_product).says("Python"));
+    s.g.sql("update billing.products set state = 'on_sale'");
+    CHECK(b.get(back_to_product).says("Sign in to buy “Python” for 1,500\u00a0₽."));
+    CHECK(b.get(back_to_product + "%3Fcode%3DTEN").says("Sign in to buy “Python”."));
+
+    const auto link = "href=\"" + back_to_product + "\"";
+    for (const std::string way : {"stepik", "telegram", "google"}) {
+        const auto start = "/login/" + way + "?next=" + base::percent_encode(product_path);
+        const auto first_tab = b.get(start);
+        const auto second_tab = b.get(start);
+        CHECK(s.come_back(way, first_tab, b, "902").says(link));
+        const auto cancelled = s.come_back(way, second_tab, b, "&error=access_denied");
+        CHECK(cancelled.says("You did not agree"));
+        CHECK(cancelled.says(link));
+        CHECK(b.get(s.last_callback).says(link)); // loaded again
+        CHECK(b.get("/login?resume=1").hidden("next") == product_path);
+    }
+
+    s.make("anna@example.org", "123456789");
+    const auto page = b.get("/login/password/letter?next=" + base::percent_encode(product_path));
+    b.post("/login/password/letter",
+        {{"csrf", page.hidden("csrf")}, {"next", page.hidden("next")}, {"email", "anna@example.org"}});
+    CHECK(s.visitor().get("/login/password/set?token=" + s.g.take_letter().value().token).hidden("next") ==
+          product_path);
+}
+
+TEST_CASE("a browser that has been signed in is asked before each further account")
+{
+    open_school s;
+    s.elsewhere.people["google"] = {{"sub", "g"}, {"email", "g@example.org"}, {"email_verified", true}};
+    auto b = s.visitor();
+    REQUIRE(s.sign_in("stepik", b, "902", product_path).header("Location") == product_path);
+    b.post("/logout", {{"csrf", b.csrf()}});
+    const auto l = s.letter_for(b, "vera@example.org");
+    CHECK(s.types(b, l, l.digits).header("Location") == l.link);
+    CHECK(b.get(l.link).says("Last time this browser signed in with Stepik."));
+    for (const auto& [way, code] : fields{{"telegram", "vera"}, {"google", "google"}, {"stepik", "903"}}) {
+        const auto before = s.accounts();
+        CHECK(s.sign_in(way, b, code, product_path).says("Been here before?"));
+        CHECK(s.accounts() == before);
+        const auto away = b.get("/login/" + way + "?anew=1&next=" + base::percent_encode(product_path));
+        CHECK(s.come_back(way, away, b, code).header("Location") == product_path);
+        CHECK(s.accounts() == before + 1);
+    }
+}
+
+TEST_CASE("a person joins two accounts after signing in to both, and only then")
+{
+    open_school s;
+    auto desk = s.visitor();
+    s.sign_in("stepik", desk, "902", product_path);
+    const auto older = s.whose(desk);
+    auto b = s.visitor();
+    s.sign_in("telegram", b, "vera", product_path);
+    const auto newer = s.whose(b);
+    const auto begins = [&] {
+        return b.post("/profile/join/begin", {{"csrf", b.csrf()}}).header("Location");
+    };
+    const auto joins = [&] {
+        return b.post("/profile/join", {{"csrf", b.csrf()}, {"from", newer}}).header("Location");
+    };
+    s.g.sql("update accounts.sessions set created_at = now() - interval '11 minutes'");
+    CHECK(begins() == "/login/again");
+    s.sign_in("telegram", b, "vera");
+    REQUIRE(begins() == "/login?again=1&next=%2Fprofile%2Fjoin");
+
+    SECTION("the older one stays, and both ways open it")
+    {
+        s.sign_in("stepik", b, "902");
+        CHECK(b.get("/profile/join").hidden("from") == newer);
+        CHECK(joins() == "/profile/join?done=1");
+        CHECK(s.accounts() == 1);
+        CHECK(s.whose(b) == older);
+        auto phone = s.visitor();
+        s.sign_in("telegram", phone, "vera");
+        CHECK(s.whose(phone) == older);
+        return;
+    }
+    SECTION("a link from staff does not count")
+    {
+        b.sign_in_by_link(older);
+        CHECK(b.get("/profile/join").says("does not count here"));
+    }
+    SECTION("nor does a sign-in that its owner has ended")
+    {
+        auto owner = s.visitor();
+        s.sign_in("telegram", owner, "vera");
+        REQUIRE(owner.post("/profile/sessions/end-all", {{"csrf", owner.csrf()}, {"keep-telegram", "on"}})
+                    .status == 303);
+        s.sign_in("stepik", b, "902");
+    }
+    CHECK(joins() == "/profile/join");
+    CHECK(s.accounts() == 2);
+}
+
+TEST_CASE("each way in can be switched off, and the others stay")
+{
+    open_school s;
+    const fields marks{{"email", "action=\"/login/email\""}, {"code", "action=\"/login\""},
+        {"password", "href=\"/login/password"}, {"stepik", "/login/stepik"}, {"telegram", "/login/telegram"},
+        {"google", "/login/google"}};
+    auto b = s.visitor();
+    for (const auto& [off, unused] : marks) {
+        s.ways.ways_off = {off};
+        const auto page = b.get("/login");
+        for (const auto& [way, mark] : marks)
+            CHECK(page.says(mark) == (way != off));
+        CHECK((off == "code" ? b.post("/login", {}) : b.get("/login/" + off)).status == 404);
+    }
+    s.ways.ways_off.clear();
+    s.site.wiring().passwords.mail.reset();
+    CHECK_FALSE(b.get("/login").says("/login/email"));
+    CHECK(s.asks(b, "vera@example.org").status == 404);
+}

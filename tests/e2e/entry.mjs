@@ -1,0 +1,103 @@
+// entry.mjs SITE SANDBOX PICTURES PRODUCT PORT STUDENT: the second part of tests/e2e/shop, and its mail server. At the desk a stranger
+// buys by an e-mail address alone. On the phone a student buys by Stepik, comes back by Telegram, and keeps one account.
+import assert from 'node:assert/strict';
+import { EventEmitter, once } from 'node:events';
+import { SMTPServer } from 'smtp-server';
+import { assertAccessible } from './axe.mjs';
+import { onEachScreen } from './browser.mjs';
+
+const [site, sandbox, pictures, product, port, student] = process.argv.slice(2);
+const atYooKassa = `${sandbox}/yookassa/pay/*`;
+
+const mailbox = new EventEmitter();
+const server = new SMTPServer({
+  authOptional: true,
+  disabledCommands: ['STARTTLS'],
+  onData(stream, session, done) {
+    let text = '';
+    stream.on('data', (chunk) => { text += chunk; });
+    stream.on('end', () => {
+      mailbox.emit(session.envelope.rcptTo[0].address, text);
+      done();
+    });
+  },
+});
+await new Promise((listening) => server.listen(Number(port), '127.0.0.1', listening));
+
+await onEachScreen(site, async (page, screen) => {
+  let taps = 0;
+  const tap = async (what) => { taps += 1; await what.click(); };
+  const link = (name) => page.getByRole('link', { name }).first();
+  const button = (name) => page.getByRole('button', { name }).first();
+  const look = async (name) => {
+    await assertAccessible(page, `${name}, ${screen}`);
+    await page.screenshot({ path: `${pictures}/entry-${screen}-${name}.png`, fullPage: true, scale: 'css' });
+  };
+  const wantsIt = async () => {
+    await page.goto(`${site}${product}`);
+    await tap(link(/^Buy for/));
+    await page.getByText(/^Sign in to buy “Python from the beginning” for 1,500/).waitFor();
+  };
+  const pays = async () => {
+    await button(/^(Buy for|Pay .*1,500)/).waitFor();
+    if (page.url().startsWith(site)) await tap(button(/^Buy for/));
+    await page.waitForURL(atYooKassa);
+    await tap(button(/^Pay .*1,500/));
+    await page.getByRole('heading', { name: /^Paid/ }).waitFor();
+  };
+  const agreesAtStepik = () => tap(page.locator(`button[name=allow][value="${student}"]`));
+
+  await wantsIt();
+  if (screen === 'desk') {
+    await look('sign-in');
+    const letter = once(mailbox, 'stranger@example.org', { signal: AbortSignal.timeout(120_000) });
+    await page.getByLabel('Or by e-mail').fill('stranger@example.org');
+    await tap(button('Get a code'));
+    await page.getByRole('heading', { name: 'Check your mail' }).waitFor();
+    await page.reload();
+    await look('digits');
+    const [text] = await letter;
+    await page.getByLabel('Code from the letter').fill(text.match(/Your code to sign in: (\d{8})/)[1]);
+    await tap(button('Sign in'));
+    await pays();
+    assert.ok(taps <= 5, `${taps} taps`);
+    console.log(`desk: bought by an e-mail address alone in ${taps} taps`);
+    return;
+  }
+
+  await tap(link('Sign in with Stepik'));
+  await agreesAtStepik();
+  await pays();
+  assert.ok(taps <= 5, `${taps} taps`);
+  console.log(`phone: bought by Stepik in ${taps} taps`);
+
+  // Weeks later. A consent works once, and the sandbox signs another one each second.
+  let used = '';
+  const agreesInTelegram = async () => {
+    await link('Log in with Telegram').click();
+    const person = page.locator('ul.card a').first();
+    while (await person.getAttribute('href').then((href) => href.match(/hash=\w+/)[0]) === used) await page.reload();
+    [used] = (await person.getAttribute('href')).match(/hash=\w+/);
+    await person.click();
+  };
+  await page.context().clearCookies({ name: '__Host-session' });
+  await wantsIt();
+  await link('Sign in with Telegram').click();
+  await link('Another way').click();
+  await page.getByText(/^Sign in to buy/).waitFor();
+  await link('Sign in with Telegram').click();
+  await agreesInTelegram();
+  await page.getByRole('heading', { name: 'Been here before?' }).waitFor();
+  await look('been-before');
+  await link('Sign in with Stepik').click();
+  await agreesAtStepik();
+  await page.getByRole('heading', { name: 'Welcome back' }).waitFor();
+  await look('add-way');
+  await button('Link Telegram').click();
+  await agreesInTelegram();
+  await page.waitForURL((url) => url.origin === site && !url.pathname.startsWith('/login'));
+  assert.equal(await page.getByRole('button', { name: /^Buy for/ }).count(), 0);
+  await page.goto(`${site}/profile/join`);
+  await look('join');
+}, [], [sandbox]);
+process.exit(0);
