@@ -39,9 +39,7 @@ await onEachScreen(site, async (page, screen) => {
     await page.getByText(/^Sign in to buy “Python from the beginning” for 1,500/).waitFor();
   };
   const pays = async () => {
-    await button(/^(Buy for|Pay .*1,500)/).waitFor();
-    if (page.url().startsWith(site)) await tap(button(/^Buy for/));
-    await page.waitForURL(atYooKassa);
+    await page.waitForURL(atYooKassa); // the order goes on by itself
     await tap(button(/^Pay .*1,500/));
     await page.getByRole('heading', { name: /^Paid/ }).waitFor();
   };
@@ -60,7 +58,7 @@ await onEachScreen(site, async (page, screen) => {
     await page.getByLabel('Code from the letter').fill(text.match(/Your code to sign in: (\d{8})/)[1]);
     await tap(button('Sign in'));
     await pays();
-    assert.ok(taps <= 5, `${taps} taps`);
+    assert.ok(taps <= 4, `${taps} taps`);
     console.log(`desk: bought by an e-mail address alone in ${taps} taps`);
     return;
   }
@@ -68,7 +66,7 @@ await onEachScreen(site, async (page, screen) => {
   await tap(link('Sign in with Stepik'));
   await agreesAtStepik();
   await pays();
-  assert.ok(taps <= 5, `${taps} taps`);
+  assert.ok(taps <= 4, `${taps} taps`);
   console.log(`phone: bought by Stepik in ${taps} taps`);
 
   // Weeks later. A consent works once, and the sandbox signs another one each second.
