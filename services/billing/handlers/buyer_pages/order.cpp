@@ -7,8 +7,8 @@
 #include "handlers/buyer_pages/shop.hpp"
 #include "storage/orders.hpp"
 #include "storage/payments.hpp"
-#include "storage/strangers.hpp"
 #include "storage/product_pages.hpp"
+#include "storage/strangers.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/input.hpp"
