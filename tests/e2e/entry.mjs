@@ -1,5 +1,5 @@
 // entry.mjs SITE SANDBOX PICTURES PRODUCT PORT STUDENT: the second part of tests/e2e/shop, and its mail server. At the desk a stranger
-// buys by an e-mail address alone. On the phone a student buys by Stepik, comes back by Telegram, and keeps one account.
+// buys by an e-mail address alone, another by Telegram. On the phone a student buys by Stepik, comes back by Telegram, and keeps one account.
 import assert from 'node:assert/strict';
 import { EventEmitter, once } from 'node:events';
 import { SMTPServer } from 'smtp-server';
@@ -60,6 +60,21 @@ await onEachScreen(site, async (page, screen) => {
     await pays();
     assert.ok(taps <= 4, `${taps} taps`);
     console.log(`desk: bought by an e-mail address alone in ${taps} taps`);
+
+    await page.context().clearCookies();
+    taps = 0;
+    await wantsIt();
+    await tap(link('Sign in with Telegram'));
+    await tap(link('Log in with Telegram')); // the widget's own button; Telegram's OpenID Connect has none
+    await tap(page.locator('ul.card a').last());
+    await page.getByLabel('E-mail for the receipt').fill('telegram@example.org'); // YooKassa needs one, and Telegram tells none
+    await look('receipt');
+    await tap(button(/^Buy for/));
+    await pays();
+    await link('Link your Stepik account').waitFor();
+    await look('paid-without-stepik');
+    assert.ok(taps <= 6, `${taps} taps`);
+    console.log(`desk: bought by Telegram's widget in ${taps} taps`);
     return;
   }
 

@@ -17,58 +17,105 @@ async function work(path, body) {
   return answer.json();
 }
 
-// From "I want this" to the provider's page. Returns the number of taps.
-async function buyAsStranger(page, stepik, hasScript) {
-  const taps = [page.getByRole('link', { name: /^Buy for/ }), page.getByRole('main').getByRole('link', { name: /Stepik/ }).first(),
-    page.locator(`button[name=allow][value="${stepik}"]`), ...(hasScript ? [] : [page.getByRole('button', { name: /^Buy for/ })])];
-  for (const next of taps) await next.click();
-  await page.waitForURL(`${sandbox}/yookassa/pay/*`);
-  return taps.length;
+const providers = {
+  yookassa: { buy: /^Buy for/, at: 'yookassa', taps: 4 },
+  stripe: { buy: 'By card, $19', at: 'stripe', taps: 5 }, // "Other ways to pay" is folded
+  crypto_pay: { buy: 'In cryptocurrency, 18 USDT', at: 'crypto-pay', taps: 6 }, // and Crypto Bot leads back by a button
+};
+const lessonWanted = `${shop}?lesson=${students.strangers.lesson}`;
+const plays = (page) => page.frameLocator('iframe.player').locator('body[data-state=plays]').waitFor();
+
+// A provider's page needs JavaScript, so this pays in its stead. Returns the address to which the provider leads back.
+async function payWithoutScript(address) {
+  const answer = await fetch(`${sandbox}/control/payments/${address.split('/').pop()}/pay`,
+    { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: '{}' });
+  assert.equal(answer.status, 200);
+  return (await answer.json()).return_url;
+}
+
+// From "I want this" by Stepik to the playing video of the lesson that the stranger came from. `screen` is "plain" without JavaScript.
+async function buyAsStranger(page, screen, provider, atProvider = async () => {}) {
+  const { buy, at, taps: most } = providers[provider];
+  let taps = 0;
+  const tap = async (what) => { taps += 1; await what.click(); };
+  await page.goto(`${site}${lessonWanted}`);
+  if (provider !== 'yookassa') await tap(page.getByText('Other ways to pay'));
+  await tap(page.getByRole('link', { name: buy }));
+  await tap(page.getByRole('link', { name: 'Sign in with Stepik' }));
+  await tap(page.locator(`button[name=allow][value="${students.strangers[screen][provider]}"]`));
+  if (screen === 'plain') await tap(page.getByRole('button', { name: /^Buy for/ })); // the chosen way stands first now
+  await page.waitForURL(`${sandbox}/${at}/pay/*`);
+  await atProvider();
+  const watched = page.waitForRequest(`${site}/lessons/${students.strangers.lesson}/watch`);
+  if (screen === 'plain') {
+    await page.goto(await payWithoutScript(page.url()));
+    taps += provider === 'crypto_pay' ? 2 : 1;
+    await tap(page.getByRole('link', { name: /^Watch/ }));
+    const watch = page.getByRole('button', { name: /^Watch/ });
+    for (const began = Date.now(); await watch.count() === 0 && Date.now() - began < 60_000;) { // a script is faster than the video opens
+      await page.reload({ waitUntil: 'networkidle' });
+    }
+    await tap(watch);
+    await page.frameLocator('iframe.player').locator('body').waitFor({ state: 'attached' });
+  } else {
+    await tap(page.getByRole('button', { name: /^Pay \D?\d/ }));
+    if (provider === 'crypto_pay') await tap(page.getByRole('link', { name: 'Back to the shop' }));
+    await plays(page);
+    assert.match(page.url(), /\/purchases\//);
+  }
+  await watched;
+  assert.ok(taps <= most + (screen === 'plain' ? 3 : 0), `${screen}, ${provider}: ${taps} taps`);
+  console.log(`${screen}, Stepik and ${provider}: ${taps} taps from "I want this" to the video`);
+}
+
+async function forget(page) {
+  await page.goto('about:blank');
+  await page.context().clearCookies();
 }
 
 async function strangersWay(page, screen, look) {
-  const plays = () => page.frameLocator('iframe.player').locator('body[data-state=plays]').waitFor();
   await page.goto(site);
   await page.getByRole('link', { name: 'Watch a free lesson' }).waitFor();
   await look('front');
   await page.getByRole('link', { name: 'Python from the beginning' }).click();
+  await page.waitForURL(`${site}${shop}`);
   await page.getByRole('link', { name: 'Watch a free lesson' }).click();
-  await plays();
+  await plays(page);
   assert.equal(page.url(), `${site}${shop}`); // in the place of its poster
   await page.getByRole('link', { name: 'All money back within 14 days' }).click();
   await page.getByText('50 % back within 30 days').waitFor();
   await look('terms');
 
-  await page.goto(`${site}${shop}?lesson=${students.strangers.lesson}`);
-  const taps = await buyAsStranger(page, students.strangers[screen], true) + 1;
-  const atProvider = page.url();
-  await page.goto(`${site}${shop}?way=yookassa%20RUB%20150000`); // as a link on a foreign page would
-  await page.waitForLoadState('networkidle');
-  assert.ok(await page.getByRole('button', { name: /^Buy for/ }).isVisible(), 'an address alone has ordered');
-  await page.goto(atProvider);
-  const watched = page.waitForRequest(`${site}/lessons/${students.strangers.lesson}/watch`);
-  await page.getByRole('button', { name: /^Pay .*1,500/ }).click();
-  await watched;
-  await plays();
-  assert.match(page.url(), /\/purchases\//);
+  await buyAsStranger(page, screen, 'yookassa', async () => {
+    const atProvider = page.url();
+    await page.goto(`${site}${shop}?way=yookassa%20RUB%20150000`, { waitUntil: 'networkidle' }); // as a link on a foreign page would
+    assert.ok(await page.getByRole('button', { name: /^Buy for/ }).isVisible(), 'an address alone has ordered');
+    await page.goto(atProvider);
+  });
   await look('paid-playing');
-  console.log(`${screen}: ${taps} taps from "I want this" to a playing video`);
-
   if (screen === 'phone') {
     await page.getByText('Ask for the money back').click();
     await page.getByLabel('What did not suit you?').fill('Too easy');
     await look('money-back');
     await page.getByRole('button', { name: 'Send the request' }).click();
     await page.getByText('You have asked for the money back.').waitFor();
-
-    const plain = await page.context().browser().newContext({ javaScriptEnabled: false, locale: 'en-GB', viewport: { width: 320, height: 640 } });
-    const tab = await plain.newPage();
-    await tab.goto(`${site}${shop}`);
-    console.log(`without JavaScript: ${await buyAsStranger(tab, students.strangers.plain, false)} taps to YooKassa`);
-    await plain.close();
   }
-  await page.goto('about:blank');
-  await page.context().clearCookies();
+  for (const provider of ['stripe', 'crypto_pay']) {
+    await forget(page);
+    await buyAsStranger(page, screen, provider);
+  }
+  await forget(page);
+}
+
+async function strangersWayWithoutScript(browser) {
+  const plain = await browser.newContext({ javaScriptEnabled: false, locale: 'en-GB', viewport: { width: 320, height: 640 } });
+  const page = await plain.newPage();
+  page.setDefaultTimeout(120_000);
+  for (const provider of Object.keys(providers)) {
+    await buyAsStranger(page, 'plain', provider);
+    await forget(page);
+  }
+  await plain.close();
 }
 
 await onEachScreen(site, async (page, screen) => {
@@ -80,6 +127,7 @@ await onEachScreen(site, async (page, screen) => {
   const atYooKassa = () => page.waitForURL(`${sandbox}/yookassa/pay/*`);
 
   await strangersWay(page, screen, look);
+  if (screen === 'phone') await strangersWayWithoutScript(page.context().browser());
 
   // a stranger looks around, and signs in
   await page.goto(`${site}/shop`);
