@@ -18,9 +18,15 @@ begin
         and e.since <= now() and coalesce(e.until > now(), true)
     join learning.v_structure bought on bought.course_id = e.course_id and bought.lesson_id = e.lesson_id
         and (bought.module_position, bought.lesson_position) < (theory.module_position, theory.lesson_position)
-    where g.entitled_by = 'billing' and g.state = 'confirmed'
+    where g.entitled_by = 'billing' and g.state = 'confirmed' and g.revoked_by is null -- else it is being closed
         and not exists (select from entitlements own where own.user_id = g.user_id and own.course_id = g.course_id
-            and coalesce(own.lesson_id = g.lesson_id, true) and coalesce(own.until > now(), true))
+            and coalesce(own.lesson_id = g.lesson_id, true) and own.since <= now() and coalesce(own.until > now(), true))
+        -- A nearer purchase has opened it, and has ended only now: the grant is about to be closed.
+        and not exists (select from entitlements ended left join learning.v_structure its using (course_id, lesson_id)
+            where ended.user_id = g.user_id and ended.course_id = g.course_id and ended.until <= now()
+                and ended.until > now() - interval '1 day' and (ended.lesson_id is null
+                    or (its.module_position, its.lesson_position) > (bought.module_position, bought.lesson_position)
+                    and (its.module_position, its.lesson_position) <= (theory.module_position, theory.lesson_position)))
     order by g.user_id, g.course_id, g.lesson_id, bought.module_position desc, bought.lesson_position desc, e.until desc
     on conflict do nothing;
 end $$;
