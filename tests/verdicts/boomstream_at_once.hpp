@@ -36,8 +36,9 @@ private:
     {
         for (const auto& id : p.buyers_to_drop)
             std::erase_if(student.buyers, [&](const auto& b) { return b.id == id; });
-        for (const auto& id : p.buyers_to_close)
-            buyer(id).state = boomstream_grant::buyer_state::closing;
+        for (const auto* closed : {&p.buyers_to_close, &p.buyers_to_leave})
+            for (const auto& id : *closed)
+                buyer(id).state = boomstream_grant::buyer_state::closing;
         for (const auto& id : p.buyers_to_reopen)
             buyer(id).state = boomstream_grant::buyer_state::live;
         for (const auto& m : p.moved_ends)

@@ -1,6 +1,9 @@
 // A course and a student are changed step by step at random: passes, purchases, leaving and coming back, rules, whom the course is for,
-// videos, structure, the end of access moved both ways. After each step boomstream-grant's decision, the student's page and the preview of a rule have to
+// videos, locks, structure, the end of access moved both ways. After each step boomstream-grant's decision, the student's page and the preview of a rule have to
 // agree on every lesson; and whenever Boomstream has caught up, it has open exactly what the page says is open.
+//
+// GET /v1/why answers with stage_of() of the verdict that judge() gives. each_lesson() calls the same two functions for the
+// pages, so told_open() stands for both. tests/integration/locks compares page, /v1/why and player over HTTP.
 #include "boomstream_at_once.hpp"
 #include "coursegate/courses/view.hpp"
 #include "domain/catalog/gains.hpp"
@@ -35,6 +38,11 @@ std::string subscription_of_lesson(std::int64_t id)
     return "SUB" + std::to_string(id);
 }
 
+std::string lock_of_lesson(std::int64_t id)
+{
+    return "LOCK" + std::to_string(id);
+}
+
 class school
 {
 public:
@@ -58,7 +66,7 @@ public:
     {
         const auto id = *rc::gen::inRange<std::int64_t>(1, lessons + 1);
         auto& l = structure_[static_cast<std::size_t>(id - 1)];
-        switch (*rc::gen::inRange(0, 24)) {
+        switch (*rc::gen::inRange(0, 27)) {
         case 0:
             who_.stepik_user_id = 900;
             break;
@@ -121,6 +129,14 @@ public:
             if (*rc::gen::inRange(0, 3) == 0)
                 course_.reserved.reset();
             break;
+        case 22:
+        case 23:
+            lock_video(id);
+            break;
+        case 24: // it is the student's turn to move
+            for (const auto& [subscription, until] : boomstream_.buyers)
+                boomstream_.student.who.may_leave.insert(subscription);
+            break;
         default:
             change_rules(id);
         }
@@ -137,9 +153,10 @@ public:
             return;
         lesson_ids open_there;
         for (std::int64_t id = 1; id <= lessons; ++id)
-            if (const auto until = boomstream_.buyers.find(subscription_of_lesson(id));
-                until != boomstream_.buyers.end() && until->second > now_)
-                open_there.insert(id);
+            for (const auto& subscription : {subscription_of_lesson(id), lock_of_lesson(id)})
+                if (const auto until = boomstream_.buyers.find(subscription);
+                    until != boomstream_.buyers.end() && until->second > now_)
+                    open_there.insert(id);
         RC_ASSERT(told_open() == open_there);
     }
 
@@ -185,6 +202,15 @@ private:
         m.subscription_code = subscription_of_lesson(id);
         media_.push_back(m);
         settings_.media[id].push_back(m);
+    }
+
+    void lock_video(std::int64_t id)
+    {
+        for (auto& m : media_)
+            if (m.lesson_id == id) {
+                m.lock_code = lock_of_lesson(id);
+                settings_.media[id] = {m};
+            }
     }
 
     void say_by_hand(std::int64_t id)
@@ -311,18 +337,22 @@ private:
         view.now = now_;
         const auto course = facts();
         each_lesson(view, course, [&](const courses::seen_lesson& l) {
-            if (fits(l.seen))
+            if (fits(l))
                 out.insert(l.t.lesson.id);
         });
         return out;
     }
     lesson_ids told() const
     {
-        return seen_by_student([](courses::look l) { return l != courses::look::locked; });
+        return seen_by_student([](const courses::seen_lesson& l) { return l.seen != courses::look::locked; });
     }
     lesson_ids told_open() const
     {
-        return seen_by_student([](courses::look l) { return l == courses::look::open; });
+        return seen_by_student([](const courses::seen_lesson& l) {
+            const bool why_says_open = stage_of(l.t) == courses::stage::open;
+            RC_ASSERT(why_says_open == (l.seen == courses::look::open));
+            return why_says_open;
+        });
     }
 
     // What an author would be told who had closed everything and asks who gains by today's rules.
