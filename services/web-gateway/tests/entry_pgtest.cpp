@@ -183,10 +183,7 @@ TEST_CASE("the sign-in page says what is being bought, and no detour forgets it"
     const auto link = "href=\"" + back_to_product + "\"";
     for (const std::string way : {"stepik", "telegram", "google"}) {
         const auto start = "/login/" + way + "?next=" + base::percent_encode(product_path);
-        const auto first_tab = b.get(start);
-        const auto second_tab = b.get(start);
-        CHECK(s.come_back(way, first_tab, b, "902").says(link));
-        const auto cancelled = s.come_back(way, second_tab, b, "&error=access_denied");
+        const auto cancelled = s.come_back(way, b.get(start), b, "&error=access_denied");
         CHECK(cancelled.says("You did not agree"));
         CHECK(cancelled.says(link));
         CHECK(b.get(s.last_callback).says(link)); // loaded again
@@ -197,8 +194,110 @@ TEST_CASE("the sign-in page says what is being bought, and no detour forgets it"
     const auto page = b.get("/login/password/letter?next=" + base::percent_encode(product_path));
     b.post("/login/password/letter",
         {{"csrf", page.hidden("csrf")}, {"next", page.hidden("next")}, {"email", "anna@example.org"}});
-    CHECK(s.visitor().get("/login/password/set?token=" + s.g.take_letter().value().token).hidden("next") ==
-          product_path);
+    CHECK(s.visitor()
+              .get("/login/password/set?token=" + s.g.take_letter().value().token)
+              .says("action=\"/login/password/set?next=" + base::percent_encode(product_path) + "\""));
+}
+
+TEST_CASE("tabs for different products each keep their own, whichever comes back first")
+{
+    open_school s;
+    auto b = s.visitor();
+    std::vector<std::string> products;
+    std::vector<seen_page> tabs;
+    for (const auto* last : {"1", "2", "3"}) {
+        products.push_back(product_path.substr(0, product_path.size() - 1) + last);
+        tabs.push_back(b.get("/login/stepik?next=" + base::percent_encode(products.back())));
+    }
+    const auto link = "href=\"/login?next=" + base::percent_encode(products[1]) + "\"";
+    CHECK(s.come_back("stepik", tabs[1], b, "&error=access_denied").says(link));
+    CHECK(b.get(s.last_callback).says(link)); // loaded again
+    CHECK(s.come_back("stepik", tabs[0], b, "902").header("Location") == products[0]);
+    const auto session = b.token();
+    CHECK(s.come_back("stepik", tabs[2], b, "902").header("Location") == products[2]);
+    CHECK(b.token() == session); // the form in the first tab still works
+
+    for (int i = 0; i < 6; ++i)
+        b.get("/login/stepik?next=%2F" + std::string(999, 'a'));
+    CHECK(b.cookies["__Host-attempt"].size() + b.cookies["__Host-next"].size() < 2300);
+}
+
+TEST_CASE("an unknown Telegram account is linked on the way to the page that the person came for")
+{
+    open_school s;
+    s.make("vera@example.org", "123456789");
+    auto b = s.visitor();
+    const auto no = s.sign_in("telegram", b, "vera", "/lessons/7");
+    const auto at = no.text.find("/profile/identities/telegram/confirm?token=");
+    REQUIRE(at != std::string::npos);
+    auto confirm = no.text.substr(at, no.text.find('"', at) - at);
+    confirm.replace(confirm.find("&amp;"), 5, "&");
+    REQUIRE(b.sign_in("vera@example.org", "123456789", confirm).header("Location") == confirm);
+    const auto page = b.get(confirm);
+    CHECK(page.says("href=\"/lessons/7\""));
+    const auto links = [&](const std::string& next) {
+        return b
+            .post("/profile/identities/telegram/confirm",
+                {{"csrf", page.hidden("csrf")}, {"token", page.hidden("token")}, {"next", next}})
+            .header("Location");
+    };
+    CHECK(links(page.hidden("next")) == "/lessons/7");
+    CHECK(links("//evil.example.org") == "/dashboard");
+}
+
+TEST_CASE("Telegram on the site asks before it enters an account that a launch made and that holds nothing")
+{
+    open_school s;
+    auto first = s.visitor();
+    s.sign_in("telegram", first, "vera", product_path);
+    const auto blank = s.whose(first);
+    s.g.sql(
+        "update accounts.users set created_by = 'sign-in/mini_app', email = 'telegram-42@no-mail.invalid'");
+    auto b = s.visitor();
+    CHECK(s.sign_in("telegram", b, "vera").says("Been here before?"));
+    s.sign_in("stepik", b, "902", product_path);
+    const auto older = s.whose(b);
+    b.post("/logout", {{"csrf", b.csrf()}});
+    CHECK(s.sign_in("telegram", b, "vera", product_path).says("Been here before?"));
+    CHECK_FALSE(b.is_signed_in());
+
+    SECTION("a newcomer enters it, and is asked once")
+    {
+        CHECK(s.come_back("telegram", b.get("/login/telegram?anew=1"), b, "vera").status == 303);
+        CHECK(s.whose(b) == blank);
+        CHECK(s.sign_in("telegram", b, "vera").status == 303);
+    }
+    SECTION("the older account takes its Telegram")
+    {
+        s.sign_in("stepik", b, "902");
+        CHECK(s.link("telegram", b, "vera").status == 303);
+        CHECK(s.accounts() == 1);
+        auto phone = s.visitor();
+        s.sign_in("telegram", phone, "vera");
+        CHECK(s.whose(phone) == older);
+    }
+}
+
+TEST_CASE("a proved address is a way in while letters sign in, and a password while passwords do")
+{
+    open_school s;
+    const auto id = s.make("vera@example.org", "123456789");
+    auto b = s.visitor();
+    b.sign_in("vera@example.org", "123456789");
+    REQUIRE(s.link("telegram", b, "vera").status == 303);
+    CHECK(s.unlink("telegram", b).status == 409); // the address is only noted
+    s.g.sql("update accounts.users set email_proved_at = now(), email_closed_at = null;"
+            "insert into accounts.password_hashes (user_id, hash) values ('" +
+            id + "', 'x')");
+    s.ways.ways_off = {"email", "password"};
+    CHECK(s.unlink("telegram", b).status == 409);
+    s.ways.ways_off = {"password"};
+    CHECK(s.unlink("telegram", b).status == 303);
+
+    CHECK_FALSE(b.get("/profile").says("/profile/password"));
+    CHECK(b.get("/profile/password").status == 404);
+    for (const std::string action : {"", "/letter", "/remove"})
+        CHECK(b.post("/profile/password" + action, {{"csrf", b.csrf()}}).status == 404);
 }
 
 TEST_CASE("a browser that has been signed in is asked before each further account")
@@ -268,6 +367,33 @@ TEST_CASE("a person joins two accounts after signing in to both, and only then")
     }
     CHECK(joins() == "/profile/join");
     CHECK(s.accounts() == 2);
+}
+
+TEST_CASE("nobody joins two accounts that have each proved a Stepik id")
+{
+    open_school s;
+    auto desk = s.visitor();
+    s.sign_in("stepik", desk, "902", product_path);
+    auto b = s.visitor();
+    s.sign_in("stepik", b, "903", product_path);
+    const auto newer = s.whose(b);
+    b.post("/profile/join/begin", {{"csrf", b.csrf()}});
+    s.sign_in("stepik", b, "902");
+    CHECK(b.get("/profile/join").says("has its own Stepik account"));
+    CHECK(b.post("/profile/join", {{"csrf", b.csrf()}, {"from", newer}}).status == 409);
+    CHECK(s.accounts() == 2);
+}
+
+TEST_CASE("signing in again and again brings the known browsers of an address no more tries")
+{
+    open_school s;
+    std::set<std::string> cookies; // each has a count of its own
+    for (int i = 0; i < 7; ++i) {
+        auto b = s.visitor();
+        s.presses(b, s.letter_for(b, "vera@example.org"));
+        cookies.insert(b.cookies.at("__Host-known"));
+    }
+    CHECK(cookies.size() <= 4);
 }
 
 TEST_CASE("each way in can be switched off, and the others stay")

@@ -79,6 +79,8 @@ struct standing
 
 async::task<http::response> own_password_page(gateway& g, http::request& request, const visitor& who)
 {
+    if (!is_way_on(g, "password"))
+        co_return g.pages.problem(404, reader_of(who));
     if (!g.passwords.mails_to(who.email)) // ask now, not after the person has typed a new password
         require_fresh_sign_in(who);
     std::string done;
@@ -94,6 +96,8 @@ async::task<http::response> own_password_page(gateway& g, http::request& request
 // between COMMIT and the response, the new password is set and the person signs in with it.
 async::task<http::response> set_own_password_form(gateway& g, http::request& request, const visitor& who)
 {
+    if (!is_way_on(g, "password"))
+        co_return g.pages.problem(404, reader_of(who));
     if (g.passwords.mails_to(who.email) || is_nobodys(who.email))
         co_return g.pages.problem(403, reader_of(who));
     require_fresh_sign_in(who, address);
@@ -104,7 +108,7 @@ async::task<http::response> set_own_password_form(gateway& g, http::request& req
     const std::vector<std::string> about{who.email, who.first_name, who.last_name};
     if (const auto fault = fault_of_password(wish.password, wish.again, about); !fault.empty())
         co_return co_await complain(fault);
-    const auto keys = attempt_keys_of(g, request, who.email, "sign_in");
+    const auto keys = attempt_keys_of(g, request, base::to_string(who.user_id), "own_password");
     standing now;
     auto look = [&](db::transaction& tx) {
         now.hash = password_hash_of(tx, who.user_id).value_or("");
@@ -147,6 +151,8 @@ async::task<http::response> set_own_password_form(gateway& g, http::request& req
 // As password_letter_form, for a signed-in person.
 async::task<http::response> own_password_letter_form(gateway& g, http::request& request, const visitor& who)
 {
+    if (!is_way_on(g, "password"))
+        co_return g.pages.problem(404, reader_of(who));
     if (!g.passwords.mails_to(who.email))
         co_return g.pages.problem(404, reader_of(who));
     auto f = sent_form(request);
@@ -172,6 +178,8 @@ async::task<http::response> own_password_letter_form(gateway& g, http::request& 
 // A crash before COMMIT keeps the password. After COMMIT, sending the form again finds no password.
 async::task<http::response> remove_password_form(gateway& g, http::request& request, const visitor& who)
 {
+    if (!is_way_on(g, "password"))
+        co_return g.pages.problem(404, reader_of(who));
     require_fresh_sign_in(who);
     auto f = sent_form(request);
     f.finish();

@@ -4,6 +4,7 @@
 #include "handlers/boundary/browser_settings.hpp"
 #include "handlers/boundary/more_proof.hpp"
 #include "handlers/sign_in/own_passwords.hpp"
+#include "handlers/sign_in/providers.hpp"
 #include "storage/accounts/emails.hpp"
 #include "storage/accounts/roles.hpp"
 #include "storage/accounts/sessions.hpp"
@@ -129,6 +130,7 @@ async::task<nlohmann::json> profile_data(gateway& g, const visitor& who, const o
     const auto found = co_await g.db.transact(body);
     const page_words words(g.pages, who);
     auto data = page_data(g, who, words, found);
+    data["no_password"] = !is_way_on(g, "password");
     data["wrong"] = data["saved"] = nlohmann::json::object();
     if (!last.wrong.empty())
         data["wrong"][last.field] = words.text(last.wrong);

@@ -35,6 +35,11 @@ bool has_been_signed_in(const http::request& request)
     return last_way_of(request) || token_of(request);
 }
 
+bool came_by_telegram_before(const http::request& request)
+{
+    return last_way_of(request) == "telegram";
+}
+
 nlohmann::json ways_of_before(const gateway& g, const http::request& request, const std::string& next)
 {
     const auto language = reader_of(request).language;

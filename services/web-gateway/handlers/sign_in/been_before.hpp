@@ -17,6 +17,7 @@ namespace coursegate::web_gateway {
 // `signed_in_by`: as in accounts.sessions.
 void remember_way(http::response& answer, std::string_view signed_in_by);
 bool has_been_signed_in(const http::request& request);
+bool came_by_telegram_before(const http::request& request); // the last time
 
 // For the template `been_before`: {"last": {"sentence", "address", "label"}, "sign_in"}. `last` is missing if
 // the way of that time is unknown or switched off.

@@ -11,12 +11,31 @@
 
 #include <algorithm>
 #include <array>
+#include <sstream>
 
 namespace coursegate::web_gateway {
 namespace {
 
 constexpr std::string_view destination_cookie = "__Host-next";
 constexpr std::chrono::hours destination_lasts{1};
+constexpr std::size_t most_destinations = 4;
+constexpr std::size_t longest_cookie = 2000; // the longest `next` takes 1,336 bytes of it
+
+// The cookie has "<mark of the state>:<next in Base64>" for each tab, the newest first, with dots between.
+std::string mark_of(const std::string& state)
+{
+    return state.substr(0, 8) + ":";
+}
+
+std::vector<std::string> destinations_in(const http::request& request)
+{
+    const auto header = request.headers.get("Cookie");
+    std::istringstream cookie(cookie_of(header.value_or(""), destination_cookie).value_or(""));
+    std::vector<std::string> out;
+    for (std::string entry; std::getline(cookie, entry, '.');)
+        out.push_back(entry);
+    return out;
+}
 
 // "/shop/<id>", and what is below it.
 std::optional<base::uuid> product_in(std::string_view path)
@@ -76,18 +95,28 @@ base::secret token_and_next(const std::string& token, const std::string& next)
     return base::secret(next.empty() ? token : token + "&next=" + base::percent_encode(safe_next(next)));
 }
 
-void remember_destination(http::response& answer, const std::string& next)
+void remember_destination(
+    const http::request& request, http::response& answer, const std::string& state, const std::string& next)
 {
-    answer.headers.add("Set-Cookie",
-        next.empty() ? clear_cookie(destination_cookie)
-                     : set_cookie(destination_cookie, base::to_base64(next), destination_lasts));
+    auto value = mark_of(state) + base::to_base64(next);
+    auto earlier = destinations_in(request);
+    earlier.resize(std::min(earlier.size(), most_destinations - 1));
+    for (const auto& entry : earlier)
+        if (value.size() + entry.size() < longest_cookie)
+            value += "." + entry;
+    answer.headers.add("Set-Cookie", set_cookie(destination_cookie, value, destination_lasts));
 }
 
 std::string remembered_destination(const http::request& request)
 {
-    const auto header = request.headers.get("Cookie");
-    const auto next = base::from_base64(cookie_of(header.value_or(""), destination_cookie).value_or(""));
-    return next.has_value() && !next->empty() ? safe_next(*next) : std::string();
+    const auto state = request.query.get("state");
+    for (const auto& entry : destinations_in(request)) {
+        if (state && !entry.starts_with(mark_of(*state)))
+            continue;
+        const auto next = base::from_base64(entry.substr(entry.find(':') + 1));
+        return next.has_value() && !next->empty() ? safe_next(*next) : std::string();
+    }
+    return {};
 }
 
 async::task<std::string> purpose_of(gateway& g, const http::request& request, std::string next)

@@ -22,9 +22,11 @@ std::string with_next(const std::string& path, const std::string& next);
 // What a letter appends to "…?token=".
 base::secret token_and_next(const std::string& token, const std::string& next);
 
-// An empty `next` makes the browser forget the earlier one.
-void remember_destination(http::response& answer, const std::string& next);
-std::string remembered_destination(const http::request& request); // empty: none
+// Adds `next`, which may be empty, for the attempt with this `state`. The latest other tabs keep theirs.
+void remember_destination(
+    const http::request& request, http::response& answer, const std::string& state, const std::string& next);
+// That of the query's `state`; the newest if the query has no `state`. Empty: none.
+std::string remembered_destination(const http::request& request);
 
 // The sentence that says what signing in is for: "Sign in to buy “Python” for 1 500 ₽". Titles and prices come
 // from the database, never from `next`. Empty if there is nothing to say, or the database is down.

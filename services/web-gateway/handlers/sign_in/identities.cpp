@@ -71,7 +71,7 @@ async::task<http::response> unlink_identity_form(gateway& g, http::request& requ
         co_return g.pages.problem(404, reader_of(who));
     require_fresh_sign_in(who);
     const auto by = who.acting(request);
-    const auto on = providers_that_are_on(g);
+    const ways_on on{providers_that_are_on(g), is_way_on(g, "password"), is_way_on(g, "email")};
     auto body = [&](db::transaction& tx) {
         return unlink_identity(tx, by, who.user_id, *w, on, who.session_id);
     };

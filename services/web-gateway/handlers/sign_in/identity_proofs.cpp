@@ -9,10 +9,23 @@
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/input.hpp"
 
+#include <algorithm>
+#include <sstream>
+
 namespace coursegate::web_gateway {
 namespace {
 
 constexpr std::size_t longest_code = 2048;
+
+std::string usable_name(const std::string& text)
+{
+    try {
+        return checked_line(text, "name", 100);
+    }
+    catch (const refused&) {
+        return {};
+    }
+}
 
 identity of_google(const id_token_claims& c)
 {
@@ -28,16 +41,8 @@ identity of_google(const id_token_claims& c)
             out.verified_emails.clear(); // the address fails our validation
         }
     }
-    const auto name = [](const std::string& text) {
-        try {
-            return checked_line(text, "name", 100);
-        }
-        catch (const refused&) {
-            return std::string();
-        }
-    };
-    out.first_name = name(c.given_name);
-    out.last_name = name(c.family_name);
+    out.first_name = usable_name(c.given_name);
+    out.last_name = usable_name(c.family_name);
     return out;
 }
 
@@ -60,6 +65,8 @@ base::result<identity> of_telegram(const id_token_claims& c)
     out.provider = identity_provider::telegram;
     out.subject = std::to_string(*c.telegram_id);
     out.shown = shown_username(c.username);
+    out.first_name = usable_name(c.given_name);
+    out.last_name = usable_name(c.family_name);
     return out;
 }
 
@@ -85,6 +92,8 @@ async::task<base::result<identity>> prove_by_widget(const gateway& g, const http
     out.provider = identity_provider::telegram;
     out.subject = std::to_string(login.telegram_id);
     out.shown = shown_username(login.username);
+    out.first_name = usable_name(request.query.get("first_name").value_or("")); // the signature covers both
+    out.last_name = usable_name(request.query.get("last_name").value_or(""));
     co_return out;
 }
 
@@ -98,11 +107,33 @@ base::result<std::string> code_in(const http::request& request)
 
 } // namespace
 
-std::optional<std::string> attempt_in(const http::request& request)
+std::vector<std::string> attempts_in(const http::request& request)
 {
     const auto header = request.headers.get("Cookie");
-    auto cookie = cookie_of(header.value_or(""), attempt_cookie);
-    return cookie && is_token(*cookie) ? std::move(cookie) : std::nullopt;
+    std::istringstream cookie(cookie_of(header.value_or(""), attempt_cookie).value_or(""));
+    std::vector<std::string> out;
+    for (std::string number; out.size() < most_attempts && std::getline(cookie, number, '.');)
+        if (is_token(number))
+            out.push_back(number);
+    return out;
+}
+
+void keep_attempts(http::response& answer, const std::vector<std::string>& numbers)
+{
+    std::string value;
+    for (std::size_t i = 0; i < std::min(numbers.size(), most_attempts); ++i)
+        value += (i == 0 ? "" : ".") + numbers[i];
+    answer.headers.add("Set-Cookie",
+        value.empty() ? clear_cookie(attempt_cookie) : set_cookie(attempt_cookie, value, attempt_lasts));
+}
+
+std::optional<std::string> attempt_that_came_back(const gateway& g, const http::request& request)
+{
+    const auto state = request.query.get("state").value_or("");
+    for (const auto& number : attempts_in(request))
+        if (base::equal_in_constant_time(state, state_of(g, number)))
+            return number;
+    return std::nullopt;
 }
 
 std::string state_of(const gateway& g, const std::string& cookie)

@@ -57,7 +57,7 @@ async::task<http::response> lasting_way_page(gateway& g, http::request& request,
         data["ways"].push_back(std::move(one));
     }
     data["by_bot"] = has_bot(g) && !providers_that_are_on(g).contains(identity_provider::telegram);
-    data["by_password"] = !is_nobodys(who.email);
+    data["by_password"] = is_way_on(g, "password") && !is_nobodys(who.email);
     co_return g.pages.show("lasting_way", data, reader_of(who));
 }
 

@@ -13,6 +13,7 @@
 #include "handlers/sign_in/sign_in_links.hpp"
 #include "handlers/sign_in/stepik_sign_in.hpp"
 #include "handlers/sign_in/telegram_links.hpp"
+#include "storage/accounts/blank_accounts.hpp"
 #include "storage/accounts/emails.hpp"
 #include "storage/accounts/identities.hpp"
 #include "storage/accounts/invitations.hpp"
@@ -120,8 +121,10 @@ async::task<http::response> send_away(
     if (!remembered)
         co_return say_why(g, reader_of(request), 403, not_linked, session_over, "/login");
     auto out = http::response::redirect(*address);
-    out.headers.add("Set-Cookie", set_cookie(attempt_cookie, cookie, attempt_lasts));
-    remember_destination(out, a.next);
+    auto numbers = attempts_in(request);
+    numbers.insert(numbers.begin(), cookie);
+    keep_attempts(out, numbers);
+    remember_destination(request, out, state_of(g, cookie), a.next);
     out.headers.set("Cache-Control", "no-store");
     co_return out;
 }
@@ -134,7 +137,7 @@ enum class sign_in_result
     email_known, // an account that somebody uses has the address
     email_noted, // the same, but nobody has shown that the address is that account's
     nobody,
-    been_before, // a further account would be made in a browser that has been signed in
+    been_before, // a further account would be made, or a blank one entered
 };
 
 // A verified e-mail claims the account that waits for its owner, or gets a new one. It never opens an account
@@ -176,6 +179,11 @@ sign_in_result sign_in(db::transaction& tx, const gateway& g, const http::reques
                                  ? who.provider == identity_provider::telegram && is_for_strangers(a.next)
                                  : !find_user_by_email(tx, who.verified_emails.front());
     if (!owner && may_sign_up && !a.replaces && has_been_signed_in(request))
+        return sign_in_result::been_before;
+    // A blank account is as good as none, so ask wherever an unknown Telegram account would not get in at once.
+    if (owner && who.provider == identity_provider::telegram && !a.replaces &&
+        !came_by_telegram_before(request) && (!may_sign_up || has_been_signed_in(request)) &&
+        is_blank(tx, *owner))
         return sign_in_result::been_before;
     if (!owner && !who.verified_emails.empty()) {
         owner = account_by_email(tx, g, request, who, a.replaces);
@@ -236,7 +244,7 @@ async::task<http::response> sign_in_answer(
                                     : who.verified_emails.front());
     if (who.provider == identity_provider::telegram) {
         const telegram_account nobodys{std::stoll(who.subject), who.shown};
-        co_return co_await nobodys_telegram(g, request, nobodys, token);
+        co_return co_await nobodys_telegram(g, request, nobodys, token, a.next);
     }
     if (done != sign_in_result::nobody)
         co_return ask_for_own_way(g, request, who.provider, a.next, done == sign_in_result::email_noted);
@@ -270,10 +278,9 @@ async::task<http::response> link_answer(
 
 async::task<http::response> came_back(gateway& g, http::request& request, identity_provider w)
 {
-    const auto cookie = attempt_in(request);
-    const auto state = request.query.get("state").value_or("");
     // Check the state before consuming the attempt, so that a link from another site can't spoil a sign-in.
-    if (!cookie || !base::equal_in_constant_time(state, state_of(g, *cookie)))
+    const auto cookie = attempt_that_came_back(g, request);
+    if (!cookie)
         co_return co_await too_late(g, request, w);
     const auto hash = base::sha256(*cookie);
     auto body = [&](db::transaction& tx) { return take_attempt(tx, hash, w); };
@@ -420,11 +427,14 @@ async::task<http::response> provider_callback_page(gateway& g, http::request& re
         if (!w || !is_on(g, *w))
             co_return nothing_here(g, request);
         auto out = co_await came_back(g, request, *w);
-        // An older tab that comes back must not end the attempt of a newer one.
-        const auto cookie = attempt_in(request);
-        const auto state = request.query.get("state");
-        if (!cookie || !state || base::equal_in_constant_time(*state, state_of(g, *cookie)))
-            out.headers.add("Set-Cookie", clear_cookie(attempt_cookie));
+        // A tab that fails leaves the attempts of the other tabs. A tab that goes on ends them: those tabs then
+        // go on in this session, and don't replace it under the page that is already open.
+        const auto own = attempt_that_came_back(g, request);
+        auto others = attempts_in(request);
+        std::erase(others, own.value_or(""));
+        if ((own && out.status == 303) || !request.query.get("state"))
+            others.clear();
+        keep_attempts(out, others);
         co_return out;
     }
     catch (const refused&) {
@@ -446,13 +456,15 @@ async::task<http::response> widget_page(gateway& g, http::request& request)
 {
     if (!leads_to_widget(g, identity_provider::telegram))
         co_return nothing_here(g, request);
-    const auto cookie = attempt_in(request);
-    if (!cookie)
+    const auto numbers = attempts_in(request);
+    if (numbers.empty())
         co_return back_to_sign_in(g, request, 403, too_old, "", remembered_destination(request));
     nlohmann::json data;
     data["script"] = g.providers.telegram_widget_url + "/js/telegram-widget.js?22";
     data["bot"] = g.addresses.telegram_bot;
-    data["callback"] = "/login/telegram/callback?state=" + state_of(g, *cookie);
+    const auto state = state_of(g, numbers.front());
+    data["callback"] = "/login/telegram/callback?state=" + state;
+    data["another_way"] = "/login?resume=1&state=" + state;
     data["here"] = widget_address;
     data["strangers_script"] = true; // leaves out our own scripts
     auto out = g.pages.show("telegram_widget", data, reader_of(request));

@@ -250,7 +250,8 @@ async::task<http::response> widget_came(gateway& g, http::request& request)
     if (user)
         co_return say_why(g, reader_of(request), 403, heading, is_gone, "/login");
     const telegram_account nobodys{login.telegram_id, login.username};
-    co_return co_await nobodys_telegram(g, request, nobodys, login.signature);
+    const std::string no_destination;
+    co_return co_await nobodys_telegram(g, request, nobodys, login.signature, no_destination);
 }
 
 } // namespace coursegate::web_gateway

@@ -1,9 +1,11 @@
 #include "handlers/sign_in/telegram_links.hpp"
 
+#include "domain/sign_in/session.hpp"
 #include "domain/sign_in/sign_in.hpp"
 #include "handlers/boundary/more_proof.hpp"
 #include "handlers/boundary/sign_in_log.hpp"
 #include "handlers/boundary/staff.hpp"
+#include "handlers/sign_in/destination.hpp"
 #include "handlers/sign_in/own_passwords.hpp"
 #include "handlers/sign_in/providers.hpp"
 #include "handlers/sign_in/session_start.hpp"
@@ -273,21 +275,19 @@ kept_response mail_code(db::transaction& tx, const gateway& g, std::int64_t tele
 
 // ---- For people ----
 
-std::string token_in(http::request& request)
+http::response after_linking(const std::string& next)
 {
-    auto f = sent_form(request);
-    auto out = f.text("token");
-    f.finish();
-    return out;
+    return http::response::redirect(
+        next.empty() ? std::string(identities_address) + "?by_bot=1" : safe_next(next));
 }
 
 // A person whose Telegram is already linked goes on: most often the page was just opened again.
-async::task<http::response> gone(gateway& g, const visitor& who)
+async::task<http::response> gone(gateway& g, const visitor& who, const std::string& next)
 {
     auto body = [&](db::transaction& tx) { return identities_of(tx, who.user_id); };
     const auto linked = co_await g.db.transact(body);
     if (linked.contains(identity_provider::telegram))
-        co_return http::response::redirect(std::string(identities_address) + "?by_bot=1");
+        co_return after_linking(next);
     co_return say_why(g, reader_of(who), 404, link_heading, link_is_gone, identities_address);
 }
 
@@ -383,12 +383,12 @@ async::task<std::string> page_for_telegram(
     co_return g.addresses.site + confirm_address + "?token=" + token;
 }
 
-async::task<http::response> nobodys_telegram(
-    gateway& g, const http::request& request, const telegram_account& who, const std::string& signature)
+async::task<http::response> nobodys_telegram(gateway& g, const http::request& request,
+    const telegram_account& who, const std::string& signature, const std::string& next)
 {
     const auto page = co_await page_for_telegram(g, who, signature);
-    co_return say_why(g, reader_of(request), 403, say("You are not signed in"), nobody_linked_it, page,
-        title_of(identity_provider::telegram));
+    co_return say_why(g, reader_of(request), 403, say("You are not signed in"), nobody_linked_it,
+        with_next(page, next), title_of(identity_provider::telegram));
 }
 
 // A crash before COMMIT leaves no link, and a crash after COMMIT a link that nobody has seen. Either way the
@@ -418,13 +418,16 @@ async::task<http::response> own_bot_link_form(gateway& g, http::request& request
 async::task<http::response> confirm_telegram_page(gateway& g, http::request& request, const visitor& who)
 {
     const auto token = request.query.get("token").value_or("");
+    const auto next = request.query.get("next").value_or("");
     const auto hash = base::sha256(token);
     auto body = [&](db::transaction& tx) { return telegram_of_page(tx, hash); };
     const auto telegram = co_await g.db.transact(body);
     if (!telegram)
-        co_return co_await gone(g, who);
+        co_return co_await gone(g, who, next);
     nlohmann::json data;
     data["token"] = token;
+    data["next"] = next.empty() ? next : safe_next(next);
+    data["onward"] = safe_next(next);
     data["telegram"] = shown(*telegram);
     data["email"] = name_or_email("", who.email);
     data["press"] =
@@ -437,7 +440,10 @@ async::task<http::response> confirm_telegram_page(gateway& g, http::request& req
 async::task<http::response> confirm_telegram_form(gateway& g, http::request& request, const visitor& who)
 {
     require_fresh_sign_in(who);
-    const auto hash = base::sha256(token_in(request));
+    auto f = sent_form(request);
+    const auto hash = base::sha256(f.text("token"));
+    const auto next = f.text_or("next", "");
+    f.finish();
     const auto by = who.acting(request);
     auto body = [&](db::transaction& tx) -> std::optional<linking> {
         const auto telegram = telegram_of_page(tx, hash);
@@ -449,9 +455,9 @@ async::task<http::response> confirm_telegram_form(gateway& g, http::request& req
     };
     const auto done = co_await g.db.transact(body);
     if (!done)
-        co_return co_await gone(g, who);
+        co_return co_await gone(g, who, next);
     if (*done == linking::linked || *done == linking::known)
-        co_return http::response::redirect(std::string(identities_address) + "?by_bot=1");
+        co_return after_linking(next);
     co_return say_why(g, reader_of(who), 409, not_linked,
         *done == linking::somebody_elses ? of_another : has_another, identities_address,
         title_of(identity_provider::telegram));

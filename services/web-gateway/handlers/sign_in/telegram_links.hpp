@@ -26,9 +26,9 @@ async::task<std::string> page_for_telegram(
     gateway& g, const telegram_account& who, const std::string& signature);
 
 // The response to a sign-in with a Telegram account that no user has linked (staff may have noted its id). It
-// leads to that page, by way of any other sign-in method.
-async::task<http::response> nobodys_telegram(
-    gateway& g, const http::request& request, const telegram_account& who, const std::string& signature);
+// leads to that page, by way of any other sign-in method, and from there on to `next`, which may be empty.
+async::task<http::response> nobodys_telegram(gateway& g, const http::request& request,
+    const telegram_account& who, const std::string& signature, const std::string& next);
 
 // ---- For people ----
 

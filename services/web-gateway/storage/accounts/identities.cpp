@@ -2,6 +2,7 @@
 
 #include "domain/refused.hpp"
 #include "storage/accounts/blank_accounts.hpp"
+#include "storage/accounts/emails.hpp"
 #include "storage/accounts/sessions.hpp"
 #include "storage/accounts/users.hpp"
 #include "storage/accounts/way_in_notices.hpp"
@@ -110,6 +111,13 @@ linked_accounts held(db::transaction& tx, const base::uuid& user_id)
     if (rows.empty())
         throw refused(refusal::not_found, slug::user_not_found, "There is no such user.", "id");
     return read_linked(rows[0]);
+}
+
+// Several accounts may have one address, and a letter opens only one of them.
+bool opens_by_letter(db::transaction& tx, const base::uuid& user_id)
+{
+    const auto to = addressee_of(tx, find_user(tx, user_id).value().email);
+    return to.user_id == user_id && to.is_proved;
 }
 
 void set(db::transaction& tx, const base::uuid& user_id, identity_provider w,
@@ -227,13 +235,15 @@ linking link_identity(db::transaction& tx, const actor& by, const base::uuid& us
 }
 
 unlinking unlink_identity(db::transaction& tx, const actor& by, const base::uuid& user_id,
-    identity_provider w, const std::set<identity_provider>& on, const base::uuid& keeps)
+    identity_provider w, const ways_on& on, const base::uuid& keeps)
 {
     const auto before = held(tx, user_id);
     const auto at = before.subjects.find(w);
     if (at == before.subjects.end())
         return unlinking::not_there;
-    if (before.is_proved(w) && !before.opens_by(on, w) && !before.has_password)
+    const bool has_other_way = before.opens_by(on.providers, w) || (on.password && before.has_password) ||
+                               (on.email && opens_by_letter(tx, user_id));
+    if (before.is_proved(w) && !has_other_way)
         return unlinking::last_way_in;
     tell_of_way_in(tx, user_id, way_in::changed, texts::say("An account was unlinked: {way}"),
         {{"way", std::string(title_of(w))}});

@@ -54,10 +54,16 @@ enum class unlinking
     not_there,
     last_way_in, // nothing else would let the user in: nothing changed
 };
-// `on`: the providers that are set up here; others don't count as sign-in methods. Sessions begun through
-// this provider end, except `keeps`.
+// The ways in that are set up here and not switched off; others don't count as sign-in methods.
+struct ways_on
+{
+    std::set<identity_provider> providers;
+    bool password = false;
+    bool email = false; // counts if the user has proved the address
+};
+// Sessions begun through this provider end, except `keeps`.
 unlinking unlink_identity(db::transaction& tx, const actor& by, const base::uuid& user_id,
-    identity_provider w, const std::set<identity_provider>& on, const base::uuid& keeps);
+    identity_provider w, const ways_on& on, const base::uuid& keeps);
 
 // Whether the user could sign in without a password, through one of the providers in `on`.
 bool has_way_in(db::transaction& tx, const base::uuid& user_id, const std::set<identity_provider>& on);
