@@ -60,7 +60,7 @@ def _editor(x, y):
 
 def _bust(x, y):
     is_inside = (x - 88) ** 2 + (y - 70) ** 2 < 32 ** 2 or (x - 88) ** 2 + (y - 178) ** 2 < 66 ** 2
-    return (255, 255, 255) if is_inside else (110, 90 + y // 4, 210)
+    return (214, 220, 250) if is_inside else (110, 90 + y // 4, 210)
 
 
 def tell_story(author, product):
