@@ -47,9 +47,7 @@ async::task<http::response> block_sender_page(gateway& g, http::request& request
 // A crash before COMMIT changes nothing. After COMMIT, a resent form finds the sender refused.
 async::task<http::response> block_sender_form(gateway& g, http::request& request)
 {
-    auto f = sent_form(request);
-    const auto token = token_in(f.text("token"));
-    f.finish();
+    const auto token = token_in(http::query::parse(request.body).get("token").value_or(""));
     co_return co_await answer(g, request, token, true);
 }
 
