@@ -2,7 +2,7 @@
 
 #include "domain/input_checks.hpp"
 
-#include "coursegate/base/text.hpp"
+#include "coursegate/input/link.hpp"
 #include "coursegate/site/input.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
@@ -41,9 +41,7 @@ std::string written_markdown(std::string_view text, const std::string& field, st
 
 bool is_web_address(std::string_view text)
 {
-    const auto plain = base::lowered(text);
-    return (plain.starts_with("https://") || plain.starts_with("http://")) && !plain.ends_with("//") &&
-           plain.find_first_of(" \n<>\"") == plain.npos;
+    return input::is_honest_link(text) && text.find_first_of("<>\"") == text.npos;
 }
 
 std::vector<question> questions_in(std::string_view text)

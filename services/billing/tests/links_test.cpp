@@ -1,4 +1,6 @@
 #include "clients/fields.hpp"
+#include "domain/markdown.hpp"
+#include "handlers/buyer_pages/markdown_html.hpp"
 
 #include "coursegate/testkit/lying_links.hpp"
 
@@ -16,4 +18,16 @@ TEST_CASE("a link that lies is no page to pay at")
         CHECK(read(std::string(link)).empty());
     }
     CHECK(read("https://example.org/pay") == "https://example.org/pay");
+}
+
+TEST_CASE("a link that lies is no trailer, contact or document of a seller, and no link in a seller's text")
+{
+    using namespace coursegate::billing;
+    for (const std::string link : coursegate::testkit::lying_links) {
+        INFO(link);
+        CHECK(!is_web_address(link));
+        CHECK(html_of_markdown("<" + link + ">", 2).find("<a ") == std::string::npos);
+    }
+    CHECK(is_web_address("https://example.org/offer"));
+    CHECK(html_of_markdown("<https://example.org/offer>", 2).find("<a ") != std::string::npos);
 }

@@ -4,6 +4,7 @@
 #include "handlers/student/found_lesson.hpp"
 
 #include "coursegate/courses/told.hpp"
+#include "coursegate/input/link.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -42,10 +43,8 @@ nlohmann::json lines_of_answer(const std::string& answer)
     auto out = nlohmann::json::array();
     std::istringstream text(answer);
     for (std::string line; std::getline(text, line);) {
-        const bool is_link =
-            (line.starts_with("https://") || line.starts_with("http://")) && line.find(' ') == line.npos;
         if (!line.empty())
-            out.push_back({{"line", line}, {"is_link", is_link}});
+            out.push_back({{"line", line}, {"is_link", input::is_honest_link(line)}});
     }
     return out;
 }
