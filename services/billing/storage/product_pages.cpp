@@ -6,6 +6,7 @@
 #include "coursegate/db/rows.hpp"
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/images/images.hpp"
+#include "coursegate/site/limit_reached.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
 namespace coursegate::billing {
@@ -20,6 +21,8 @@ namespace {
 using texts::say;
 
 constexpr images::limits cover_limits{1280, 720, 120 * 1024};
+constexpr std::int64_t most_picture_bytes =
+    30'000'000; // of a seller: 200 products with both pictures at their largest
 constexpr images::limits face_limits{256, 256, 20 * 1024};
 
 constexpr db::statement select_story{"billing.story_of", R"(
@@ -52,6 +55,13 @@ constexpr db::statement upsert_texts{"billing.save_page_texts", R"(
 constexpr db::statement upsert_picture{"billing.save_picture", R"(
     insert into billing.product_pictures (product_id, kind, picture_id, jpeg) values ($1, $2, gen_random_uuid(), $3)
     on conflict (product_id, kind) do update set picture_id = excluded.picture_id, jpeg = excluded.jpeg)"};
+
+// Without the picture that a new one replaces. No lock, as in shop_limits.hpp.
+constexpr db::statement sum_pictures{"billing.sum_pictures", R"(
+    select coalesce(sum(octet_length(c.jpeg)), 0)::bigint as bytes
+    from billing.product_pictures c join billing.products p using (product_id)
+    where p.seller_id = (select seller_id from billing.products where product_id = $1)
+      and (c.product_id, c.kind) <> ($1, $2::text))"};
 
 constexpr db::statement delete_picture{
     "billing.remove_picture", "delete from billing.product_pictures where product_id = $1 and kind = $2"};
@@ -112,6 +122,12 @@ void save_picture(
     const auto jpeg = images::make_photo(file, kind == "face" ? face_limits : cover_limits);
     if (!jpeg.has_value())
         throw wrong(kind, say("Choose a JPEG or a PNG of at most 16 megapixels."));
+    const auto stored = db::get<std::int64_t>(tx.exec(sum_pictures, product_id, kind)[0], "bytes");
+    if (stored + std::ssize(*jpeg) > most_picture_bytes)
+        throw site::limit_reached(kind,
+            {std::string(say(
+                 "A seller's pictures may take {most} MB. Remove those of products that you no longer sell.")),
+                {{"most", std::to_string(most_picture_bytes / 1'000'000)}}});
     tx.exec(upsert_picture, product_id, kind, db::bytes(*jpeg));
 }
 

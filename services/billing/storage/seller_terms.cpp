@@ -7,6 +7,7 @@
 #include "coursegate/db/rows.hpp"
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/site/audit.hpp"
+#include "coursegate/site/limit_reached.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
 #include <nlohmann/json.hpp>
@@ -24,6 +25,7 @@ namespace {
 using texts::say;
 
 constexpr std::size_t longest_document = 40'000;
+constexpr std::int64_t most_terms_a_day = 20; // each version is kept, for the orders that saw it
 
 constexpr db::statement select_terms{"billing.terms_of", R"(
     select kind, legal_name, tax_number, offer, refunds, privacy, refund_days, refund_percents
@@ -33,6 +35,9 @@ constexpr db::statement select_terms{"billing.terms_of", R"(
 constexpr db::statement insert_terms{"billing.save_terms", R"(
     insert into billing.seller_terms (seller_id, kind, legal_name, tax_number, offer, refunds, privacy, refund_days,
       refund_percents) values ($1, $2, $3, $4, $5, $6, $7, $8, $9))"};
+
+constexpr db::statement count_terms{"billing.count_terms",
+    "select count(*) as n from billing.seller_terms where seller_id = $1 and since > now() - interval '1 day'"};
 
 constexpr db::statement select_waits{"billing.waits_for_terms", R"(
     select from billing.sellers s where seller_id = $1 and needs_terms
@@ -88,6 +93,10 @@ std::optional<seller_terms> terms_of(
 void save_terms(db::transaction& tx, const site::actor& by, const base::uuid& seller_id, seller_terms wish)
 {
     const auto t = checked_terms(std::move(wish));
+    if (db::get<std::int64_t>(tx.exec(count_terms, seller_id)[0], "n") >= most_terms_a_day)
+        throw site::limit_reached(
+            "offer", {std::string(say("A seller may change the terms {most} times a day. Go on tomorrow.")),
+                         {{"most", std::to_string(most_terms_a_day)}}});
     tx.exec(insert_terms, seller_id, t.kind, t.legal_name, t.tax_number, t.offer, t.refunds, t.privacy,
         t.refund_days, t.refund_percents);
     site::write_audit(tx, "billing", by, "seller.change", shown_at(tx, seller_id, "seller"), nullptr,

@@ -1,6 +1,10 @@
 #include "small_shop.hpp"
 
+#include "storage/product_pages.hpp"
 #include "storage/products.hpp"
+#include "storage/seller_terms.hpp"
+
+#include "coursegate/base/encoding.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -28,6 +32,30 @@ TEST_CASE("a seller has so many products and codes, and changes those that are t
     c.code_id = base::new_uuid();
     c.code = "TWELVE";
     CHECK_THROWS_WITH(save(), Contains("20000 promo codes"));
+}
+
+TEST_CASE("a seller's pictures and versions of the terms have an end")
+{
+    small_shop s;
+    const auto dot = base::from_base64(
+        "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAIAAACQd1PeAAAADElEQVR4nGNgYGAAAAAEAAH2FzhVAAAAAElFTkSuQmCC")
+                         .value();
+    const auto upload = [&](const std::string& product, const std::string& file) {
+        s.in([&](db::transaction& tx) { save_picture(tx, s.products.at(product), "cover", file); });
+    };
+    upload("course", dot);
+    s.sql("update billing.product_pictures set jpeg = repeat('x', 30000000)::bytea");
+    CHECK_THROWS_WITH(upload("module", dot), Contains("30 MB"));
+    upload("course", dot); // replaces the big picture
+    upload("module", dot);
+
+    const seller_terms terms{"person", "Clara", "", "An offer", "Never", "Little"};
+    const auto save = [&] { s.in([&](db::transaction& tx) { save_terms(tx, clara(), s.seller, terms); }); };
+    for (int i = 0; i < 20; ++i)
+        save();
+    CHECK_THROWS_WITH(save(), Contains("20 times a day"));
+    s.sql("update billing.seller_terms set since = since - interval '1 day'");
+    save();
 }
 
 TEST_CASE("gifts, orders that cost nothing and tries to pay have an end")
