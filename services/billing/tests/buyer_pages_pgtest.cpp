@@ -52,7 +52,7 @@ public:
     {
         const auto answer = gateway.post(anna, "/shop/" + base::to_string(product) + "/order",
             {{"once", value_of(page, "once")}, {"way", value_of(page, "way")}, {"email", "anna@example.org"},
-                {"code", code}});
+                {"code", code}, {"opens", value_of(page, "opens")}});
         CHECK(answer.status == 303);
         return answer.headers.get("Location").value_or("");
     }
@@ -159,6 +159,36 @@ TEST_CASE("a buyer is led to the provider, pays, and finds the videos open on th
     CHECK(says(receipt, "Одна тысяча пятьсот рублей 00 коп."));
     CHECK(says(receipt, "anna@example.org"));
     CHECK(std::count(receipt.begin(), receipt.end(), '\f') == 1); // pages
+}
+
+TEST_CASE(
+    "page, letter and receipt say alike how the videos open, and a change before the click is asked back",
+    "[buyer]")
+{
+    shop_front s;
+    const auto path = "/shop/" + base::to_string(s.product);
+    const auto before = s.shown(path);
+    CHECK(says(before, "All videos open at once."));
+    s.sql("update billing.seller_courses set for_buyers_since = now()");
+    const auto asked = s.gateway.post(s.anna, path + "/order",
+        {{"once", s.value_of(before, "once")}, {"way", s.value_of(before, "way")},
+            {"email", "anna@example.org"}, {"opens", s.value_of(before, "opens")}});
+    const std::string sentence = "Videos open one by one, as the lessons are passed on Stepik.";
+    CHECK(asked.status == 422);
+    CHECK(says(asked.text, "The seller has changed how the videos open."));
+    CHECK(says(asked.text, sentence));
+    CHECK(s.one("select count(*) from billing.orders") == "0");
+
+    const auto to = s.buys(asked.text);
+    s.sql("update billing.products set by_passing = false"); // the order keeps its way
+    s.there.pay(s.object());
+    s.look();
+    const auto letter = s.one("select body from billing.outbox where type = 'notice_wanted'"
+                              " and body::json->'data'->>'fact' like 'order/%/paid'");
+    CHECK(says(letter, "You have bought it. {how}"));
+    CHECK(says(letter, "Видео открываются по одному")); // in the language of the account
+    const auto receipt = text_of_pdf(s.shown(to.substr(0, to.find('?')) + "/receipt"));
+    CHECK(says(receipt, "Videos open one by one"));
 }
 
 TEST_CASE("a promo code shows its price before anything is paid, and a wrong one says why", "[buyer]")

@@ -107,7 +107,8 @@ async::task<http::response> order_form(const context& d, http::request& request,
     const auto product_id = site::path_uuid(request, "product");
     auto f = site::sent_form(request);
     const auto once = f.text("once");
-    const auto way = f.text_if_sent("way"); // nothing: the buyer only wants to check the code
+    const auto way = f.text_if_sent("way");     // nothing: the buyer only wants to check the code
+    const auto opens = f.text_if_sent("opens"); // as the page said; nothing: a page of the version before
     typed_order typed;
     typed.email = f.text_or("email", "");
     typed.code = f.text_or("code", "");
@@ -143,14 +144,21 @@ async::task<http::response> order_form(const context& d, http::request& request,
     typed.refusal = co_await begin_try(d, who, typed.code);
     if (typed.refusal)
         co_return co_await show_product(d, who, product_id, typed);
+    placed_order placed;
     auto place = [&](db::transaction& tx) {
-        auto out = place_order(tx, wish);
-        if (!out.refusal && typed.lesson_id != 0)
+        placed = place_order(tx, wish);
+        if (placed.refusal)
+            return;
+        if (opens && *opens != to_string(placed.order.opens)) // the rollback takes the order back
+            throw wrong("opens",
+                texts::say("The seller has changed how the videos open. Please read it before you buy."));
+        if (typed.lesson_id != 0)
             note_lesson_came_from(tx, wish.order_id, typed.lesson_id);
-        return out;
     };
-    const auto placed = co_await d.db.transact(place);
+    typed.error = co_await site::fault_in(d.pages, who, d.db.transact(place));
     co_await end_try(d, who, typed.code, placed.refusal);
+    if (!typed.error.empty())
+        co_return co_await show_product(d, who, product_id, typed);
     if (placed.refusal == order_refusal::price_changed && !typed.code.empty()) // typed, and not applied
         co_return http::response::redirect(path_with(product_id, typed));
     if (placed.refusal) {

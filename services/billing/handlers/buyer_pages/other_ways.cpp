@@ -11,6 +11,8 @@ std::vector<other_way> other_ways(db::transaction& tx, const order& o, const sit
     if (o.state != order_state::open || lacking(tx, o) != o.total)
         return {};
     const auto sold = find_product(tx, o.product_id).value_or(product{});
+    if (sold.opens != o.opens) // a new order would not be what the buyer has read
+        return {};
     std::map<currency, order_wish> wishes;
     std::vector<money> prices;
     for (const auto& price : sold.prices) {

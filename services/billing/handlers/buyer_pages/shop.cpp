@@ -261,6 +261,7 @@ nlohmann::json product_data(const context& d, const site::page_words& words, con
         {"once", base::to_string(base::new_uuid())}, {"in_app", is_in_app(who)}};
     if (v.what.opens_lessons())
         data["to_videos"] = way_to_videos(v.what);
+    data["opens"] = to_string(v.what.opens);
     data["how_it_opens"] = how_it_opens(words, v.what.opens);
     if (v.goes_on_from)
         data["ends"] = words.last_day(*v.goes_on_from);

@@ -71,6 +71,7 @@ const stored = (use) => {
 };
 const order = document.querySelector('#order');
 const product = document.querySelector('#order, .offer form')?.getAttribute('action').replace(/\/order$/, '');
+const opens = document.querySelector('[data-opens]')?.dataset.opens;
 const partsOf = (way) => Number(way.split(' ').pop());
 const kindOf = (way) => way.slice(0, way.lastIndexOf(' '));
 
@@ -80,7 +81,7 @@ function goOn() {
   stored(() => localStorage.removeItem('wish'));
   const button = order.querySelector('button.main');
   const isAsWished = partsOf(button.value) === 0 || (kindOf(button.value) === kindOf(wish.way) && partsOf(button.value) <= partsOf(wish.way));
-  if ('mayGoOn' in order.dataset && isAsWished && Date.now() - wish.at < wishLasts) order.requestSubmit(button);
+  if ('mayGoOn' in order.dataset && isAsWished && wish.opens === opens && Date.now() - wish.at < wishLasts) order.requestSubmit(button);
 }
 
 if (order) {
@@ -112,7 +113,7 @@ document.addEventListener('click', async (event) => {
   const target = event.target.closest('[data-way], [data-plays]');
   if (!target) return;
   const { way, plays } = target.dataset;
-  if (way) stored(() => localStorage.setItem('wish', JSON.stringify({ product, way, at: Date.now() })));
+  if (way) stored(() => localStorage.setItem('wish', JSON.stringify({ product, way, opens, at: Date.now() })));
   else if (!tried.has(target) && !event.ctrlKey && !event.metaKey && (plays !== 'trailer' || target.origin === player)) {
     event.preventDefault();
     const frame = await play(target);
