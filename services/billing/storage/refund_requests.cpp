@@ -28,6 +28,12 @@ using texts::say;
 constexpr db::statement select_request{"billing.refund_request",
     "select state, reason, answer, asked_at from billing.refund_requests where order_id = $1"};
 
+// An order that also opens lessons is not used up by a try.
+constexpr db::statement select_used_try{"billing.has_used_try", R"(
+    select from billing.orders o where order_id = $1
+      and not exists (select from jsonb_to_recordset(o.contents) as c(item_id uuid) where c.item_id is null)
+      and exists (select from fulfilment.v_used_units u where u.order_id = o.order_id))"};
+
 constexpr db::statement insert_request{
     "billing.ask_for_refund", "insert into billing.refund_requests (order_id, reason) values ($1, $2)"};
 
@@ -61,7 +67,8 @@ refund_standing refund_standing_of(db::transaction& tx, const order& o)
     for (const auto& r : refunds_of(tx, o.order_id))
         if (!r.is_by_itself && r.amount.currency == o.total.currency)
             out.left.parts -= r.amount.parts;
-    const bool is_used_up = o.ends_at && *o.ends_at <= base::now();
+    const bool is_used_up =
+        (o.ends_at && *o.ends_at <= base::now()) || !tx.exec(select_used_try, o.order_id).empty();
     out.may_ask = found.empty() && !o.is_given && out.left.parts > 0 && !is_used_up;
     out.waits = out.state == "asked";
     const auto asked_at = found.empty() ? base::now() : db::get<base::time_point>(found[0], "asked_at");

@@ -328,6 +328,53 @@ TEST_CASE("a buyer asks for the money by the scale that held at the order, and g
     CHECK(s.one("select count(*) from billing.refund_requests where reason <> ''") == "0");
 }
 
+TEST_CASE(
+    "a used try has no button for a refund, and a declined request tells its buyer why, once", "[buyer]")
+{
+    shop_front s;
+    const auto to = s.buys(s.shown("/shop?course=5"));
+    const auto purchase = to.substr(0, to.find('?'));
+    s.there.pay(s.object());
+    s.look();
+    const auto has_button = [&] { return s.shown(purchase).find("/refund-request") != std::string::npos; };
+    const auto asks = [&] {
+        return s.gateway.post(s.anna, purchase + "/refund-request", {{"reason", "Too hard"}}).status;
+    };
+    s.sql(R"(
+    insert into fulfilment.packages (package_id, course_id, title, units_a_day, lease_seconds, most_tries, retry_seconds)
+      values (gen_random_uuid(), 5, 'Homework', 1, 60, 1, 0);
+    insert into fulfilment.tasks (task_id, package_id, order_id, user_id, day)
+      select gen_random_uuid(), package_id, order_id, user_id, current_date from fulfilment.packages, billing.orders;
+    update billing.orders set contents = contents || (select jsonb_build_object('course_id', 5, 'item_id', package_id)
+      from fulfilment.packages))");
+    CHECK(has_button()); // the order has lessons, too
+    s.sql("update billing.orders set contents = contents - 0");
+    CHECK(!has_button());
+    CHECK(asks() == 422);
+    s.sql("update fulfilment.tasks set state = 'cancelled', ended_at = now()");
+    CHECK(has_button());
+    CHECK(asks() == 303);
+
+    const auto order_id = base::parse_uuid(purchase.substr(purchase.rfind('/') + 1)).value();
+    const auto declines = [&](const std::string& why) {
+        s.write([&](db::transaction& tx) { decline_refund(tx, s.clara, order_id, why); });
+    };
+    CHECK_THROWS_WITH(declines(" "), Catch::Contains("Tell the buyer"));
+    declines("The work was checked");
+    declines("A resent form");
+    s.write([&](db::transaction& tx) {
+        grant_refund(tx, s.clara, order_id, {100, currency::rub}, "stale tab");
+    });
+    CHECK(says(s.shown(purchase), "The work was checked"));
+    CHECK(!has_button());
+    CHECK(
+        s.one(
+            "select count(*) from billing.outbox where body::json->'data'->>'fact' like '%/refund-declined'") ==
+        "1");
+    CHECK(s.one("select count(*) from billing.refunds") == "0");
+    CHECK(s.state(order_id) == "paid");
+}
+
 TEST_CASE("what is paid in two tabs is there once, and its buyer reads that the rest comes back", "[buyer]")
 {
     shop_front s;
