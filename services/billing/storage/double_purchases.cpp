@@ -8,6 +8,7 @@ BOOST_DESCRIBE_STRUCT(double_purchase, (), (order_id, number, first_number, emai
 
 namespace {
 
+// One play is no sign of use: the page "Paid!" starts a video by itself.
 constexpr db::statement select_double_purchases{"billing.double_purchases", R"(
     select distinct on (b.number) b.order_id, b.number, a.number as first_number, b.email, b.title
     from billing.orders b join billing.orders a on a.user_id = b.user_id and a.number < b.number and a.state = 'paid'
@@ -18,6 +19,9 @@ constexpr db::statement select_double_purchases{"billing.double_purchases", R"(
       and b.total > 0 and b.given_by is null and coalesce(b.ends_at > now(), true)
       and not exists (select from jsonb_to_recordset(b.contents) as c(item_id uuid) where c.item_id is not null)
       and not exists (select from billing.payments p join billing.refunds r using (payment_id) where p.order_id = b.order_id)
+      and (select least(sum(w.plays_of_stayed), sum(w.plays_of_joined)) > 1 from accounts.v_joined_plays w
+        where w.user_id = b.user_id and exists (select from billing.entitlements e where e.order_id = b.order_id
+          and e.course_id = w.course_id and coalesce(e.lesson_id, w.lesson_id) = w.lesson_id)) is not true
     order by b.number, a.number limit 50)"};
 
 } // namespace

@@ -128,6 +128,13 @@ TEST_CASE(
           "' and id in (select user_id from billing.orders); update billing.orders set user_id = '" + stays +
           "'; update billing.entitlements set user_id = '" + stays + "'");
     CHECK(has(o.shown(o.author, ""), "Bought twice: orders"));
+    o.sql(
+        "insert into accounts.watched (course_id, lesson_id, user_id, plays_of_stayed, plays_of_joined) values"
+        " (5, 501, '" +
+        stays + "', 9, 1), (5, 502, '" + stays + "', 0, 1), (6, 601, '" + stays + "', 9, 9)");
+    CHECK(o.shown(o.author, "").find("Bought twice") == std::string::npos); // both were opened
+    o.sql("delete from accounts.watched where lesson_id = 502"); // only the page "Paid!" has played
+    CHECK(has(o.shown(o.author, ""), "Bought twice: orders"));
     CHECK(has(o.shown(o.author, second), "paid for the same in both"));
     CHECK(o.shown(o.author, first).find("in both") == std::string::npos);
     CHECK(o.post(o.author, second + "/refund",

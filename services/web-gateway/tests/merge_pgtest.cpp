@@ -140,6 +140,8 @@ TEST_CASE("two accounts of one person are joined after a look, and nothing that 
 
     const fields sure{{"csrf", clara.csrf()}, {"once", page.hidden("once")}, {"from", page.hidden("from")},
         {"reason", "one person"}};
+    s.g.sql("insert into accounts.watched (course_id, lesson_id, user_id, plays) values (5, 501, '" + id +
+            "', 2), (5, 501, '" + s.anna + "', 3), (5, 502, '" + s.anna + "', 4)");
     for (int i = 0; i < 2; ++i) // sent twice
         CHECK(clara.post("/admin/students/" + id + "/merge", sure).header("Location") ==
               "/admin/students/" + id + "?done=1");
@@ -159,6 +161,8 @@ TEST_CASE("two accounts of one person are joined after a look, and nothing that 
     CHECK(asked("revoke", s.anna) == "501 502");
     CHECK(s.g.count("accounts.audit_log where what = 'user.merge'") == 2);
     CHECK(s.g.one("select joined_to from accounts.v_joined_accounts where user_id = '" + s.anna + "'") == id);
+    CHECK(s.g.one("select string_agg(plays_of_stayed || '+' || plays_of_joined, ' ' order by lesson_id)"
+                  " from accounts.v_joined_plays") == "2+3 0+4");
 }
 
 TEST_CASE("an account that takes in one that was used is not open to its author any more")

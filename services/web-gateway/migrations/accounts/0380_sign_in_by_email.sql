@@ -1,6 +1,6 @@
 -- Why: an e-mail address is enough to sign in (decision 64). A letter's digits and link belong to an address, which may
 -- have no account yet.
--- Code before this migration still works: it only adds a table.
+-- Code before this migration still works: it only adds a table, a view and columns with defaults.
 
 create table email_sign_ins (
     sign_in_id   uuid primary key,
@@ -16,3 +16,10 @@ create table email_sign_ins (
 );
 create index email_sign_ins_by_email on email_sign_ins (lower(email));
 create index email_sign_ins_by_expiry on email_sign_ins (expires_at);
+
+-- How often each of two accounts had played the lesson when they were joined. Billing shows a seller what was bought
+-- twice only if one of the two purchases was never opened.
+alter table watched
+    add column plays_of_stayed integer not null default 0,
+    add column plays_of_joined integer not null default 0;
+create view v_joined_plays as select user_id, course_id, lesson_id, plays_of_stayed, plays_of_joined from watched;

@@ -77,11 +77,14 @@ constexpr db::statement note_joined{
 constexpr db::statement move_password{
     "accounts.move_password", "insert into accounts.password_hashes (user_id, hash) values ($1, $2)"};
 
+constexpr db::statement note_own_plays{"accounts.note_own_plays",
+    "update accounts.watched set plays_of_stayed = plays, plays_of_joined = 0 where user_id = $1"};
+
 constexpr db::statement move_watched{"accounts.move_watched", R"(
-    insert into accounts.watched as w (course_id, lesson_id, user_id, first_at, last_at, plays)
-    select course_id, lesson_id, $1, first_at, last_at, plays from accounts.watched where user_id = $2
+    insert into accounts.watched as w (course_id, lesson_id, user_id, first_at, last_at, plays, plays_of_joined)
+    select course_id, lesson_id, $1, first_at, last_at, plays, plays from accounts.watched where user_id = $2
     on conflict (course_id, lesson_id, user_id) do update set first_at = least(w.first_at, excluded.first_at),
-      last_at = greatest(w.last_at, excluded.last_at), plays = w.plays + excluded.plays)"};
+      last_at = greatest(w.last_at, excluded.last_at), plays = w.plays + excluded.plays, plays_of_joined = excluded.plays)"};
 
 constexpr db::statement move_watching{"accounts.move_watching", R"(
     insert into accounts.watching as w (user_id, course_id, lesson_id, part, position, played, ended_at, first_at, last_at)
@@ -261,6 +264,7 @@ merge_plan merge_accounts(
         request_grant(tx, by, stays, course_id, lesson_id);
     for (const auto& [course_id, lesson_id] : out.closes)
         request_revoke(tx, by, stays, course_id, lesson_id);
+    tx.exec(note_own_plays, stays);
     tx.exec(move_watched, stays, leaves);
     tx.exec(move_watching, stays, leaves);
     tx.exec(move_refusals, stays, leaves);
