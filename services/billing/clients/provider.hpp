@@ -187,7 +187,7 @@ public:
     // Nothing if the notice is not authentic: it is truncated, or its signature is wrong.
     virtual std::optional<notice> read_notice(const provider_account& a, const received_notice& n) const = 0;
 
-    // One page of the provider's own list from `since` on, for the nightly comparison. `from` is the previous
+    // One page of the provider's own list from `since` on, for the hourly comparison. `from` is the previous
     // page's `next`. Throws base::dependency_down.
     virtual async::task<listed_page> list(
         const provider_account& a, base::time_point since, const std::string& from) = 0;

@@ -1,4 +1,4 @@
-// The nightly comparison of a provider's own list with ours.
+// The hourly comparison of a provider's own list with ours. It also finds the refunds whose notices were lost.
 #include "storage/account_rows.hpp"
 #include "storage/differences.hpp"
 #include "storage/disputes.hpp"
@@ -41,7 +41,7 @@ constexpr db::statement select_not_there{"billing.payments_not_there", R"(
 
 constexpr db::statement update_compared{"billing.finish_comparison", R"(
     update billing.provider_accounts set compared_until = now(),
-      compare_at = date_trunc('day', now()) + interval '1 day' + random() * interval '2 hours'
+      compare_at = now() + interval '50 minutes' + random() * interval '10 minutes'
     where account_id = $1)"};
 
 std::optional<base::uuid> order_in(const std::string& reference)

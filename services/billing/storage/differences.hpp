@@ -1,5 +1,5 @@
 // billing.differences: mismatches between a provider's records and ours. The money is neither credited nor
-// refunded until staff decide. We find differences when we read a payment, and in the nightly comparison with
+// refunded until staff decide. We find differences when we read a payment, and in the hourly comparison with
 // the provider's list.
 #pragma once
 
@@ -70,7 +70,7 @@ void add_difference(db::transaction& tx, const found_difference& f);
 
 // ---- The comparison ----
 
-// Compares all of a seller's accounts with the providers' lists now, and not only at night.
+// Compares all of a seller's accounts with the providers' lists now, and not only each hour.
 void want_comparison(db::transaction& tx, const site::actor& by, const base::uuid& seller_id);
 
 struct due_comparison

@@ -1,5 +1,5 @@
 // Reversals: refunds and disputes as the provider reports them, wherever they began. A notice only makes the
-// payment due; the payment worker then reads the payment's reversals from the provider. The nightly comparison
+// payment due; the payment worker then reads the payment's reversals from the provider. The hourly comparison
 // finds the reversals whose notice was lost.
 //
 // A crash before the notice is stored: the provider resends it. A crash later: the payment is due again when

@@ -63,7 +63,7 @@ TEST_CASE("Stripe: a call that answers 500 for ever makes one session and one re
         CHECK(t.tell("stripe", t.at_stripe.notice_of("checkout.session.completed", "cs_0")) == 200);
         t.look();
     }
-    SECTION("by the nightly comparison")
+    SECTION("by the hourly comparison")
     {
         t.compare_lists();
     }
@@ -266,7 +266,7 @@ TEST_CASE("a key that does not open any more keeps nobody else's money waiting",
     CHECK(t.state(shut) == "open");
 }
 
-TEST_CASE("the nightly comparison finds what was paid unheard, sent back there, or paid twice", "[payments]")
+TEST_CASE("the hourly comparison finds what was paid unheard, sent back there, or paid twice", "[payments]")
 {
     till t;
     const auto id = t.order();

@@ -148,7 +148,7 @@ public:
                        " billing.refunds) d where look_at <= now()") == "0";
         });
     }
-    // The nightly comparison, and the payments that it has read again.
+    // The hourly comparison, and the payments that it has read again.
     void compare_lists()
     {
         const auto began = one("select now()::text");
@@ -158,6 +158,9 @@ public:
                        began + "'") == "0" &&
                    one("select count(*) from billing.payments where look_at is not null") == "0";
         });
+        CHECK(
+            one("select count(*) from billing.provider_accounts where compare_at > now() + interval '1 hour'") ==
+            "0");
     }
     // With its loops running.
     void until(const std::function<bool()>& done)

@@ -9,3 +9,6 @@ create index payments_with_reversals on payments (reversals_at) where reversals_
 alter table disputes
     add column object_id text, -- the provider's; null: staff have recorded the dispute
     add constraint disputes_once unique (payment_id, object_id);
+
+-- A refund whose notice is lost counts at the next comparison, so lists are compared each hour.
+alter table provider_accounts alter column compare_at set default now() + interval '1 hour';
