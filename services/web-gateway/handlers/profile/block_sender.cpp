@@ -23,6 +23,8 @@ async::task<http::response> answer(gateway& g, http::request& request, base::uui
     nlohmann::json data;
     data["token"] = base::to_string(token);
     data["is_refused"] = *is_refused;
+    data["here"] = "/block-sender?token=" + base::to_string(token); // another language keeps the page
+    data["has_session"] = reader_of(request).has_session;
     auto out = g.pages.show("block_sender", data, reader_of(request));
     out.headers.set("Cache-Control", "no-store");
     co_return out;
