@@ -586,6 +586,8 @@ TEST_CASE("an author finds a student on Stepik by e-mail, and links whom they kn
           404);
     CHECK(o.g.everything() == before);
 
+    // An author's number counts once the course's list has it, as it has whoever Stepik finds there.
+    o.g.sql("insert into fixture.v_enrolments (course_id, stepik_user_id) values (5, 901)");
     const fields link{
         {"csrf", o.csrf}, {"stepik_user_id", found.hidden("stepik_user_id")}, {"reason", "found by e-mail"}};
     CHECK(o.at.post(boris + "/account", link).status == 303);
