@@ -132,7 +132,21 @@ TEST_CASE(
     CHECK(s.buys(page).starts_with("/profile/way-in?needed=1&next=%2Fshop%2F"));
     CHECK(s.one("select count(*) from billing.orders") == "0");
     s.sql("update accounts.user_roles set course_id = 5"); // the seller's own code
-    CHECK(s.buys(page).ends_with("?pay=1"));
+    const auto to = s.buys(page);
+    CHECK(to.ends_with("?pay=1"));
+
+    // Nor does the session pay an order that is open already, by any way or in any currency.
+    s.sql("update accounts.user_roles set course_id = 6");
+    const auto purchase = to.substr(0, to.find('?'));
+    const auto own_way =
+        "/profile/way-in?needed=1&next=%2Fpurchases%2F" + purchase.substr(purchase.rfind('/') + 1);
+    for (const std::string way : {"yookassa", "transfer", "crypto_pay USDT 20"})
+        CHECK(s.gateway.post(s.anna, purchase + "/pay", {{"way", way}}).headers.get("Location") == own_way);
+    for (const auto& path : {to, purchase, purchase + "?again=1"})
+        CHECK(s.gateway.get(s.anna, path).headers.get("Location") == own_way);
+    CHECK(s.one("select count(*) from billing.payments") == "1");
+    s.sql("update accounts.sessions set lent_by = null"); // the buyer has chosen a way in
+    CHECK(says(s.shown(to), "https://pay.test/" + s.object()));
 }
 
 TEST_CASE("a buyer is led to the provider, pays, and finds the videos open on the way back", "[buyer]")

@@ -8,7 +8,6 @@
 #include "storage/orders.hpp"
 #include "storage/payments.hpp"
 #include "storage/product_pages.hpp"
-#include "storage/strangers.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/input.hpp"
@@ -49,15 +48,6 @@ async::task<http::response> lead_to_payment(const context& d, base::uuid order_i
 {
     co_await ask_for_money(d, order_id, std::move(way));
     co_return http::response::redirect(path_of_purchase(order_id) + "?pay=1");
-}
-
-// Whoever else holds the account would get the purchase, too. Only a code or a link of staff begins such a session.
-async::task<bool> needs_own_way(const context& d, const visitor& who, base::uuid product_id)
-{
-    if (who.shown.signed_in_by != "code" && who.shown.signed_in_by != "staff_link")
-        co_return false;
-    auto look = [&](db::transaction& tx) { return is_lent_by_another(tx, who.session_id, product_id); };
-    co_return co_await d.db.read_once(look);
 }
 
 // Replaces the order by an order in another currency; `key` is an offered_way's. The new order's id follows
@@ -120,8 +110,7 @@ async::task<http::response> order_form(const context& d, http::request& request,
 
     const bool is_lent = co_await needs_own_way(d, who, product_id);
     if (is_lent)
-        co_return http::response::redirect(
-            "/profile/way-in?needed=1&next=" + base::percent_encode(path_with(product_id, typed)));
+        co_return lead_to_own_way(path_with(product_id, typed));
 
     const auto chosen = offered_way::from(*way);
     order_wish wish;
@@ -185,6 +174,11 @@ async::task<http::response> pay_form(const context& d, http::request& request, c
     auto f = site::sent_form(request);
     const auto way = f.text("way");
     f.finish();
+    auto find = [&](db::transaction& tx) { return own_order(tx, who, order_id).product_id; };
+    const auto product_id = co_await d.db.read_once(find);
+    const bool is_lent = co_await needs_own_way(d, who, product_id);
+    if (is_lent)
+        co_return lead_to_own_way(path_of_purchase(order_id));
     if (way.find(' ') != way.npos) // a provider with a price
         co_return co_await pay_in_other_currency(d, who, order_id, way);
     auto look = [&](db::transaction& tx) {

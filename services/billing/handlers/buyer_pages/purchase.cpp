@@ -11,7 +11,9 @@
 #include "storage/refunds.hpp"
 #include "storage/sellers.hpp"
 #include "storage/shop_window.hpp"
+#include "storage/strangers.hpp"
 
+#include "coursegate/base/encoding.hpp"
 #include "coursegate/courses/trail.hpp"
 #include "coursegate/site/part.hpp"
 #include "coursegate/site/reading.hpp"
@@ -371,6 +373,20 @@ order own_order(db::transaction& tx, const visitor& who, const base::uuid& order
     return std::move(*found);
 }
 
+async::task<bool> needs_own_way(const context& d, const visitor& who, base::uuid product_id)
+{
+    if (who.shown.signed_in_by != "code" &&
+        who.shown.signed_in_by != "staff_link") // no other session is lent
+        co_return false;
+    auto look = [&](db::transaction& tx) { return is_lent_by_another(tx, who.session_id, product_id); };
+    co_return co_await d.db.read_once(look);
+}
+
+http::response lead_to_own_way(const std::string& next)
+{
+    return http::response::redirect("/profile/way-in?needed=1&next=" + base::percent_encode(next));
+}
+
 // A buyer who returns from the provider wants the result at once, so we ask the provider. The page also polls
 // every few seconds (?again); those requests only read our database.
 async::task<http::response> purchase_page(const context& d, http::request& request, const visitor& who)
@@ -386,6 +402,11 @@ async::task<http::response> purchase_page(const context& d, http::request& reque
         view = co_await d.db.snapshot(body);
         if (has_asked)
             break;
+    }
+    if (view.order.state == order_state::open) { // the page has the provider's link, or the bank details
+        const bool is_lent = co_await needs_own_way(d, who, view.order.product_id);
+        if (is_lent)
+            co_return lead_to_own_way(path_of_purchase(order_id));
     }
     if (request.query.get("cancelled"))
         view.came = arrival::cancelled;
