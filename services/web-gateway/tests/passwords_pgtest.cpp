@@ -276,6 +276,27 @@ TEST_CASE("letters are limited, and their page says when to come again")
     m.sign_in(); // signing in is none of their business
 }
 
+TEST_CASE("the longest password is set by a link that leads on to the longest address")
+{
+    mailing m;
+    browser b(m.g);
+    std::string password;
+    for (int i = 0; i < 128; ++i) // four bytes each
+        password += std::string("\xF0\x9F\x98") + static_cast<char>(0x80 + i * i % 61);
+    const auto next = "/shop?" + std::string(994, '=');
+    const auto query = "next=" + base::percent_encode(next);
+    const auto page = b.get(m.link(b) + "&" + query);
+    CHECK(page.says("action=\"/login/password/set?" + query + "\""));
+    CHECK(page.says("10 to 128 characters."));
+    const auto answer = b.post(
+        "/login/password/set?" + query, {{"csrf", page.hidden("csrf")}, {"token", page.hidden("token")},
+                                            {"password", password}, {"again", password}});
+    CHECK(answer.status == 303);
+    CHECK(answer.header("Location") == next);
+    browser other(m.g);
+    CHECK(mailing::by_password(other, "anna@example.org", password).status == 303);
+}
+
 TEST_CASE("what is wrong with a new password is said, and the link stays")
 {
     mailing m;
@@ -291,9 +312,9 @@ TEST_CASE("what is wrong with a new password is said, and the link stays")
         CHECK(answer.says(sentence));
         CHECK_FALSE(answer.says(password + "\""));
     };
-    refused("short", "short", "A password has at least 10 characters.");
+    refused("short", "short", "A password has 10 to 128 characters.");
     refused("long enough now", "long enough then", "The two passwords differ.");
-    refused(std::string(1025, 'x'), std::string(1025, 'x'), "A password has at least 10 characters.");
+    refused(std::string(129, 'x'), std::string(129, 'x'), "A password has 10 to 128 characters.");
     refused("qwertyuiop123", "qwertyuiop123", "This password is easy to guess");
     refused("anna-example", "anna-example", "This password is easy to guess"); // anna@example.org
     CHECK(m.g.count("accounts.password_hashes") == 0);

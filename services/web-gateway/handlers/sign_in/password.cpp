@@ -31,8 +31,10 @@ namespace {
 constexpr std::string_view sign_in_purpose = "password_csrf";
 constexpr std::string_view letter_purpose = "password_letter_csrf";
 constexpr std::string_view set_purpose = "password_set_csrf";
-constexpr std::size_t shortest_password = 10;  // characters
-constexpr std::size_t longest_password = 1024; // bytes
+constexpr std::size_t shortest_password = 10; // characters
+// A stranger's form holds a new password twice, and a character takes up to 12 bytes there. The rest of the 4 KB
+// is too little for `next`, so that stands in the form's address. Longer passwords that are set already sign in.
+constexpr std::size_t longest_password = 128; // characters
 
 constexpr auto wrong = say("This e-mail and this password do not belong together.");
 constexpr auto link_heading = say("This link does not work");
@@ -94,6 +96,7 @@ http::response show(const gateway& g, const http::request& request, std::string_
     data["next"] = s.next.empty() ? std::string() : safe_next(s.next);
     data["sign_in"] = with_next("/login", s.next);
     data["by_letter"] = with_next("/login/password/letter", s.next);
+    data["set_at"] = with_next("/login/password/set", s.next);
     data["token"] = s.token;
     data["held"] = s.held;
     data["error"] = std::move(error);
@@ -378,8 +381,9 @@ std::string_view fault_of_password(
 {
     if (password != again)
         return say("The two passwords differ.");
-    if (!is_utf8(password) || length_of(password) < shortest_password || password.size() > longest_password)
-        return say("A password has at least 10 characters.");
+    if (!is_utf8(password) || length_of(password) < shortest_password ||
+        length_of(password) > longest_password)
+        return say("A password has 10 to 128 characters.");
     about.push_back(site::name_of_school());
     if (input::is_easy_to_guess(password, about))
         return say(
@@ -461,8 +465,9 @@ async::task<http::response> set_password_form(gateway& g, http::request& request
 {
     if (!g.passwords.mails() || !is_way_on(g, "password"))
         co_return not_here(g, request);
-    const auto s = read_form(request, {{"token", &sent::token}, {"password", &sent::password},
-                                          {"again", &sent::again}, {"next", &sent::next}});
+    auto s =
+        read_form(request, {{"token", &sent::token}, {"password", &sent::password}, {"again", &sent::again}});
+    s.next = request.query.get("next").value_or("");
     if (!is_token(s.token))
         co_return g.pages.problem(403, reader_of(request));
     if (const auto complaint = complaint_about(g, request, set_purpose, s.csrf); !complaint.empty())
