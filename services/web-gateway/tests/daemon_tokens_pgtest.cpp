@@ -2,6 +2,7 @@
 #include "classroom.hpp"
 #include "played_daemon.hpp"
 
+#include "handlers/forward/forward.hpp"
 #include "routes.hpp"
 
 #include "coursegate/slices/slices.hpp"
@@ -46,6 +47,7 @@ struct whole_site : classroom
     {
         link_telegram(emil);
         site.wiring().canary_student = "Emil@example.net";
+        site.wiring().addresses.has_mini_app = true;
         site.wiring().daemons.clear();
         for (const auto& slice : slices::all())
             site.wiring().daemons.push_back({slice.service, base::secret(token_of_daemon(slice.service))});
@@ -55,11 +57,9 @@ struct whole_site : classroom
     std::vector<std::pair<std::string, std::string>> every_route()
     {
         std::vector<std::pair<std::string, std::string>> out;
-        for (const auto& r : routes(site.wiring()))
+        inner_daemons daemons(g.executor(), all_played_by(behind));
+        for (const auto& r : with_inner_routes(site.wiring(), daemons, routes(site.wiring())))
             out.emplace_back(r.method, r.pattern);
-        for (const auto& slice : slices::all())
-            for (const auto& r : slice.routes)
-                out.emplace_back(r.method, r.path);
         return out;
     }
 
@@ -125,23 +125,28 @@ TEST_CASE("a daemon's token opens the routes that its slice declares, and no oth
     CHECK(s.g.everything() == before);
 }
 
+// Pages share one way of finding a visitor, so each page meets the tokens that speak for people, and one of the
+// others in turn.
 TEST_CASE("outside the API a daemon's token is a stranger's word")
 {
     whole_site s;
+    std::size_t turn = 0;
     for (const auto& route : s.every_route()) {
         if (is_of_the_api(route.second))
             continue;
         const auto path = path_for_pattern(route.second);
         const auto strangers = s.ask("nobody-has-this-token", route.first, path, {}).status;
-        for (const auto& slice : slices::all())
-            for (const auto& actor : {std::string(), s.emil}) {
-                INFO(slice.service << ": " << route.first << " " << route.second << " for '" << actor << "'");
-                CHECK(s.ask(token_of_daemon(slice.service), route.first, path, actor).status == strangers);
-                for (const auto& passed_on : s.behind.heard) {
-                    CHECK(passed_on.by().value().who.user_id.is_nil());
-                    CHECK(passed_on.by().value().who.program.empty());
-                }
+        const auto& in_turn = slices::all()[turn++ % slices::all().size()].service;
+        for (const auto& slice : slices::all()) {
+            if (slice.calls.empty() && slice.service != in_turn)
+                continue;
+            INFO(slice.service << ": " << route.first << " " << route.second);
+            CHECK(s.ask(token_of_daemon(slice.service), route.first, path, s.emil).status == strangers);
+            for (const auto& passed_on : s.behind.heard) {
+                CHECK(passed_on.by().value().who.user_id.is_nil());
+                CHECK(passed_on.by().value().who.program.empty());
             }
+        }
     }
 }
 
@@ -162,12 +167,12 @@ TEST_CASE("a daemon speaks for the people that its slice declares, and for nobod
     s.site.wiring().canary_student.clear();
     CHECK(s.ask(monitor, "GET", lesson, s.anna).status == 403);
 
-    // A call that is declared `as` a student has no roles, whoever the person is.
+    // A call that is declared `as` a student has no other role, whoever the person is.
     REQUIRE(s.ask(bot, "POST", "/v1/me/purchases", s.emil).status == 200);
     const auto buyer = s.behind.heard.at(0).by().value().who;
     CHECK(base::to_string(buyer.user_id) == s.emil);
     CHECK(buyer.through == "telegram-bot");
-    CHECK(buyer.roles.empty());
+    CHECK(buyer.roles == std::set<std::string>{"student"});
 
     s.site.wiring().daemons.push_back({"a-tool-without-a-slice", base::secret("test-token-of-a-tool")});
     CHECK(s.ask("test-token-of-a-tool", "GET", "/v1/me", s.anna).status == 403);

@@ -202,9 +202,17 @@ TEST_CASE("what could be read in two ways goes nowhere")
     cases.emplace_back(post("Content-Length: +3\r\n"), 400);
     cases.emplace_back(post("Content-Length: 3\r\nX-Signature: 1\r\nx-signature: 2\r\n"), 400);
     cases.emplace_back(post("Content-Length: 3\r\nTransfer-Encoding : chunked\r\n"), 400);
+    // Before chunks are read, the gateway asks the daemon in words of its own whether it knows the address.
+    h.guests.next = [](wire::peer& p, const arrived& a) -> async::task<void> {
+        co_await p.say(plain(a.method == "OPTIONS" ? 204 : 200, ""));
+    };
+    const auto is_question = [](const arrived& a) {
+        return a.method == "OPTIONS" && a.body.empty() && a.times("Transfer-Encoding") == 0;
+    };
     for (const auto& [bytes, status] : cases) {
         INFO(bytes);
         CHECK(h.raw(bytes).status == status);
+        std::erase_if(h.guests.heard, is_question);
         CHECK(h.guests.heard.empty());
     }
     CHECK(h.raw(post("Content-Length: 3\r\nX-Signature: 1\r\n")).status == 200);

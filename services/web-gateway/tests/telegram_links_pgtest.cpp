@@ -203,7 +203,8 @@ TEST_CASE("a link of the profile, opened in Telegram, makes the account there th
     w.g.sql("update accounts.telegram_links set expires_at = now()");
     CHECK(w.link(45, "token", late).refusal() == "404 proof_not_found token");
     const auto stolen = make();
-    REQUIRE(w.b.post("/profile/sessions/end-all", {{"csrf", w.b.csrf()}}).status < 400);
+    REQUIRE(
+        w.b.post("/profile/sessions/end-all", {{"csrf", w.b.csrf()}, {"keep-telegram", "on"}}).status < 400);
     CHECK(w.link(45, "token", stolen).refusal() == "404 proof_not_found token");
 }
 
