@@ -248,7 +248,7 @@ TEST_CASE("an author invites a student whose account the author made, until the 
             .at("/id");
     REQUIRE(w.link(51, "token", token_on(invite(author, other))).status == 200);
     CHECK(w.by(claras, "PATCH", "/v1/users/" + other, R"({"telegram_id": 66})").refusal() ==
-          "403 forbidden id");
+          "404 user_not_found id"); // Oleg has none of the author's courses
 }
 
 TEST_CASE("a code that is mailed proves whose the account is, and guessing has an end")
