@@ -19,6 +19,11 @@ constexpr db::statement select_by_id{"students.by_id", R"(
       s.locale, s.time_zone, r.*
     from accounts.v_students s, telegram.rights_of(s.user_id) r where s.user_id = $1)"};
 
+constexpr db::statement select_finisher{"students.finisher", R"(
+    select user_id from accounts.v_students where stepik_user_id = $2 and not exists (
+      select lesson_id from learning.v_structure where course_id = $1 and gradable_steps > 0 and not vanished
+      except select lesson_id from learning.v_lesson_state where course_id = $1 and stepik_user_id = $2 and passed))"};
+
 constexpr db::statement upsert_language{"students.keep_language",
     "insert into telegram_users (telegram_id, language) values ($1, $2)"
     " on conflict (telegram_id) do update set language = excluded.language, changed_at = now()"};
@@ -50,6 +55,13 @@ std::optional<student> student_on_telegram(db::transaction& tx, std::int64_t tel
 std::optional<student> student_with_id(db::transaction& tx, const base::uuid& user_id)
 {
     return read(tx.exec(select_by_id, user_id));
+}
+
+std::optional<base::uuid> finisher_of(
+    db::transaction& tx, std::int64_t course_id, std::int64_t stepik_user_id)
+{
+    const auto rows = tx.exec(select_finisher, course_id, stepik_user_id);
+    return rows.empty() ? std::nullopt : std::optional(db::get<base::uuid>(rows[0], "user_id"));
 }
 
 void keep_language(db::transaction& tx, std::int64_t telegram_id, const std::string& language)

@@ -31,6 +31,10 @@ struct student
 std::optional<student> student_on_telegram(db::transaction& tx, std::int64_t telegram_id);
 std::optional<student> student_with_id(db::transaction& tx, const base::uuid& user_id);
 
+// The account of a student who has passed every lesson with tasks in the course; else nullopt.
+std::optional<base::uuid> finisher_of(
+    db::transaction& tx, std::int64_t course_id, std::int64_t stepik_user_id);
+
 // Stores the language of a person without an account (telegram_users.language).
 void keep_language(db::transaction& tx, std::int64_t telegram_id, const std::string& language);
 

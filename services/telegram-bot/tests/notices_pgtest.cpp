@@ -6,6 +6,7 @@
 #include "handlers/notices/ways_in.hpp"
 #include "storage/people.hpp"
 
+#include "coursegate/events/lesson_passed.hpp"
 #include "coursegate/events/sign_in_link_given.hpp"
 #include "coursegate/runtime/accounts.hpp"
 
@@ -61,6 +62,45 @@ TEST_CASE("a video that opens is told of once, however often its grants and even
     s.tell();
     CHECK(s.last_message().starts_with("🎉 <b>You have finished “C++ &amp; more”!</b>"));
     CHECK(s.count("telegram.messages") == 3); // the video is told apart
+}
+
+TEST_CASE("the end of a course is told once to a student whose videos were all open before")
+{
+    notice_school s;
+    const auto passes = [&](int from, int to, bool is_old = false) {
+        s.sql(R"(
+    insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed, steps_total, missing_steps,
+        passed_after, passed_before, seen_at, backfill)
+    select 5, 900, n, true, 2, 2, '{}', now(), now(), now(), false from generate_series()" +
+              std::to_string(from) + ", " + std::to_string(to) + ") n on conflict do nothing");
+        events::lesson_passed e;
+        e.course_id = 5;
+        e.stepik_user_id = 900;
+        e.lesson_id = to;
+        e.passed_before = e.seen_at = base::now();
+        e.backfill = is_old;
+        events::subscriptions subs;
+        subscribe_notices(subs, s.with);
+        const auto* entry = subs.find("telegram-bot.notices", "lesson_passed", 1);
+        REQUIRE(entry);
+        events::message_context context;
+        context.envelope = events::wrap("stepik-sync", e);
+        s.run([&]() -> async::task<void> { co_await entry->handler(context); });
+        s.tell();
+        return s.count("telegram.messages");
+    };
+    s.sql(R"(
+    insert into learning.enrolments (course_id, stepik_user_id, date_joined, last_read_at, first_seen_at,
+        in_first_sweep, found_by) values (5, 900, now(), now(), now(), false, gen_random_uuid()))");
+    for (int lesson = 501; lesson <= 509; ++lesson)
+        s.add_grant(s.anna, lesson);
+
+    CHECK(passes(501, 508) == 0);
+    CHECK(passes(509, 509, true) == 0);
+    CHECK(passes(509, 509) == 1);
+    CHECK(passes(509, 509) == 1);
+    CHECK(s.last_message().starts_with("🎉 <b>You have finished"));
+    CHECK(s.count("telegram.messages where body::text like '%https://example.org/app/finished/5%'") == 1);
 }
 
 TEST_CASE("videos that open within a minute come in one message, in the order of the course")

@@ -180,7 +180,7 @@ events::notice_wanted course_finished(
         say("You have finished “{course}”!"), say("Every task is solved. Congratulations!"),
         {{"course", title}});
     out.course_id = course_id;
-    out.leads_to("/dashboard", say("All my videos"));
+    out.leads_to("/finished/" + std::to_string(course_id), say("See my result"));
     return out;
 }
 
@@ -190,10 +190,11 @@ message wanted_message(const tools& with, const texts::voice& voice, const event
     const bool is_finish = what.fact.starts_with(finished_fact);
     out.html = (is_finish ? "🎉 <b>" : "🔔 <b>") + escaped_with_links(filled(voice, what.heading, what)) +
                "</b>\n\n" + escaped_with_links(filled(voice, what.text, what));
-    if (is_finish)
-        out.rows.push_back({all_videos(with, voice)});
-    else if (what.link && !with.site.empty())
-        out.rows.push_back({leading_to(with, *what.link, filled(voice, *what.button, what))});
+    if (what.link && !with.site.empty()) {
+        const auto label = filled(voice, *what.button, what);
+        out.rows.push_back(
+            {is_finish ? in_app(with, *what.link, label) : leading_to(with, *what.link, label)});
+    }
     return out;
 }
 

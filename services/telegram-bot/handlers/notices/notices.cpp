@@ -11,6 +11,7 @@
 
 #include "coursegate/async/loop.hpp"
 #include "coursegate/events/grant_issued.hpp"
+#include "coursegate/events/lesson_passed.hpp"
 #include "coursegate/log/log.hpp"
 
 #include <algorithm>
@@ -52,12 +53,28 @@ struct on_grant_issued
     }
 };
 
+struct on_lesson_passed
+{
+    tools& with;
+
+    async::task<events::verdict> operator()(const events::lesson_passed& e, events::message_context&) const
+    {
+        if (e.backfill) // an old pass is no news
+            co_return events::verdict::ack();
+        auto body = [&](db::transaction& tx) { note_finish(tx, e.course_id, e.stepik_user_id); };
+        co_await with.db.transact(body);
+        co_return events::verdict::ack();
+    }
+};
+
 } // namespace
 
 void subscribe_notices(events::subscriptions& subs, tools& with)
 {
     subs.on<events::grant_issued>(
         "telegram-bot.notices", "telegram_bot.on_grant_issued", on_grant_issued{with});
+    subs.on<events::lesson_passed>(
+        "telegram-bot.notices", "telegram_bot.on_lesson_passed", on_lesson_passed{with});
     subs.on<events::sign_in_link_given>(
         "telegram-bot.notices", "telegram_bot.on_sign_in_link_given", on_sign_in_link_given{with});
     subs.on<events::notice_wanted>(

@@ -2,6 +2,7 @@
 
 #include "handlers/notices/wanted.hpp"
 #include "handlers/notices/ways.hpp"
+#include "storage/students.hpp"
 #include "storage/unasked_notices.hpp"
 #include "storage/wanted_notices.hpp"
 
@@ -18,6 +19,7 @@ struct lesson_now
 {
     opening::standing at = opening::standing::coming;
     std::size_t position = 0; // in its course
+    bool moves = false;
     opened_video video;
 };
 
@@ -72,6 +74,7 @@ courses_now current_courses(const courses::student_view& v)
                 [&](const courses::student_course& other) { return other.syllabus->places.contains(id); });
             lesson_now now;
             now.at = standing_of(l);
+            now.moves = l.seen == courses::look::moving;
             now.position = course.lessons.size();
             now.video = {
                 c.course.id, id, l.t.lesson.name(), "/lessons/" + std::to_string(id), time_to_open(l.t)};
@@ -217,6 +220,21 @@ std::optional<base::uuid> tell_next_student(
         if (const auto& course = now.at(o.course_id); !o.is_backfill && course.finished_by == o.lesson_id)
             note_wanted(tx, course_finished(who->user_id, o.course_id, course.title));
     return taken;
+}
+
+void note_finish(db::transaction& tx, std::int64_t course_id, std::int64_t stepik_user_id)
+{
+    const auto user_id = finisher_of(tx, course_id, stepik_user_id);
+    if (!user_id)
+        return;
+    const auto now = current_courses(courses::read_view(tx, *user_id));
+    const auto found = now.find(course_id);
+    if (found == now.end())
+        return;
+    const auto& course = found->second;
+    if (course.silent.empty() && course.open > 0 && course.finished_by != 0 &&
+        !course.lessons.at(course.finished_by).moves)
+        note_wanted(tx, course_finished(*user_id, course_id, course.title));
 }
 
 } // namespace coursegate::telegram_bot

@@ -12,4 +12,8 @@ namespace coursegate::telegram_bot {
 std::optional<base::uuid> tell_next_student(
     db::transaction& tx, const tools& with, bool has_mail, std::optional<base::uuid>& taken);
 
+// After a pass: if the course is finished and the student has videos in it, asks for the notice of its end. Where
+// the last pass is opening a video, tell_next_student does that after the video's notice. A repeat changes nothing.
+void note_finish(db::transaction& tx, std::int64_t course_id, std::int64_t stepik_user_id);
+
 } // namespace coursegate::telegram_bot
