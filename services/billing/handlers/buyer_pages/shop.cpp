@@ -304,7 +304,10 @@ nlohmann::json product_data(const context& d, const site::page_words& words, con
 
     const auto email = typed.email.value_or(site::shown_email(who.email));
     data["email"] = email;
-    data["email_first"] = email.empty() || !typed.error.empty();
+    // An empty field above the button looks required, so it stays folded where no way to pay needs it.
+    const auto mails_receipt = [](const auto& way) { return needs_email(way.provider); };
+    data["email_first"] =
+        (email.empty() && std::ranges::any_of(v.ways, mails_receipt)) || !typed.error.empty();
     data["code"] = v.has_code ? code_of(typed.code) : typed.code;
     data["error"] = typed.error;
     if (v.refusal && !v.is_had) // else the page says so anyway
