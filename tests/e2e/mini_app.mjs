@@ -119,6 +119,7 @@ async function strangerBuys(page, user, watchesFirst, look) {
   }
   await heading(frame, 'The whole course');
   assert.match(await frame.getByRole('link', { name: 'I have been here before' }).getAttribute('href'), /\?start=link$/);
+  assert.ok(await frame.getByLabel('E-mail for the receipt').isHidden(), 'Stars need no address');
   await look(frame, 'product');
   await tap(() => frame.getByRole('button', { name: /250/ }).first().click());
   const [, { slug }] = await (await page.waitForFunction(() => events.find(([type]) => type === 'web_app_open_invoice'))).jsonValue();
@@ -242,14 +243,6 @@ try {
     await heading(leaving, 'Ви вийшли');
     await heading(await open(page, '/app', over), 'You are signed out');
 
-    // A stranger never leaves Telegram; on the phone the way leads through the free lesson.
-    const taps = await strangerBuys(page, student.stranger, screen === 'phone', look);
-    assert.ok(taps <= 4, `${taps} taps`);
-    console.log(`${screen}: ${taps} taps from /start to a bought video that plays`);
-
-    // The menu button shows a newcomer the shop.
-    await (await open(page, '/app', initData(99))).getByText('The whole course').first().waitFor();
-
     // Ways in that lead nowhere say what to do.
     await heading(await open(page, '/app', null), 'Telegram did not say who you are');
     await heading(await open(page, '/app', `${initData(student.telegram)}0`), 'You are not signed in');
@@ -258,6 +251,14 @@ try {
     assert.equal(await page.getByRole('link', { name: 'Open the bot' }).getAttribute('href'), `${telegram}/coursegate_bot`);
     await assertAccessible(page, 'outside');
     await page.screenshot({ path: `${pictures}/mini_app-${screen}-outside.png`, scale: 'css' });
+
+    // A stranger never leaves Telegram; on the phone the way leads through the free lesson.
+    const taps = await strangerBuys(page, student.stranger, screen === 'phone', look);
+    assert.ok(taps <= 4, `${taps} taps`);
+    console.log(`${screen}: ${taps} taps from /start to a bought video that plays`);
+
+    // The menu button shows a newcomer the shop.
+    await (await open(page, '/app', initData(99))).getByText('The whole course').first().waitFor();
     console.log(`${screen}: the Mini App in Telegram's frame, its buttons and its colours`);
   }, [/the server responded with a status of (403|410)/], // what is refused on purpose
   [site, sandbox]);

@@ -134,11 +134,16 @@ function back() {
   show(trail.pop() ?? home, false);
 }
 
+// The price at the bottom of a phone gives way to the button itself, as on the site.
+const nearButton = new IntersectionObserver((seen) => main.querySelector('.till')?.classList.toggle('away', seen.at(-1).isIntersecting));
+
 // After each change of what is shown: the title and Telegram's buttons.
 function settleView() {
   document.title = `${main.querySelector('h1')?.textContent ?? ''} · ${document.body.dataset.school}`;
   telegram.backButton(shown === home ? null : back);
   offerMain();
+  nearButton.disconnect();
+  if (main.querySelector('.till')) nearButton.observe(main.querySelector('.offer .card .main'));
   beenHere.hidden = !olderAccount;
   if (olderAccount) beenHere.querySelector('a').href = olderAccount;
   setTimeout(pursue); // after the view's own work
@@ -218,7 +223,7 @@ document.addEventListener('click', (event) => {
   const stays = token && isView(url) && link.dataset.outside === undefined && main.contains(link);
   if (!stays && !telegram.isThere) return; // outside Telegram a link is a link
   event.preventDefault();
-  if (stays && link.dataset.plays === 'lesson') show(url.pathname + url.search).then((is) => is && main.querySelector('form.player')?.requestSubmit());
+  if (stays && link.dataset.plays === 'lesson') show(url.pathname + url.search).then((is) => is && waitFor(playPart));
   else if (stays) show(url.pathname + url.search);
   else telegram.openOutside(url);
 });
