@@ -61,12 +61,16 @@ await onEachScreen(site, async (page, screen) => {
     assert.ok(taps <= 4, `${taps} taps`);
     console.log(`desk: bought by an e-mail address alone in ${taps} taps`);
 
+    await page.goto('about:blank'); // a live page would notice the lost session and navigate
     await page.context().clearCookies();
     taps = 0;
     await wantsIt();
     await tap(link('Sign in with Telegram'));
     await tap(link('Log in with Telegram')); // the widget's own button; Telegram's OpenID Connect has none
-    await tap(page.locator('ul.card a').last());
+    const newcomer = page.locator('ul.card a').last();
+    const [firstName] = (await newcomer.textContent()).split(' ');
+    await tap(newcomer);
+    await page.getByRole('banner').getByRole('link', { name: firstName }).waitFor();
     await page.getByLabel('E-mail for the receipt').fill('telegram@example.org'); // YooKassa needs one, and Telegram tells none
     await look('receipt');
     await tap(button(/^Buy for/));
@@ -93,6 +97,7 @@ await onEachScreen(site, async (page, screen) => {
     [used] = (await person.getAttribute('href')).match(/hash=\w+/);
     await person.click();
   };
+  await page.goto('about:blank');
   await page.context().clearCookies({ name: '__Host-session' });
   await wantsIt();
   await link('Sign in with Telegram').click();

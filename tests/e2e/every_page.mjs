@@ -38,8 +38,8 @@ const leadsOn = ['/login', '/login/password', '/login/link', '/login/email', '/l
 // Pictures of the main pages, in docs/pictures when asked for.
 const shown = { '/': 'home', '/dashboard': 'dashboard', '/lessons/{id}': 'lesson', '/admin/grants': 'grants',
   '/admin/students/{id}': 'student', '/admin/courses/{course_id}/media': 'media-map', '/admin/numbers': 'numbers',
-  '/admin/trouble': 'trouble', '/admin': 'today', '/admin/students': 'students', '/shop/{product}': 'product',
-  '/purchases/{order}': 'purchase', '/admin/sales': 'sales', '/admin/health': 'health' };
+  '/admin/trouble': 'trouble', '/admin': 'today', '/admin/students': 'students',
+  '/admin/sales': 'sales', '/admin/health': 'health' };
 
 function addressOf(route) {
   const path = route.replace(/\{[a-z_]+\}/g, (name, at) => {

@@ -56,13 +56,12 @@ async function buyAsStranger(page, screen, provider, atProvider = async () => {}
       await page.reload({ waitUntil: 'networkidle' });
     }
     await tap(watch);
-    await page.frameLocator('iframe.player').locator('body').waitFor({ state: 'attached' });
   } else {
     await tap(page.getByRole('button', { name: /^Pay \D?\d/ }));
     if (provider === 'crypto_pay') await tap(page.getByRole('link', { name: 'Back to the shop' }));
-    await plays(page);
-    assert.match(page.url(), /\/purchases\//);
   }
+  await plays(page);
+  if (screen !== 'plain') assert.match(page.url(), /\/purchases\//);
   await watched;
   assert.ok(taps <= most + (screen === 'plain' ? 3 : 0), `${screen}, ${provider}: ${taps} taps`);
   console.log(`${screen}, Stepik and ${provider}: ${taps} taps from "I want this" to the video`);
@@ -92,7 +91,7 @@ async function strangersWay(page, screen, look) {
     assert.ok(await page.getByRole('button', { name: /^Buy for/ }).isVisible(), 'an address alone has ordered');
     await page.goto(atProvider);
   });
-  await look('paid-playing');
+  await look('paid-playing', 'purchase');
   if (screen === 'phone') {
     await page.getByText('Ask for the money back').click();
     await page.getByLabel('What did not suit you?').fill('Too easy');
@@ -120,9 +119,13 @@ async function strangersWayWithoutScript(browser) {
 
 await onEachScreen(site, async (page, screen) => {
   const student = students[screen];
-  const look = async (name) => {
+  const look = async (name, inDocs) => {
     await assertAccessible(page, `${name}, ${screen}`);
     await page.screenshot({ path: `${pictures}/shop-${screen}-${name}.png`, fullPage: true, scale: 'css' });
+    if (!inDocs || !students.docs) return;
+    await page.emulateMedia({ colorScheme: 'light' });
+    await page.screenshot({ path: `${students.docs}/${inDocs}-${screen}.png`, scale: 'css' });
+    if (screen === 'phone') await page.emulateMedia({ colorScheme: 'dark' });
   };
   const atYooKassa = () => page.waitForURL(`${sandbox}/yookassa/pay/*`);
 
@@ -135,7 +138,13 @@ await onEachScreen(site, async (page, screen) => {
   await page.getByRole('link', { name: 'Python from the beginning' }).click();
   await page.getByRole('link', { name: /^Buy for/ }).waitFor();
   await page.getByText('Videos open one by one, as the lessons are passed on Stepik.').waitFor();
-  await look('product');
+  await look('product', 'product');
+  if (screen === 'phone') { // the price stays at the bottom once the button has scrolled away
+    await page.getByRole('heading', { name: 'What is in it' }).evaluate((heading) => heading.scrollIntoView());
+    await page.locator('.till').waitFor();
+    const { y, height } = await page.locator('.till').boundingBox();
+    assert.equal(Math.round(y + height), page.viewportSize().height);
+  }
   await signIn(page, site, shop, student);
 
   // from a locked lesson to where one pays
