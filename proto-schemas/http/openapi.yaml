@@ -3366,7 +3366,7 @@ paths:
                             student has used up theirs, see `/v1/devices`; foreign_buyers: see
                             `/v1/courses/{course_id}/foreign-buyers`; buyers_missing: Boomstream has lost more than one comparison
                             repairs; codes_shared: students of several authors keep a code that all of these know, because
-                            Boomstream did not take another one.
+                            Boomstream did not take another one; locks, free_lessons: see `/v1/courses/{course_id}/locks`.
                         course_id: {type: integer, format: int64, minimum: 1, nullable: true, description: 'Null: the whole installation.'}
                         sentence: {type: string, description: For people.}
                         detail: {type: string, description: In the words of Stepik or Boomstream; may be empty.}
@@ -4895,7 +4895,9 @@ components:
               problem:
                 type: string
                 nullable: true
-                description: refused, not_listed, video_missing, buyer_missing, one_subscription or devices_limited.
+                description: |
+                  refused, not_listed, video_missing, buyer_missing, one_subscription, devices_limited, or move_failed: the lock
+                  works, but Boomstream did not take an older student's code there, and the course's moves have stopped.
               detail: {type: string, description: Boomstream's words.}
     SubscriptionUse:
       type: object

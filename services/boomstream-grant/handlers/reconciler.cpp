@@ -70,6 +70,8 @@ round reconcile_round(db::transaction& tx, settings_cache& known, const base::ke
                 if (!n.free || n.follows || older == due_calls::first ||
                     static_cast<int>(out.calls.size()) >= permits)
                     continue;
+                if (n.way == lane::backfill && !s.who.may_leave.empty())
+                    continue; // claim_calls knows whether a move to a lock may go out
                 const auto& course = *courses.at(n.course_id);
                 if (!course.key_works || !course.connected || course.writes_paused || course.has_ended)
                     continue;

@@ -43,8 +43,10 @@ struct call
     lane way = lane::fresh;
     // Some grant of this (student, subscription) is confirmed already: a rotation or a repair.
     bool replaces = false;
-    bool moves = false; // see moved_codes.hpp
-    access what;        // for a revoke only key, subscription and hash count
+    bool moves = false;         // see moved_codes.hpp
+    bool moves_to_lock = false; // see lock_moves.hpp
+    bool is_first_move = false; // of those, and Boomstream's list must confirm it
+    access what;                // for a revoke only key, subscription and hash count
 };
 
 // The e-mail address used when Boomstream keeps another code for the student's real address. Each buyer has

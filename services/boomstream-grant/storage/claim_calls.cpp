@@ -33,6 +33,10 @@ constexpr db::statement select_due{"access.select_due_calls", R"(
         and not (b.state = 'wanted' and exists (select from buyers o where o.user_id = b.user_id
             and o.subscription_code = b.subscription_code and o.state = 'closing'
             and coalesce(o.hash_hmac = b.hash_hmac, true)))
+        -- Moves to locks wait for the course's first move, and for a person once one has failed.
+        and (b.lane = 'fresh' or not exists (select from moving_buyers m where m.buyer_id = b.buyer_id
+          and (m.is_stopped or m.is_untried and exists (select from moving_buyers o where o.course_id = c.course_id
+            and o.buyer_id < b.buyer_id))))
       order by b.follows, b.due_at limit $4 for update of b skip locked) d)",
     false};
 
@@ -62,7 +66,9 @@ constexpr db::statement select_call_parts{"access.select_call_parts", R"(
     select b.buyer_id, b.hash_box, b.ends_at, b.alias, b.moved_from is not null as moves, u.email,
       case when b.renew then coalesce(nullif(l.activations, 0), nullif(b.activations_most, 0), 0) end as activations,
       exists (select from grants g where g.user_id = b.user_id and g.subscription_code = b.subscription_code
-        and g.state = 'confirmed') as replaces
+        and g.state = 'confirmed') as replaces,
+      case when b.lane = 'backfill' then (select bool_or(is_untried) from moving_buyers m where m.buyer_id = b.buyer_id)
+        end as is_first_move -- null: no move to a lock
     from buyers b left join accounts.v_users u using (user_id) left join subscription_lists l using (subscription_code)
     where b.buyer_id = any($1::uuid[]))"};
 
@@ -143,6 +149,9 @@ void read_call_parts(const pqxx::row& row, call& c)
 {
     c.replaces = get<bool>(row, "replaces");
     c.moves = c.kind == call_kind::grant && get<bool>(row, "moves");
+    const auto is_first_move = get_optional<bool>(row, "is_first_move");
+    c.moves_to_lock = is_first_move.has_value();
+    c.is_first_move = is_first_move.value_or(false);
     c.what.ends_at = get<base::time_point>(row, "ends_at");
     c.what.has_alias = get<bool>(row, "alias");
     c.what.email =

@@ -51,9 +51,12 @@ constexpr db::statement follow_wishes{"access.follow_lock_wishes", R"(
       select $1, boom_media, purpose, asked_at, lesson_id, part, position, title, code from wanted
       on conflict (course_id, boom_media, purpose) do update set is_wanted = true, asked_at = excluded.asked_at,
         lesson_id = excluded.lesson_id, part = excluded.part, position = excluded.position, title = excluded.title,
-        former_code = excluded.former_code, problem = null,
+        former_code = excluded.former_code,
+        -- What waits for a person is not tried again because a lesson got another title or place.
+        problem = case when l.due_at is null and l.is_wanted and l.asked_at = excluded.asked_at then l.problem end,
         -- Without a problem a due_at in the future may be a claim, which must run out.
-        due_at = case when l.problem is not null then now() when l.is_wanted then l.due_at else greatest(l.due_at, now()) end
+        due_at = case when l.due_at is null and l.is_wanted and l.asked_at = excluded.asked_at then null
+          when l.problem is not null then now() when l.is_wanted then l.due_at else greatest(l.due_at, now()) end
       where (l.is_wanted, l.asked_at, l.lesson_id, l.part, l.position, l.title, l.former_code) is distinct from
         (true, excluded.asked_at, excluded.lesson_id, excluded.part, excluded.position, excluded.title, excluded.former_code)
       returning 1)

@@ -1,6 +1,7 @@
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/texts/catalogue.hpp"
 #include "domain/grants.hpp"
+#include "storage/lock_moves.hpp"
 #include "storage/moved_codes.hpp"
 #include "storage/provider_health.hpp"
 #include "storage/settlement.hpp"
@@ -110,6 +111,17 @@ void end_without_effect(db::transaction& tx, settlement& s, const std::vector<co
         tx.exec(want_grants_again, waiting, waiting_reasons, db::times(waiting_due));
 }
 
+void note_keys(db::transaction& tx, settling& out, const std::map<std::int64_t, std::string>& bad,
+    const std::set<std::int64_t>& noted_lately)
+{
+    for (const auto& [id, words] : bad) {
+        out.good.erase(id);
+        out.bad.insert(id);
+    }
+    std::erase_if(out.good, [&](std::int64_t id) { return noted_lately.contains(id); });
+    note_health(tx, out.good, bad);
+}
+
 } // namespace
 
 settling settle_calls(
@@ -123,7 +135,7 @@ settling settle_calls(
 
     std::set<std::int64_t> good;
     additions granted;
-    flights extended, renewed, lost, buried, unknown, stopped, put_off;
+    flights extended, renewed, lost, buried, unknown, stopped, put_off, not_moved;
     std::vector<std::int64_t> renewed_devices;
     times extended_to, extended_ends;
     std::vector<std::string> lost_reasons, unknown_reasons;
@@ -137,12 +149,14 @@ settling settle_calls(
         }
         if (!r.refused || r.refused->code == outcome::rejected)
             good.insert(made.course_id); // even a rejection proves that the key works
-        if (!r.refused && made.moves && made.kind == call_kind::grant) {
+        if (!r.refused && (made.moves || made.is_first_move)) {
             unknown.add(made.buyer_id, made.flight);
             unknown_reasons.emplace_back(read_back_first);
         }
         else if (made.moves && r.refused && r.refused->code == outcome::other_code)
             stopped.add(made.buyer_id, made.flight);
+        else if (made.moves_to_lock && r.refused && r.refused->code == outcome::other_code)
+            not_moved.add(made.buyer_id, made.flight);
         else if (made.moves && r.refused && made.kind == call_kind::grant && r.refused->needs_person)
             put_off.add(made.buyer_id, made.flight);
         else if (!r.refused && made.kind == call_kind::grant) {
@@ -187,13 +201,8 @@ settling settle_calls(
     stop_moves(
         tx, stopped, std::string(texts::say("Boomstream answered with another code than the one sent.")));
     put_off_moves(tx, put_off);
-
-    for (const auto& [id, words] : bad) {
-        s.out.good.erase(id);
-        s.out.bad.insert(id);
-    }
-    std::erase_if(s.out.good, [&](std::int64_t id) { return noted_lately.contains(id); });
-    note_health(tx, s.out.good, bad);
+    stop_lock_moves(tx, not_moved);
+    note_keys(tx, s.out, bad, noted_lately);
     return s.finish();
 }
 

@@ -4,6 +4,7 @@
 #include "coursegate/texts/catalogue.hpp"
 #include "domain/moscow_time.hpp"
 #include "storage/activations.hpp"
+#include "storage/lock_moves.hpp"
 #include "storage/moved_codes.hpp"
 #include "storage/provider_health.hpp"
 #include "storage/sealed.hpp"
@@ -29,9 +30,10 @@ constexpr db::statement look_for_unclear{"access.look_for_unclear", R"(
           and (l.activations > 0 or coalesce(l.ask_number_at, '-infinity') <= now())) as buyers)"};
 
 constexpr db::statement select_unknown{"access.select_unknown", R"(
-    select course_id, subscription_code, bool_or(moved_from is null) as is_urgent from (
-      select course_id, subscription_code, moved_from from buyers where asked_until <= now()
-      union all select course_id, subscription_code, moved_from from buyers where read_from <= now()
+    select course_id, subscription_code, bool_or(moved_from is null
+      and not exists (select from moving_buyers m where m.buyer_id = u.buyer_id)) as is_urgent from (
+      select buyer_id, course_id, subscription_code, moved_from from buyers where asked_until <= now()
+      union all select buyer_id, course_id, subscription_code, moved_from from buyers where read_from <= now()
         and asked_until is not null) u
     where course_id = any($1::bigint[]) and not exists (select from subscription_lists l
       where l.subscription_code = u.subscription_code and l.next_at > now())
@@ -44,7 +46,8 @@ constexpr db::statement take_slot{"access.take_list_slot", R"(
 // `certain`: the call can't still be running, so a buyer that is not listed does not exist.
 constexpr db::statement select_unknown_calls{"access.select_unknown_calls", R"(
     select buyer_id, flight, user_id, state, hash_box, ends_at, asked_until <= now() as certain, renew,
-      moved_from is not null and state = 'asked' as moves, coalesce(reason = $3, false) as was_answered from buyers
+      moved_from is not null and state = 'asked' as moves, coalesce(reason = $3, false) as was_answered,
+      exists (select from moving_buyers m where m.buyer_id = b.buyer_id) as moves_to_lock from buyers b
     where subscription_code = $1 and course_id = $2 and (asked_until <= now() and buyer_id <> all($4::uuid[])
         or (read_from <= now() and asked_until is not null)))"};
 
@@ -144,6 +147,7 @@ std::vector<unknown_call> take_unknown(db::transaction& tx, const base::keyring&
         c.certain = get<bool>(row, "certain");
         c.renew = get<bool>(row, "renew");
         c.moves = get<bool>(row, "moves");
+        c.moves_to_lock = get<bool>(row, "moves_to_lock");
         c.was_answered = get<bool>(row, "was_answered");
         auto hash = open_hash(keys, c.buyer_id, db::get_bytes(row, "hash_box"));
         if (hash.has_value())
@@ -166,7 +170,7 @@ settling settle_unknown(db::transaction& tx, const std::vector<read_back>& all)
 
     additions granted;
     granted.replaces = true;
-    flights absent, buried, repeated, extended, early, unreadable, stopped;
+    flights absent, buried, repeated, extended, early, unreadable, stopped, moved, not_moved;
     bool some_moved = false;
     times extended_to, extended_ends;
     std::vector<std::int64_t> extended_devices;
@@ -181,7 +185,11 @@ settling settle_unknown(db::transaction& tx, const std::vector<read_back>& all)
             granted.ends.push_back(r.there->ends_at);
             granted.devices.push_back(r.there->activations_left.value_or(-1));
             some_moved = some_moved || c.moves;
+            if (c.moves_to_lock)
+                moved.add(c.buyer_id, c.flight);
         }
+        else if (c.moves_to_lock && c.was_answered)
+            not_moved.add(c.buyer_id, c.flight);
         else if (c.moves && c.was_answered)
             stopped.add(c.buyer_id, c.flight);
         else if (c.state == buyer_state::asked)
@@ -204,6 +212,8 @@ settling settle_unknown(db::transaction& tx, const std::vector<read_back>& all)
         note_moved(tx);
     stop_moves(tx, stopped,
         std::string(texts::say("Boomstream said that it took the new code, and does not have it.")));
+    stop_lock_moves(tx, not_moved);
+    note_moved_to_lock(tx, moved);
     s.bury(buried);
     s.extend(extended, extended_to, extended_ends);
     s.renew(extended, extended_devices);
@@ -214,7 +224,7 @@ settling settle_unknown(db::transaction& tx, const std::vector<read_back>& all)
         tx.exec(repeat_calls, repeated.ids, repeated.numbers);
     if (!early.empty())
         tx.exec(read_later, early.ids, early.numbers);
-    s.out.calls_wait = !absent.empty() || !repeated.empty();
+    s.out.calls_wait = !absent.empty() || !repeated.empty() || !moved.empty();
     return s.finish();
 }
 

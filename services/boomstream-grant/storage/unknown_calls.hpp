@@ -21,10 +21,11 @@ struct unknown_call
     buyer_state state = buyer_state::asked; // asked: was it added? closing: deleted? live: moved its end?
     base::secret hash;                      // empty: its box can't be opened
     base::time_point ends_at{};
-    bool certain = false;      // asked_until has passed: the call can't still be running
-    bool renew = false;        // live: was it given new devices?
-    bool moves = false;        // see moved_codes.hpp
-    bool was_answered = false; // the call succeeded; a moved code is verified anyway
+    bool certain = false;       // asked_until has passed: the call can't still be running
+    bool renew = false;         // live: was it given new devices?
+    bool moves = false;         // see moved_codes.hpp
+    bool moves_to_lock = false; // see lock_moves.hpp
+    bool was_answered = false;  // the call succeeded; a moved code is verified anyway
 };
 
 struct unclear

@@ -62,7 +62,7 @@ struct locked_course : world
     std::string open_in(const base::uuid& user)
     {
         return one(
-            "select string_agg(subscription_code, ' ' order by confirmed_at, lesson_id) from access.v_grants"
+            "select string_agg(subscription_code, ' ' order by asked_at, lesson_id) from access.v_grants"
             " where state = 'confirmed' and user_id = '" +
             base::to_string(user) + "'");
     }
@@ -99,6 +99,75 @@ TEST_CASE(
             return c.stub.count("SBXGROUP") == 0 && c.stub.count("LOCK9") == 1;
         };
         co_await c.until("both of her buyers are gone", gone);
+    });
+}
+
+TEST_CASE("moves begin with one buyer that is read back, and stop when Boomstream does not take a code")
+{
+    locked_course c;
+    c.settings.budget.concurrency = 1;
+    c.play([&]() -> async::task<void> {
+        const auto left = [&] {
+            return c.number("select count(*) from access.grants where subscription_code = 'SBXGROUP'");
+        };
+        const std::function<bool()> quiet = [&] { return c.quiet(); };
+        const std::function<bool()> is_told = [&] {
+            return c.number("select count(*) from access.v_faults where kind = 'locks'") == 1;
+        };
+        const auto tell_of = [&](const std::string& change) -> async::task<void> {
+            c.sql(change);
+            events::lesson_media_changed e;
+            e.course_id = course_id;
+            e.lesson_ids = {11};
+            co_await c.deliver(e);
+        };
+        // Whatever the clock does, nobody is asked for again, and everybody keeps watching.
+        const auto stays_stopped = [&](int calls) -> async::task<void> {
+            co_await c.until("the author is told", is_told);
+            for (int i = 0; i < 2; ++i) {
+                co_await c.daemons.at(0)->grants.move_to_locks();
+                co_await c.until("the moves are called off", quiet);
+            }
+            CHECK(is_told());
+            CHECK(c.stub.calls["addbuyer"] == calls);
+            CHECK(c.number("select count(*) from access.grants where state = 'confirmed'") == 8);
+            CHECK(c.number("select count(*) from access.grants") == 8);
+        };
+        const std::string ask_again = "update catalog.courses set locks_asked_at = now()";
+        const std::string rename = "update learning.stepik_lessons set title = 'new'";
+        c.buy(c.ann);
+        c.buy(c.bob);
+        const std::function<bool()> in_group = [&] { return left() == 8 && c.quiet(); };
+        co_await c.until("both are in the group", in_group);
+        co_await c.lock_all();
+
+        c.stub.next = {ugly::forgotten};
+        co_await c.daemons.at(0)->grants.move_to_locks();
+        co_await c.not_found_early();
+        CHECK(c.number("select count(*) from access.moving_buyers") == 4);
+        c.nothing_is_under_way();
+        co_await stays_stopped(3);
+        co_await tell_of(rename);
+        co_await stays_stopped(3);
+
+        co_await tell_of(ask_again);
+        CHECK_FALSE(is_told());
+        c.sql("update access.subscription_lists set next_at = now()");
+        co_await c.daemons.at(0)->grants.move_to_locks();
+        const std::function<bool()> one_moved = [&] { return left() == 4; };
+        co_await c.until("one student has moved", one_moved);
+        CHECK(c.stub.calls["listbuyers"] == 3); // two for the forgotten buyer, and one now
+        c.sql("update access.buyers set due_at = now() where state = 'closing'");
+        co_await c.until("that student has left the group", quiet);
+
+        c.stub.keeps_old_code = true;
+        for (const auto* lock : {"LOCK6", "LOCK7", "LOCK8", "LOCK9"})
+            c.stub.buyers[lock]["999999999"].email = c.stub.buyers["SBXGROUP"].begin()->second.email;
+        co_await c.daemons.at(0)->grants.move_to_locks();
+        co_await stays_stopped(8);
+        CHECK(left() == 4);
+        CHECK(c.outbox("grant_issued") == 8);
+        CHECK(c.outbox("grant_failed") == 0);
     });
 }
 

@@ -19,12 +19,13 @@ create table locks (
     subscription_code text,                               -- null: not made yet, or the answer was lost
     ready_at          timestamptz,                        -- read back: it holds the video
     left_former       boolean     not null default false, -- Boomstream took the video out of the author's subscription
+    has_moved_buyer   boolean     not null default false, -- read back: an older student has their code here, too
     -- The work.
     due_at            timestamptz default now(),          -- also the end of a claim; null: nothing to do
     claims            int         not null default 0,
     failures          int         not null default 0,     -- refusals in a row
     problem           text        check (problem in ('refused', 'not_listed', 'video_missing', 'buyer_missing', 'one_subscription',
-                                                     'devices_limited')),
+                                                     'devices_limited', 'move_failed')),
     detail            text        not null default '',    -- Boomstream's words
     unique (course_id, boom_media, purpose)
 );
@@ -45,6 +46,15 @@ alter table buyers
 drop index buyers_due;
 create index buyers_due on buyers (course_id, lane, follows, due_at) where due_at is not null;
 create index buyers_that_stay on buyers (user_id) where may_move and state = 'closing';
+
+-- The buyers that older students are about to get in a lock, while the author's subscription still serves them.
+create view moving_buyers as
+    select b.buyer_id, b.course_id,
+           exists (select from locks o where o.course_id = b.course_id and o.problem = 'move_failed' and o.is_wanted) as is_stopped,
+           not exists (select from locks o where o.course_id = b.course_id and o.has_moved_buyer) as is_untried
+    from grants g join buyers b using (user_id, course_id, subscription_code) join locks l using (course_id, subscription_code)
+    where g.moves and g.state in ('wanted', 'asked', 'failed') and b.state in ('wanted', 'asked') and b.lane = 'backfill'
+        and not l.left_former;
 
 create or replace view v_media as
     select m.course_id, m.boom_media, m.seconds, m.poster_id, l.subscription_code as lock_code, l.left_former
@@ -73,3 +83,22 @@ create view v_free_lessons as
     select course_id, lesson_id from locks l where purpose = 'visitors' and is_wanted group by course_id, lesson_id
     having bool_and(exists (select from visitor_buyers b where b.lock_id = l.lock_id and b.is_live
         and b.day >= (now() at time zone 'UTC')::date - 1));
+
+create or replace view v_faults as
+    select 'boomstream' as kind, course_id, null::uuid as user_id, null::timestamptz as since, waiting_fresh + waiting_backfill as n,
+           null::bigint as people, case when reasons is null then problem end as detail, reasons
+    from v_provider_health where not ok
+    union all
+    select 'refused', course_id, user_id, min(changed_at), count(*), count(distinct user_id), coalesce(provider_reason, ''), null
+    from v_grants where state = 'failed' and next_try_at is null group by course_id, user_id, coalesce(provider_reason, '')
+    union all
+    select 'devices', course_id, user_id, min(used_up_at), null, 1, null, null
+    from v_used_up group by course_id, user_id having not bool_and(renew) -- else somebody has helped already
+    union all
+    select kind, course_id, null, since, buyers, case when kind in ('buyers_missing', 'codes_shared') then buyers end,
+           concat_ws(': ', nullif(subscription_code, ''), nullif(detail, '')), null
+    from v_findings
+    union all
+    select case purpose when 'students' then 'locks' else 'free_lessons' end, course_id, null, null, count(*), null,
+           max(nullif(detail, '')), null
+    from locks where is_wanted and problem is not null group by course_id, purpose;

@@ -47,6 +47,9 @@ std::string problem_in_words(const page_words& words, const video_lock& l)
         return words.text(say("Boomstream did not put the video into its new subscription."));
     if (l.problem == "buyer_missing")
         return words.text(say("Boomstream did not keep a buyer in the new subscription."));
+    if (l.problem == "move_failed")
+        return words.text(say(
+            "Boomstream did not take an older student's code in this lock, so nobody else moves. They keep watching in your subscription. Ask Boomstream whether one e-mail can have the same code in several subscriptions."));
     if (l.problem == "one_subscription")
         return words.text(say(
             "Boomstream keeps a video in one subscription only, and your students need this one. Upload a copy for visitors, and give it a lesson of its own."));
@@ -114,7 +117,7 @@ async::task<http::response> locks_page(gateway& g, http::request& request, const
     data["sentence"] = sentence_of_locks(words, v.locks);
     data["is_exposed"] = is_exposed;
     data["is_working"] = is_working;
-    data["may_ask"] = is_exposed && !is_working && v.course.has_boomstream_key;
+    data["may_ask"] = (is_exposed || v.locks.has_problem()) && !is_working && v.course.has_boomstream_key;
     data["lacks_key"] = !v.course.has_boomstream_key;
     data["is_asked_for"] = v.locks.is_asked_for;
     data["problems"] = nlohmann::json::array();
