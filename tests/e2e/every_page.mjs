@@ -7,7 +7,7 @@ import { flags, screens } from './browser.mjs';
 import { signIn } from './sign_in.mjs';
 
 const [site, pictures, what] = process.argv.slice(2);
-const { email, code, course, lesson, student, other, redrive, routes } = JSON.parse(what);
+const { email, code, course, lesson, student, other, redrive, routes, notices } = JSON.parse(what);
 await mkdir(pictures, { recursive: true });
 
 // What answers with something else than a page of its own.
@@ -28,12 +28,13 @@ const queries = {
   '/admin/numbers/students': `course=${course}&show=enrolled`,
   '/admin/courses/connect': `course=${course}`,
   '/admin/students/{id}/merge': `from=${other}`,
+  '/block-sender': `token=${notices[1]}`,
   '/login/password/set': 'token=unknown',
   '/profile/email/confirm': 'token=unknown',
   '/profile/identities/telegram/confirm': 'token=unknown',
 };
-// Told so on purpose: a link that nobody made.
-const refused = { '/profile/identities/telegram/confirm': 404, '/block-sender': 404 };
+// Told so on purpose: a link that nobody made, and a form of somebody who is signed out.
+const refused = { '/profile/identities/telegram/confirm': 404, 'a large form': 413 };
 const leadsOn = ['/login', '/login/password', '/login/link', '/login/email', '/login/email/link', '/login/add']; // who is signed in
 // Pictures of the main pages, in docs/pictures when asked for.
 const shown = { '/': 'home', '/dashboard': 'dashboard', '/lessons/{id}': 'lesson', '/admin/grants': 'grants',
@@ -106,6 +107,38 @@ async function sellSomething(page) {
   filled['{product}'] = filled['{id}'].products = await putOnSale(page, 'Python: all lessons at once', '1500');
 }
 
+// By the link in a notice. The profile then has a sender to list.
+async function blockSender(page) {
+  await page.goto(`${site}/block-sender?token=${notices[0]}`);
+  await page.getByRole('button', { name: 'Block this sender' }).click();
+  await page.getByRole('heading', { name: 'The sender is blocked' }).waitFor();
+  await assertAccessibleOn('desk', page, 'a sender is blocked');
+  await page.getByRole('link', { name: 'Blocked senders' }).click();
+  await page.getByRole('button', { name: /^Unblock/ }).waitFor();
+}
+
+// The session ends while a long text is typed.
+async function sendTooLate(page, screen) {
+  const rows = 'somebody@example.org\n'.repeat(300);
+  await page.goto(`${site}/admin/students/import`);
+  await page.getByLabel('Or paste it here').fill(rows);
+  await page.context().clearCookies();
+  await page.getByRole('button', { name: 'See what would happen' }).click();
+  await page.getByRole('heading', { name: 'You are no longer signed in' }).waitFor();
+  await assertAccessibleOn(screen, page, 'signed out before a large form');
+}
+
+// Bytes over the wire with an empty cache, without pictures.
+async function firstVisit(browser, cookies, address) {
+  const context = await browser.newContext({ ...screens.phone, locale: 'ru-RU', storageState: { cookies, origins: [] } });
+  const page = await context.newPage();
+  await page.goto(`${site}${address}`);
+  const bytes = await page.evaluate(() => [...performance.getEntriesByType('navigation'), ...performance.getEntriesByType('resource')]
+    .filter((one) => one.initiatorType !== 'img').reduce((sum, one) => sum + one.transferSize, 0));
+  await context.close();
+  return bytes;
+}
+
 const pages = routes.filter((r) => !notPages.some((n) => n.test(r)));
 assert.ok(pages.length >= 20, `only ${pages.length} pages among ${routes.length} routes`);
 
@@ -151,7 +184,10 @@ try {
     await page.getByText('Now write to your guest yourself').waitFor();
     filled['{id}'].addresses = page.url().split('/').pop();
 
-    if (!filled['{order}']) await sellSomething(page);
+    if (!filled['{order}']) {
+      await sellSomething(page);
+      await blockSender(page);
+    }
 
     for (route of pages) {
       if (leadsOn.includes(route)) continue;
@@ -175,6 +211,13 @@ try {
       }
       await page.setViewportSize(shape.viewport);
     }
+    for (route of screen === 'phone' ? ['/dashboard', '/lessons/{id}', '/shop/{product}', '/profile'] : []) {
+      const kilobytes = await firstVisit(browser, await context.cookies(), addressOf(route)) / 1024;
+      console.log(`a first visit to ${route}: ${kilobytes.toFixed(1)} KB`);
+      if (kilobytes < 5 || kilobytes > 60) faults.push(`a first visit to ${route} takes ${kilobytes.toFixed(1)} KB, not 5 to 60`);
+    }
+    route = 'a large form';
+    await sendTooLate(page, screen);
     await context.close();
   }
 } finally {
