@@ -11,6 +11,10 @@
 namespace coursegate::billing {
 namespace {
 
+// Each visitor's page renders the text anew. cmark 0.30 takes quadratic time for unclosed links and tags
+// (CVE-2023-22484, CVE-2023-22486), and each ">" can be a quotation of its own.
+constexpr std::ptrdiff_t most_brackets = 500;
+
 std::string_view take_line(std::string_view& text)
 {
     const auto line = text.substr(0, text.find('\n'));
@@ -36,6 +40,10 @@ std::string written_markdown(std::string_view text, const std::string& field, st
     if (site::length_of(out) > most)
         throw wrong(field, texts::say("This is too long: {most} characters are the most."),
             {{"most", std::to_string(most)}});
+    if (std::ranges::count_if(out, [](char c) { return c == '[' || c == '<' || c == '>'; }) > most_brackets)
+        throw wrong(field,
+            texts::say("This text has too many brackets: {most} of “[”, “<” and “>” together are the most."),
+            {{"most", std::to_string(most_brackets)}});
     return out;
 }
 

@@ -5,7 +5,6 @@
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/db/transaction.hpp"
-#include "coursegate/images/images.hpp"
 #include "coursegate/site/limit_reached.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
@@ -20,10 +19,8 @@ namespace {
 
 using texts::say;
 
-constexpr images::limits cover_limits{1280, 720, 120 * 1024};
 constexpr std::int64_t most_picture_bytes =
     30'000'000; // of a seller: 200 products with both pictures at their largest
-constexpr images::limits face_limits{256, 256, 20 * 1024};
 
 constexpr db::statement select_story{"billing.story_of", R"(
     with sold as (select distinct course_id from billing.product_contents where product_id = $1 and item_id is null),
@@ -113,22 +110,19 @@ void save_page_texts(db::transaction& tx, const base::uuid& product_id, const pa
 }
 
 void save_picture(
-    db::transaction& tx, const base::uuid& product_id, const std::string& kind, std::string_view file)
+    db::transaction& tx, const base::uuid& product_id, const std::string& kind, std::string_view jpeg)
 {
-    if (file.empty()) {
+    if (jpeg.empty()) {
         tx.exec(delete_picture, product_id, kind);
         return;
     }
-    const auto jpeg = images::make_photo(file, kind == "face" ? face_limits : cover_limits);
-    if (!jpeg.has_value())
-        throw wrong(kind, say("Choose a JPEG or a PNG of at most 16 megapixels."));
     const auto stored = db::get<std::int64_t>(tx.exec(sum_pictures, product_id, kind)[0], "bytes");
-    if (stored + std::ssize(*jpeg) > most_picture_bytes)
+    if (stored + std::ssize(jpeg) > most_picture_bytes)
         throw site::limit_reached(kind,
             {std::string(say(
                  "A seller's pictures may take {most} MB. Remove those of products that you no longer sell.")),
                 {{"most", std::to_string(most_picture_bytes / 1'000'000)}}});
-    tx.exec(upsert_picture, product_id, kind, db::bytes(*jpeg));
+    tx.exec(upsert_picture, product_id, kind, db::bytes(std::string(jpeg)));
 }
 
 std::optional<std::string> find_picture(

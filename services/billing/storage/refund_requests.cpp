@@ -64,21 +64,27 @@ refund_standing refund_standing_of(db::transaction& tx, const order& o)
     if (o.state != order_state::paid || !o.paid_at)
         return out;
     out.left = o.total;
+    const auto asked_at = found.empty() ? base::now() : db::get<base::time_point>(found[0], "asked_at");
+    bool has_refund_since = false;
     for (const auto& r : refunds_of(tx, o.order_id))
-        if (!r.is_by_itself && r.amount.currency == o.total.currency)
+        if (!r.is_by_itself && r.amount.currency == o.total.currency) {
             out.left.parts -= r.amount.parts;
+            has_refund_since = has_refund_since || r.decided_at >= asked_at;
+        }
     const bool is_used_up =
         (o.ends_at && *o.ends_at <= base::now()) || !tx.exec(select_used_try, o.order_id).empty();
     out.may_ask = found.empty() && !o.is_given && out.left.parts > 0 && !is_used_up;
-    out.waits = out.state == "asked";
-    const auto asked_at = found.empty() ? base::now() : db::get<base::time_point>(found[0], "asked_at");
     const auto terms = terms_of(tx, o.seller_id, o.created_at);
     if (auto percent = terms ? terms->percent_back(asked_at - *o.paid_at) : std::nullopt) {
         if (*percent > 0 && o.total.currency == currency::stars) // Telegram returns all Stars or none
             percent = 100;
         const auto kept = o.total.parts * (100 - *percent) / 100;
         out.due = money{std::max<std::int64_t>(0, out.left.parts - kept), o.total.currency};
+        // A refund by any means answers the request once it covers what is due.
+        if (out.state == "asked" && has_refund_since && *percent > 0 && out.due->parts == 0)
+            out.state = "granted";
     }
+    out.waits = out.state == "asked";
     return out;
 }
 
@@ -108,8 +114,13 @@ void ask_for_refund(db::transaction& tx, const base::uuid& order_id, const std::
 void grant_refund(db::transaction& tx, const site::actor& by, const base::uuid& order_id, const money& amount,
     const std::string& reason)
 {
-    if (!refund_standing_of(tx, locked_order(tx, order_id)).waits)
+    const auto standing = refund_standing_of(tx, locked_order(tx, order_id));
+    if (!standing.waits)
         return;
+    const auto offered = standing.due && standing.due->parts > 0 ? *standing.due : standing.left;
+    if (amount.parts != offered.parts)
+        throw wrong(
+            "grant", say("The amount has changed since this page was opened. Check it and answer again."));
     tx.exec(update_request, order_id, std::string("granted"), std::string());
     decide_refund(tx, by, {order_id, amount, true, reason});
 }
@@ -137,7 +148,12 @@ void decline_refund(
 
 std::vector<waiting_request> waiting_requests(db::transaction& tx, const base::uuid& seller_id)
 {
-    return db::read_all<waiting_request>(tx.exec(select_waiting_requests, seller_id));
+    auto out = db::read_all<waiting_request>(tx.exec(select_waiting_requests, seller_id));
+    std::erase_if(out, [&](const waiting_request& r) {
+        return !refunds_of(tx, r.order_id).empty() &&
+               !refund_standing_of(tx, find_order(tx, r.order_id).value()).waits;
+    });
+    return out;
 }
 
 void forget_requests(db::transaction& tx, const std::vector<base::uuid>& orders)

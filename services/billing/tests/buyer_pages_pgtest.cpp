@@ -1,5 +1,6 @@
 #include "storage/order_cleanup.hpp"
 #include "storage/refund_requests.hpp"
+#include "storage/refunds.hpp"
 #include "tests/till.hpp"
 
 #include "coursegate/testkit/process.hpp"
@@ -387,6 +388,39 @@ TEST_CASE(
         "1");
     CHECK(s.one("select count(*) from billing.refunds") == "0");
     CHECK(s.state(order_id) == "paid");
+}
+
+TEST_CASE("a refund by other means counts towards a request, and a stale page pays nothing twice", "[buyer]")
+{
+    shop_front s;
+    s.sql(
+        "insert into billing.seller_terms select seller_id, clock_timestamp(), 'company', 'School Ltd', '7707083893',"
+        " 'https://school.test/offer', '', 'Little', '{30}', '{50}' from billing.sellers");
+    const auto to = s.buys(s.shown("/shop/" + base::to_string(s.product)));
+    const auto purchase = to.substr(0, to.find('?'));
+    s.there.pay(s.object());
+    s.look();
+    REQUIRE(s.gateway.post(s.anna, purchase + "/refund-request", {{"reason", "Too hard"}}).status == 303);
+    const auto order_id = base::parse_uuid(purchase.substr(purchase.rfind('/') + 1)).value();
+    const auto refunds = [&](std::int64_t parts) {
+        std::size_t waiting = 0;
+        s.write([&](db::transaction& tx) {
+            decide_refund(tx, s.clara, {order_id, {parts, currency::rub}, false, "by the form"});
+            waiting = waiting_requests(tx, s.seller).size();
+        });
+        return waiting;
+    };
+    const auto grants = [&] {
+        s.write([&](db::transaction& tx) {
+            grant_refund(tx, s.clara, order_id, {75000, currency::rub}, "stale tab");
+        });
+    };
+    CHECK(refunds(25000) == 1);
+    CHECK_THROWS_WITH(grants(), Catch::Contains("amount has changed"));
+    CHECK(refunds(50000) == 0);
+    grants();
+    CHECK(s.one("select sum(amount) from billing.refunds") == "75000");
+    CHECK(!says(s.shown(purchase), "You have asked for the money back."));
 }
 
 TEST_CASE("what is paid in two tabs is there once, and its buyer reads that the rest comes back", "[buyer]")

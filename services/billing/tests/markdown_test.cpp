@@ -1,6 +1,8 @@
 #include "domain/markdown.hpp"
 #include "handlers/buyer_pages/markdown_html.hpp"
 
+#include "coursegate/site/refused.hpp"
+
 #include <catch2/catch.hpp>
 
 using namespace coursegate::billing;
@@ -30,4 +32,23 @@ TEST_CASE("a stored text keeps its paragraphs and nested lists, and questions th
     REQUIRE(all.size() == 2);
     CHECK(all[0].answer == "Why not?\n\nSo.\n\n");
     CHECK(all[1].asked == "How?");
+}
+
+TEST_CASE("a text that is slow to render is refused, and one with many links is not", "[markdown]")
+{
+    const auto field_refused = [](const std::string& piece, int times) {
+        std::string text;
+        for (int i = 0; i < times; ++i)
+            text += piece;
+        try {
+            written_markdown(text, "offer", 40'000);
+        }
+        catch (const coursegate::site::refused& no) {
+            return no.field();
+        }
+        return std::string();
+    };
+    for (const auto* piece : {"![[]()", "a <!--", "> "})
+        CHECK(field_refused(piece, 1000) == "offer");
+    CHECK(field_refused("- [a](https://a.test)\n", 300).empty());
 }

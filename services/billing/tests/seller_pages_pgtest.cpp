@@ -481,3 +481,32 @@ TEST_CASE("openapi.yaml describes the seller's API as it answers", "[seller]")
     call("GET", "/v1/ledger", "/v1/ledger", 200);
     CHECK(o.gateway.call(o.egor, "GET", order).status == 404);
 }
+
+TEST_CASE("an uploaded picture is stored as a JPEG of our own, and a broken one changes nothing", "[seller]")
+{
+    back_office s;
+    const auto uploads = [&](const site::visitor& who, const std::string& field, const std::string& file) {
+        const auto part = [](const std::string& name, const std::string& content) {
+            return "--cut\r\nContent-Disposition: form-data; name=\"" + name + "\"\r\n\r\n" + content +
+                   "\r\n";
+        };
+        return s.gateway.call(who, "POST", "/admin/sales/products/" + base::to_string(s.product) + "/page",
+            part("csrf", who.csrf) + part("trailer", "") + part("teacher", "") + part("teacher_about", "") +
+                part("questions", "") + part(field, file) + "--cut--\r\n",
+            {{"Content-Type", "multipart/form-data; boundary=cut"}});
+    };
+    const auto stored = [&] {
+        return s.one(
+            "select coalesce(max(encode(substr(jpeg, 1, 2), 'hex')), '') from billing.product_pictures");
+    };
+    const auto dot = base::from_base64(
+        "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAIAAACQd1PeAAAADElEQVR4nGNgYGAAAAAEAAH2FzhVAAAAAElFTkSuQmCC")
+                         .value();
+    CHECK(uploads(s.egor, "cover", dot).status >= 403);
+    CHECK_THAT(uploads(s.author, "cover", "<svg>").text, Catch::Contains("Choose a JPEG or a PNG"));
+    CHECK(stored().empty());
+    CHECK(uploads(s.author, "cover", dot).status == 303);
+    CHECK(stored() == "ffd8");
+    CHECK(uploads(s.author, "remove-cover", "on").status == 303);
+    CHECK(stored().empty());
+}
