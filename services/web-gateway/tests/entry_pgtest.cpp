@@ -380,7 +380,7 @@ TEST_CASE("nobody joins two accounts that have each proved a Stepik id")
     b.post("/profile/join/begin", {{"csrf", b.csrf()}});
     s.sign_in("stepik", b, "902");
     CHECK(b.get("/profile/join").says("has its own Stepik account"));
-    CHECK(b.post("/profile/join", {{"csrf", b.csrf()}, {"from", newer}}).status == 409);
+    CHECK(b.post("/profile/join", {{"csrf", b.csrf()}, {"from", newer}}).status == 403);
     CHECK(s.accounts() == 2);
 }
 

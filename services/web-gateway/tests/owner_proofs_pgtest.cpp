@@ -2,6 +2,8 @@
 // the owner comes, and never holds an account together with its owner and another author's course.
 #include "elsewhere.hpp"
 
+#include "storage/accounts/stepik_notes.hpp"
+
 #include <fstream>
 #include <iterator>
 
@@ -255,13 +257,14 @@ TEST_CASE("who proves a phone gets the accounts with it that nobody has entered,
     CHECK(s.g.one("select joined_to from accounts.users where id = '" + late + "'") == bobs);
 }
 
-TEST_CASE("an invitation leads into nobody's account, and takes effect when its owner proves the address")
+TEST_CASE("an invitation leads into nobody's account, and takes effect when its owner comes to the author")
 {
     rival_authors s;
     auto vera = s.visitor();
     s.sign_in("google", vera, "vera");
     const auto id = s.whose(vera);
     const auto invitation = s.writes("bob", "Vera@example.org", veras_numbers);
+    const auto proved_at = s.g.one("select proved_at from accounts.v_emails where user_id = '" + id + "'");
     CHECK(s.g.call("GET", "/v1/users?email=vera%40example.org").all("/users", "id") ==
           std::vector<std::string>{id});
     s.g.sql("insert into fixture.v_grants (user_id, course_id, lesson_id, state, cause) values ('" +
@@ -274,11 +277,144 @@ TEST_CASE("an invitation leads into nobody's account, and takes effect when its 
     auto again = s.visitor();
     REQUIRE(s.by_letter(again, "vera@example.org"));
     CHECK(s.whose(again) == id);
+    s.sign_in("google", again, "vera");
+    const auto minute_passes = [&] {
+        s.g.run([&]() -> async::task<void> {
+            auto body = [](db::transaction& tx) { count_waiting_stepik_ids(tx); };
+            co_await s.g.db().transact(body);
+        });
+    };
+    minute_passes();
+    CHECK(s.g.count("accounts.v_joined_accounts") == 0); // an ordinary sign-in shows her to nobody
+    CHECK(s.g.one("select proved_at from accounts.v_emails where user_id = '" + id + "'") ==
+          proved_at); // guests
+    s.g.sql("insert into fixture.v_grants (user_id, course_id, lesson_id, state, cause) values ('" + id +
+            "', 6, 502, 'confirmed', 'on_pass')");
+    if (GENERATE(true, false))
+        minute_passes();
+    else
+        REQUIRE(s.by_letter(again, "vera@example.org"));
     CHECK(s.g.one("select string_agg(user_id::text, ' ') from accounts.v_joined_accounts") == invitation);
     CHECK(s.g.count("accounts.requests where kind = 'grant' and user_id = '" + id + "'") == 1);
     CHECK(
         s.g.one("select concat(stepik_user_id, phone) from accounts.users where id = '" + id + "'").empty());
     CHECK(s.whose(alice) == entered);
+}
+
+TEST_CASE("the first proof of an address takes up its invitations")
+{
+    rival_authors s;
+    const auto first = s.writes("alice", "vera@example.org");
+    const auto second = s.writes("bob", "vera@example.org");
+    auto vera = s.visitor();
+    REQUIRE(s.by_letter(vera, "vera@example.org"));
+    CHECK(s.whose(vera) == first);
+    CHECK(s.g.one("select string_agg(user_id::text, ' ') from accounts.v_joined_accounts") == second);
+}
+
+TEST_CASE("who wrote an address first has no rights in its owner's account without a course of the owner's")
+{
+    rival_authors s;
+    const auto id = s.writes("bob", "vera@example.org");
+    s.g.sql("update accounts.api_keys set scopes = '{read,people}'");
+    const auto calls = [&](const std::string& method, const std::string& body = {}) {
+        return s.g.call(
+            method, "/v1/users/" + id, body, {{"Authorization", "Bearer " + s.key_of("bob")}}, false);
+    };
+    const auto renames = [&] { return calls("PATCH", R"({"first_name": "X"})").status; };
+    const auto takes_link = [&] { return s.as_bob("/admin/students/" + id + "/sign-in-link").status; };
+    CHECK(renames() == 200);
+    auto vera = s.visitor();
+    REQUIRE(s.by_letter(vera, "vera@example.org"));
+    REQUIRE(s.link("telegram", vera, "vera").status == 303);
+    CHECK(calls("GET").status == 404);
+    CHECK(renames() == 404);
+    CHECK(takes_link() == 404);
+    CHECK(s.g.count("accounts.v_emails where made_by = 'user/" + s.bob + "'") == 0);
+
+    s.g.sql("insert into fixture.v_grants (user_id, course_id, lesson_id, state, cause) values ('" + id +
+            "', 6, 501, 'confirmed', 'manual')"); // he can give that to anybody
+    CHECK(calls("GET").at("/telegram_id") != "42");
+    CHECK(renames() == 403);
+    CHECK(takes_link() == 403);
+    s.g.sql("update fixture.v_grants set cause = 'on_pass'");
+    CHECK(calls("GET").at("/telegram_id") == "42");
+    CHECK(renames() == 200);
+    CHECK(takes_link() == 200);
+}
+
+TEST_CASE("an account with somebody's address brings no tries at the owner's password or mailbox")
+{
+    rival_authors s;
+    const bool is_somebodys = GENERATE(true, false); // the author can't tell
+    const std::string email = "vera@example.org", hers = "correct horse battery",
+                      his = "quite another phrase";
+    const auto by_password = [&](browser& b, const std::string& password) {
+        const auto csrf = b.get("/login/password").hidden("csrf");
+        return b.post("/login/password", {{"csrf", csrf}, {"email", email}, {"password", password}}).status;
+    };
+    const auto sets = [&](browser& b, const std::string& password) { // as on a site without a mail server
+        const auto mail = std::exchange(s.site.wiring().passwords.mail, std::nullopt);
+        const auto page = b.post("/profile/password",
+            {{"csrf", b.csrf()}, {"now", ""}, {"password", password}, {"again", password}});
+        s.site.wiring().passwords.mail = mail;
+        return page.status;
+    };
+    const auto comes_back = [&](browser& b) {
+        auto out = s.visitor();
+        out.cookies["__Host-known"] = b.cookies.at("__Host-known");
+        return out;
+    };
+    auto vera = s.visitor();
+    if (is_somebodys) {
+        auto first = s.visitor();
+        s.sign_in("google", first, "vera");
+        REQUIRE(sets(first, hers) == 303);
+        REQUIRE(by_password(vera, hers) == 303);
+    }
+    s.writes("bob", email);
+    auto bob = s.visitor();
+    REQUIRE(bob.sign_in(email, "777777777").status == 303);
+    auto stranger = s.visitor();
+    for (int i = 0; i < 10; ++i) {
+        CHECK(stranger.sign_in(email, "000000000").status == 422);
+        s.letter_to(email);
+    }
+    CHECK(stranger.sign_in(email, "777777777").status == 429);
+
+    auto known = comes_back(bob);
+    CHECK(known
+              .post("/login/letter",
+                  {{"csrf", known.get("/login").hidden("csrf")}, {"email", email}, {"code", ""}})
+              .status == 429);
+    CHECK(by_password(known, hers) == 422);
+    REQUIRE(known.sign_in(email, "777777777").status == 303); // nobody locks him out of his own
+    REQUIRE(sets(known, his) == 303);
+    auto again = comes_back(known);
+    REQUIRE(by_password(again, his) == 303);
+    auto last = comes_back(again);
+    CHECK(by_password(last, hers) == 422);
+    if (is_somebodys) {
+        auto owner = comes_back(vera);
+        CHECK(by_password(owner, hers) == 303);
+    }
+}
+
+TEST_CASE("many accounts together send a mailbox ten letters to confirm it, and leave its own letters alone")
+{
+    rival_authors s;
+    for (const std::string name : {"alice", "bob"}) {
+        auto b = s.visitor();
+        REQUIRE(b.sign_in_by_link(name + "@example.net").status == 303);
+        for (int i = 0; i < 6; ++i)
+            CHECK(b.post("/profile/email", {{"csrf", b.csrf()}, {"email", "vera@example.org"}}).status ==
+                  (name == "bob" && i >= 4 ? 429 : 200));
+        CHECK(b.post("/profile/email", {{"csrf", b.csrf()}, {"email", "other@example.org"}}).status == 200);
+    }
+    auto vera = s.visitor();
+    CHECK(vera.post("/login/email",
+                  {{"csrf", vera.get("/login").hidden("csrf")}, {"email", "vera@example.org"}})
+              .status == 303);
 }
 
 TEST_CASE("an author who sits in an account with somebody's address does not keep its owner out")

@@ -58,12 +58,17 @@ http::response show(
 
 // Returns how long to wait if the limit is reached. Nothing: a letter is queued.
 std::optional<std::chrono::seconds> ask_for_letter(db::transaction& tx, const gateway& g, const visitor& who,
-    const attempt_keys& keys, const std::string& email, const std::string& token)
+    const attempt_keys& asker, const attempt_keys& mailbox, const std::string& email,
+    const std::string& token)
 {
-    const auto s = sign_in_standing_of(tx, keys, email);
+    const auto asked = sign_in_standing_of(tx, asker, "");
+    if (const auto wait = must_wait(asked.failures, asked.now))
+        return wait;
+    const auto s = sign_in_standing_of(tx, mailbox, email);
     if (const auto wait = must_wait(s.failures, s.now))
         return wait;
-    note_failure(tx, keys); // each letter counts, so nobody can flood other people's mailboxes
+    note_failure(tx, asker); // each letter counts, so nobody can flood other people's mailboxes
+    note_failure(tx, mailbox);
     const bool is_own = base::lowered(email) == base::lowered(who.email);
     if (!is_email_available(tx, email, who.user_id) && !is_own && s.user_id)
         write_letter(tx, g.keys, *s.user_id, "email_taken");
@@ -144,11 +149,20 @@ async::task<http::response> own_email_form(gateway& g, http::request& request, c
         above.error = g.pages.text(who.language, say("This is the e-mail of your account already."));
     if (!above.error.empty())
         co_return show(g, who, own, above, 422);
-    // The limit is keyed by the person who asks, so it is the same whatever address they type.
-    const auto keys = attempt_keys_of(g, request, base::to_string(who.user_id), "email_letter");
+    // The limits are the same whether or not an account has the address. These letters let the mailbox's owner in
+    // nowhere, so they must not use up the letters that do.
+    const auto asker = attempt_keys_of(g, request, base::to_string(who.user_id), "email_letter");
+    const auto mailbox = attempt_keys_of(g, request, email, "confirmation_letter");
     const auto token = new_token();
-    auto body = [&](db::transaction& tx) { return ask_for_letter(tx, g, who, keys, email, token); };
-    const auto wait = co_await g.db.transact(body);
+    auto mine = co_await begin_try(g, request, mailbox, aim::letter);
+    auto wait = mine.wait;
+    if (!wait) {
+        auto body = [&](db::transaction& tx) {
+            return ask_for_letter(tx, g, who, asker, mailbox, email, token);
+        };
+        wait = co_await g.db.transact(body);
+        mine.failed();
+    }
     if (wait) {
         auto out = g.pages.problem(429, reader_of(who));
         out.headers.set("Retry-After", std::to_string(wait->count()));

@@ -10,6 +10,7 @@
 #include "storage/accounts/merges.hpp"
 #include "storage/accounts/own_merges.hpp"
 #include "storage/accounts/owner_proofs.hpp"
+#include "storage/accounts/stepik_arrivals.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/page_form.hpp"
@@ -25,6 +26,8 @@ constexpr auto came_by_staff = say(
     "You came by a code or a link from the staff of a course, and that does not count here. Sign in by a way of "
     "your own, or ask the author to join the accounts.");
 constexpr auto both_have_roles = say("Both accounts have a role here. Ask an admin to join them.");
+constexpr auto both_have_stepik =
+    say("Each of the two accounts has its own Stepik account. Ask an admin to join them.");
 
 struct first_sign_in
 {
@@ -62,7 +65,7 @@ bool is_owners_session(db::transaction& tx, const visitor& who)
            !lender_of(tx, who.session_id);
 }
 
-// Nothing unless both sign-ins count. Throws `refused` if both accounts have a role. Each sign-in by an own way
+// Nothing unless both sign-ins count. Throws `refused` if both accounts have a role or a proved Stepik id. Each sign-in by an own way
 // has put the authors out of its account (owner_proofs.hpp), so all ways in move, as they do for an admin.
 std::optional<merge_plan> own_plan(
     db::transaction& tx, const visitor& who, const std::optional<first_sign_in>& first)
@@ -70,7 +73,14 @@ std::optional<merge_plan> own_plan(
     if (!first || !is_owners_session(tx, who) || !sign_in_still_counts(tx, first->user_id, first->at))
         return std::nullopt;
     const auto stays = account_that_stays(tx, who.user_id, first->user_id);
-    return plan_merge(tx, stays, stays == who.user_id ? first->user_id : who.user_id, true);
+    auto plan = plan_merge(tx, stays, stays == who.user_id ? first->user_id : who.user_id, true);
+    // The id that ends is free to earn its lessons again, and would leave them in one friend's account after another.
+    const auto has_stepik = [&](const user& u) {
+        return u.stepik_user_id && is_proved_stepik_account(tx, *u.stepik_user_id);
+    };
+    if (has_stepik(plan.stays) && has_stepik(plan.leaves))
+        throw refused(refusal::conflict, slug::forbidden, std::string(both_have_stepik), "stepik_user_id");
+    return plan;
 }
 
 } // namespace
@@ -89,8 +99,8 @@ async::task<http::response> own_merge_page(gateway& g, http::request& request, c
         };
         co_await g.db.transact(body);
     }
-    catch (const refused&) {
-        error = both_have_roles;
+    catch (const refused& no) {
+        error = no.field() == "stepik_user_id" ? both_have_stepik : both_have_roles;
     }
     const page_words words(g.pages, who);
     nlohmann::json data;

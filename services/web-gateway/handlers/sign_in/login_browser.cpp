@@ -24,9 +24,12 @@ std::optional<std::string> browser_of(const http::request& request)
     return browser && is_token(*browser) ? browser : std::nullopt;
 }
 
-// "<number>.<HMAC of account and number>": it fits one account and does not reveal which.
+// "<number>.<HMAC of address and number>": it fits one address and does not reveal which. Where the address is
+// proved, the number is one of a few counts. Else it is "<user id>/<way>", and speaks for that account alone.
 constexpr std::string_view known_cookie = "__Host-known";
 constexpr std::chrono::hours known_for{180 * 24};
+// The known browsers of an address share this many counts, so signing in again brings no more tries.
+constexpr int known_counts = 4;
 
 std::string mark_of_browser(const gateway& g, const std::string& account, const std::string& number)
 {
@@ -120,17 +123,43 @@ attempt_keys attempt_keys_of(
     const gateway& g, const http::request& request, const std::string& email, const std::string& what)
 {
     const auto account = account_named(email);
-    const auto browser = number_at(g, request, account);
+    const auto number = number_at(g, request, account);
+    const bool has_proved = number.size() == 1;
     attempt_keys out;
-    out.is_known = !browser.empty();
-    out.account = g.keys.hmac(what + "_account", out.is_known ? account + "\n" + browser : account);
+    out.is_known = has_proved || (what == "sign_in" && !number.empty()); // it need not wait for a turn
+    out.account = g.keys.hmac(what + "_account", has_proved ? account + "\n" + number : account);
     return out;
 }
 
 void remember_browser(const gateway& g, const std::string& email, http::response& answer)
 {
-    const auto mark = mark_of_browser(g, account_named(email), base::to_hex(base::random_bytes(16)));
+    const auto count = static_cast<unsigned char>(base::random_bytes(1).front()) % known_counts;
+    const auto mark = mark_of_browser(g, account_named(email), std::to_string(count));
     answer.headers.add("Set-Cookie", set_cookie(known_cookie, mark, known_for));
+}
+
+// For an account that has not proved its address: an author may have written anybody's there. The cookie is the
+// same whether or not another account has the address. `way`: "code" or "password". Each has its own count, because
+// an author knows the code.
+void remember_browser_for_account(const gateway& g, const std::string& email, const base::uuid& user_id,
+    std::string_view way, http::response& answer)
+{
+    const auto number = base::to_string(user_id) + "/" + std::string(way);
+    answer.headers.add(
+        "Set-Cookie", set_cookie(known_cookie, mark_of_browser(g, account_named(email), number), known_for));
+}
+
+// The account at which such a browser may go on trying when the address has no tries left, and the keys of these
+// tries. The caller must compare them with the secrets of no other account.
+std::optional<std::pair<base::uuid, attempt_keys>> own_tries_of(
+    const gateway& g, const http::request& request, const std::string& email)
+{
+    const auto number = number_at(g, request, account_named(email));
+    const auto slash = number.find('/');
+    const auto user_id = base::parse_uuid(number.substr(0, slash));
+    if (slash == number.npos || !user_id.has_value())
+        return std::nullopt;
+    return std::pair(*user_id, attempt_keys{g.keys.hmac("sign_in_account", "\n" + number), true});
 }
 
 void sign_in_try::failed()

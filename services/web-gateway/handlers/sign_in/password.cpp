@@ -26,6 +26,13 @@
 #include <nlohmann/json.hpp>
 
 namespace coursegate::web_gateway {
+
+// Defined in login_browser.cpp.
+void remember_browser_for_account(const gateway& g, const std::string& email, const base::uuid& user_id,
+    std::string_view way, http::response& answer);
+std::optional<std::pair<base::uuid, attempt_keys>> own_tries_of(
+    const gateway& g, const http::request& request, const std::string& email);
+
 namespace {
 
 constexpr std::string_view sign_in_purpose = "password_csrf";
@@ -118,14 +125,22 @@ struct looked_up
     std::optional<std::chrono::seconds> wait{};
     std::vector<kept_password> passwords{}; // of the accounts with this e-mail
     std::optional<kept_password> fitting{};
+    attempt_keys keys{}; // under which the try counts
 };
 
-looked_up look_up(db::transaction& tx, const attempt_keys& keys, const std::string& email)
+looked_up look_up(db::transaction& tx, const attempt_keys& keys, const std::string& email,
+    const std::optional<std::pair<base::uuid, attempt_keys>>& own_tries)
 {
     looked_up out;
-    const auto s = sign_in_standing_of(tx, keys, "");
-    out.wait = must_wait(s.failures, s.now);
+    out.keys = keys;
     out.passwords = passwords_of_email(tx, email);
+    auto s = sign_in_standing_of(tx, keys, "");
+    if (own_tries && must_wait(s.failures, s.now)) {
+        out.keys = own_tries->second;
+        s = sign_in_standing_of(tx, out.keys, "");
+        std::erase_if(out.passwords, [&](const kept_password& p) { return p.user_id != own_tries->first; });
+    }
+    out.wait = must_wait(s.failures, s.now);
     if (out.passwords.empty()) // an empty hash costs the same work and fits nothing
         out.passwords.emplace_back();
     return out;
@@ -134,27 +149,29 @@ looked_up look_up(db::transaction& tx, const attempt_keys& keys, const std::stri
 struct tried
 {
     bool fits = false;
+    bool is_email_proved = false; // by the account that the password fits
     std::optional<std::chrono::seconds> wait{};
 };
 
 // Guesses that were hashed concurrently are counted one after the other. Once the limit is reached, even a
 // right guess is refused.
-tried settle(db::transaction& tx, const http::request& request, const attempt_keys& keys,
+tried settle(db::transaction& tx, const http::request& request, const std::string& email,
     const looked_up& who, new_session session)
 {
     tried out;
-    const auto s = sign_in_standing_of(tx, keys, "");
+    const auto s = sign_in_standing_of(tx, who.keys, "");
     out.wait = must_wait(s.failures, s.now);
     if (out.wait)
         return out;
     if (!who.fitting || !still_has_password(tx, who.fitting->user_id, who.fitting->hash)) {
-        note_failure(tx, keys);
+        note_failure(tx, who.keys);
         return out;
     }
     visitor signing;
     signing.user_id = session.user_id = who.fitting->user_id;
     start_session(tx, signing.acting(request), session);
     out.fits = true;
+    out.is_email_proved = addressee_of(tx, email, session.user_id).is_proved;
     return out;
 }
 
@@ -183,7 +200,8 @@ async::task<http::response> try_password(gateway& g, http::request& request, con
     looked_up who;
     who.wait = mine.wait;
     if (!who.wait) {
-        auto ask = [&](db::transaction& tx) { return look_up(tx, keys, email); };
+        const auto own_tries = own_tries_of(g, request, s.email);
+        auto ask = [&](db::transaction& tx) { return look_up(tx, keys, email, own_tries); };
         who = co_await g.db.transact(ask);
     }
     if (who.wait) {
@@ -201,7 +219,7 @@ async::task<http::response> try_password(gateway& g, http::request& request, con
     }
     const auto token = new_token();
     const auto session = session_for(request, token, "password");
-    auto decide = [&](db::transaction& tx) { return settle(tx, request, keys, who, session); };
+    auto decide = [&](db::transaction& tx) { return settle(tx, request, email, who, session); };
     const auto done = co_await g.db.transact(decide);
     if (done.wait) {
         sign_in_failed(g, request, "password", "must_wait", s.email);
@@ -215,7 +233,10 @@ async::task<http::response> try_password(gateway& g, http::request& request, con
     count_sign_in("signed_in");
     co_await renew(g, who.fitting->user_id, who.fitting->hash, password);
     auto answer = signed_in_answer(token, s.next, "password");
-    remember_browser(g, s.email, answer);
+    if (done.is_email_proved)
+        remember_browser(g, s.email, answer);
+    else
+        remember_browser_for_account(g, s.email, who.fitting->user_id, "password", answer);
     co_return answer;
 }
 

@@ -34,6 +34,13 @@
 #include <algorithm>
 
 namespace coursegate::web_gateway {
+
+// Defined in login_browser.cpp.
+void remember_browser_for_account(const gateway& g, const std::string& email, const base::uuid& user_id,
+    std::string_view way, http::response& answer);
+std::optional<std::pair<base::uuid, attempt_keys>> own_tries_of(
+    const gateway& g, const http::request& request, const std::string& email);
+
 namespace {
 
 constexpr std::size_t longest_email = 254;
@@ -142,11 +149,13 @@ struct tried
 {
     try_result result = try_result::wrong;
     std::chrono::seconds wait{0};
+    base::uuid user_id{}; // who has signed in
 };
 
 struct attempt
 {
     attempt_keys keys;
+    std::optional<std::pair<base::uuid, attempt_keys>> own_tries{};
     std::string email;
     base::secret code;
     new_session session;    // without its user
@@ -158,6 +167,7 @@ attempt attempt_of(const gateway& g, const http::request& request, const typed& 
 {
     attempt out;
     out.keys = attempt_keys_of(g, request, t.email, "sign_in");
+    out.own_tries = own_tries_of(g, request, t.email);
     out.email = known_form_of(t.email);
     out.code = base::secret(input::typed_code(t.code));
     out.session = session_for(request, token, "code");
@@ -180,7 +190,11 @@ tried try_once(db::transaction& tx, const gateway& g, const http::request& reque
 {
     tried out;
     const auto whose = owner_of_first_code(tx, g.keys, a.email, a.code);
-    const auto s = sign_in_standing_of(tx, a.keys, a.email, whose);
+    auto s = sign_in_standing_of(tx, a.keys, a.email, whose);
+    if (a.own_tries && must_wait(s.failures, s.now)) {
+        a.keys = a.own_tries->second;
+        s = sign_in_standing_of(tx, a.keys, a.email, a.own_tries->first);
+    }
     if (const auto wait = must_wait(s.failures, s.now)) {
         out.result = try_result::must_wait;
         out.wait = *wait;
@@ -209,6 +223,7 @@ tried try_once(db::transaction& tx, const gateway& g, const http::request& reque
     a.session.user_id = user_id;
     start_session(tx, who.acting(request), a.session);
     out.result = try_result::signed_in;
+    out.user_id = user_id;
     return out;
 }
 
@@ -320,7 +335,7 @@ async::task<http::response> login_form(gateway& g, http::request& request)
         if (done.result == try_result::signed_in) {
             count_sign_in("signed_in");
             auto answer = signed_in_answer(token, path_to_lasting_way(t.next), "code");
-            remember_browser(g, t.email, answer);
+            remember_browser_for_account(g, t.email, done.user_id, "code", answer);
             co_return answer;
         }
         if (done.result == try_result::wrong)

@@ -80,14 +80,14 @@ async::task<http::response> sign_in_again_page(gateway& g, http::request& reques
     co_return co_await show(g, who, "", request.query.get("sent").has_value());
 }
 
-// A guess counts like one on the sign-in page. A crash before COMMIT keeps the old session. After a crash
+// Guesses count by account, so no stranger can use them up. A crash before COMMIT keeps the old session. After a crash
 // between COMMIT and the response, the browser is signed out, and the person signs in.
 async::task<http::response> sign_in_again_form(gateway& g, http::request& request, const visitor& who)
 {
     auto f = sent_form(request);
     const base::secret password(f.text("password"));
     f.finish();
-    const auto keys = attempt_keys_of(g, request, who.email, "sign_in");
+    const auto keys = attempt_keys_of(g, request, base::to_string(who.user_id), "own_password");
     std::string hash;
     std::optional<std::chrono::seconds> wait;
     auto look = [&](db::transaction& tx) {

@@ -7,7 +7,7 @@
 set local check_function_bodies = off;
 
 alter table users
-    add column email_proved_at timestamptz,                -- when the owner last showed that letters to it arrive
+    add column email_proved_at timestamptz,                -- when the owner first showed that letters to it arrive
     add column email_closed_at timestamptz,                -- the owner came another way: no letter lets in until it is confirmed
     add column shares_email boolean not null default false, -- another account had the address first
     add column waiting_stepik_id bigint,                   -- an author's note that counts once the author's course lists it
@@ -64,13 +64,53 @@ begin
                     where 'user/' || r.user_id = lender and r.course_id = c.course_id)));
 end $$;
 
+-- In plpgsql, so that only the rows that need it pay for it.
+create function learns_with(author text, person uuid) returns boolean language plpgsql stable as $$
+begin
+    return exists (select from accounts.courses_of_student(person) c where c.course_id = any (accounts.courses_of_note(author)));
+end $$;
+
+-- Whether `created_by` still gives rights. An author can write anybody's address, so after the owner's first proof
+-- it does only while the owner has one of that author's courses.
+create function maker_counts(u users) returns boolean language sql stable as $$
+    select case when u.google_sub is null and coalesce(u.email_proved_at, u.stepik_proved_at, u.telegram_proved_at) is null then true
+        else not accounts.acts_as_author(u.created_by) or accounts.learns_with(u.created_by, u.id) end $$;
+
+create or replace function students_in_scope(everybody boolean, courses bigint[], creator text) returns setof users
+language sql stable as $$
+    select * from accounts.users u where u.deleted_at is null and (everybody
+        or exists (select from learning.v_enrolments e where e.stepik_user_id = u.stepik_user_id
+            and e.course_id = any (courses) and (u.stepik_courses is null or e.course_id = any (u.stepik_courses)))
+        or exists (select from access.v_grants g where g.user_id = u.id and g.course_id = any (courses))
+        or (u.created_by = creator and accounts.maker_counts(u))) $$;
+
+create or replace view import_summaries as
+    select i.*, counted.* from imports i cross join lateral (
+        select count(*) as total, count(*) filter (where r.outcome = 'new') as waiting,
+            count(*) filter (where r.outcome = 'created') as created,
+            count(*) filter (where r.outcome = 'known') as known,
+            count(*) filter (where r.outcome = 'fills') as fills,
+            count(*) filter (where r.outcome = 'filled') as filled,
+            count(*) filter (where r.outcome = 'refused') as refused,
+            count(u.id) as people, count(u.stepik_user_id) as linked
+        from import_rows r left join users u on lower(u.email) = lower(r.email) and u.created_by = 'user/' || i.user_id
+            and r.outcome in ('created', 'filled', 'known') and i.state <> 'looked_at'
+            -- The case keeps the planner from asking this of all accounts.
+            and case when r.line is not null then maker_counts(u) end
+        where r.import_id = i.import_id) counted;
+
 -- `written_by`: the author whose word the address is; null: the owner has proved it, or an admin wrote it.
+-- `made_by`: null for an author once the owner has proved anything.
 create or replace view v_emails as
     select u.id as user_id, u.email,
            case when u.created_by like 'user/%' and u.email_proved_at is null and lower(u.google_email) <> lower(u.email)
                  and not exists (select from user_roles r where 'user/' || r.user_id = u.created_by and r.role = 'admin')
                 then u.created_by end as written_by,
-           u.created_by as made_by, u.email_proved_at as proved_at, u.shares_email
+           case when u.google_sub is null and coalesce(u.email_proved_at, u.stepik_proved_at, u.telegram_proved_at) is null
+                 or u.created_by not like 'user/%'
+                 or exists (select from user_roles r where 'user/' || r.user_id = u.created_by and r.role = 'admin')
+                then u.created_by end as made_by,
+           u.email_proved_at as proved_at, u.shares_email
     from users u where u.deleted_at is null;
 
 -- Sessions in which only `courses` may be bought, because their author has a way into the account: the author's code or

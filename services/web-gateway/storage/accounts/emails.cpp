@@ -45,8 +45,9 @@ constexpr db::statement update_released{"accounts.release_email",
     "update accounts.users set shares_email = true"
     " where lower(email) = lower($1) and not shares_email and id is distinct from $2 and email_proved_at is null"};
 
+// The first proof's time stays: an ordinary sign-in by letter accepts no invitation that was made since.
 constexpr db::statement update_proved{"accounts.prove_email", R"(
-    update accounts.users u set email_proved_at = now(), email_closed_at = null,
+    update accounts.users u set email_proved_at = coalesce(email_proved_at, now()), email_closed_at = null,
       notice_email = notice_email or (email_closed_at is not null and accounts.acts_as_author(created_by)),
       shares_email = shares_email and exists (select from accounts.users o
         where lower(o.email) = lower(u.email) and not o.shares_email)

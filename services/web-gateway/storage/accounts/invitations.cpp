@@ -22,7 +22,8 @@ constexpr db::statement select_by_phone{"accounts.waiting_accounts_of_phone", R"
       order by row_number() over (partition by created_by order by id), id limit $2) u
     order by stepik_user_id is null, accounts.acts_as_author(created_by), id)"};
 
-// An address that another account holds and has proved brings its invitations there.
+// An address that another account holds and has proved brings its invitations there. Joining shows the owner to the
+// author. So an address that was proved before this transaction brings only those of authors who see the owner anyway.
 constexpr db::statement select_invitations{"accounts.invitations_of_emails", R"(
     select u.id from accounts.users u
     where lower(u.email) = any (array(select lower(e) from unnest($2::text[]) as e)) and u.id <> $1
@@ -30,6 +31,10 @@ constexpr db::statement select_invitations{"accounts.invitations_of_emails", R"(
       and not exists (select from accounts.user_roles r where r.user_id = u.id)
       and not exists (select from accounts.users o where lower(o.email) = lower(u.email) and o.id <> $1
         and not o.shares_email and o.email_proved_at is not null)
+      and (not exists (select from accounts.users o where o.id = $1 and lower(o.email) = lower(u.email)
+          and o.email_proved_at < now())
+        or exists (select from accounts.students_in_scope(false, accounts.courses_of_note(u.created_by), u.created_by) s
+          where s.id = $1))
     order by u.id limit $3)"};
 
 // A number of the author's course would make the owner that author's student, whom the author may let in again.

@@ -210,7 +210,10 @@ void accept_proof(db::transaction& tx, const actor& by, const base::uuid& user_i
     tx.exec(own_session, proof.session_id);
     if (names_email || proof.changes_email)
         take_address(tx, by, user_id, *before, proof);
-    take_up_invitations(tx, by, user_id, proof.emails);
+    // A provider names its other addresses at each sign-in, which is no new proof of them.
+    auto emails = proof.emails;
+    std::erase_if(emails, [&](const std::string& email) { return proof.is_repeated && !is_own(email); });
+    take_up_invitations(tx, by, user_id, emails);
 }
 
 void accept_letter(db::transaction& tx, const actor& by, const base::uuid& user_id)

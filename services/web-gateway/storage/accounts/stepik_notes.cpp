@@ -1,6 +1,8 @@
 #include "storage/accounts/stepik_notes.hpp"
 
 #include "storage/accounts/identities.hpp"
+#include "storage/accounts/invitations.hpp"
+#include "storage/accounts/profile.hpp"
 #include "storage/audit_log.hpp"
 
 #include "coursegate/db/transaction.hpp"
@@ -16,7 +18,7 @@ constexpr db::statement select_verdicts{"accounts.judge_stepik_notes", R"(
     select n.id, case when not w.is_author then
           exists (select from accounts.users u where u.stepik_user_id = n.id and u.id is distinct from $3)
         else exists (select from accounts.users u where (u.stepik_user_id = n.id or u.waiting_stepik_id = n.id)
-            and u.created_by = $1 and u.id is distinct from $3)
+            and u.created_by = $1 and accounts.maker_counts(u) and u.id is distinct from $3)
           or (l.courses <> '{}' and exists (select from accounts.users u where u.stepik_user_id = n.id
             and u.id is distinct from $3 and (u.stepik_courses is null or u.stepik_courses && l.courses))) end as is_duplicate,
       w.is_author and (l.courses = '{}'
@@ -38,6 +40,25 @@ constexpr db::statement update_due{"accounts.count_waiting_stepik_ids", R"(
     where u.id = due.id and u.waiting_stepik_id = due.waiting_stepik_id and u.stepik_user_id is null
     returning u.id, u.stepik_user_id)",
     false}; // planned for a few ids, or for all
+
+constexpr db::statement select_invited{"accounts.invited_owners_in_sight", R"(
+    select distinct o.id, o.email from accounts.users w
+    join accounts.users o on lower(o.email) = lower(w.email) and not o.shares_email and o.email_proved_at is not null
+    where w.shares_email and w.deleted_at is null and accounts.acts_as_author(w.created_by) and not accounts.has_come_in(w.id)
+      and not exists (select from accounts.user_roles r where r.user_id = w.id)
+      and exists (select from accounts.students_in_scope(false, accounts.courses_of_note(w.created_by), w.created_by) s
+        where s.id = o.id)
+    order by o.id limit 100)"};
+
+// The invitations of people who have come into their author's course.
+void take_up_due_invitations(db::transaction& tx, const actor& by)
+{
+    for (const auto& r : tx.exec(select_invited)) {
+        const auto id = db::get<base::uuid>(r, "id");
+        lock_person(tx, id);
+        take_up_invitations(tx, by, id, {db::get<std::string>(r, "email")});
+    }
+}
 
 } // namespace
 
@@ -62,6 +83,8 @@ void count_waiting_stepik_ids(db::transaction& tx, const std::optional<std::vect
         write_audit(tx, by, "user.change", name_in_log(id), nullptr, {{"stepik_user_id", number}});
         tell_linked(tx, by, id, number);
     }
+    if (!among) // the round of each minute
+        take_up_due_invitations(tx, by);
 }
 
 } // namespace coursegate::web_gateway

@@ -12,15 +12,17 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// is_own: the student is in the scope by more than a grant that somebody gave or sold.
+// is_own: the student is in the scope by more than a grant that somebody gave or sold. maker: created_by, unless
+// it names the asking author and gives no rights any more.
 constexpr db::statement select_matching{"accounts.search_students", R"(
     select u.*, u.deleted_at is null as has_code, u.telegram_proved_at is not null as has_linked_telegram,
       exists (select from accounts.user_roles r where r.user_id = u.id) as is_staff,
       accounts.has_come_in(u.id) as has_signed_in, e.courses,
-      $1 or u.created_by is not distinct from $3 or e.courses <> '{}'
+      $1 or u.maker is not distinct from $3 or e.courses <> '{}'
       or exists (select from access.v_grants g where g.user_id = u.id
         and g.course_id = any ($2) and g.entitled_by is null and g.cause not in ('manual', 'always')) as is_own
-    from (select * from accounts.students_in_scope($1, $2, $3) u
+    from (select *, case when u.created_by <> $3 or accounts.maker_counts(u) then u.created_by end as maker
+      from accounts.students_in_scope($1, $2, $3) u
       where ($4::text is null or accounts.words_of(u) ilike $4 or u.stepik_user_id = $5 or (not $1 and u.waiting_stepik_id = $5))
         and ($6::uuid is null or u.id = $6) and ($7::bigint is null or u.stepik_user_id = $7 or (not $1 and u.waiting_stepik_id = $7))
         and ($8::uuid is null or u.id < $8) order by u.id desc limit $9) u,
@@ -94,7 +96,7 @@ found_student read_student(const pqxx::row& r)
     out.user.code_version = db::get<int>(r, "code_version");
     out.user.created_at = db::get<base::time_point>(r, "created_at");
     out.has_linked_telegram = db::get<bool>(r, "has_linked_telegram");
-    out.created_by = db::get_optional<std::string>(r, "created_by").value_or("");
+    out.created_by = db::get_optional<std::string>(r, "maker").value_or("");
     out.is_staff = db::get<bool>(r, "is_staff");
     out.has_signed_in = db::get<bool>(r, "has_signed_in");
     out.courses = db::get<std::vector<std::int64_t>>(r, "courses");
