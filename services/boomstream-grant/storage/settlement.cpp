@@ -66,14 +66,14 @@ constexpr db::statement hand_over_grants{"access.hand_over_grants", R"(
       and g.subscription_code = b.subscription_code and g.state = 'confirmed' and g.buyer_id is distinct
     from b.buyer_id)"};
 
-// If the end has moved again since the call went out, another call follows.
+// If the end has moved again since the call went out, or the buyer was closed meanwhile, another call follows.
 constexpr db::statement end_extensions{"access.end_extensions", R"(
     update buyers b set end_date = coalesce(t.ends_at, t.asked), extend = b.ends_at <> t.asked,
-      asked_until = null, due_at = case when b.ends_at <> t.asked then now() end, failures = 0,
-      misses = 0, reason = null, settled_at = now()
+      asked_until = null, due_at = case when b.state = 'closing' then b.due_at when b.ends_at <> t.asked then now() end,
+      failures = 0, misses = 0, reason = null, settled_at = now()
     from unnest($1::uuid[], $2::bigint[], $3::timestamptz[], $4::timestamptz[])
       as t (buyer_id, flight, asked, ends_at)
-    where b.buyer_id = t.buyer_id and b.flight = t.flight and b.state = 'live' and b.asked_until is not null)"};
+    where b.buyer_id = t.buyer_id and b.flight = t.flight and b.state in ('live', 'closing') and b.asked_until is not null)"};
 
 // If new devices were requested while another call was in flight, the next call adds them.
 constexpr db::statement note_devices{"access.note_new_devices", R"(

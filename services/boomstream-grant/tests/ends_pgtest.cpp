@@ -90,6 +90,24 @@ TEST_CASE("an end that moves while Boomstream is being told of another one is to
     CHECK(w.stub.calls["updatebuyer"] == 2);
 }
 
+TEST_CASE("a lesson that is closed while Boomstream is being told of an end closes right after that call")
+{
+    world w;
+    course_of(w, {11});
+    const auto anna = w.add_user(101);
+    w.play([&]() -> async::task<void> {
+        co_await w.pass(101, 11);
+        co_await w.until_state(anna, 11, "confirmed");
+        w.stub.latency = 1s;
+        co_await end_access(w, "'2090-06-30 20:59:59+00'");
+        co_await w.until("told", [&] { return w.stub.calls["updatebuyer"] == 1; });
+        w.stub.latency = 0s;
+        (void)co_await w.order(anna, 11, false);
+        co_await w.until_state(anna, 11, "revoked");
+    });
+    CHECK(w.stub.count("SUB11") == 0);
+}
+
 TEST_CASE("a new end that Boomstream refuses is told again, and a buyer it has lost is there again")
 {
     world w;
