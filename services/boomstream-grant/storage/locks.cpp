@@ -44,7 +44,10 @@ constexpr db::statement follow_wishes{"access.follow_lock_wishes", R"(
       select v.*, 'visitors', w.asked_at from videos v
       join catalog.v_free_lesson_wishes w on w.course_id = $1 and w.lesson_id = v.lesson_id where v.is_shown),
     unwanted as (
-      update locks l set is_wanted = false, due_at = greatest(l.due_at, now()) where l.course_id = $1 and l.is_wanted
+      -- A claim must run out. A wait after a problem, or for the visitors' next day, ends now.
+      update locks l set is_wanted = false, due_at = case when l.problem is not null
+        or l.due_at = date_trunc('day', l.due_at, 'UTC') then now() else greatest(l.due_at, now()) end
+      where l.course_id = $1 and l.is_wanted
         and not exists (select from wanted w where w.boom_media = l.boom_media and w.purpose = l.purpose) returning 1),
     written as (
       insert into locks as l (course_id, boom_media, purpose, asked_at, lesson_id, part, position, title, former_code)
