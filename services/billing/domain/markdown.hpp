@@ -9,7 +9,7 @@
 namespace coursegate::billing {
 
 // The text as it is stored: cleaned lines that keep their indentation, and single empty lines between
-// paragraphs. Throws `refused` naming `field` if the text has more than `most` characters.
+// paragraphs. Throws `refused` naming `field` if the text has more than `most` characters, or so many brackets that it is slow to render.
 std::string written_markdown(std::string_view text, const std::string& field, std::size_t most);
 
 // Whether the whole text is one http or https address.

@@ -46,10 +46,10 @@ product_story story_of(db::transaction& tx, const base::uuid& product_id);
 // Throws `refused` naming "trailer", "teacher", "teacher_about" or "questions".
 void save_page_texts(db::transaction& tx, const base::uuid& product_id, const page_texts& wish);
 
-// `kind`: "cover" or "face". Encodes `file` anew as a small JPEG, so that only its pixels are kept; an empty
-// file removes the picture. Throws `refused` naming `kind`.
+// `kind`: "cover" or "face". `jpeg` is stored as it is, so it must come from images::make_photo; an empty
+// `jpeg` removes the picture. Throws `refused` naming `kind`.
 void save_picture(
-    db::transaction& tx, const base::uuid& product_id, const std::string& kind, std::string_view file);
+    db::transaction& tx, const base::uuid& product_id, const std::string& kind, std::string_view jpeg);
 std::optional<std::string> find_picture(
     db::transaction& tx, const base::uuid& product_id, const base::uuid& picture_id);
 

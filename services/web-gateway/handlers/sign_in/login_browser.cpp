@@ -138,9 +138,6 @@ void remember_browser(const gateway& g, const std::string& email, http::response
     answer.headers.add("Set-Cookie", set_cookie(known_cookie, mark, known_for));
 }
 
-// For an account that has not proved its address: an author may have written anybody's there. The cookie is the
-// same whether or not another account has the address. `way`: "code" or "password". Each has its own count, because
-// an author knows the code.
 void remember_browser_for_account(const gateway& g, const std::string& email, const base::uuid& user_id,
     std::string_view way, http::response& answer)
 {
@@ -149,8 +146,6 @@ void remember_browser_for_account(const gateway& g, const std::string& email, co
         "Set-Cookie", set_cookie(known_cookie, mark_of_browser(g, account_named(email), number), known_for));
 }
 
-// The account at which such a browser may go on trying when the address has no tries left, and the keys of these
-// tries. The caller must compare them with the secrets of no other account.
 std::optional<std::pair<base::uuid, attempt_keys>> own_tries_of(
     const gateway& g, const http::request& request, const std::string& email)
 {

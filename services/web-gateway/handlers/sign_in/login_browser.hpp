@@ -18,6 +18,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace coursegate::web_gateway {
@@ -59,9 +60,20 @@ std::string network_of(const std::string& address);
 attempt_keys attempt_keys_of(
     const gateway& g, const http::request& request, const std::string& email, const std::string& what);
 
-// Marks the browser as known to the account with this e-mail. From now on its tries at that account have
+// Marks the browser as known to the account that has proved this e-mail. From now on its tries at that account have
 // priority, and other people's guesses do not lock it out.
 void remember_browser(const gateway& g, const std::string& email, http::response& answer);
+
+// For an account that has not proved its address: an author may have written anybody's there. The cookie is the
+// same whether or not another account has the address. `way`: "code" or "password". Each has its own count, because
+// an author knows the code.
+void remember_browser_for_account(const gateway& g, const std::string& email, const base::uuid& user_id,
+    std::string_view way, http::response& answer);
+
+// The account at which such a browser may go on trying when the address has no tries left, and the keys of these
+// tries. The caller must compare them with the secrets of no other account.
+std::optional<std::pair<base::uuid, attempt_keys>> own_tries_of(
+    const gateway& g, const http::request& request, const std::string& email);
 
 // One try at a secret that can be guessed, or one request for a letter. Hold it until the try ends.
 struct sign_in_try

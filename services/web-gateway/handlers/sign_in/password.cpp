@@ -26,13 +26,6 @@
 #include <nlohmann/json.hpp>
 
 namespace coursegate::web_gateway {
-
-// Defined in login_browser.cpp.
-void remember_browser_for_account(const gateway& g, const std::string& email, const base::uuid& user_id,
-    std::string_view way, http::response& answer);
-std::optional<std::pair<base::uuid, attempt_keys>> own_tries_of(
-    const gateway& g, const http::request& request, const std::string& email);
-
 namespace {
 
 constexpr std::string_view sign_in_purpose = "password_csrf";

@@ -3,7 +3,7 @@
 // An author who enters an address gets such an account whether or not somebody whom the author does not see
 // has the address, so no answer tells the two cases apart. In the second case the row is an invitation and no
 // more: it has the author, the address and the author's courses, and it leads into nobody's account. It takes
-// effect when the owner proves the address (decision 58).
+// effect when the owner first proves the address, or comes into that author's course (decision 58).
 #pragma once
 
 #include "domain/names.hpp"

@@ -30,6 +30,7 @@ std::map<std::int64_t, stepik_note> judge_stepik_notes(db::transaction& tx, cons
 
 // Lets the waiting ids count that their authors' courses list by now, each with an audit row and
 // `account_linked`. Idempotent. `among`: only these ids; nothing: all.
+// Without `among` it also joins the invitations of people who have come into their author's course.
 void count_waiting_stepik_ids(
     db::transaction& tx, const std::optional<std::vector<std::int64_t>>& among = {});
 
