@@ -3,8 +3,8 @@
 #include "domain/input_checks.hpp"
 #include "domain/markdown.hpp"
 #include "storage/account_rows.hpp"
-#include "storage/shop_limits.hpp"
 #include "storage/seller_terms.hpp"
+#include "storage/shop_limits.hpp"
 
 #include "coursegate/base/words.hpp"
 #include "coursegate/db/rows.hpp"
