@@ -141,8 +141,8 @@ services:
       LOG_LEVEL: "${LOG_LEVEL:-info}"
       INNER_PORT: "8096"
       GATEWAY_TOKEN: "${GATEWAY_TOKEN_GUEST_LIST:-development-gateway-token-guest-list}"
-      STEPIK_URL: "${STEPIK_URL-http://sandbox.localhost:8090}"
       APP_URL: "${APP_URL-http://127.0.0.1:8080}"
+      STEPIK_URL: "${STEPIK_URL-http://sandbox.localhost:8090}"
     depends_on: {migrate: {condition: service_completed_successfully}}
 
   monitor:

@@ -384,6 +384,7 @@ channels:
     x-published-by: [stepik-sync]
     x-read-by:
       - {service: boomstream-grant, queue: boomstream-grant.passes}
+      - {service: telegram-bot, queue: telegram-bot.notices}
       - {service: web-gateway, queue: web-gateway.feed}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
