@@ -20,8 +20,9 @@ proofs as (
     where u.deleted_at is null and u.email not like '%.invalid')
 update users u set email_proved_at = p.at from proofs p where p.id = u.id and p.at is not null;
 
--- The owner of these has come another way, and nobody has asked whose the address is.
-update users u set email_closed_at = now()
+-- The owner of these has come another way, and nobody has asked whose the address is. Notices to an address that an
+-- author wrote would tell that author what the owner learns and buys elsewhere.
+update users u set email_closed_at = now(), notice_email = notice_email and not acts_as_author(created_by)
 where deleted_at is null and email not like '%.invalid' and email_proved_at is null
     and (google_sub is not null or stepik_proved_at is not null or telegram_proved_at is not null)
     and not exists (select from user_roles r where r.user_id = u.id);
