@@ -123,8 +123,15 @@ async::task<void> lock_maker::reach_goal()
         if (work_.is_first)
             co_await try_buyer();
     }
-    if (work_.is_for_visitors && work_.subscription_code)
-        co_await renew_visitors();
+    if (!work_.is_for_visitors || !work_.subscription_code)
+        co_return;
+    // An attempt that was cut off may have taken the video from the students before the author unticked the lesson.
+    if (!work_.is_wanted && !work_.is_ready && work_.students_code) {
+        const bool has_stayed = co_await holds_video(*work_.students_code);
+        if (!has_stayed)
+            co_await add_video(*work_.students_code);
+    }
+    co_await renew_visitors();
 }
 
 async::task<void> lock_maker::find_or_create()

@@ -52,11 +52,14 @@ constexpr db::statement retry_waiting_calls{"access.retry_waiting_calls",
     "update buyers set due_at = now(), failures = 0"
     " where course_id = $1 and state = 'wanted' and due_at is null and asked_until is null"};
 
-// Skips a buyer that a worker holds: its call is about to go out anyway.
+// Skips a buyer that a worker holds: its call is about to go out anyway. A move can wait, unless the video
+// has left the subscription in which the student had it.
 constexpr db::statement put_first{"access.put_lesson_first", R"(
     update buyers set follows = false, lane = 'fresh' where buyer_id in (select b.buyer_id from buyers b
       join grants g on g.user_id = b.user_id and g.subscription_code = b.subscription_code
-      where g.user_id = $1 and g.course_id = $2 and g.lesson_id = $3 and g.state = 'wanted' and not g.moves
+      where g.user_id = $1 and g.course_id = $2 and g.lesson_id = $3 and g.state = 'wanted'
+        and (not g.moves or exists (select from locks l where l.course_id = g.course_id
+          and l.subscription_code = g.subscription_code and l.left_former))
         and b.state = 'wanted' for update of b skip locked))"};
 
 constexpr db::statement lock_free_students{"access.lock_free_students",
