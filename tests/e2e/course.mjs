@@ -10,7 +10,7 @@ import { onEachScreen } from './browser.mjs';
 import { signIn } from './sign_in.mjs';
 
 const [site, pictures, what] = process.argv.slice(2);
-const { email, code, course, student, found, group, videos } = JSON.parse(what);
+const { email, code, course, student, found, group, videos, sandbox } = JSON.parse(what);
 await mkdir(pictures, { recursive: true });
 const table = (rows) => rows.map(([, media, subscription, title]) => `${title}\t1\t${media}\t${subscription}`).join('\n');
 
@@ -208,4 +208,5 @@ await onEachScreen(site, async (page, screen) => {
   await page.getByText('Done.').waitFor();
   assert.equal(await page.getByLabel('Stepik id', { exact: true }).inputValue(), String(found[screen].user));
   console.log(`${screen}: connected, mapped and ruled, a program told, a student found`);
-}, [/the server responded with a status of 422/]); // what is refused on purpose
+}, [/the server responded with a status of 422/], // what is refused on purpose
+[sandbox]); // the free lesson's player
