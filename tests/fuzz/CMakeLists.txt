@@ -43,7 +43,7 @@ target_include_directories(parsers BEFORE PUBLIC stand-in)
 target_include_directories(parsers PUBLIC ${gateway} ${top}/libs/http/src ${top}/libs/http/include ${top}/libs/base/include
   ${top}/libs/async/include ${top}/libs/log/include ${top}/libs/courses/include ${top}/libs/input/include ${top}/libs/texts/include
   ${top}/libs/site/include)
-target_link_libraries(parsers PUBLIC OpenSSL::Crypto Boost::headers fmt::fmt utf8proc ${phonenumber} protobuf)
+target_link_libraries(parsers PUBLIC OpenSSL::Crypto Boost::headers fmt::fmt utf8proc idn2 ${phonenumber} protobuf)
 # Reading these was most of what each of thirty small files took.
 target_precompile_headers(parsers PRIVATE <fmt/format.h> <boost/system/result.hpp> <algorithm> <chrono> <functional> <map> <memory>
   <optional> <set> <string> <string_view> <vector>)
