@@ -231,7 +231,8 @@ TEST_CASE("gateways side by side share sessions, limits and ends")
 
     const auto csrf = here.get("/login").hidden("csrf");
     there.cookies = here.cookies;
-    for (int i = 0; i < 5; ++i)
+    // The address has ten tries, and a browser that has signed in to the account has ten of its own.
+    for (int i = 0; i < 10; ++i)
         for (auto* b : {&here, &there})
             CHECK(b->post("/login", {{"csrf", csrf}, {"email", "anna@example.org"}, {"code", "999999999"}})
                       .status == 422);
