@@ -46,7 +46,7 @@ SAYS = {  # state, its word, the reason, what to do
     "asked": ("moving", "on its way", "The video of “{lesson}” is being opened right now.",
               "Reload the page in a minute."),
     "failed": ("locked", "locked", "The video of “{lesson}” could not be opened, and the author has to put it right.",
-               "Write to the author of the course on Stepik."),
+               "Write to the author"),
     "no_video": ("locked", "locked", "“{lesson}” has no video yet.",
                  "Go on with the course: the video opens by itself as soon as the author adds it."),
     None: ("locked", "locked", "Solve all tasks, and the video opens: {passed} of {total} so far.", "Solve on Stepik"),

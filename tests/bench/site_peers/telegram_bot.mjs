@@ -10,6 +10,7 @@ const escaped = words => words.replaceAll('&', '&amp;').replaceAll('<', '&lt;').
 const press = (label, data) => ({text: label, callback_data: data});
 const [myVideos, allModules, checkMe, comesNext, finished, notWatched] =
   ['My videos', 'All modules', 'Check me now', 'Next:', 'Course finished!', 'You have not watched this one yet'].map(key => text(key)());
+const atStep = text('step {step} on Stepik');
 
 function menu({courses: [course], next}) {
   const id = course.course_id;
@@ -20,7 +21,8 @@ function menu({courses: [course], next}) {
     html += `\n\n🎉 <b>${finished}</b>\n${notWatched}: <b>${escaped(first.title)}</b>`;
     rows.unshift([press(`▶️ ${first.title}`, `lesson_${id}_${first.lesson_id}`)]);
   } else if (next) {
-    html += `\n\n👉 ${comesNext} <b>${escaped(next.title)}</b>\n${escaped(next.action)}`;
+    const step = next.link?.split('/step/')[1];
+    html += `\n\n👉 ${comesNext} <b>${escaped(next.title)}</b>${step ? `, ${atStep({step})}` : `\n${escaped(next.action)}`}`;
     rows.unshift([press(`👉 ${next.title}`, `lesson_${id}_${next.lesson_id}`)]);
   }
   return [html, {parse_mode: 'HTML', reply_markup: {inline_keyboard: rows}}];
