@@ -35,7 +35,7 @@ std::vector<inner_daemon> all_played_by(const played_daemon& one)
 }
 
 // Emil is an admin, has linked Telegram, has opened the bot's commands, and is the canary: if a token is refused
-// in his name, the reason is the route.
+// for this person, the reason is the route.
 struct whole_site : classroom
 {
     played_daemon behind{g.executor()};

@@ -333,7 +333,7 @@ TEST_CASE("who wrote an address first has no rights in its owner's account witho
     CHECK(s.g.count("accounts.v_emails where made_by = 'user/" + s.bob + "'") == 0);
 
     s.g.sql("insert into fixture.v_grants (user_id, course_id, lesson_id, state, cause) values ('" + id +
-            "', 6, 501, 'confirmed', 'manual')"); // he can give that to anybody
+            "', 6, 501, 'confirmed', 'manual')"); // any author can open it
     CHECK(calls("GET").at("/telegram_id") != "42");
     CHECK(renames() == 403);
     CHECK(takes_link() == 403);
@@ -388,7 +388,7 @@ TEST_CASE("an account with somebody's address brings no tries at the owner's pas
                   {{"csrf", known.get("/login").hidden("csrf")}, {"email", email}, {"code", ""}})
               .status == 429);
     CHECK(by_password(known, hers) == 422);
-    REQUIRE(known.sign_in(email, "777777777").status == 303); // nobody locks him out of his own
+    REQUIRE(known.sign_in(email, "777777777").status == 303); // the own account stays open
     REQUIRE(sets(known, his) == 303);
     auto again = comes_back(known);
     REQUIRE(by_password(again, his) == 303);
