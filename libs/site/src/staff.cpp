@@ -38,6 +38,18 @@ staff_rights rights_of(const std::set<std::string>& roles, const std::set<std::i
     return out;
 }
 
+staff_rights rights_of(const std::set<std::string>& roles, const std::set<std::int64_t>& authors_of,
+    const team_rights& teams, right needed)
+{
+    auto out = rights_of(roles, authors_of);
+    if (needed == right::owner)
+        return out;
+    for (const auto& [course_id, held] : teams)
+        if (needed == right::member || held.contains(needed))
+            out.own.insert(course_id);
+    return out;
+}
+
 staff_rights all_rights()
 {
     staff_rights out;

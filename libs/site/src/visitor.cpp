@@ -14,7 +14,7 @@ reader reader_of(const visitor& who)
     if (!who.user_id.is_nil())
         out.name = name_or_email(who.first_name, who.email);
     out.csrf = who.csrf;
-    out.is_staff = rights_of(who.roles, who.authors_of).is_staff();
+    out.is_staff = rights_of(who, right::member).is_staff();
     return out;
 }
 
@@ -39,7 +39,13 @@ actor visitor::acting(const http::request& request) const
 
 staff_rights rights_of(const visitor& who)
 {
-    return who.program == admin_token ? all_rights() : rights_of(who.roles, who.authors_of);
+    return rights_of(who, who.route_needs);
+}
+
+staff_rights rights_of(const visitor& who, right needed)
+{
+    return who.program == admin_token ? all_rights()
+                                      : rights_of(who.roles, who.authors_of, who.teams, needed);
 }
 
 void must_see(const visitor& who, std::int64_t course_id)

@@ -19,6 +19,8 @@ namespace coursegate::web_gateway {
 
 // As for_visitor, for people with any right of staff; 403 page for everybody else.
 http::handler for_staff(gateway& g, page_use u);
+// The same for a page that members of a team may use where they hold the right `needed`.
+http::handler for_staff(gateway& g, right needed, page_use u);
 
 staff_member member_of(const visitor& who);
 

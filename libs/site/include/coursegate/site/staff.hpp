@@ -2,14 +2,21 @@
 #pragma once
 
 #include "coursegate/base/uuid.hpp"
+#include "coursegate/slices/right.hpp"
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 namespace coursegate::site {
+
+using slices::right;
+
+// The courses in whose teams a person is, each with the rights that its owner has given.
+using team_rights = std::map<std::int64_t, std::set<right>>;
 
 // Derived from a person's roles (role.hpp): authors see and manage their own courses, support sees everything
 // and changes nothing, ops sees everything and repairs (redrive, audits, checks), and an admin may do
@@ -20,7 +27,7 @@ struct staff_rights
     bool changes_all = false;   // an author's settings in every course, and people, who belong to no course
     bool repairs = false;       // may ask daemons to retry what failed
     bool helps_people = false;  // may restore a user's sign-in; authors may for their own students
-    std::set<std::int64_t> own; // courses of an author
+    std::set<std::int64_t> own; // an author's courses, and those in whose teams the person holds the right
 
     bool is_staff() const { return sees_all || changes_all || repairs || !own.empty(); }
     bool sees(std::int64_t course_id) const { return sees_all || own.contains(course_id); }
@@ -33,6 +40,9 @@ struct staff_rights
 };
 
 staff_rights rights_of(const std::set<std::string>& roles, const std::set<std::int64_t>& authors_of);
+// The same for a deed that `needed` allows: the courses where `teams` has this right count as own.
+staff_rights rights_of(const std::set<std::string>& roles, const std::set<std::int64_t>& authors_of,
+    const team_rights& teams, right needed);
 // The rights of the admin token.
 staff_rights all_rights();
 

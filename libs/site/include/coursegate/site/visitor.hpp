@@ -52,6 +52,8 @@ struct visitor
     std::string program{}; // "admin-token", or a daemon that acts for itself; then there is no user
     std::optional<std::string> on_behalf_of{}; // the person that the admin token's holder names
     proof shown{};                             // how strongly the user is authenticated in this session
+    team_rights teams{};
+    right route_needs = right::owner; // set by the boundary, from the route's line
 
     bool is_known() const { return !user_id.is_nil() || !program.empty(); }
     bool has_role(std::string_view role) const { return roles.count(std::string(role)) > 0; }
@@ -63,7 +65,10 @@ struct visitor
 // The visitor as the reader of a page.
 reader reader_of(const visitor& who);
 
+// What the visitor may do on the route of this request.
 staff_rights rights_of(const visitor& who);
+// What the visitor may do where `needed` is asked for: for a part of a page, or a deed with a tick of its own.
+staff_rights rights_of(const visitor& who, right needed);
 
 // Throw `refused`, as staff.hpp says.
 void must_see(const visitor& who, std::int64_t course_id);

@@ -2,6 +2,8 @@
 // and the scopes of API keys.
 #pragma once
 
+#include "coursegate/slices/right.hpp"
+
 #include <cstddef>
 #include <string>
 #include <string_view>
@@ -32,6 +34,7 @@ struct route
     bool app = false;           // the Mini App has the page, too, below /app
     bool fresh = false;         // requires a sign-in within the last ten minutes
     bool waits = false;         // a long poll: it takes none of its caller's ordinary turns
+    right needs = right::owner; // what a member of a team needs, on routes for staff, authors and tools
 };
 
 struct navigation_entry
@@ -41,6 +44,7 @@ struct navigation_entry
     audience open_to = audience::admins;
     // The `d` of an SVG path in a 24×24 square, drawn as an outline; empty: no icon of its own.
     std::string icon;
+    right needs = right::owner; // that of its route
 };
 
 struct api_scope
