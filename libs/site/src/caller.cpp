@@ -99,6 +99,10 @@ nlohmann::json json_of(const visitor& who)
     out["csrf"] = who.csrf;
     out["roles"] = who.roles;
     out["courses"] = who.authors_of;
+    if (!who.teams.empty()) {
+        out["teams"] = names_of(who.teams);
+        out["needs"] = slices::to_string(who.route_needs);
+    }
     out["scopes"] = who.scopes;
     out["program"] = who.program;
     add(out, "key", text_of(who.api_key_id));
@@ -121,6 +125,10 @@ visitor visitor_in(const nlohmann::json& j)
     out.csrf = j.at("csrf").get<std::string>();
     out.roles = j.at("roles").get<std::set<std::string>>();
     out.authors_of = j.at("courses").get<std::set<std::int64_t>>();
+    if (const auto teams = find<std::vector<std::string>>(j, "teams")) {
+        out.teams = teams_named(*teams);
+        out.route_needs = slices::right_named(j.at("needs").get<std::string>()).value_or(right::owner);
+    }
     out.scopes = j.at("scopes").get<std::set<std::string>>();
     out.program = j.at("program").get<std::string>();
     if (const auto key = find<std::string>(j, "key"))

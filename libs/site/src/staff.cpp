@@ -15,6 +15,30 @@ std::optional<std::vector<std::int64_t>> all_or(bool all, const std::set<std::in
 
 } // namespace
 
+std::vector<std::string> names_of(const team_rights& teams)
+{
+    std::vector<std::string> out;
+    for (const auto& [course_id, held] : teams) {
+        const auto course = std::to_string(course_id) + ":";
+        out.push_back(course + std::string(slices::to_string(right::member)));
+        for (const auto one : held)
+            out.push_back(course + std::string(slices::to_string(one)));
+    }
+    return out;
+}
+
+team_rights teams_named(const std::vector<std::string>& names)
+{
+    team_rights out;
+    for (const auto& name : names) {
+        auto& held = out[std::stoll(name)];
+        const auto one = slices::right_named(name.substr(name.find(':') + 1));
+        if (one && *one != right::member && *one != right::owner)
+            held.insert(*one);
+    }
+    return out;
+}
+
 std::optional<std::vector<std::int64_t>> staff_rights::seen_courses() const
 {
     return all_or(sees_all, own);

@@ -108,9 +108,11 @@ audience read_audience(const members& m)
     return *audience_named(m.text("for", audience_form));
 }
 
+constexpr form right_form{"students", [](std::string_view name) { return right_named(name).has_value(); }};
+
 route read_route(const members& m)
 {
-    m.are_among({"method", "path", "for", "scope", "body_limit", "waits", "app", "fresh"});
+    m.are_among({"method", "path", "for", "scope", "body_limit", "waits", "app", "fresh", "needs"});
     route out;
     out.method = m.text("method", method_form);
     out.path = m.text("path", path_form);
@@ -136,6 +138,11 @@ route read_route(const members& m)
     out.fresh = m.flag("fresh");
     if (out.fresh && (out.open_to == audience::anybody || out.open_to == audience::providers || is_api))
         m.wrong("fresh", "is for people who are signed in");
+    if (m.has("needs")) {
+        out.needs = *right_named(m.text("needs", right_form));
+        if (out.open_to != audience::staff && out.open_to != audience::authors && !is_api)
+            m.wrong("needs", "is for staff, authors and tools");
+    }
     return out;
 }
 
@@ -170,8 +177,10 @@ void read_navigation(const members& m, slice& out)
     if (m.has("icon"))
         one.icon = m.text("icon", icon_form);
     const auto leads_here = [&](const route& r) { return r.method == "GET" && r.path == one.path; };
-    if (std::none_of(out.routes.begin(), out.routes.end(), leads_here))
+    const auto target = std::ranges::find_if(out.routes, leads_here);
+    if (target == out.routes.end())
         m.wrong("path", fmt::format("'{}' is none of its GET routes", one.path));
+    one.needs = target->needs;
     if (one.open_to == audience::tools || one.open_to == audience::providers)
         m.wrong("for", "must name people");
     out.navigation.push_back(std::move(one));

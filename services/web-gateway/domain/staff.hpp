@@ -22,8 +22,10 @@ struct staff_member
     std::string name;                    // the name in the audit log
     std::optional<base::uuid> user_id{}; // nothing: the admin token
     bool is_key = false;                 // the member's API key, or a daemon that acts for the member
+    bool is_only_member = false;         // all rights come from teams
 
-    bool may_create_people() const { return rights.changes_any(); }
+    // The maker of an account has a way into it, so no right of a team includes this.
+    bool may_create_people() const { return rights.changes_any() && !is_only_member; }
     // An author may change the accounts that the author created, unless the account has a staff role.
     bool may_change_account(bool is_staff, const std::string& created_by) const
     {

@@ -28,6 +28,7 @@ visitor visitor_of(known_person p)
     out.roles = std::move(p.roles);
     out.roles.emplace(role::student);
     out.authors_of = std::move(p.authors_of);
+    out.teams = std::move(p.teams);
     return out;
 }
 

@@ -29,15 +29,16 @@ std::string traceparent_of(const http::request& request)
     return std::all_of(header->begin(), header->end(), fits) ? *header : std::string();
 }
 
-staff_member member_of(const std::optional<key_caller>& key)
+staff_member member_of(const std::optional<key_caller>& key, right needed)
 {
     if (!key)
         return {all_rights(), "admin-token"};
     if (key->is_for_itself)
         return {staff_rights{}, key->daemon};
     const auto& who = key->owner.who;
-    staff_member out{rights_of(who.roles, who.authors_of), name_in_log(who.user_id), who.user_id};
+    staff_member out{who.rights(needed), name_in_log(who.user_id), who.user_id};
     out.is_key = true;
+    out.is_only_member = !who.rights(right::owner).is_staff();
     return out;
 }
 
@@ -60,10 +61,10 @@ visitor visitor_of(const std::optional<key_caller>& key, const actor& by)
     return out;
 }
 
-call call_of(const std::optional<key_caller>& key, http::request& request)
+call call_of(const std::optional<key_caller>& key, http::request& request, right needed)
 {
     call out{request, {}, {}};
-    out.staff = member_of(key);
+    out.staff = member_of(key, needed);
     out.by.who = out.staff.name;
     out.by.request_id = request.request_id;
     out.by.traceparent = traceparent_of(request);
@@ -86,12 +87,23 @@ call call_of(const std::optional<key_caller>& key, http::request& request)
     else if (actor)
         out.by.on_behalf_of = checked_line(*actor, "X-Actor", 100, 1);
     out.who = visitor_of(key, out.by);
+    out.who.route_needs = needed;
     return out;
 }
 
 refused forbidden(std::string why)
 {
     return refused(refusal::forbidden, slug::forbidden, std::move(why));
+}
+
+std::string why_not_staff(const visitor& who)
+{
+    if (who.teams.empty())
+        return "This is for people with a role: author, support, ops or admin.";
+    if (who.route_needs == right::owner)
+        return "This is for the author of the course, not for its team.";
+    return "This needs the right \"" + std::string(slices::to_string(who.route_needs)) +
+           "\" in the course's team.";
 }
 
 bool only_reads(const http::request& request)
@@ -116,7 +128,7 @@ void must_be_in_reach(const needs& n, const call& c, const std::optional<key_cal
     if (n.over == reach::anybody)
         return;
     if (!c.staff.rights.is_staff())
-        throw forbidden("This is for people with a role: author, support, ops or admin.");
+        throw forbidden(why_not_staff(c.who));
     if (n.over == reach::own)
         return;
     const auto course_id = path_id(c.request, "course_id");
@@ -197,7 +209,7 @@ async::task<http::response> served(
         if (left && !left->allowed)
             co_return too_many_requests(*left);
     }
-    auto c = call_of(key, request);
+    auto c = call_of(key, request, n.of_members);
     name_caller(request, c.by.through ? c.by.who + " by " + *c.by.through : c.by.who);
     must_be_in_reach(n, c, key);
     const person_limits::work answer = [&] { return tried(g, c, n, u); };

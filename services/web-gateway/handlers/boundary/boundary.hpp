@@ -47,7 +47,8 @@ struct needs
 {
     std::string_view scope = api_scope::read;
     reach over = reach::admin_token;
-    bool acts_outside = false; // has effects outside a single write(), so it has no dry run
+    bool acts_outside = false;       // has effects outside a single write(), so it has no dry run
+    right of_members = right::owner; // what a member of a course's team needs
 };
 
 // One use case of the gateway. Throws `refused`, which the boundary turns into a response.

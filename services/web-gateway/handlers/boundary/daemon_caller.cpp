@@ -112,10 +112,8 @@ async::task<std::optional<key_caller>> find_daemon_caller(
             "X-Actor names nobody who is here: a daemon speaks for a person by user id.");
     if (!may_speak_for(g, *declared->by, *person))
         throw not_for_this_daemon("This daemon does not speak for this person.");
-    if (declared->as == slices::acting_as::student) {
-        person->roles.clear();
-        person->authors_of.clear();
-    }
+    if (declared->as == slices::acting_as::student)
+        person->drop_rights();
     out.owner.who = std::move(*person);
     co_return out;
 }

@@ -62,7 +62,7 @@ void require_fresh_sign_in(const visitor& who, std::string begins_anew_at)
 {
     if (who.api_key_id || who.through)
         throw more_proof_needed(lacking::sign_in);
-    const auto what = for_ways_in(who.shown, rights_of(who.roles, who.authors_of).is_staff());
+    const auto what = for_ways_in(who.shown, rights_of(who, right::member).is_staff());
     if (what != lacking::nothing)
         throw more_proof_needed(what, std::move(begins_anew_at));
 }

@@ -58,12 +58,19 @@ bool may_open(const visitor& who, slices::audience wanted)
 
 http::handler for_staff(gateway& g, page_use u)
 {
-    return for_roles(g, {role::author, role::support, role::ops, role::admin}, u);
+    return for_staff(g, right::owner, u);
+}
+
+http::handler for_staff(gateway& g, right needed, page_use u)
+{
+    return for_roles(g, {role::author, role::support, role::ops, role::admin}, u, needed);
 }
 
 staff_member member_of(const visitor& who)
 {
-    return {rights_of(who), name_in_log(who.user_id), who.user_id};
+    staff_member out{rights_of(who), name_in_log(who.user_id), who.user_id};
+    out.is_only_member = !rights_of(who, right::owner).is_staff();
+    return out;
 }
 
 student_view view_of_student(db::transaction& tx, const staff_rights& may, const base::uuid& user_id)

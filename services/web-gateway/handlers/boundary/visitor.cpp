@@ -59,10 +59,11 @@ struct audience
     std::vector<std::string_view> roles{}; // any of them is enough; empty: everybody
     bool halfway = false;                  // the second factor may be missing
     bool strangers = false;                // need not sign in
+    right needs = right::owner;            // members of a team who hold it are admitted, too
 
     bool has(const visitor& who) const
     {
-        return roles.empty() ||
+        return roles.empty() || !rights_of({}, {}, who.teams, needs).own.empty() ||
                std::any_of(roles.begin(), roles.end(), [&](std::string_view r) { return who.has_role(r); });
     }
     lacking lacks(const visitor& who) const
@@ -129,6 +130,7 @@ async::task<http::response> answered(
         came = co_await find_arrival(g, token_of(request));
         if (!came)
             co_return to_login(request);
+        came->who.route_needs = of.needs;
         seen_by = reader_of(came->who);
         name_caller(request, name_in_log(came->who.user_id));
         if (!of.has(came->who))
@@ -167,9 +169,9 @@ http::handler answering(gateway& g, audience of, page_use u)
 
 } // namespace
 
-http::handler for_roles(gateway& g, std::vector<std::string_view> roles, page_use u)
+http::handler for_roles(gateway& g, std::vector<std::string_view> roles, page_use u, right needed)
 {
-    return answering(g, {std::move(roles)}, u);
+    return answering(g, {std::move(roles), false, false, needed}, u);
 }
 
 http::handler for_visitor(gateway& g, page_use u)

@@ -25,9 +25,10 @@ using page_use = route_use<gateway&, http::request&, const visitor&>;
 // at most once an hour. The visitor lives only as long as the use case runs: a stream must copy it.
 http::handler for_visitor(gateway& g, page_use u);
 
-// The same for people who have one of `roles`; 403 page for others. A person who lacks the required second
-// factor (domain/sign_in/proof) is redirected to give it, and back.
-http::handler for_roles(gateway& g, std::vector<std::string_view> roles, page_use u);
+// The same for people who have one of `roles`, or hold `needed` in a team; 403 page for others. A person who
+// lacks the required second factor (domain/sign_in/proof) is redirected to give it, and back.
+http::handler for_roles(
+    gateway& g, std::vector<std::string_view> roles, page_use u, right needed = right::owner);
 
 // Also admits anonymous people, as a visitor without an id. A signed-in person who sends a form without the
 // session's csrf field counts as anonymous.

@@ -94,7 +94,7 @@ private:
         };
         const auto who = co_await g_.db.transact(body);
         looked_at_ = now;
-        co_return who&& rights_of(who->roles, who->authors_of).seen_courses() == allowed_.only;
+        co_return who && who->rights(right::owner).seen_courses() == allowed_.only;
     }
 
     gateway& g_;

@@ -267,15 +267,15 @@ http::handler handler_of(gateway& g, const destination_ptr& to)
     case slices::audience::students:
         return for_visitor(g, show);
     case slices::audience::staff:
-        return for_staff(g, show);
+        return for_staff(g, to->route.needs, show);
     case slices::audience::authors:
-        return for_roles(g, {role::author, role::admin}, show);
+        return for_roles(g, {role::author, role::admin}, show, to->route.needs);
     case slices::audience::admins:
         return for_roles(g, {role::admin}, show);
     case slices::audience::tools: {
         const use answer([to](gateway& gate, call& c) { return to_program(gate, c.request, c.who, *to); },
             to->daemon.name, to->route.waits);
-        return for_tools(g, {to->route.scope, reach_of(to->route)}, answer);
+        return for_tools(g, {to->route.scope, reach_of(to->route), false, to->route.needs}, answer);
     }
     case slices::audience::providers:
         return [&g, to](http::request& request) { return to_provider(g, request, to); };

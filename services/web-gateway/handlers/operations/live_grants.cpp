@@ -276,7 +276,7 @@ public:
             const auto session = find_session(tx, token_hash_);
             if (!session)
                 return false;
-            const auto may = rights_of(session->roles, session->authors_of);
+            const auto may = session->rights(right::students);
             auto filter = wish_.filter;
             filter.only = may.seen_courses();
             if (!may.is_staff() || (filter.course_id && !may.sees(*filter.course_id)))

@@ -25,6 +25,7 @@ known_person read_person(const pqxx::row& r)
         out.roles.insert(std::move(name));
     for (const auto id : db::get<std::vector<std::int64_t>>(r, "courses"))
         out.authors_of.insert(id);
+    out.teams = site::teams_named(db::get<std::vector<std::string>>(r, "teams"));
     return out;
 }
 
@@ -35,10 +36,8 @@ std::optional<known_person> find_person(db::transaction& tx, const base::uuid& u
         return std::nullopt;
     auto out = read_person(rows[0]);
     out.has_telegram = db::get<bool>(rows[0], "has_telegram");
-    if (db::get<bool>(rows[0], "is_locked")) {
-        out.roles.clear();
-        out.authors_of.clear();
-    }
+    if (db::get<bool>(rows[0], "is_locked"))
+        out.drop_rights();
     return out;
 }
 

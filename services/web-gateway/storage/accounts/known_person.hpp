@@ -4,6 +4,7 @@
 
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
+#include "coursegate/site/staff.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -22,8 +23,20 @@ struct known_person
     std::string time_zone;
     std::set<std::string> roles;       // as given
     std::set<std::int64_t> authors_of; // courses
-    bool has_factor = false;           // has a second factor
-    bool has_telegram = false;         // has linked a Telegram account; only find_person() sets it
+    site::team_rights teams{};
+    bool has_factor = false;   // has a second factor
+    bool has_telegram = false; // has linked a Telegram account; only find_person() sets it
+
+    site::staff_rights rights(site::right needed) const
+    {
+        return site::rights_of(roles, authors_of, teams, needed);
+    }
+    void drop_rights()
+    {
+        roles.clear();
+        authors_of.clear();
+        teams.clear();
+    }
 };
 
 // Loads a person that a daemon acts for, with the rights that the daemon may use. Staff who have not opened

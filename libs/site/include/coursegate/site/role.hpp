@@ -12,6 +12,7 @@ inline constexpr std::string_view author = "author";   // of given courses
 inline constexpr std::string_view support = "support"; // may see and explain, not change
 inline constexpr std::string_view ops = "ops";
 inline constexpr std::string_view admin = "admin";
+inline constexpr std::string_view member = "member"; // of a course's team; comes and goes with the membership
 
 // The roles that can be granted.
 inline constexpr std::array given{author, support, ops, admin};

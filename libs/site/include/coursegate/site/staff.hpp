@@ -18,6 +18,11 @@ using slices::right;
 // The courses in whose teams a person is, each with the rights that its owner has given.
 using team_rights = std::map<std::int64_t, std::set<right>>;
 
+// The rights as texts such as "5:students", and "5:member" for each team. Reading skips the names that this
+// version does not know.
+std::vector<std::string> names_of(const team_rights& teams);
+team_rights teams_named(const std::vector<std::string>& names);
+
 // Derived from a person's roles (role.hpp): authors see and manage their own courses, support sees everything
 // and changes nothing, ops sees everything and repairs (redrive, audits, checks), and an admin may do
 // everything.
