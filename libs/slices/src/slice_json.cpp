@@ -3,6 +3,8 @@
 #include "members.hpp"
 #include "route_forms.hpp"
 
+#include "coursegate/base/words.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -71,6 +73,11 @@ constexpr form reader_form{"author",
     [](std::string_view text) { return text == "author" || text == "support" || text == "operator"; }};
 constexpr form page_form{
     "/admin/courses/{course}", [](std::string_view text) { return text.starts_with('/'); }};
+
+constexpr base::words<menu_place, 4> menu_places{{{{menu_place::gear, "gear"}, {menu_place::menu, "menu"},
+    {menu_place::students, "students"}, {menu_place::health, "health"}}}};
+constexpr form place_form{"menu", [](std::string_view text) { return menu_places.find(text).has_value(); }};
+constexpr form needs_form{"homework", [](std::string_view text) { return right_named(text).has_value(); }};
 
 std::string_view schema_of(std::string_view relation)
 {
@@ -172,10 +179,17 @@ void read_calls(const members& m, slice& out)
 
 void read_navigation(const members& m, slice& out)
 {
-    m.are_among({"path", "title", "for", "icon"});
+    m.are_among({"path", "title", "for", "icon", "place", "only_with"});
     navigation_entry one{m.text("path", path_form), m.text("title", title_form), read_audience(m), {}};
     if (m.has("icon"))
         one.icon = m.text("icon", icon_form);
+    if (m.has("place"))
+        one.place = *menu_places.find(m.text("place", place_form));
+    if (m.has("only_with")) {
+        one.only_with = m.text("only_with", name_form);
+        if (one.place != menu_place::menu)
+            m.wrong("only_with", "is for entries whose place is 'menu'");
+    }
     const auto leads_here = [&](const route& r) { return r.method == "GET" && r.path == one.path; };
     const auto target = std::ranges::find_if(out.routes, leads_here);
     if (target == out.routes.end())
@@ -209,6 +223,21 @@ fault_kind read_fault_kind(const members& m)
         m.wrong("says", "must be one text, or its singular and its plural");
     if (out.runbook.empty() == has(out.readers, "operator"))
         m.wrong("runbook", "is there for each kind that operators read, and for no other");
+    return out;
+}
+
+today_line read_today_line(const members& m)
+{
+    m.are_among({"kind", "says", "link", "for", "needs", "news"});
+    today_line out{
+        m.text("kind", name_form), m.texts("says", title_form), m.text("link", title_form), read_audience(m)};
+    if (out.says.size() != 2)
+        m.wrong("says", "must be a singular and its plural");
+    if (out.open_to != audience::staff && out.open_to != audience::authors)
+        m.wrong("for", "must be 'staff' or 'authors'");
+    if (m.has("needs"))
+        out.needs = *right_named(m.text("needs", needs_form));
+    out.is_news = m.flag("news");
     return out;
 }
 
@@ -293,7 +322,7 @@ slice read_slice(const std::string& file, const std::string& folder, std::string
     const members m(file, "", json);
     m.are_among({"service", "schemas", "reads", "append_only", "publishes", "works", "queues", "routes",
         "navigation", "scopes", "entitles", "reserves", "goods", "personal_data", "faults", "fault_kinds",
-        "boxes", "redrives", "speaks_for", "calls", "audits"});
+        "boxes", "redrives", "speaks_for", "calls", "audits", "today", "today_lines"});
     slice out;
     out.service = m.text("service", service_form);
     if (out.service != folder)
@@ -331,6 +360,8 @@ slice read_slice(const std::string& file, const std::string& folder, std::string
             fmt::format("wants a queue that hears '{}': who leaves is forgotten at once", whoever_leaves));
     out.faults = read_own_view(m, "faults", out);
     m.each("fault_kinds", [&](const members& k) { out.fault_kinds.push_back(read_fault_kind(k)); });
+    out.today = read_own_view(m, "today", out);
+    m.each("today_lines", [&](const members& l) { out.today_lines.push_back(read_today_line(l)); });
     out.boxes = common_boxes(out.schemas.front());
     m.each("boxes", [&](const members& b) { out.boxes.push_back(read_box(b, out)); });
     out.redrives = m.flag("redrives");
@@ -354,6 +385,8 @@ void join(std::vector<slice>& all)
             known.take(s, "subject of the audit log", subject);
         for (const auto& kind : s.fault_kinds)
             known.take(s, "fault kind", kind.name);
+        for (const auto& line : s.today_lines)
+            known.take(s, "line of Today", line.kind);
         for (const auto& r : s.routes)
             known.take(s, "route", r.method + " " + r.path);
         check_paths(s, all);

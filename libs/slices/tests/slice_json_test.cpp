@@ -25,6 +25,7 @@ const json shop = json::parse(R"({
   "navigation": [{"path": "/shop", "title": "Shop", "for": "students"}],
   "scopes": [{"name": "orders", "title": "See orders", "for": "staff"}],
   "fault_kinds": [{"kind": "sold_out", "for": ["author"], "says": ["Sold out."], "advice": "Add more.", "page": "/shop", "link": "Shop"}],
+  "today_lines": [{"kind": "sold", "for": "authors", "says": ["{n} sale", "{n} sales"], "link": "Orders"}],
   "entitles": "billing.v_entitlements",
   "reserves": "billing.v_reserved_courses",
   "goods": "billing.v_tickets"
@@ -130,6 +131,10 @@ TEST_CASE("a wrong slice.json is refused with the name of the file and the membe
         {"/speaks_for", "anybody", "speaks_for 'anybody' does not have the form of 'telegram_users'"},
         {"/navigation/0/path", "/store", "navigation[0].path '/store' is none of its GET routes"},
         {"/navigation/0/for", "tools", "navigation[0].for must name people"},
+        {"/navigation/0/place", "top", "navigation[0].place 'top' does not have the form of 'menu'"},
+        {"/navigation/0/only_with", "sold", "navigation[0].only_with is for entries whose place is 'menu'"},
+        {"/today_lines/0/says", {"Sales"}, "today_lines[0].says must be a singular and its plural"},
+        {"/today_lines/0/for", "students", "today_lines[0].for must be 'staff' or 'authors'"},
         {"/navigation/0/icon", "shop.svg",
             "navigation[0].icon 'shop.svg' does not have the form of 'M4 5h16v14H4z'"},
         {"/fault_kinds/0/for", json::array(), "fault_kinds[0].for must name one reader at least"},

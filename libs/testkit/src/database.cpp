@@ -117,6 +117,7 @@ void fill_template(const std::string& url)
     attempt("goods are", [&] { slices::join_goods(owner, slices::goods_views()); });
     attempt("personal data are", [&] { slices::join_personal_data(owner); });
     attempt("faults are", [&] { slices::join_faults(owner); });
+    attempt("the lines of Today are", [&] { slices::join_today(owner); });
     attempt("handled messages are", [&] { slices::join_handled_messages(owner); });
     slices::apply_roles(owner, test_roles());
 }

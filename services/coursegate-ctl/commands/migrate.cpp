@@ -92,6 +92,7 @@ int run_migrate(runtime::environment& env, const std::vector<std::string>& words
     slices::join_goods(session, slices::goods_views());
     slices::join_personal_data(session);
     slices::join_faults(session);
+    slices::join_today(session);
     slices::join_handled_messages(session);
     slices::apply_roles(session, roles);
 

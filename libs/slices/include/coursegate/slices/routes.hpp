@@ -37,6 +37,15 @@ struct route
     right needs = right::owner; // what a member of a team needs, on routes for staff, authors and tools
 };
 
+// Where an entry for staff stands.
+enum class menu_place
+{
+    gear,     // among the rarely used pages
+    menu,     // in the menu itself
+    students, // a tab of Students
+    health,   // no entry: the page is a section of the page Health
+};
+
 struct navigation_entry
 {
     std::string path;  // of a GET route of the same service
@@ -45,6 +54,9 @@ struct navigation_entry
     // The `d` of an SVG path in a 24×24 square, drawn as an outline; empty: no icon of its own.
     std::string icon;
     right needs = right::owner; // that of its route
+    menu_place place = menu_place::gear;
+    // A kind of row in accounts.v_today. Readers without such a row find the entry behind the gear. May be empty.
+    std::string only_with{};
 };
 
 struct api_scope

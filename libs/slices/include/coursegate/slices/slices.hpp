@@ -10,6 +10,7 @@
 #include "coursegate/slices/calls.hpp"
 #include "coursegate/slices/faults.hpp"
 #include "coursegate/slices/routes.hpp"
+#include "coursegate/slices/today.hpp"
 
 #include <string>
 #include <vector>
@@ -45,6 +46,8 @@ struct slice
     std::string personal_data;     // its view with what it keeps about people; empty: nothing
     std::string faults;            // its view with what is broken now; empty: none
     std::vector<fault_kind> fault_kinds;
+    std::string today; // its view with what waits for staff, and what has happened; empty: none
+    std::vector<today_line> today_lines;
     std::vector<sealed_column> boxes;      // all of its tables', those that every slice has among them
     bool redrives = false;                 // it may read any service's dead letters, to show and redrive them
     std::vector<db::migration> migrations; // the migrations of its schemas, in order
