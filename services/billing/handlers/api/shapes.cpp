@@ -5,11 +5,6 @@
 
 namespace coursegate::billing {
 
-nlohmann::json json_of(const money& m)
-{
-    return {{"currency", json_of(m.currency)}, {"amount", decimal_of(m)}};
-}
-
 nlohmann::json json_of(const product& p)
 {
     auto out = site::json_of(p);

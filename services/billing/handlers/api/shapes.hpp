@@ -21,7 +21,6 @@ BOOST_DESCRIBE_STRUCT(seller, (), (seller_id, name, contact, courses))
 
 using site::json_of;
 using site::json_or_null;
-nlohmann::json json_of(const money& m); // {"currency": "RUB", "amount": "1500.00"}
 nlohmann::json json_of(const product& p);
 nlohmann::json json_of(const promo_code& c);
 nlohmann::json json_of(const order& o);

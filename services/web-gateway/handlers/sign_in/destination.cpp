@@ -5,12 +5,12 @@
 #include "storage/sign_in/offers.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/base/money.hpp"
 #include "coursegate/site/pages.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
-#include <array>
 #include <sstream>
 
 namespace coursegate::web_gateway {
@@ -48,33 +48,19 @@ std::optional<base::uuid> product_in(std::string_view path)
     return id.has_value() ? std::optional(*id) : std::nullopt;
 }
 
-// As billing writes money. All these currencies have two decimal places.
-std::string written_price(std::int64_t parts, std::string_view sign, bool is_english)
-{
-    const std::string hard_space = "\u00a0";
-    auto out = std::to_string(parts / 100);
-    for (auto at = out.size(); at > 3; at -= 3)
-        out.insert(at - 3, is_english ? "," : hard_space);
-    if (parts % 100 != 0)
-        out += (is_english ? "." : ",") + std::to_string(100 + parts % 100).substr(1);
-    const bool is_in_front = is_english && (sign == "$" || sign == "€");
-    return is_in_front ? std::string(sign) + out : out + hard_space + std::string(sign);
-}
-
 // Empty unless the price is beyond doubt: a promo code changes it, and of several currencies the buyer chooses one.
 std::string certain_price(const offer_on_sale& offer, const std::string& query, const std::string& language)
 {
-    constexpr std::array<std::pair<std::string_view, std::string_view>, 4> signs{
-        {{"RUB", "₽"}, {"UAH", "₴"}, {"USD", "$"}, {"EUR", "€"}}};
+    using enum base::currency;
     if (!http::query::parse(query).get("code").value_or("").empty())
         return {};
     const auto is_named = [&](const auto& price) { return query.find(price.first) != query.npos; };
     const bool names_currency = std::ranges::any_of(offer.prices, is_named);
     std::vector<std::string> possible;
-    for (const auto& [currency, sign] : signs) {
-        const auto price = offer.prices.find(std::string(currency));
+    for (const auto currency : {rub, uah, usd, eur}) {
+        const auto price = offer.prices.find(std::string(to_string(currency)));
         if (price != offer.prices.end() && (!names_currency || is_named(*price)))
-            possible.push_back(written_price(price->second, sign, language == "en"));
+            possible.push_back(base::shown({price->second, currency}, language));
     }
     return possible.size() == 1 ? possible.front() : std::string();
 }

@@ -8,6 +8,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/money.hpp"
 #include "coursegate/base/uuid.hpp"
 
 #include <boost/describe/class.hpp>
@@ -22,7 +23,8 @@
 namespace coursegate::site {
 
 // A uuid and an enum become their to_string(), a time ISO 8601, a duration a number in the unit of its type, an optional null
-// or its value, a vector a list, a described struct an object. All else is as nlohmann::json writes it.
+// or its value, a vector a list, a described struct an object. Money is {"currency": "RUB", "amount":
+// "1500.00"}. All else is as nlohmann::json writes it.
 //
 // A struct whose answer has more or other members gets a json_of() of its own, which may begin with site::json_of(). Declare
 // it in the struct's namespace, not in an unnamed one: only there do optionals, vectors and structs that hold it find it.
@@ -33,6 +35,8 @@ nlohmann::json json_of(const T& v)
         return std::string(to_string(v));
     else if constexpr (std::is_same_v<T, base::time_point>)
         return base::to_iso8601(v);
+    else if constexpr (std::is_same_v<T, base::money>)
+        return {{"currency", std::string(to_string(v.currency))}, {"amount", decimal_of(v)}};
     else if constexpr (requires { typename T::period; })
         return v.count();
     else if constexpr (requires { v.has_value(); })

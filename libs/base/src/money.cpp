@@ -1,16 +1,16 @@
-#include "domain/money.hpp"
+#include "coursegate/base/money.hpp"
 
 #include "coursegate/base/words.hpp"
 
 #include <array>
 
-namespace coursegate::billing {
+namespace coursegate::base {
 namespace {
 
 constexpr std::int64_t most_parts = 1'000'000'000'000'000;
 constexpr std::string_view hard_space = "\u00a0";
 
-constexpr base::words<currency, 7> currencies{
+constexpr words<currency, 7> currencies{
     {{{currency::rub, "RUB"}, {currency::uah, "UAH"}, {currency::usd, "USD"}, {currency::eur, "EUR"},
         {currency::usdt, "USDT"}, {currency::ton, "TON"}, {currency::stars, "XTR"}}}};
 
@@ -158,4 +158,4 @@ std::string shown(const money& m, std::string_view language)
                        : minus + number + std::string(hard_space) + std::string(sign_of(m.currency));
 }
 
-} // namespace coursegate::billing
+} // namespace coursegate::base
