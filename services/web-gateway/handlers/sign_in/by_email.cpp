@@ -153,16 +153,18 @@ bool enter_by_letter(db::transaction& tx, const gateway& g, const http::request&
     return true;
 }
 
-http::response after_proof(
-    const gateway& g, const http::request& request, const email_sign_in& letter, bool is_in)
+async::task<http::response> after_proof(
+    gateway& g, const http::request& request, const email_sign_in& letter, bool is_in)
 {
     const auto token = token_of_letter(g, letter.sign_in_id);
     if (!is_in)
-        return lead_on_to("/login/email/link?token=" + token);
+        co_return lead_on_to("/login/email/link?token=" + token);
     count_sign_in("signed_in");
-    auto out = signed_in_answer(token_by(g, request, token), letter.next, "mail_link");
+    const auto session_token = token_by(g, request, token);
+    const auto first = co_await first_page(g, session_token, letter.next);
+    auto out = signed_in_answer(session_token, first, "mail_link");
     remember_browser(g, letter.email, out);
-    return out;
+    co_return out;
 }
 
 // ---- The digits ----
@@ -198,8 +200,10 @@ async::task<http::response> digits_come_late(gateway& g, const http::request& re
     if (const auto id = base::parse_uuid(f.id); id.has_value()) {
         const auto token = token_by(g, request, token_of_letter(g, *id));
         const bool is_in = co_await goes_on(g, token);
-        if (is_in)
-            co_return signed_in_answer(token, f.next, "mail_link");
+        if (is_in) {
+            const auto first = co_await first_page(g, token, f.next);
+            co_return signed_in_answer(token, first, "mail_link");
+        }
     }
     co_return lead_on_to(with_next("/login", f.next));
 }
@@ -233,7 +237,7 @@ async::task<http::response> take_digits(gateway& g, http::request& request, cons
     };
     const bool is_in = co_await g.db.transact(body);
     if (tried.fitting)
-        co_return after_proof(g, request, *tried.fitting, is_in);
+        co_return co_await after_proof(g, request, *tried.fitting, is_in);
     const auto still_open = co_await letter_of_browser(g, request, f.id);
     if (!still_open) // the button was pressed twice
         co_return co_await digits_come_late(g, request, f);
@@ -303,11 +307,13 @@ async::task<http::response> take_link_of_letter(gateway& g, http::request& reque
     };
     const bool is_in = co_await g.db.transact(body);
     if (letter)
-        co_return after_proof(g, request, *letter, is_in);
+        co_return co_await after_proof(g, request, *letter, is_in);
     const auto session_token = token_by(g, request, f.token);
     const bool was_in = co_await goes_on(g, session_token);
-    if (was_in)
-        co_return signed_in_answer(session_token, next, "mail_link");
+    if (was_in) {
+        const auto first = co_await first_page(g, session_token, next);
+        co_return signed_in_answer(session_token, first, "mail_link");
+    }
     co_return co_await link_comes_late(g, request, f.token);
 }
 

@@ -225,7 +225,8 @@ async::task<http::response> try_password(gateway& g, http::request& request, con
     }
     count_sign_in("signed_in");
     co_await renew(g, who.fitting->user_id, who.fitting->hash, password);
-    auto answer = signed_in_answer(token, s.next, "password");
+    const auto first = co_await first_page(g, token, s.next);
+    auto answer = signed_in_answer(token, first, "password");
     if (done.is_email_proved)
         remember_browser(g, s.email, answer);
     else
@@ -279,8 +280,10 @@ async::task<http::response> set_already(
     gateway& g, http::request& request, const std::string& session_token, const std::string& next)
 {
     const bool is_in = co_await goes_on(g, session_token);
-    if (is_in)
-        co_return signed_in_answer(session_token, next, "password");
+    if (is_in) {
+        const auto first = co_await first_page(g, session_token, next);
+        co_return signed_in_answer(session_token, first, "password");
+    }
     co_return co_await gone_link(g, request, next);
 }
 
@@ -324,7 +327,8 @@ async::task<http::response> set_by_link(gateway& g, http::request& request, cons
     if (!done)
         co_return co_await set_already(g, request, session_token, s.next);
     count_sign_in("signed_in");
-    co_return signed_in_answer(session_token, s.next, "password");
+    const auto first = co_await first_page(g, session_token, s.next);
+    co_return signed_in_answer(session_token, first, "password");
 }
 
 // Shared by the forms for anonymous people: answers 503 while the database is down or hashing is overloaded.

@@ -235,7 +235,8 @@ async::task<http::response> sign_in_answer(
     const auto done = co_await g.db.transact(body);
     if (done == sign_in_result::signed_in) {
         count_sign_in("signed_in");
-        co_return signed_in_answer(token, a.next, name_of(who.provider));
+        const auto first = co_await first_page(g, token, a.next);
+        co_return signed_in_answer(token, first, name_of(who.provider));
     }
     if (done == sign_in_result::been_before)
         co_return ask_if_been_before(g, request, who.provider, a.next);

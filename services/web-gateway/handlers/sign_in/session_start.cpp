@@ -50,6 +50,24 @@ async::task<bool> goes_on(gateway& g, const std::string& token)
     co_return co_await g.db.transact(body);
 }
 
+async::task<std::string> first_page(gateway& g, const std::string& token, std::string next)
+{
+    if (!next.empty())
+        co_return next;
+    const auto hash = base::sha256(token);
+    auto body = [&](db::transaction& tx) {
+        const auto session = find_session(tx, hash);
+        return session && session->rights(site::right::member).is_staff();
+    };
+    bool is_staff = false;
+    try {
+        is_staff = co_await g.db.transact(body);
+    }
+    catch (const std::runtime_error&) { // down or busy: the dashboard has a way to Today
+    }
+    co_return is_staff ? "/admin" : "";
+}
+
 http::response signed_in_answer(
     const std::string& token, const std::string& next, std::string_view signed_in_by)
 {

@@ -29,6 +29,10 @@ std::string token_by(const gateway& g, const http::request& request, const std::
 // False if the token's session has ended or never existed.
 async::task<bool> goes_on(gateway& g, const std::string& token);
 
+// Where the session with this token begins: at `next` if the person came for a page, else at Today for staff and
+// members of a team. Empty for everybody else. Throws nothing, because the session has been started already.
+async::task<std::string> first_page(gateway& g, const std::string& token, std::string next);
+
 // Points to the Stepik proof of this browser while its user is not signed in yet
 // (storage/accounts/stepik_arrivals).
 inline constexpr std::string_view stepik_cookie = "__Host-stepik";

@@ -327,7 +327,8 @@ async::task<http::response> login_form(gateway& g, http::request& request)
         }
         if (done.result == try_result::signed_in) {
             count_sign_in("signed_in");
-            auto answer = signed_in_answer(token, path_to_lasting_way(t.next), "code");
+            const auto first = co_await first_page(g, token, t.next);
+            auto answer = signed_in_answer(token, path_to_lasting_way(first), "code");
             remember_browser_for_account(g, t.email, done.user_id, "code", answer);
             co_return answer;
         }

@@ -192,10 +192,12 @@ async::task<http::response> link_form(gateway& g, http::request& request)
             count_sign_in("signed_in");
         const bool is_in = used || co_await goes_on(g, session_token);
         const auto way = used ? used->signed_in_by : std::string();
-        const auto onward = next.empty() ? way_back_of(request) : next;
-        if (is_in)
+        if (is_in) {
+            const auto wanted = next.empty() ? way_back_of(request) : next;
+            const auto first = co_await first_page(g, session_token, wanted);
             co_return signed_in_answer(
-                session_token, way == "staff_link" ? path_to_lasting_way(onward) : onward, way);
+                session_token, way == "staff_link" ? path_to_lasting_way(first) : first, way);
+        }
     }
     catch (const base::dependency_down&) {
         co_return database_is_away(g, request);

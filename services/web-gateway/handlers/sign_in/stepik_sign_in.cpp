@@ -64,7 +64,8 @@ async::task<http::response> come_in(
         co_return ask_if_been_before(g, request, identity_provider::stepik, next);
     if (how == stepik_standing::comes_in) {
         count_sign_in("signed_in");
-        co_return signed_in_answer(token, next, "stepik");
+        const auto first = co_await first_page(g, token, next);
+        co_return signed_in_answer(token, first, "stepik");
     }
     sign_in_failed(g, request, "stepik", "unknown", "stepik/" + std::to_string(who.id));
     auto out = http::response::redirect(with_next("/login", next));

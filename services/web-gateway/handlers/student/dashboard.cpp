@@ -105,7 +105,7 @@ std::string for_programs(const told_courses& all, const std::string& language)
 async::task<told_courses> own_courses(gateway& g, const visitor& who, const reader& seen_by)
 {
     auto out = co_await courses_of(g, who.user_id, seen_by);
-    if (out.courses.empty() && rights_of(who).is_staff()) {
+    if (out.courses.empty() && rights_of(who, right::member).is_staff()) {
         out.sentence = g.pages.text(seen_by.language, say("You are not a student of any course here."));
         out.action = g.pages.text(seen_by.language, say("Manage"));
         out.link = g.addresses.site + "/admin";
