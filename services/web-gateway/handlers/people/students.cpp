@@ -252,7 +252,12 @@ async::task<http::response> create_student_form(gateway& g, http::request& reque
         f.finish();
         const auto by = who.acting(request);
         auto body = [&](db::transaction& tx) {
-            return once(tx, g.keys, call, [&] { return keep_code(create_user(tx, g.keys, by, wish)); });
+            return once(tx, g.keys, call, [&] {
+                auto created = create_user(tx, g.keys, by, wish);
+                if (wish.stepik_user_id && g.addresses.has_stepik_sign_in)
+                    created.generated_code.reset(); // the student signs in with Stepik, and needs no code
+                return keep_code(created);
+            });
         };
         made = co_await g.db.transact(body);
     };
