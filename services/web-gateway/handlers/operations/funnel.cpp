@@ -132,6 +132,7 @@ nlohmann::json funnel_json(const page_words& words, std::int64_t course_id,
     out["worst"] = nlohmann::json::array();
     for (const auto& l : losses)
         out["worst"].push_back(draw.worst(lessons[l.at], l.gone, l.reached));
+    out["any_gone"] = std::ranges::any_of(steps, [](const funnel_step& s) { return s.gone > 0; });
     out["any_worst"] = !losses.empty();
     return out;
 }

@@ -83,6 +83,7 @@ struct writer : page_words
     }
 
 private:
+    static constexpr int titles_named = 3;
     static constexpr int bar_width = 10;
     static constexpr int chart_height = 60;
 
@@ -115,10 +116,11 @@ private:
         int begun = 0;
         int finished = 0;
         std::string unwatched;
+        int unwatched_lessons = 0;
         for (const auto& l : n.lessons) {
             begun += l.watched;
             finished += l.finished;
-            if (l.is_stuck())
+            if (l.is_stuck() && ++unwatched_lessons <= titles_named)
                 unwatched += (unwatched.empty() ? "" : ", ") + title_of(l);
         }
         const auto whole = n.opened();
@@ -135,6 +137,8 @@ private:
         add(say("Videos opened"), whole);
         add(say("Begun"), begun);
         add(say("Watched to the end"), finished);
+        if (unwatched_lessons > titles_named)
+            unwatched += " " + text(say("and {n} more"), {{"n", number(unwatched_lessons - titles_named)}});
         videos["unwatched"] = unwatched;
     }
 
