@@ -3327,6 +3327,69 @@ paths:
               example: {error: request_not_found, message: There is no such request., field: request_id}
         '503': {$ref: '#/components/responses/Unavailable'}
 
+  /v1/today:
+    get:
+      tags: [looking]
+      operationId: getToday
+      x-scope: read
+      summary: What the page Today says to the caller
+      description: |
+        The same words as on the site's page `/admin`; the bot's `/admin` shows them, too. The caller gets only the lines
+        for which they hold the right.
+      parameters:
+        - $ref: '#/components/parameters/Lang'
+        - name: time_zone
+          in: query
+          description: In which it is today; by its IANA name.
+          schema: {type: string, default: UTC, example: Europe/Kyiv}
+      responses:
+        '200':
+          description: As it is now.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [headline, lines]
+                properties:
+                  headline: {type: string}
+                  lines:
+                    type: array
+                    items:
+                      type: object
+                      required: [kind, sentence, facts, is_news, actions]
+                      properties:
+                        kind:
+                          type: string
+                          description: |
+                            fault, stuck, stuck_student, away, ends. Daemons add their own kinds, such as sales and homework.
+                        sentence: {type: string}
+                        facts: {type: string, description: May be empty.}
+                        is_news: {type: boolean, description: 'true: something has happened today, and nothing waits.'}
+                        actions:
+                          type: array
+                          description: What to do next; the most likely first.
+                          minItems: 1
+                          items:
+                            type: object
+                            required: [label, page]
+                            properties:
+                              label: {type: string}
+                              page: {type: string, description: A path on the site.}
+              example:
+                headline: Today 184 students studied, 175 passed lessons, 22 are stuck
+                lines:
+                  - kind: sales
+                    sentence: 'Sales: 3 orders for 5,970 ₽'
+                    facts: ''
+                    is_news: true
+                    actions: [{label: Orders, page: /admin/sales/orders}]
+        '304': {$ref: '#/components/responses/NotModified'}
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
   /v1/trouble:
     get:
       tags: [trouble]

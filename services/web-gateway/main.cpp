@@ -2,6 +2,7 @@
 // event log. Wiring only.
 #include "config.hpp"
 #include "domain/boundary/rate_limiter.hpp"
+#include "handlers/boundary/menu.hpp"
 #include "handlers/boundary/person_limits.hpp"
 #include "handlers/boundary/site.hpp"
 #include "handlers/boundary/student_state.hpp"
@@ -100,6 +101,7 @@ try {
 
     daemon.every(std::chrono::hours(1), "purge", [&db] { return purge(db); });
     daemon.every(std::chrono::seconds(2), "school", [&g] { return follow_school(g); });
+    daemon.every(std::chrono::seconds(5), "menu", [&g] { return follow_menu(g); });
     daemon.every(std::chrono::minutes(1), "people in need", [&g] { return look_for_people_in_need(g); });
     // Crash before COMMIT: the next run writes the notices. After COMMIT: the outbox has them.
     daemon.every(std::chrono::minutes(10), "ending keys", [&db]() -> async::task<void> {

@@ -23,6 +23,7 @@
 #include "handlers/catalog/rules_api.hpp"
 #include "handlers/event_log/stream.hpp"
 #include "handlers/operations/access_times.hpp"
+#include "handlers/operations/agenda.hpp"
 #include "handlers/operations/audit_log_pages.hpp"
 #include "handlers/operations/buyers.hpp"
 #include "handlers/operations/dead_letter_pages.hpp"
@@ -214,6 +215,7 @@ std::vector<http::route> routes(gateway& g)
         {"GET", "/v1/requests/{request_id}", tools(read, reach::own, right::students, get_request_route)},
 
         // Trouble
+        {"GET", "/v1/today", tools(read, reach::own, right::member, today_route)},
         {"GET", "/v1/trouble", tools(read, reach::own, right::students, list_trouble_route)},
         {"GET", "/v1/boomstream/writes", tools(read, reach::own, right::students, write_pause_route)},
         {"PUT", "/v1/boomstream/writes", tools(grants, reach::own, right::owner, switch_writes_route)},

@@ -69,6 +69,7 @@ await onEachScreen(site, async (page, screen) => {
   await page.reload();
   await page.locator('#times summary').click();
   await look('grants');
+  await page.getByText('Find', { exact: true }).click();
   await page.getByLabel('E-mail, name or Stepik id').fill(students[screen][0]);
   await page.getByRole('button', { name: 'Show', exact: true }).click();
   await rowOf(page, students[screen][0]).waitFor();

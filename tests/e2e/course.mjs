@@ -168,7 +168,7 @@ await onEachScreen(site, async (page, screen) => {
     answer.end('thanks');
   }).listen(0, '127.0.0.1');
   await once(program, 'listening');
-  if (!isFirst) await page.getByText('More', { exact: true }).click();
+  await page.getByText('More', { exact: true }).click();
   await page.getByRole('link', { name: 'Webhooks' }).click();
   if (!isFirst) await page.getByText('A new webhook').click();
   await page.getByLabel('Address').fill(`http://127.0.0.1:${program.address().port}/hook`);

@@ -51,7 +51,7 @@ await onEachScreen(site, async (page, screen) => {
 
   // one of two messages that were put aside, each for its reason
   await page.goto(`${site}/admin/trouble`);
-  assert.equal(await page.getByText('Nothing needs you').count(), 0);
+  assert.equal(await page.getByText('Your help is not needed').count(), 0);
   await page.getByRole('link', { name: queue }).click();
   for (let tries = 0; (await page.getByRole('article').count()) < 2; ++tries) {
     assert.ok(tries < 300, 'the messages were not put aside');

@@ -34,6 +34,11 @@ constexpr db::statement select_by_course{"faults.read_by_course", R"(
     where kind = any ($2::text[]) or kind = any ($3::text[]) and ($4::bigint[] is null or course_id = any ($4))
     group by kind, course_id, course_title order by 1, since, course_id)"};
 
+bool is_read_everywhere(const slices::fault_kind& k, const readers& who)
+{
+    return (who.operators && is_read_by(k, "operator")) || (who.support && is_read_by(k, "support"));
+}
+
 template <class... More>
 std::vector<fault> select(
     db::transaction& tx, const db::statement& statement, const readers& who, More... more)
@@ -41,7 +46,7 @@ std::vector<fault> select(
     std::vector<std::string> all, everywhere, of_authors, of_students;
     for (const auto& k : kinds()) {
         all.push_back(k.name);
-        if ((who.operators && is_read_by(k, "operator")) || (who.support && is_read_by(k, "support")))
+        if (is_read_everywhere(k, who))
             everywhere.push_back(k.name);
         if (is_read_by(k, "author"))
             of_authors.push_back(k.name);
@@ -121,6 +126,15 @@ const std::vector<slices::fault_kind>& kinds()
 bool is_read_by(const slices::fault_kind& kind, std::string_view role)
 {
     return std::find(kind.readers.begin(), kind.readers.end(), role) != kind.readers.end();
+}
+
+bool is_read_by(const fault& f, const readers& who)
+{
+    if (is_read_everywhere(*f.kind, who))
+        return true;
+    const auto& own = who.authors_of;
+    return is_read_by(*f.kind, "author") &&
+           (!own || std::ranges::find(*own, f.course_id.value_or(0)) != own->end());
 }
 
 } // namespace coursegate::faults

@@ -187,8 +187,8 @@ void read_navigation(const members& m, slice& out)
         one.place = *menu_places.find(m.text("place", place_form));
     if (m.has("only_with")) {
         one.only_with = m.text("only_with", name_form);
-        if (one.place != menu_place::menu)
-            m.wrong("only_with", "is for entries whose place is 'menu'");
+        if (one.place != menu_place::menu && one.place != menu_place::health)
+            m.wrong("only_with", "is for entries whose place is 'menu' or 'health'");
     }
     const auto leads_here = [&](const route& r) { return r.method == "GET" && r.path == one.path; };
     const auto target = std::ranges::find_if(out.routes, leads_here);

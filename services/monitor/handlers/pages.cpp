@@ -123,17 +123,18 @@ nlohmann::json queue_json(const site::page_words& say_it, const watched_queue& q
         {"lost", q.is_counted ? say_it.number(q.lost) : std::string("–")}, {"is_lost", q.lost > 0}};
 }
 
+// A section of web-gateway's page Health. Authors see only what is broken.
 async::task<http::response> health_page(const context& d, http::request&, const visitor& who)
 {
+    const auto may = site::rights_of(who);
     std::optional<last_round> last;
     part_history h;
     auto body = [&](db::transaction& tx) {
         last = find_last_round(tx);
         h = read_parts(tx);
-        return read_pace(tx, d.target);
+        return may.sees_all ? read_pace(tx, d.target) : std::vector<access_pace>();
     };
     const auto pace = co_await d.db.snapshot(body);
-    const auto may = site::rights_of(who);
     const site::page_words say_it(d.pages, who);
     const auto seconds = [&](double s) { return how_long(s, d, say_it); };
     auto data = parts_json(h, say_it);
@@ -141,20 +142,17 @@ async::task<http::response> health_page(const context& d, http::request&, const 
     data["target"] = seconds(static_cast<double>(d.target.count()));
     data["sees_all"] = may.sees_all;
     for (const auto& p : pace)
-        if (may.sees(p.course_id))
-            data["courses"].push_back({{"course_title", p.title}, {"videos", say_it.number(p.videos)},
-                {"in_time",
-                    say_it.text(say("{n} %"), {{"n", std::to_string(static_cast<int>(p.in_time * 100))}})},
-                {"p50", seconds(p.p50)}, {"p95", seconds(p.p95)}, {"p99", seconds(p.p99)}});
+        data["courses"].push_back({{"course_title", p.title}, {"videos", say_it.number(p.videos)},
+            {"in_time",
+                say_it.text(say("{n} %"), {{"n", std::to_string(static_cast<int>(p.in_time * 100))}})},
+            {"p50", seconds(p.p50)}, {"p95", seconds(p.p95)}, {"p99", seconds(p.p99)}});
     data["no_courses"] = data["courses"].empty();
     if (may.sees_all) {
         data["canary"] = canary_json(d, say_it, last);
         for (const auto& q : d.queues.seen()) {
             data["queues"].push_back(queue_json(say_it, q));
-            if (q.lost > 0) {
-                data["headline"] = say_it.text(say("Not everything works right now"));
-                data["is_broken"] = true;
-            }
+            if (q.lost > 0)
+                data["is_broken"] = data["has_lost"] = true;
         }
     }
     auto part = d.pages.draw("health", data, say_it.seen_by);

@@ -1,4 +1,5 @@
-// /status for everybody, /status/light for programs that watch the site from outside, /admin/health for the staff.
+// /status for everybody, /status/light for programs that watch the site from outside, and
+// /admin/health, a section of the staff's page Health.
 #pragma once
 
 #include "coursegate/db/pool.hpp"

@@ -188,15 +188,17 @@ async::task<gateway_answer> staff_calls::post(std::string path, nlohmann::json b
     co_return co_await gateway_.ask(std::move(c));
 }
 
-async::task<gateway_result<access_times>> staff_calls::times_today(const std::string& time_zone)
+async::task<gateway_result<told_today>> staff_calls::today(std::string language, std::string time_zone)
 {
-    const auto a = co_await get("/v1/grants/times?time_zone=" + base::percent_encode(time_zone));
-    co_return read_answer<access_times>(a, [](const nlohmann::json& j) {
-        const auto& today = j.at("today");
-        access_times out;
-        out.videos = number_in(today, "count");
-        out.half = today.value("p50", 0.0);
-        out.most = today.value("p95", 0.0);
+    const auto a =
+        co_await get("/v1/today?lang=" + language + "&time_zone=" + base::percent_encode(time_zone));
+    co_return read_answer<told_today>(a, [](const nlohmann::json& j) {
+        told_today out{text_in(j, "headline"), {}};
+        for (const auto& line : j.at("lines")) {
+            const auto& next = line.at("actions").at(0);
+            out.lines.push_back({text_in(line, "sentence"), text_in(line, "facts"), text_in(next, "label"),
+                text_in(next, "page"), line.value("is_news", false)});
+        }
         return out;
     });
 }

@@ -26,11 +26,19 @@ struct gateway_result
     const T* operator->() const { return &*value; }
 };
 
-struct access_times // of today, in seconds
+// What the site's page Today says, in the reader's language.
+struct told_today
 {
-    std::int64_t videos = 0;
-    double half = 0;
-    double most = 0; // 95th percentile
+    struct line
+    {
+        std::string sentence;
+        std::string facts; // may be empty
+        std::string label; // of the most likely next step
+        std::string page;  // where that step is done: a path on the site
+        bool is_news = false;
+    };
+    std::string headline;
+    std::vector<line> lines;
 };
 
 struct failure_group
@@ -128,7 +136,7 @@ class staff_calls
 public:
     staff_calls(gateway_client& gateway, const base::uuid& who) : gateway_(gateway), who_(who) {}
 
-    async::task<gateway_result<access_times>> times_today(const std::string& time_zone);
+    async::task<gateway_result<told_today>> today(std::string language, std::string time_zone);
     async::task<gateway_result<std::vector<failure_group>>> failures();         // the largest first
     async::task<gateway_result<std::vector<dead_letter_queue>>> dead_letters(); // for ops
 

@@ -18,8 +18,8 @@ bool has(const std::string& text, const std::string& part)
 // What the gateway knows: Anna, whose lesson "Loops" is closed, and two causes of failure.
 void fill(staff_world& w)
 {
-    w.answers["GET /v1/grants/times"] = nlohmann::json::parse(
-        R"({"today": {"count": 42, "p50": 12.4, "p95": 130, "p99": 200}, "hours": []})");
+    w.answers["GET /v1/today"] = nlohmann::json::parse(R"({"headline": "Today 2 are stuck", "lines": [
+        {"sentence": "Anna <K> is stuck", "facts": "", "is_news": false, "actions": [{"label": "Help", "page": "/admin/x"}]}]})");
     w.answers["GET /v1/failures"] = nlohmann::json::parse(
         R"({"next_cursor": null, "failures": [
             {"course_id": 5, "provider_reason": "No such <subscription>", "for_person": true, "grants": 3, "people": 2,
@@ -77,8 +77,10 @@ TEST_CASE("an author finds a student, sees why a lesson is closed, and opens it 
     w.play([&]() -> async::task<void> {
         const auto today = co_await w.write(11, "/admin");
         const auto text = staff_world::text_of(today);
-        CHECK(has(text, "half within 12 s, 95 of 100 within 2 min (42 measured)"));
-        CHECK(has(text, "3 videos wait for a person"));
+        CHECK(has(text, "<b>Today 2 are stuck</b>\n\n1. Anna &lt;K&gt; is stuck"));
+        CHECK_FALSE(has(text, "All quiet"));
+        CHECK(staff_world::button_of(today, "1. Help") == "https://school.example/admin/x");
+        CHECK(last_call(w, "GET /v1/today").query.get("lang") == "en");
 
         co_await w.press(11, staff_world::button_of(today, "Find a student"));
         const auto card = co_await w.write(11, "anna k");

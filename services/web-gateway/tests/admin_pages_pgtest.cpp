@@ -162,7 +162,7 @@ TEST_CASE("the list of grants has every clock, filters, pages, and for authors o
     CHECK(before(boriss, failed) == (boriss > failed)); // the newest first: ids are ordered by time
     CHECK(before(failed, annas) == (failed > annas));
     CHECK(all.says("data-new=\"Show what is new: {n}\""));
-    CHECK(all.says("aria-current=\"page\">Speed</a>"));
+    CHECK(all.says("aria-current=\"page\">Health</a>"));
 
     const auto shows = [&](browser& b, const std::string& query) {
         const auto page = b.get("/admin/grants?" + query);

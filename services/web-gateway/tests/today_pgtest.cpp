@@ -2,10 +2,12 @@
 #include "classroom.hpp"
 #include "sse_client.hpp"
 
+#include "handlers/boundary/menu.hpp"
 #include "handlers/event_log/on_event.hpp"
 #include "handlers/people/students.hpp"
 
 #include "coursegate/events/lesson_passed.hpp"
+#include "coursegate/slices/slices.hpp"
 
 using namespace coursegate;
 using namespace coursegate::web_gateway;
@@ -71,12 +73,11 @@ TEST_CASE("the first page tells an author how today goes, who needs somebody and
     const auto page = s.boris.get("/admin");
     INFO(page.text);
     CHECK(page.status == 200);
-    CHECK(page.says("Today 1 student studied, 2 passed lessons</h1>"));
+    CHECK(page.says("Today 2 students passed at least one lesson</h1>"));
     CHECK(page.says("1 video could not be opened, and is not tried again by itself."));
-    CHECK(page.says("href=\"/admin/students/" + s.anna + "\">Anna</a></p><p>Hello</p>"));
-    CHECK(page.says("video open"));
+    CHECK(page.says("href=\"/admin/students/" + s.anna + "\">Anna</a></p><p>2 lessons, the last: Tasks</p>"));
     CHECK(page.says("the video did not open"));
-    CHECK(page.says("Student 77 on Stepik"));
+    CHECK(page.says("href=\"https://stepik.org/users/77\">Student 77 on Stepik</a></p><p>Hello</p>"));
     CHECK_FALSE(page.says("Student 78"));
     CHECK(page.says("3 lessons</title>")); // today's place in the line of thirty days
 
@@ -101,11 +102,70 @@ TEST_CASE(
     CHECK(page.says("Anna has not got past “Tasks” for a week: 1 of 2 solved"));
     const auto help = "/admin/students/" + s.anna + "?course=5&lesson=504";
     CHECK(page.says("/admin/students/" + s.anna + "?course=5&amp;lesson=504#module-51\">Help</a>"));
+    CHECK(page.says("/admin/write?student=" + s.anna + "\">Write</a>"));
     CHECK(s.boris.get(help).says("Open this lesson"));
     CHECK_FALSE(s.clara.get("/admin").says("is stuck"));
     s.g.sql("update fixture.v_lesson_state set passed_before = now() where lesson_id = 501");
     look();
     CHECK_FALSE(s.boris.get("/admin").says("is stuck"));
+}
+
+TEST_CASE("Today and the menu show money, waiting work and faults, each to who holds the right")
+{
+    staff_room s;
+    s.g.wiring().navigation = slices::find("fulfilment").navigation;
+    const auto bar_of = [&](browser& b) {
+        s.g.run([&] { return follow_menu(s.g.wiring()); });
+        const auto page = b.get("/admin").text;
+        CHECK(page.find("</details>") > page.find("href=\"/admin/work\"")); // in the bar, or behind the gear
+        return page.substr(0, page.find("</nav>"));
+    };
+    CHECK(bar_of(s.boris).find("/admin/work") == std::string::npos);
+    CHECK(bar_of(s.boris).find("/admin/trouble") == std::string::npos);
+    CHECK(s.boris.get("/admin").says("All quiet."));
+
+    s.grant(504, "failed");
+    s.g.sql(R"(
+    update fixture.v_grants set changed_at = now(), next_try_at = null where state = 'failed';
+    insert into billing.sellers (seller_id, name) values (gen_random_uuid(), 'School');
+    insert into billing.seller_courses (course_id, seller_id) select 5, seller_id from billing.sellers;
+    insert into billing.products (product_id, seller_id, title, term) select seller_id, seller_id, 'All', 'forever' from billing.sellers;
+    insert into billing.orders (order_id, seller_id, product_id, user_id, email, title, term, contents, currency, full_price, total,
+        state, expires_at, paid_at)
+      select gen_random_uuid(), seller_id, seller_id, gen_random_uuid(), '', 'All', 'forever', '[]', c, t, t, 'paid', now(), now() - ago::interval
+      from billing.sellers, (values ('RUB', 199000, '0 s'), ('RUB', 398000, '0 s'), ('XTR', 250, '0 s'), ('RUB', 100, '24 h')) o (c, t, ago);
+    insert into fulfilment.packages (package_id, course_id, title, units_a_day, lease_seconds, most_tries, retry_seconds)
+      values (gen_random_uuid(), 5, 'Review', 1, 60, 1, 0);
+    insert into fulfilment.tasks (task_id, package_id, order_id, user_id, day)
+      select gen_random_uuid(), package_id, package_id, package_id, current_date from fulfilment.packages)");
+    const std::string sales = "Sales: 3 orders for 5,970\u00a0₽ + 250\u00a0★",
+                      homework = "1 piece of homework waits";
+    CHECK(s.boris.get("/admin").says(sales));
+    CHECK(s.boris.get("/admin").says(homework));
+    CHECK(bar_of(s.boris).find("/admin/work") != std::string::npos);
+    CHECK(bar_of(s.boris).find("/admin/trouble") != std::string::npos);
+    CHECK(s.clara.get("/admin").says("All quiet."));
+    CHECK(bar_of(s.clara).find("/admin/work") == std::string::npos);
+    CHECK(bar_of(s.clara).find("/admin/trouble") == std::string::npos);
+
+    s.g.sql("insert into accounts.team_members (course_id, user_id, rights)"
+            " select 5, id, '{homework}' from accounts.users where email = 'clara@example.net'");
+    const auto as_checker = s.clara.get("/admin");
+    CHECK(as_checker.says(homework));
+    CHECK_FALSE(as_checker.says("Sales:"));
+    CHECK_FALSE(as_checker.says("could not be opened"));
+    s.g.sql("update accounts.team_members set rights = '{sales}'");
+    CHECK(s.clara.get("/admin").says(sales));
+    s.g.sql(
+        "insert into billing.seller_courses (course_id, seller_id) select 7, seller_id from billing.sellers");
+    CHECK_FALSE(
+        s.clara.get("/admin").says("Sales:")); // a seller's money needs the right in all of its courses
+
+    const auto told = s.g.call("GET", "/v1/today?lang=ru");
+    CHECK(told.at("/lines/0/sentence") ==
+          "Продажи: 3 заказа на 5\u00a0970\u00a0₽ + 250\u00a0★");
+    CHECK(told.at("/lines/1/kind") == "fault");
+    CHECK(s.g.call("GET", "/v1/today?time_zone=Mars").refusal() == "400 invalid_value time_zone");
 }
 
 TEST_CASE("the first steps lead an author until they are done, or put away")

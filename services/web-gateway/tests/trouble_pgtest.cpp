@@ -263,7 +263,7 @@ TEST_CASE("an author sees and mends the trouble of their own courses, and of no 
     c.sign_in();
     const auto csrf = c.b.csrf();
     const auto page = c.b.get("/admin/trouble");
-    CHECK(page.says("Nothing needs you."));
+    CHECK(page.says("Your help is not needed."));
     CHECK_FALSE(page.says("user &lt;not&gt; found"));
     CHECK(page.says("Messages put aside")); // those about this course; there is no broker here
     CHECK(page.says("id=\"course-6\""));

@@ -227,7 +227,6 @@ struct overview_writer : shop_words
             data["providers"].push_back({{"name", provider(p.provider)}, {"total", sum_of(p.arrived)},
                 {"path", entries_path("provider", span + "&provider=" + p.provider)}});
         data["all_entries"] = entries_path("", span);
-        data["nothing"] = sum_of(0);
     }
 
     nlohmann::json way_to_pay() const

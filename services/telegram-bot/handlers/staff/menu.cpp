@@ -1,8 +1,8 @@
 // /admin: maps its buttons and questions to screens, and shows the first screen, "today".
 #include "clients/staff_calls.hpp"
-#include "handlers/staff/incidents.hpp"
 #include "handlers/staff/screens.hpp"
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -55,33 +55,25 @@ staff_screen screen_named(const std::string& word)
     return show_today;
 }
 
-std::string times(const texts::voice& v, const access_times& today)
+// The lines are numbered, because several buttons can have the same label.
+message message_of_today(const tools& with, const texts::voice& v, const told_today& today)
 {
-    if (today.videos == 0)
-        return v.text(say("No time from a passed lesson to its video was measured yet."));
-    return v.text(
-        say("From a passed lesson to its video: half within {half}, 95 of 100 within {most} ({n} measured)."),
-        {{"half", short_time(v, today.half)}, {"most", short_time(v, today.most)},
-            {"n", v.number(today.videos)}});
-}
-
-std::string trouble(const texts::voice& v, const std::vector<failure_group>& failures)
-{
-    std::int64_t for_person = 0;
-    std::int64_t by_itself = 0;
-    for (const auto& f : failures)
-        (f.for_person ? for_person : by_itself) += f.videos;
-    if (for_person + by_itself == 0)
-        return "✅ " + v.text(say("Nothing is broken."));
-    std::string out;
-    if (for_person > 0)
-        out += "⚠️ " + v.plural(say("{n} video waits for a person."),
-                               say("{n} videos wait for a person."), for_person);
-    if (by_itself > 0)
-        out += (out.empty() ? "⏳ " : "\n⏳ ") +
-               v.plural(say("{n} video was refused and is tried again by itself."),
-                   say("{n} videos were refused and are tried again by themselves."), by_itself);
-    return out;
+    message m;
+    m.html = "<b>" + escaped(today.headline) + "</b>\n";
+    for (int nth = 0; const auto& line : today.lines) {
+        const auto number = std::to_string(++nth) + ". ";
+        m.html += "\n" + number + shown(line.sentence, 200);
+        if (!line.facts.empty())
+            m.html += " <i>" + shown(line.facts, 120) + "</i>";
+        if (with.site.empty())
+            continue;
+        if (nth % 2 == 1)
+            m.rows.emplace_back();
+        m.rows.back().push_back(link_to(number + line.label, with.site + line.page));
+    }
+    if (std::ranges::all_of(today.lines, &told_today::line::is_news))
+        m.html += "\n✅ " + v.text(say("All quiet. Nobody needs your help."));
+    return m;
 }
 
 } // namespace
@@ -107,20 +99,14 @@ async::task<response> answer_staff(tools& with, const turn& t)
 async::task<response> show_today(tools& with, const turn& t, const callback_words&)
 {
     staff_calls gateway(with.gateway, t.known->user_id);
-    const auto today = co_await gateway.times_today(t.known->speaks.time_zone);
-    const auto failures = co_await gateway.failures();
     const auto& v = t.voice;
+    const auto today = co_await gateway.today(v.language(), t.known->speaks.time_zone);
     const auto rights = rights_in(t);
-    auto read = [&](db::transaction& tx) { return faults::read_by_course(tx, faults::readers_with(rights)); };
-    const auto broken = fault_lines(v, co_await with.db.read_once(read));
-
     message m;
-    m.html = "<b>" + v.text(say("Today")) + "</b>\n";
     if (today)
-        m.html += times(v, *today) + "\n\n";
-    m.html += broken;
-    if (failures && (broken.empty() || !failures->empty()))
-        m.html += trouble(v, *failures);
+        m = message_of_today(with, v, *today);
+    else // the buttons below may still work
+        m.html = "<b>" + v.text(say("Today")) + "</b>";
     m.rows.push_back({press("👤 " + v.text(say("Find a student")), "staff_find"),
         press("⚠️ " + v.text(say("Trouble")), "staff_trouble")});
     if (rights.changes_any())

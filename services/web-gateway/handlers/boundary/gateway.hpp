@@ -31,6 +31,8 @@ class person_limits;
 struct course_checks;
 struct own_passwords;
 struct identity_providers;
+struct menu_facts;
+class inner_daemons;
 
 // Everything outlives the HTTP server.
 struct gateway
@@ -54,6 +56,8 @@ struct gateway
     std::string pages_in_app{};   // the daemons' pages in the Mini App: "/guests /guests/{id}"
     std::string canary_student{}; // CANARY_STUDENT: the e-mail of the one account that monitor speaks for
     std::shared_ptr<log::repeats> failed_sign_ins = std::make_shared<log::repeats>(30); // see sign_in_log.hpp
+    std::shared_ptr<const menu_facts> menu{};                                           // see menu.hpp
+    inner_daemons* behind = nullptr; // set by with_inner_routes()
 };
 
 } // namespace coursegate::web_gateway

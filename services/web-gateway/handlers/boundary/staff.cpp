@@ -1,5 +1,6 @@
 #include "handlers/boundary/staff.hpp"
 
+#include "handlers/boundary/menu.hpp"
 #include "storage/audit_log.hpp"
 #include "storage/catalog/catalog.hpp"
 
@@ -8,53 +9,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include <array>
-
 namespace coursegate::web_gateway {
-namespace {
-
-struct section
-{
-    std::string_view path;
-    std::string_view name;
-};
-
-// The sections that authors use most; templates/sections.part.html has their titles. `name` is the template
-// key that is true while the page is in the section.
-constexpr auto main_sections = std::to_array<section>({
-    {"/admin/students", "in_students"},
-    {"/admin/courses", "in_courses"},
-    {"/admin/numbers", "in_numbers"},
-});
-
-// What some of the staff need now and then.
-constexpr auto other_sections = std::to_array<section>({
-    {"/admin/trouble", say("Trouble")},
-    {"/admin/grants", say("Speed")},
-    {"/admin/audit-log", say("Audit log")},
-});
-
-bool is_below(std::string_view here, std::string_view path)
-{
-    return here == path || (here.starts_with(path) && here[path.size()] == '/');
-}
-
-bool may_open(const visitor& who, slices::audience wanted)
-{
-    const auto may = rights_of(who);
-    switch (wanted) {
-    case slices::audience::staff:
-        return may.is_staff();
-    case slices::audience::authors:
-        return may.changes_any();
-    case slices::audience::admins:
-        return who.has_role(role::admin);
-    default:
-        return false;
-    }
-}
-
-} // namespace
 
 http::handler for_staff(gateway& g, page_use u)
 {
@@ -98,30 +53,6 @@ nlohmann::json course_choices(const std::vector<course>& courses, const std::opt
 std::string path_of_student(const base::uuid& id)
 {
     return "/admin/students/" + base::to_string(id);
-}
-
-nlohmann::json admin_frame(const gateway& g, const visitor& who, std::string_view here)
-{
-    nlohmann::json out;
-    out["wide"] = true;
-    out["in_today"] = here == "/admin";
-    for (const auto& [path, is_in] : main_sections)
-        out[std::string(is_in)] = is_below(here, path);
-    auto& list = out["others"] = nlohmann::json::array();
-    const auto add = [&](std::string_view path, std::string_view name) {
-        const bool is_in_it = is_below(here, path);
-        list.push_back({{"path", path}, {"name", g.pages.text(who.language, name)}, {"chosen", is_in_it}});
-        if (is_in_it)
-            out["in_others"] = true;
-    };
-    for (const auto& s : other_sections)
-        add(s.path, s.name);
-    if (who.has_role(role::admin))
-        add("/admin/school", say("School"));
-    for (const auto& one : g.navigation)
-        if (may_open(who, one.open_to))
-            add(one.path, one.title);
-    return out;
 }
 
 http::response show_admin(gateway& g, const visitor& who, std::string_view here, std::string_view page,

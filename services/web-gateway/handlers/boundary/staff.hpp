@@ -34,10 +34,6 @@ std::string path_of_student(const base::uuid& id);
 std::vector<course> courses_seen_by(db::transaction& tx, const staff_rights& may);
 nlohmann::json course_choices(const std::vector<course>& courses, const std::optional<std::int64_t>& chosen);
 
-// The data of an admin page's frame: the sections that this person may open. The section that contains the
-// path `here` is marked.
-nlohmann::json admin_frame(const gateway& g, const visitor& who, std::string_view here);
-
 // Renders templates/<page>.html in the admin area's wide frame. The navigation marks `here`, the path of a
 // section such as "/admin/trouble".
 http::response show_admin(gateway& g, const visitor& who, std::string_view here, std::string_view page,

@@ -3,6 +3,7 @@
 #include "domain/refused.hpp"
 #include "handlers/boundary/body_admission.hpp"
 #include "handlers/boundary/boundary.hpp"
+#include "handlers/boundary/menu.hpp"
 #include "handlers/boundary/more_proof.hpp"
 #include "handlers/boundary/person_limits.hpp"
 #include "handlers/boundary/site_addresses.hpp"
@@ -120,23 +121,45 @@ async::task<http::response> page(
     co_return out;
 }
 
-// Sets `shelf` if the shop has something for the front page. Returns the rest of the shop's answer.
-async::task<http::response> ask_for_shelf(
-    gateway& g, http::request& request, const destination& shop, std::optional<site::page_part>& shelf)
+// Asks a daemon for a part that a page of web-gateway includes.
+async::task<inner_answer> ask_for_part(gateway& g, http::request& request, const visitor& who,
+    inner_daemons& all, const inner_daemon& daemon, std::string target)
 {
     site::caller by;
-    by.who.language = reader_of(request).language;
+    by.who = who;
     by.address = request.remote_address;
     by.request_id = request.request_id;
     http::client_request onward;
     onward.method = "GET";
-    onward.url = shop.route.path + "?front=1";
+    onward.url = std::move(target);
     auto body_hash = base::sha256(onward.body);
-    auto answer = co_await shop.all.ask(shop.daemon, std::move(onward), by, std::move(body_hash));
-    auto taken = co_await take_answer(g, std::move(answer), by.who);
+    auto answer = co_await all.ask(daemon, std::move(onward), by, std::move(body_hash));
+    co_return co_await take_answer(g, std::move(answer), by.who);
+}
+
+// Sets `shelf` if the shop has something for the front page. Returns the rest of the shop's answer.
+async::task<http::response> ask_for_shelf(
+    gateway& g, http::request& request, const destination& shop, std::optional<site::page_part>& shelf)
+{
+    visitor stranger;
+    stranger.language = reader_of(request).language;
+    auto taken =
+        co_await ask_for_part(g, request, stranger, shop.all, shop.daemon, shop.route.path + "?front=1");
     if (taken.rest.status == 200)
         shelf = std::move(taken.part);
     co_return std::move(taken.rest);
+}
+
+async::task<http::response> lead_to_health(gateway&, http::request&, const visitor&)
+{
+    co_return http::response::redirect(std::string(health_path));
+}
+
+bool is_health_section(const destination& to)
+{
+    return to.route.method == "GET" && std::ranges::any_of(to.daemon.navigation, [&](const auto& e) {
+        return e.place == slices::menu_place::health && e.path == to.route.path;
+    });
 }
 
 // The school's front page shows a stranger what is on sale. If nothing is, or the shop does not answer, `plain`
@@ -258,6 +281,8 @@ reach reach_of(const slices::route& r)
 
 http::handler handler_of(gateway& g, const destination_ptr& to)
 {
+    if (is_health_section(*to))
+        return for_staff(g, to->route.needs, lead_to_health);
     const page_use show([to](gateway& gate, http::request& request,
                             const visitor& who) { return page(gate, request, who, *to); },
         to->daemon.name);
@@ -324,8 +349,34 @@ void must_be_free(const std::vector<http::route>& own, const inner_daemon& daemo
 
 } // namespace
 
+async::task<std::vector<health_section>> health_sections(
+    gateway& g, http::request& request, const visitor& who)
+{
+    std::vector<health_section> out;
+    if (g.behind == nullptr)
+        co_return out;
+    for (const auto& daemon : g.behind->all())
+        for (const auto& e : daemon.navigation) {
+            if (e.place != slices::menu_place::health || !may_open(who, e))
+                continue;
+            auto reader = who;
+            reader.route_needs = e.needs;
+            out.push_back({daemon.name});
+            try {
+                auto answer = co_await ask_for_part(g, request, reader, *g.behind, daemon, e.path);
+                if (answer.part && answer.rest.status == 200)
+                    out.back().html = std::move(answer.part->body);
+            }
+            catch (const std::runtime_error& no) { // down, slow or broken
+                request.log.warning("the page Health goes without a section", {{"detail", no.what()}});
+            }
+        }
+    co_return out;
+}
+
 std::vector<http::route> with_inner_routes(gateway& g, inner_daemons& d, std::vector<http::route> own)
 {
+    g.behind = &d;
     std::vector<http::route> out;
     for (const auto& daemon : d.all())
         for (const auto& r : daemon.routes) {

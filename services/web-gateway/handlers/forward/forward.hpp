@@ -10,12 +10,23 @@
 #include "handlers/boundary/gateway.hpp"
 
 #include "coursegate/http/server.hpp"
+#include "coursegate/site/visitor.hpp"
 
+#include <optional>
+#include <string>
 #include <vector>
 
 namespace coursegate::web_gateway {
 
-class inner_daemons;
+struct health_section
+{
+    std::string daemon;
+    std::optional<std::string> html{}; // nothing: the daemon gave no page
+};
+// What the daemons add to the page Health for this reader. A daemon that fails throws nothing: the page is
+// needed most then.
+async::task<std::vector<health_section>> health_sections(
+    gateway& g, http::request& request, const site::visitor& who);
 
 // Returns `own` plus the routes of all daemons. `d` must outlive the server. Throws logic_error, naming both
 // paths, if a daemon's path could match one of web-gateway's.

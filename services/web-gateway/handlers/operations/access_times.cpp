@@ -33,7 +33,7 @@ nlohmann::json times_json(const pages& p, const reader& seen_by, const std::vect
     out["any"] = !all.empty();
     if (all.empty())
         return out;
-    out["p50"] = seconds(all.front().p50);
+    out["half"] = out["p50"] = seconds(all.front().p50);
     out["p95"] = seconds(all.front().p95);
     out["p99"] = seconds(all.front().p99);
     out["videos"] = p.text(seen_by.language, say("{n} video"), say("{n} videos"), all.front().count);

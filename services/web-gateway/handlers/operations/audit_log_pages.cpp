@@ -154,7 +154,7 @@ async::task<http::response> audit_log_page(gateway& g, http::request& request, c
     nlohmann::json data;
     data["courses"] = course_choices(courses, asked.filter.course_id);
     data["person_asked"] = asked.filter.person.value_or("");
-    data["what_asked"] = asked.filter.what.value_or("");
+    data["deeds"] = deed_choices(words, asked.filter.what.value_or(""));
     data["target_asked"] = asked.filter.target.value_or("");
     data["from_asked"] = asked.from.value_or("");
     data["to_asked"] = asked.to.value_or("");

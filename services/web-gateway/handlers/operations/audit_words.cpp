@@ -2,8 +2,11 @@
 
 #include "coursegate/texts/catalogue.hpp"
 
+#include <nlohmann/json.hpp>
+
 #include <algorithm>
 #include <array>
+#include <map>
 #include <utility>
 
 namespace coursegate::web_gateway {
@@ -123,6 +126,19 @@ std::string deed_in_words(const page_words& words, const std::string& what)
     const auto known =
         std::find_if(audit_words.begin(), audit_words.end(), [&](const auto& d) { return d.first == what; });
     return known == audit_words.end() ? what : words.text(known->second);
+}
+
+nlohmann::json deed_choices(const page_words& words, const std::string& chosen)
+{
+    std::map<std::string, std::string_view> by_words;
+    for (const auto& [name, text] : audit_words)
+        by_words.emplace(words.text(text), name);
+    if (!chosen.empty())
+        by_words[deed_in_words(words, chosen)] = chosen;
+    auto out = nlohmann::json::array();
+    for (const auto& [text, name] : by_words)
+        out.push_back({{"value", name}, {"text", text}, {"chosen", name == chosen}});
+    return out;
 }
 
 std::string reason_in_words(const page_words& words, const std::string& why)

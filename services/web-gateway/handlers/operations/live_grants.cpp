@@ -3,6 +3,7 @@
 // database and rendered by the page's template, with the reader's current rights. So sending a row twice is
 // harmless, and a broken stream resumes by Last-Event-ID.
 #include "handlers/operations/live_grants.hpp"
+#include "handlers/boundary/menu.hpp"
 
 #include "domain/refused.hpp"
 #include "domain/user.hpp"
@@ -354,6 +355,7 @@ async::task<http::response> live_grants_page(gateway& g, http::request& request,
     auto data = times_json(g.pages, words.seen_by, found.times, hours);
     data["rows"] = words.rows(found.grants, now);
     data["none"] = found.grants.empty();
+    data["in_detail"] = may.sees_all; // percentiles and stages are for those who run the site
     data["courses"] = course_choices(found.courses, asked.filter.course_id);
     data["states"] = choices(words, states, asked.filter.state);
     data["causes"] = choices(words, causes, asked.filter.cause);
@@ -376,7 +378,7 @@ async::task<http::response> live_grants_page(gateway& g, http::request& request,
             words.text(say("The connection broke. It comes back by itself, with nothing left out."));
         data["say_over"] = words.text(say("Not live any more: reload the page."));
     }
-    co_return show_admin(g, who, section, "grants", std::move(data));
+    co_return show_admin(g, who, health_path, "grants", std::move(data));
 }
 
 async::task<http::response> live_grants_stream(gateway& g, http::request& request, const visitor& who)

@@ -4,12 +4,11 @@
 #include "handlers/boundary/staff.hpp"
 #include "handlers/catalog/first_steps.hpp"
 #include "handlers/event_log/feed_stream.hpp"
-#include "handlers/operations/fault_words.hpp"
+#include "handlers/operations/agenda.hpp"
 #include "storage/accounts/sessions.hpp"
 #include "storage/event_log/feed.hpp"
 #include "storage/learning.hpp"
 #include "storage/operations/today.hpp"
-#include "storage/people/people_list.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/http/sse.hpp"
@@ -26,8 +25,6 @@ namespace {
 
 constexpr int days_shown = 30;
 constexpr int passes_shown = 8;
-constexpr int stuck_shown = 3;
-constexpr std::size_t needs_shown = 6;
 // A pass this recent is highlighted.
 constexpr std::chrono::seconds just_now{8};
 
@@ -35,69 +32,23 @@ struct morning
 {
     std::vector<course> courses; // those that the reader sees
     std::map<std::int64_t, course_health> reading;
-    std::vector<named_fault> faults;
-    day_so_far today;
-    stuck_students stuck;
+    web_gateway::agenda agenda;
     std::vector<latest_pass> passes;
     std::vector<first_steps> steps;
 };
 
-morning read_morning(db::transaction& tx, const visitor& who, const std::vector<base::time_point>& days)
+morning read_morning(db::transaction& tx, const visitor& who, const page_words& words,
+    const std::vector<base::time_point>& days)
 {
     morning out;
-    const auto may = rights_of(who);
-    out.courses = courses_seen_by(tx, may);
+    out.courses = courses_seen_by(tx, rights_of(who, right::member));
     out.reading = health_of_courses(tx);
-    out.faults = faults_for(tx, may, static_cast<int>(needs_shown) + 1);
+    out.agenda = read_agenda(tx, who, words, days);
+    out.passes = latest_passes(tx, out.agenda.courses, passes_shown);
     std::vector<std::int64_t> courses;
     for (const auto& c : out.courses)
         courses.push_back(c.id);
-    out.today = read_today(tx, courses, days);
-    out.stuck = find_stuck(tx, courses, stuck_shown);
-    out.passes = latest_passes(tx, courses, passes_shown);
     out.steps = first_steps_in(tx, courses, who.user_id);
-    return out;
-}
-
-// "Today 14 students studied, 9 passed a lesson, 1 is stuck"
-std::string headline(const page_words& words, const morning& m)
-{
-    if (m.courses.empty())
-        return words.text(say("Connect a course"));
-    auto what = m.today.studied > 0
-                    ? words.plural(say("{n} student studied"), say("{n} students studied"), m.today.studied)
-                    : words.text(say("nobody has studied yet"));
-    if (m.today.passed > 0)
-        what += ", " + words.plural(say("{n} passed a lesson"), say("{n} passed lessons"), m.today.passed);
-    if (m.stuck.people > 0)
-        what += ", " + words.plural(say("{n} is stuck"), say("{n} are stuck"), m.stuck.people);
-    return words.text(say("Today {what}"), {{"what", what}});
-}
-
-nlohmann::json needs_json(const page_words& words, const morning& m)
-{
-    auto out = nlohmann::json::array();
-    for (const auto& s : m.stuck.last_seen) {
-        nlohmann::json one;
-        one["sentence"] =
-            words.text(say("{student} has not got past “{lesson}” for a week: {passed} of {total} solved"),
-                {{"student", name_or_email(s.name, s.email)}, {"lesson", s.lesson_title},
-                    {"passed", std::to_string(s.steps_passed)}, {"total", std::to_string(s.steps_total)}});
-        one["facts"] = words.text(say("On Stepik {when}"), {{"when", words.ago(s.last_viewed)}});
-        one["path"] = path_of_student(s.user_id) + "?course=" + std::to_string(s.course_id) +
-                      "&lesson=" + std::to_string(s.lesson_id) + "#module-" + std::to_string(s.module_id);
-        one["way"] = words.text(say("Help"));
-        out.push_back(std::move(one));
-    }
-    for (const auto& f : m.faults) {
-        nlohmann::json one;
-        one["sentence"] = sentence_of(words, f);
-        one["facts"] =
-            f.since ? words.text(say("Since {when}."), {{"when", words.moment(*f.since)}}) : std::string();
-        one["path"] = f.page();
-        one["way"] = words.text(f.kind->link);
-        out.push_back(std::move(one));
-    }
     return out;
 }
 
@@ -119,9 +70,12 @@ nlohmann::json passes_json(const page_words& words, const morning& m)
         one["student"] =
             p.user_id ? name_or_email(p.name, p.email)
                       : words.text(say("Student {id} on Stepik"), {{"id", std::to_string(p.stepik_user_id)}});
-        if (p.user_id)
-            one["path"] = path_of_student(*p.user_id);
-        one["lesson"] = p.lesson_title;
+        one["path"] = p.user_id ? path_of_student(*p.user_id)
+                                : "https://stepik.org/users/" + std::to_string(p.stepik_user_id);
+        one["lesson"] = p.lessons == 1 ? p.lesson_title
+                                       : words.plural(say("{n} lesson, the last: {lesson}"),
+                                             say("{n} lessons, the last: {lesson}"), p.lessons,
+                                             {{"lesson", p.lesson_title}});
         one["when"] = words.ago(p.at);
         one["when_exactly"] = base::to_iso8601(p.at);
         one["is_fresh"] = words.now() - p.at < just_now;
@@ -189,12 +143,12 @@ async::task<http::response> today_page(gateway& g, http::request& request, const
     query_reader(request).finish();
     const page_words words(g.pages, who);
     const auto days = last_days(words.now(), days_shown, words.seen_by);
-    auto body = [&](db::transaction& tx) { return read_morning(tx, who, days); };
+    auto body = [&](db::transaction& tx) { return read_morning(tx, who, words, days); };
     const auto m = co_await g.db.snapshot(body);
 
     nlohmann::json data;
-    data["headline"] = headline(words, m);
-    const auto may = rights_of(who);
+    data["headline"] = m.courses.empty() ? words.text(say("Connect a course")) : m.agenda.headline;
+    const auto may = rights_of(who, right::owner);
     auto waiting = may.own; // an author's that are not connected yet
     for (const auto& c : m.courses)
         waiting.erase(c.id);
@@ -216,17 +170,14 @@ async::task<http::response> today_page(gateway& g, http::request& request, const
             break; // show one course's checklist at a time
         }
     }
-    auto needs = needs_json(words, m);
-    if (m.stuck.people > stuck_shown)
-        data["more_stuck"] = words.text(say("All who are stuck: {n}"), {{"n", words.number(m.stuck.people)}});
-    data["more_needs"] = needs.size() > needs_shown;
-    if (needs.size() > needs_shown)
-        needs.erase(needs.begin() + needs_shown, needs.end());
-    data["nothing_needed"] = needs.empty();
-    data["needs"] = std::move(needs);
+    for (const auto& line : m.agenda.lines)
+        data[line.is_news ? "news" : "needs"].push_back(json_of_line(line));
+    data["has_news"] = data.contains("news");
+    data["nothing_needed"] = !data.contains("needs");
+    data["sees_students"] = !m.agenda.courses.empty();
     data["passes"] = passes_json(words, m);
     data["no_passes"] = m.passes.empty();
-    data["chart"] = chart_json(words, m.today.passes, days);
+    data["chart"] = chart_json(words, m.agenda.today.passes, days);
     co_return show_admin(g, who, "/admin", "today", std::move(data));
 }
 

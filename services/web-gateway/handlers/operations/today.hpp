@@ -1,4 +1,4 @@
-// /admin, the first page of authors and staff: how today goes, who needs help, who has just passed what.
+// /admin, the first page of authors and staff: how today goes, what waits (agenda.hpp), who has just passed what.
 #pragma once
 
 #include "handlers/boundary/visitor.hpp"

@@ -1,8 +1,11 @@
 #include "handlers/operations/trouble.hpp"
 
 #include "domain/user.hpp"
+#include "handlers/boundary/menu.hpp"
 #include "handlers/boundary/shapes.hpp"
 #include "handlers/boundary/staff.hpp"
+#include "handlers/forward/forward.hpp"
+#include "handlers/operations/access_times.hpp"
 #include "handlers/operations/dead_letters.hpp"
 #include "handlers/operations/fault_words.hpp"
 #include "handlers/operations/write_pause.hpp"
@@ -12,6 +15,7 @@
 #include "storage/requests.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/site/days.hpp"
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/list_answer.hpp"
 #include "coursegate/site/page_form.hpp"
@@ -29,7 +33,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr std::string_view section = "/admin/trouble";
+constexpr std::string_view section = health_path;
 constexpr int most_shown = 200;
 constexpr int most_retried = 500; // grants of one press of the button
 
@@ -147,7 +151,7 @@ nlohmann::json fault_json(const page_words& words, const named_fault& f, const s
     return one;
 }
 
-// What the trouble page shows, as one snapshot saw it.
+// What the page Health shows, as one snapshot saw it.
 struct trouble_view
 {
     std::vector<course> courses; // those that the reader sees
@@ -184,6 +188,47 @@ nlohmann::json course_json(
     return one;
 }
 
+// Adds the dead letters to `data`. Returns whether the reader has to look at them or at the broker.
+async::task<bool> add_parked(
+    gateway& g, const page_words& words, const staff_rights& may, nlohmann::json& data)
+{
+    std::vector<std::pair<std::string, std::size_t>> queues;
+    bool is_away = false;
+    try {
+        queues = co_await g.dead_letters.list();
+    }
+    catch (const base::dependency_down&) {
+        is_away = true;
+    }
+    catch (const async::busy&) {
+        is_away = true;
+    }
+    data["broker_is_away"] = is_away;
+    data["some_parked"] = !queues.empty();
+    data["shows_parked"] = is_away || !queues.empty();
+    if (!may.repairs)
+        co_return false; // the queues hold messages of all courses
+    for (const auto& [queue, count] : queues)
+        data["parked"].push_back(
+            {{"queue", queue}, {"count", words.plural(say("{n} message"), say("{n} messages"),
+                                             static_cast<std::int64_t>(count))}});
+    co_return is_away || !queues.empty();
+}
+
+// Adds the daemons' sections to `data`. Returns whether any of them is missing or says that something is broken.
+bool add_health_sections(const std::vector<health_section>& all, nlohmann::json& data)
+{
+    bool is_broken = false;
+    for (const auto& s : all) {
+        if (s.html)
+            data["daemon_sections"].push_back({{"html", *s.html}});
+        else
+            data["silent_daemons"].push_back({{"daemon", s.daemon}});
+        is_broken = is_broken || !s.html || s.html->find(" data-broken") != std::string::npos;
+    }
+    return is_broken;
+}
+
 } // namespace
 
 async::task<http::response> trouble_page(gateway& g, http::request& request, const visitor& who)
@@ -192,16 +237,21 @@ async::task<http::response> trouble_page(gateway& g, http::request& request, con
     trouble_view found;
     nlohmann::json data;
     const page_words words(g.pages, who);
+    const auto hours = hours_of_today(words.now(), words.seen_by);
+    live_filter own;
+    own.only = may.seen_courses();
     auto body = [&](db::transaction& tx) {
         found = {courses_seen_by(tx, may), faults_for(tx, may, most_shown),
             failures_by_cause(tx, may.seen_courses(), 0, most_shown), last_audits(tx, may.seen_courses())};
         data["writes"] = write_pause_json(tx, words, may);
+        return access_times_of(tx, own, hours);
     };
-    co_await g.db.snapshot(body);
+    const auto times = co_await g.db.snapshot(body);
+    data["speed"] = times_json(g.pages, words.seen_by, times, hours);
     data["needs"] = nlohmann::json::array();
     for (const auto& f : found.faults)
         data["needs"].push_back(fault_json(words, f, may));
-    data["nothing_needed"] = data["needs"].empty();
+    data["some_needed"] = !found.faults.empty();
     data["failures"] = nlohmann::json::array();
     for (const auto& f : found.failures)
         if (!f.cause.for_person)
@@ -213,32 +263,14 @@ async::task<http::response> trouble_page(gateway& g, http::request& request, con
     if (const auto done = request.query.get("done"))
         data["done"] = words.text(done_words(*done));
 
-    if (may.repairs || !may.own.empty()) {
-        data["may_see_parked"] = true;
-        std::vector<std::pair<std::string, std::size_t>> queues;
-        try {
-            queues = co_await g.dead_letters.list();
-        }
-        catch (const base::dependency_down&) {
-            data["broker_is_away"] = true;
-        }
-        catch (const async::busy&) {
-            data["broker_is_away"] = true;
-        }
-        data["parked"] = nlohmann::json::array();
-        data["some_parked"] = !queues.empty();
-        if (!may.repairs)
-            queues.clear(); // the queues hold messages of all courses
-        for (const auto& [queue, count] : queues) {
-            nlohmann::json one;
-            one["queue"] = queue;
-            one["count"] =
-                words.plural(say("{n} message"), say("{n} messages"), static_cast<std::int64_t>(count));
-            data["parked"].push_back(std::move(one));
-        }
-        data["only_parked"] = data["needs"].empty() && !data["parked"].empty();
-        data["nothing_parked"] = !data["some_parked"].get<bool>() && !data.contains("broker_is_away");
-    }
+    bool has_parked = false;
+    if (may.repairs || !rights_of(who, right::owner).own.empty())
+        has_parked = co_await add_parked(g, words, may, data);
+    const auto sections = co_await health_sections(g, request, who);
+    const bool needs_somebody = add_health_sections(sections, data) || has_parked || !found.faults.empty();
+    const bool is_paused = data["writes"].contains("paused");
+    data["nothing_needed"] = !needs_somebody && !is_paused;
+    data["all_works"] = !needs_somebody && !is_paused && data["failures"].empty();
     co_return show_admin(g, who, section, "trouble", std::move(data));
 }
 
@@ -298,7 +330,9 @@ async::task<http::response> audit_form(gateway& g, http::request& request, const
     auto f = sent_form(request);
     const auto course_id = f.id("course");
     const bool repairs = f.text("what") == "repair";
-    const auto by = explained_actor(who, request, f);
+    auto by = who.acting(request);
+    if (repairs || f.text_if_sent("reason")) // a comparison changes nothing, so it needs no reason
+        by = explained_actor(who, request, f);
     f.finish();
     must_repair(who, course_id);
     constexpr int budget = 1000; // repairs; a larger difference should be reviewed before a second request

@@ -1,5 +1,5 @@
-// /admin/trouble: what needs a person, what is retried automatically, which students wait for it, and the
-// ways to repair it.
+// /admin/trouble, the page Health: what needs a person, what is retried automatically, how fast videos open,
+// what other daemons report, and the ways to repair.
 #pragma once
 
 #include "handlers/boundary/boundary.hpp"

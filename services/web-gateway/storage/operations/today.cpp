@@ -5,7 +5,8 @@
 namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(
-    latest_pass, (), (event_id, stepik_user_id, user_id, email, name, lesson_title, course_title))
+    latest_pass, (), (event_id, stepik_user_id, user_id, email, name, lesson_title, lessons))
+BOOST_DESCRIBE_STRUCT(near_ends, (), (students, first))
 
 namespace {
 
@@ -21,16 +22,26 @@ constexpr db::statement select_days{"accounts.passes_per_day", R"(
     select width_bucket(recorded_at, $2::timestamptz[]) as nth, count(*)::int as passes from accounts.fresh_passes
     where recorded_at >= ($2::timestamptz[])[1] and course_id = any ($1::bigint[]) group by nth)"};
 
+constexpr db::statement select_near_ends{"access.near_ends", R"(
+    select count(distinct user_id)::int as students, min(until) as first
+    from (select user_id, max(coalesce(until, 'infinity')) as until from access.v_entitlements
+      where course_id = any ($1::bigint[]) group by user_id, course_id) last
+    where until > now() and until <= $2)"};
+
+// Looks at the last 500 passes, so the cost does not grow with the log.
 constexpr db::statement select_latest{"accounts.latest_passes", R"(
-    select f.event_id, f.stepik_user_id, f.recorded_at, u.id as user_id, coalesce(u.email, '') as email,
+    select f.event_id, f.stepik_user_id, f.recorded_at, f.lessons, u.id as user_id, coalesce(u.email, '') as email,
       concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name,
-      coalesce(nullif(s.lesson_title, ''), f.lesson_id::text) as lesson_title, coalesce(c.title, '') as course_title,
+      coalesce(nullif(s.lesson_title, ''), f.lesson_id::text) as lesson_title,
       coalesce((select g.state from access.v_grants g where g.user_id = u.id and g.course_id = f.course_id
         and g.lesson_id = f.lesson_id order by g.state = 'confirmed' desc limit 1), '') as video
-    from (select * from accounts.fresh_passes where course_id = any ($1::bigint[]) order by recorded_at desc limit $2) f
+    from (select * from (select distinct on (stepik_user_id) *, (count(*) over (partition by stepik_user_id
+          order by recorded_at range between interval '1 hour' preceding and current row))::int as lessons
+        from (select * from accounts.fresh_passes where course_id = any ($1::bigint[]) order by recorded_at desc limit 500) p
+        order by stepik_user_id, recorded_at desc, event_id desc) last
+      order by recorded_at desc, event_id limit $2) f
     left join accounts.users u on u.stepik_user_id = f.stepik_user_id
       and (u.stepik_courses is null or f.course_id = any (u.stepik_courses))
-    left join catalog.courses c on c.course_id = f.course_id
     left join learning.v_structure s on s.course_id = f.course_id and s.lesson_id = f.lesson_id
     order by f.recorded_at desc, f.event_id)"};
 
@@ -55,6 +66,12 @@ day_so_far read_today(
             out.passes[nth - 1] = db::get<int>(r, "passes");
     }
     return out;
+}
+
+near_ends find_near_ends(
+    db::transaction& tx, const std::vector<std::int64_t>& courses, base::time_point until)
+{
+    return db::read<near_ends>(tx.exec(select_near_ends, courses, until)[0]);
 }
 
 std::vector<latest_pass> latest_passes(

@@ -24,6 +24,15 @@ struct day_so_far
 day_so_far read_today(
     db::transaction& tx, const std::vector<std::int64_t>& courses, const std::vector<base::time_point>& days);
 
+struct near_ends
+{
+    int students = 0; // whose purchase or invitation ends, and who have no later one
+    std::optional<base::time_point> first{};
+};
+// The ends of access between now and `until`.
+near_ends find_near_ends(
+    db::transaction& tx, const std::vector<std::int64_t>& courses, base::time_point until);
+
 struct latest_pass
 {
     base::uuid event_id{};
@@ -32,13 +41,13 @@ struct latest_pass
     std::string email;
     std::string name;
     std::string lesson_title;
-    std::string course_title;
+    int lessons = 1; // that the student passed within the hour before, with this one
     base::time_point at{};
     std::string
         video; // state of the lesson's grant: wanted, asked, confirmed, failed or revoked; empty: there is none
 };
 
-// Newest first.
+// The last pass of each student, newest first.
 std::vector<latest_pass> latest_passes(
     db::transaction& tx, const std::vector<std::int64_t>& courses, int limit);
 

@@ -60,5 +60,6 @@ std::vector<fault> read_by_course(db::transaction& tx, const readers& who);
 // Those of all slices of this build. Kinds that a later version has added to the view are not read.
 const std::vector<slices::fault_kind>& kinds();
 bool is_read_by(const slices::fault_kind& kind, std::string_view role);
+bool is_read_by(const fault& f, const readers& who); // whether read() gives `f` to these readers
 
 } // namespace coursegate::faults

@@ -1,0 +1,29 @@
+// The menu of the admin area: which entries a person sees, and which of them stand behind the gear.
+#pragma once
+
+#include "handlers/boundary/gateway.hpp"
+
+#include "coursegate/async/task.hpp"
+#include "coursegate/site/visitor.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <string_view>
+
+namespace coursegate::web_gateway {
+
+// The one page that answers "does it work?".
+inline constexpr std::string_view health_path = "/admin/trouble";
+
+// Whether the entry's route lets this person in. False for the entries of students.
+bool may_open(const site::visitor& who, const slices::navigation_entry& entry);
+
+// The data of an admin page's frame, for templates/sections.part.html and student_tabs.part.html. The entry
+// that contains the path `here` is marked.
+nlohmann::json admin_frame(const gateway& g, const site::visitor& who, std::string_view here);
+
+// Reads what is broken and which courses use which slice, so that no page has to. Until the first call, the
+// entries that depend on this stand behind the gear.
+async::task<void> follow_menu(gateway& g);
+
+} // namespace coursegate::web_gateway

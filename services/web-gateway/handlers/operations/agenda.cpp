@@ -1,0 +1,224 @@
+#include "handlers/operations/agenda.hpp"
+
+#include "domain/refused.hpp"
+#include "domain/user.hpp"
+#include "handlers/boundary/menu.hpp"
+#include "handlers/boundary/staff.hpp"
+#include "handlers/operations/fault_words.hpp"
+#include "storage/operations/slice_lines.hpp"
+#include "storage/people/people_list.hpp"
+
+#include "coursegate/base/money.hpp"
+#include "coursegate/site/days.hpp"
+#include "coursegate/site/reading.hpp"
+#include "coursegate/site/zones.hpp"
+#include "coursegate/slices/slices.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <map>
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr int stuck_named = 3;
+constexpr int faults_named = 3;
+constexpr std::chrono::hours ends_within{7 * 24};
+
+// "Today 14 students studied, 9 passed a lesson, 1 is stuck"
+std::string headline_of(const page_words& words, const day_so_far& today, int stuck)
+{
+    std::string what;
+    if (today.passed > 0 && today.passed >= today.studied)
+        what = words.plural(say("{n} student passed at least one lesson"),
+            say("{n} students passed at least one lesson"), today.passed);
+    else if (today.studied == 0)
+        what = words.text(say("nobody has studied yet"));
+    else {
+        what = words.plural(say("{n} student studied"), say("{n} students studied"), today.studied);
+        if (today.passed > 0)
+            what += ", " + words.plural(say("{n} passed a lesson"), say("{n} passed lessons"), today.passed);
+    }
+    if (stuck > 0)
+        what += ", " + words.plural(say("{n} is stuck"), say("{n} are stuck"), stuck);
+    return words.text(say("Today {what}"), {{"what", what}});
+}
+
+// Collects the lines for one reader, in the order of the calls.
+struct agenda_writer
+{
+    const visitor& who;
+    const page_words& words;
+    std::vector<agenda_line>& lines;
+
+    std::string since(base::time_point t) const
+    {
+        return words.text(say("Since {when}."), {{"when", words.moment(t)}});
+    }
+
+    void add_faults(const std::vector<named_fault>& all) const
+    {
+        for (int shown = 0; const auto& f : all) {
+            if (++shown > faults_named) {
+                lines.push_back({"fault", words.text(say("There are more faults")), "",
+                    {{words.text(say("Show all")), std::string(health_path)}}});
+                break;
+            }
+            auto facts = f.course_title;
+            if (f.since)
+                facts += (facts.empty() ? "" : " · ") + since(*f.since);
+            lines.push_back({"fault", sentence_of(words, f), facts, {{words.text(f.kind->link), f.page()}}});
+        }
+    }
+
+    // `all` has the oldest rows first.
+    void add_slice_line(const slices::today_line& line, const std::vector<slice_rows>& all) const
+    {
+        const auto may = rights_of(who, line.needs);
+        const slice_rows* oldest = nullptr;
+        std::int64_t n = 0;
+        std::map<base::currency, std::int64_t> sums;
+        for (const auto& r : all) {
+            if (r.kind != line.kind || !r.are_for(may, line.open_to == slices::audience::authors))
+                continue;
+            oldest = oldest != nullptr ? oldest : &r;
+            n += r.n;
+            if (const auto currency = base::parse_currency(r.currency))
+                sums[*currency] += r.amount;
+        }
+        if (oldest == nullptr)
+            return;
+        std::string total;
+        for (const auto& [currency, parts] : sums)
+            total += (total.empty() ? "" : " + ") + base::shown({parts, currency}, words.language());
+        lines.push_back({line.kind, words.plural(line.says.front(), line.says.back(), n, {{"total", total}}),
+            line.is_news ? std::string() : since(oldest->since), {{words.text(line.link), oldest->path}},
+            line.is_news});
+    }
+
+    void add_slice_lines(db::transaction& tx, base::time_point midnight) const
+    {
+        std::vector<std::string> kinds, news;
+        for (const auto& s : slices::all())
+            for (const auto& line : s.today_lines) {
+                kinds.push_back(line.kind);
+                if (line.is_news)
+                    news.push_back(line.kind);
+            }
+        const auto rows = find_slice_rows(tx, rights_of(who, right::member), kinds, news, midnight);
+        for (const auto& s : slices::all())
+            for (const auto& line : s.today_lines)
+                add_slice_line(line, rows);
+    }
+
+    // `show`: a filter of the list of students.
+    void add_group(const std::string& show, std::string sentence) const
+    {
+        agenda_line out{show, std::move(sentence), "", {}};
+        if (rights_of(who, right::students).changes_any())
+            out.actions.push_back({words.text(say("Write to them")), "/admin/write?show=" + show});
+        out.actions.push_back({words.text(say("See who")), "/admin/students?show=" + show});
+        lines.push_back(std::move(out));
+    }
+
+    void add_stuck(const stuck_students& stuck) const
+    {
+        if (stuck.people > 1)
+            add_group("stuck",
+                words.plural(say("{n} student is stuck"), say("{n} students are stuck"), stuck.people));
+        for (const auto& s : stuck.last_seen) {
+            agenda_line one{"stuck_student",
+                words.text(
+                    say("{student} has not got past “{lesson}” for a week: {passed} of {total} solved"),
+                    {{"student", name_or_email(s.name, s.email)}, {"lesson", s.lesson_title},
+                        {"passed", std::to_string(s.steps_passed)},
+                        {"total", std::to_string(s.steps_total)}}),
+                words.text(say("On Stepik {when}"), {{"when", words.ago(s.last_viewed)}}), {}};
+            one.actions.push_back({words.text(say("Help")),
+                path_of_student(s.user_id) + "?course=" + std::to_string(s.course_id) +
+                    "&lesson=" + std::to_string(s.lesson_id) + "#module-" + std::to_string(s.module_id)});
+            if (rights_of(who, right::students).changes(s.course_id))
+                one.actions.push_back(
+                    {words.text(say("Write")), "/admin/write?student=" + base::to_string(s.user_id)});
+            lines.push_back(std::move(one));
+        }
+    }
+
+    void add_away(int people) const
+    {
+        if (people >= most_counted)
+            add_group("away", words.text(say("{n} students or more have not come for two weeks"),
+                                  {{"n", words.number(people)}}));
+        else if (people > 0)
+            add_group("away", words.plural(say("{n} student has not come for two weeks"),
+                                  say("{n} students have not come for two weeks"), people));
+    }
+
+    void add_ends(const near_ends& ends) const
+    {
+        if (!ends.first)
+            return;
+        lines.push_back({"ends",
+            words.plural(say("Access ends for {n} student within a week"),
+                say("Access ends for {n} students within a week"), ends.students),
+            words.text(say("The first end: {when}"), {{"when", words.last_day_or_moment(*ends.first)}}),
+            {{words.text(say("See who")), "/admin/calendar"}}});
+    }
+};
+
+} // namespace
+
+agenda read_agenda(db::transaction& tx, const visitor& who, const page_words& words,
+    const std::vector<base::time_point>& days)
+{
+    agenda out;
+    const agenda_writer writer{who, words, out.lines};
+    const auto may = rights_of(who, right::students);
+    for (const auto& c : courses_seen_by(tx, may))
+        out.courses.push_back(c.id);
+    out.today = read_today(tx, out.courses, days);
+    const auto stuck = find_stuck(tx, out.courses, stuck_named);
+    out.headline =
+        out.courses.empty() ? words.text(say("Today")) : headline_of(words, out.today, stuck.people);
+
+    writer.add_faults(faults_for(tx, may, faults_named + 1));
+    writer.add_slice_lines(tx, days.at(days.size() - 2));
+    writer.add_stuck(stuck);
+    writer.add_away(count_people(tx, out.courses).away);
+    writer.add_ends(find_near_ends(tx, out.courses, words.now() + ends_within));
+    std::ranges::stable_partition(out.lines, &agenda_line::is_news);
+    return out;
+}
+
+nlohmann::json json_of_line(const agenda_line& line)
+{
+    nlohmann::json out{
+        {"kind", line.kind}, {"sentence", line.sentence}, {"facts", line.facts}, {"is_news", line.is_news}};
+    for (const auto& a : line.actions)
+        out["actions"].push_back({{"label", a.label}, {"page", a.page}});
+    return out;
+}
+
+async::task<http::response> today_route(gateway& g, call& c)
+{
+    query_reader query(c.request);
+    reader seen_by;
+    const auto wished_language = query.language();
+    seen_by.time_zone = query.text("time_zone").value_or(seen_by.time_zone);
+    query.finish();
+    if (!is_time_zone(seen_by.time_zone))
+        throw invalid("time_zone", "This is not the name of a time zone, such as Europe/Kyiv.");
+    seen_by.language =
+        language_of_answer(c.request, wished_language, c.who.language.empty() ? "en" : c.who.language);
+    const page_words words(g.pages, seen_by);
+    const auto days = last_days(words.now(), 1, seen_by);
+    auto body = [&](db::transaction& tx) { return read_agenda(tx, c.who, words, days); };
+    const auto found = co_await g.db.snapshot(body);
+    nlohmann::json out{{"headline", found.headline}, {"lines", nlohmann::json::array()}};
+    for (const auto& line : found.lines)
+        out["lines"].push_back(json_of_line(line));
+    co_return http::response::json(200, out);
+}
+
+} // namespace coursegate::web_gateway

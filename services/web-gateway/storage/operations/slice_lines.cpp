@@ -1,0 +1,38 @@
+#include "storage/operations/slice_lines.hpp"
+
+#include "coursegate/db/rows.hpp"
+
+#include <algorithm>
+
+namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(slice_rows, (), (kind, courses, n, since, path, currency, amount))
+
+namespace {
+
+constexpr db::statement select_slice_rows{"accounts.rows_of_today", R"(
+    select kind, courses, count(*) as n, min(since) as since, coalesce((array_agg(path order by since))[1], '') as path,
+      coalesce(currency, '') as currency, coalesce(sum(amount), 0)::bigint as amount
+    from accounts.v_today t
+    where kind = any ($1::text[]) and (kind <> all ($2::text[]) or since >= $3)
+      and ($4::bigint[] is null or courses is null or courses <@ $4)
+    group by kind, courses, t.currency order by min(since))"};
+
+} // namespace
+
+bool slice_rows::are_for(const site::staff_rights& may, bool to_change) const
+{
+    if (!courses)
+        return to_change ? may.changes_any() : may.is_staff();
+    if (to_change ? may.changes_all : may.sees_all)
+        return true;
+    return !courses->empty() && std::ranges::all_of(*courses, [&](auto id) { return may.own.contains(id); });
+}
+
+std::vector<slice_rows> find_slice_rows(db::transaction& tx, const site::staff_rights& may,
+    const std::vector<std::string>& kinds, const std::vector<std::string>& news, base::time_point midnight)
+{
+    return db::read_all<slice_rows>(tx.exec(select_slice_rows, kinds, news, midnight, may.seen_courses()));
+}
+
+} // namespace coursegate::web_gateway
