@@ -343,6 +343,29 @@ TEST_CASE("who wrote an address first has no rights in its owner's account witho
     CHECK(takes_link() == 200);
 }
 
+TEST_CASE("a Stepik id that an author noted gives no power over the account until its owner confirms it")
+{
+    rival_authors s;
+    const auto id = s.writes("bob", "vera@example.org", R"(, "stepik_user_id": 900)");
+    s.g.sql("update accounts.api_keys set scopes = '{read,people}'");
+    const auto has_power = [&](bool expected) {
+        const header_list key{{"Authorization", "Bearer " + s.key_of("bob")}};
+        CHECK((s.g.call("GET", "/v1/users/" + id, "", key, false).at("/telegram_id") == "42") == expected);
+        CHECK(s.g.call("PATCH", "/v1/users/" + id, R"({"first_name": "X"})", key, false).status ==
+              (expected ? 200 : 403));
+        CHECK(s.as_bob("/admin/students/" + id + "/sign-in-link").status == (expected ? 200 : 403));
+    };
+    s.g.sql("insert into accounts.watched (course_id, lesson_id, user_id, first_at, last_at, plays)"
+            " values (6, 501, '" +
+            id + "', now(), now(), 1)"); // Bob, with the first code
+    auto vera = s.visitor();
+    REQUIRE(s.by_letter(vera, "vera@example.org"));
+    REQUIRE(s.link("telegram", vera, "vera").status == 303);
+    has_power(false);
+    s.g.sql("update accounts.watched set last_at = now()");
+    has_power(true);
+}
+
 TEST_CASE("an account with somebody's address brings no tries at the owner's password or mailbox")
 {
     rival_authors s;

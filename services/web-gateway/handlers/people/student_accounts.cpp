@@ -61,7 +61,8 @@ void must_let_in(db::transaction& tx, const staff_member& who, const base::uuid&
 bool may_let_in_again(db::transaction& tx, const staff_member& who, const base::uuid& id)
 {
     const auto found = student_named(tx, scope_of(who), id);
-    return who.may_let_in_again(found.is_staff, found.is_own, is_shared(tx, scope_of(who), id));
+    const bool is_own = found.is_own && !found.is_only_noted;
+    return who.may_let_in_again(found.is_staff, is_own, is_shared(tx, scope_of(who), id));
 }
 
 void must_let_in_again(db::transaction& tx, const staff_member& who, const base::uuid& id)

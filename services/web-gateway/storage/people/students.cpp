@@ -21,7 +21,8 @@ constexpr db::statement select_matching{"accounts.search_students", R"(
       $1 or u.maker is not distinct from $3 or e.courses <> '{}'
       or exists (select from access.v_grants g where g.user_id = u.id
         and g.course_id = any ($2) and g.entitled_by is null and g.cause not in ('manual', 'always')) as is_own
-    from (select *, case when u.created_by <> $3 or accounts.maker_counts(u) then u.created_by end as maker
+    from (select *, case when u.created_by <> $3 or accounts.maker_counts(u) then u.created_by end as maker,
+        not $1 and accounts.is_only_noted(u) as is_only_noted
       from accounts.students_in_scope($1, $2, $3) u
       where ($4::text is null or accounts.words_of(u) ilike $4 or u.stepik_user_id = $5 or (not $1 and u.waiting_stepik_id = $5))
         and ($6::uuid is null or u.id = $6) and ($7::bigint is null or u.stepik_user_id = $7 or (not $1 and u.waiting_stepik_id = $7))
@@ -86,6 +87,9 @@ found_student read_student(const pqxx::row& r)
     if (out.is_own) {
         out.user.stepik_user_id = db::get_optional<std::int64_t>(r, "stepik_user_id");
         out.user.waiting_stepik_id = db::get_optional<std::int64_t>(r, "waiting_stepik_id");
+    }
+    out.is_only_noted = db::get<bool>(r, "is_only_noted");
+    if (out.is_own && !out.is_only_noted) {
         out.user.telegram_id = db::get_optional<std::int64_t>(r, "telegram_id");
         out.user.phone = db::get_optional<std::string>(r, "phone");
         out.telegram_username = db::get<std::string>(r, "telegram_username");
@@ -96,7 +100,8 @@ found_student read_student(const pqxx::row& r)
     out.user.code_version = db::get<int>(r, "code_version");
     out.user.created_at = db::get<base::time_point>(r, "created_at");
     out.has_linked_telegram = db::get<bool>(r, "has_linked_telegram");
-    out.created_by = db::get_optional<std::string>(r, "maker").value_or("");
+    if (!out.is_only_noted)
+        out.created_by = db::get_optional<std::string>(r, "maker").value_or("");
     out.is_staff = db::get<bool>(r, "is_staff");
     out.has_signed_in = db::get<bool>(r, "has_signed_in");
     out.courses = db::get<std::vector<std::int64_t>>(r, "courses");

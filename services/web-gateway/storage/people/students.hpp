@@ -19,6 +19,9 @@ struct found_student
 {
     web_gateway::user user; // without phone and external accounts unless `is_own`
     bool is_own = false;    // the viewer's student, not just the recipient of a gift
+    // The owner has come, and has not confirmed the Stepik id that an author noted. That author sees the
+    // id's progress, but no phone and no Telegram account, and has no power over the account.
+    bool is_only_noted = false;
     std::string telegram_username;
     bool has_linked_telegram = false;  // if false, a Telegram id is only a note by staff
     bool is_staff = false;             // has a role besides student
