@@ -25,6 +25,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
+
 namespace coursegate::web_gateway {
 namespace {
 
@@ -134,8 +136,6 @@ looked_up look_up(db::transaction& tx, const attempt_keys& keys, const std::stri
         std::erase_if(out.passwords, [&](const kept_password& p) { return p.user_id != own_tries->first; });
     }
     out.wait = must_wait(s.failures, s.now);
-    if (out.passwords.empty()) // an empty hash costs the same work and fits nothing
-        out.passwords.emplace_back();
     return out;
 }
 
@@ -201,6 +201,10 @@ async::task<http::response> try_password(gateway& g, http::request& request, con
         sign_in_failed(g, request, "password", "must_wait", s.email);
         co_return must_come_later(g, request, sign_in_purpose, "password", s, *who.wait);
     }
+    // An empty hash costs the same work and fits nothing. Without a mail server an author can set a password
+    // beside somebody else's address, and must not learn from the time whether the address has another.
+    const std::size_t hashes = g.passwords.mails() ? 1 : most_passwords_of_email;
+    who.passwords.resize(std::max(who.passwords.size(), hashes));
     const base::secret password(s.password);
     for (const auto& kept : who.passwords) {
         const bool fits =

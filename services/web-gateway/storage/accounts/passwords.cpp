@@ -19,7 +19,7 @@ constexpr db::statement select_hash{
 // The newest first: a password that somebody has just set is no guess at an older account's.
 constexpr db::statement select_hashes{"accounts.passwords_of_email", R"(
     select user_id, hash from (select p.* from accounts.password_hashes p join accounts.users u on u.id = p.user_id
-      where lower(u.email) = lower($1) order by u.shares_email, p.set_at limit 3) p order by set_at desc)"};
+      where lower(u.email) = lower($1) order by u.shares_email, p.set_at limit $2) p order by set_at desc)"};
 
 constexpr db::statement hold_hash{"accounts.hold_password",
     "select 1 from accounts.password_hashes where user_id = $1 and hash = $2 for share"};
@@ -76,7 +76,7 @@ std::optional<std::string> password_hash_of(db::transaction& tx, const base::uui
 std::vector<kept_password> passwords_of_email(db::transaction& tx, const std::string& email)
 {
     std::vector<kept_password> out;
-    for (const auto& r : tx.exec(select_hashes, email))
+    for (const auto& r : tx.exec(select_hashes, email, static_cast<int>(most_passwords_of_email)))
         out.push_back({db::get<base::uuid>(r, "user_id"), db::get<std::string>(r, "hash")});
     return out;
 }

@@ -27,6 +27,7 @@ struct kept_password
     base::uuid user_id{};
     std::string hash;
 };
+inline constexpr std::size_t most_passwords_of_email = 3; // several accounts may have one address
 std::vector<kept_password> passwords_of_email(db::transaction& tx, const std::string& email);
 
 // True if this is still the user's hash. Locks the row until the transaction ends.
