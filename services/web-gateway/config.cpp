@@ -241,7 +241,6 @@ provider_settings read_providers(runtime::environment& env, const std::string& s
     telegram.secret_in_header = true;
     if (!telegram.client_id.empty())
         out.telegram = telegram;
-    out.telegram_frame_url = telegram.issuer;
     out.telegram_bot_token = env.secret("TELEGRAM_BOT_TOKEN",
         "token of the bot whose login widget, login_url buttons and Mini App sign people in", false);
     out.other_bot_tokens = read_other_bots(env);
@@ -254,6 +253,8 @@ provider_settings read_providers(runtime::environment& env, const std::string& s
     // When the sandbox simulates Telegram, t.me would lead to somebody else's bot of that name.
     const bool is_played = out.telegram_web_url.find("telegram.org") == std::string::npos;
     out.telegram_link_url = is_played ? out.telegram_web_url : "https://t.me";
+    out.telegram_frame_url =
+        is_played && telegram.issuer == out.telegram_frame_url ? out.telegram_web_url : telegram.issuer;
     out.telegram_widget_url =
         env.url("TELEGRAM_WIDGET_URL", "where the script of Telegram's legacy login widget is",
             is_played ? out.telegram_web_url : "https://telegram.org");

@@ -1,6 +1,7 @@
 // telegram_widget.mjs SITE PICTURES PORT BOT TOKEN: people link Telegram and sign in by its legacy widget. Its script comes
 // from one origin and its button stands in a frame of another, as with the real one; a click opens a popup there, which tells
-// the frame who agreed, and the script goes to the site with it.
+// the frame who agreed, and the script goes to the site with it. To sign in, the site opens the popup's page itself, which
+// leads back with the consent in the fragment.
 import assert from 'node:assert/strict';
 import { createHash, createHmac } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
@@ -34,11 +35,10 @@ const widget = `{
   frame.height = 40;
   frame.style.border = 'none';
   tag.before(frame);
+  const goOn = (fields) => { location.href = tag.dataset.authUrl + '&' + new URLSearchParams(fields); };
+  if (location.hash) goOn(JSON.parse(decodeURIComponent(escape(atob(location.hash.replace('#tgAuthResult=', ''))))));
   addEventListener('message', (e) => {
-    if (e.source !== frame.contentWindow || e.origin !== '${frames}') return;
-    const back = new URL(tag.dataset.authUrl, location.href);
-    location.href = back.href + (back.search ? '&' : '?')
-      + Object.entries(JSON.parse(e.data).auth_data).map(([k, v]) => k + '=' + encodeURIComponent(v)).join('&');
+    if (e.source === frame.contentWindow && e.origin === '${frames}') goOn(JSON.parse(e.data).auth_data);
   });
 }`;
 const embedded = `<button>Log in with Telegram</button><script>
@@ -51,7 +51,10 @@ const embedded = `<button>Log in with Telegram</button><script>
 // The real one closes itself; here that would be a race with the click.
 const popup = () => `<button>Accept</button><script>
   document.querySelector('button').onclick = () => {
-    opener.postMessage(${JSON.stringify(JSON.stringify(consent()))}, location.origin);
+    const agreed = ${JSON.stringify(JSON.stringify(consent()))};
+    const back = new URLSearchParams(location.search).get('return_to');
+    if (back) location.href = back + '#tgAuthResult=' + btoa(unescape(encodeURIComponent(agreed)));
+    else opener.postMessage(agreed, location.origin);
   };
 </script>`;
 
@@ -74,7 +77,7 @@ await onEachScreen(site, async (page, screen) => {
 
   await signIn(page, site, '/profile/identities', { email: `${screen}@example.org`, code: person.code });
   await page.getByRole('button', { name: 'Link Telegram', exact: true }).click();
-  await page.waitForURL(`${site}/login/telegram/widget`);
+  await page.waitForURL(`${site}/login/telegram/widget?*`);
   await assertAccessibleOn(screen, page, 'widget', ['iframe']); // which is Telegram's
   await page.screenshot({ path: `${pictures}/telegram-widget-${screen}.png`, scale: 'css' });
   // Whatever that script may become: it reads nothing of the person's.
@@ -86,7 +89,7 @@ await onEachScreen(site, async (page, screen) => {
   await page.context().clearCookies();
   await page.goto(`${site}/login?next=%2Fprofile`);
   await page.getByRole('link', { name: 'Sign in with Telegram' }).click();
-  await agree();
+  await page.getByRole('button', { name: 'Accept' }).click();
   await page.waitForURL(`${site}/profile`);
 }, [/Content Security Policy/], [scripts, frames]);
 server.close();

@@ -31,11 +31,19 @@ std::string widget_address(std::int64_t telegram_id, std::chrono::seconds age)
     return "/login/telegram/callback?" + consent(telegram_id, age);
 }
 
+// The widget's page, to which `away` leads at once or by way of Telegram's page of consent.
+seen_page widget_after(browser& b, const seen_page& away)
+{
+    auto to = away.header("Location");
+    if (to.starts_with("https://oauth.telegram.org/auth?bot_id="))
+        to = http::query::parse(to.substr(to.find('?') + 1)).get("return_to").value();
+    return b.get(to.substr(to.find("/login/telegram/widget?state=")));
+}
+
 // Where the widget on the page that `away` leads to sends the browser.
 std::string auth_url(browser& b, const seen_page& away)
 {
-    REQUIRE(away.header("Location") == "/login/telegram/widget");
-    const auto page = b.get("/login/telegram/widget");
+    const auto page = widget_after(b, away);
     const std::string before = "data-auth-url=\"";
     const auto at = page.text.find(before);
     INFO(page.text);
@@ -109,8 +117,9 @@ TEST_CASE("the widget has a page of its own, and what it brings belongs to the b
     const auto link = [&] {
         return auth_url(b, b.post("/profile/identities/telegram/link", {{"csrf", b.csrf()}}));
     };
+    const auto page = widget_after(b, b.post("/profile/identities/telegram/link", {{"csrf", b.csrf()}}));
     auto back = link();
-    const auto page = b.get("/login/telegram/widget");
+    CHECK(b.get("/login/telegram/widget").status == 403); // a link from elsewhere does not know the state
     CHECK(page.says("src=\"https://telegram.org/js/telegram-widget.js?22\""));
     CHECK(page.says("data-telegram-login=\"course_bot\""));
     CHECK_FALSE(page.says("csrf"));
@@ -135,6 +144,9 @@ TEST_CASE("the widget has a page of its own, and what it brings belongs to the b
 
     // Signing in. One consent does one thing, whoever holds it.
     const auto begin = [&](browser& who) { return auth_url(who, who.get("/login/telegram?next=%2Fme")); };
+    CHECK(other.get("/login/telegram")
+              .header("Location")
+              .starts_with("https://oauth.telegram.org/auth?bot_id="));
     CHECK(other.get(begin(other) + agreed).status == 403);
     CHECK(other.get("/login/telegram/callback?" + agreed).status == 403);
     CHECK_FALSE(other.is_signed_in());

@@ -10,12 +10,14 @@ namespace {
 
 constexpr std::size_t most_to_choose_from = 60;
 
-// Renders a link. The real widget has a button in a frame, which opens a window.
+// Goes on with a consent in the page's fragment, as the real script does, or renders a link. The real widget has a
+// button in a frame, which opens a window.
 constexpr auto script = R"(const { src, dataset } = document.currentScript;
+const consent = location.hash.match(/^#tgAuthResult=(.+)/)?.[1].replaceAll('-', '+').replaceAll('_', '/');
+if (consent) location.href = `${dataset.authUrl}&${new URLSearchParams(JSON.parse(atob(consent)))}`;
 const link = document.createElement('a');
 link.textContent = 'Log in with Telegram';
-link.href = `${new URL(src).origin}/login-widget?` + new URLSearchParams({ bot: dataset.telegramLogin,
-  to: new URL(dataset.authUrl, location.href) });
+link.href = `${new URL(src).origin}/auth?` + new URLSearchParams({ bot: dataset.telegramLogin, return_to: location.href.split('#')[0] });
 document.currentScript.after(link);
 )";
 
@@ -24,11 +26,12 @@ http::response show_people(world& w, const http::request& r)
 {
     const telegram::bot* to = nullptr;
     for (const auto& [id, b] : w.messenger.bots())
-        if (w.messenger.find_account(id)->username == r.query.get("bot").value_or(""))
+        if (std::to_string(id) == r.query.get("bot_id") ||
+            w.messenger.find_account(id)->username == r.query.get("bot"))
             to = &b;
-    const auto back = r.query.get("to").value_or("");
+    const auto back = r.query.get("return_to").value_or("");
     if (to == nullptr || !back.starts_with("http"))
-        return http::response::error(400, "bad_request", "a bot's username and an address are expected");
+        return http::response::error(400, "bad_request", "a bot and return_to are expected");
     std::string people;
     std::size_t count = 0;
     for (const auto& c : w.classrooms())
@@ -36,10 +39,13 @@ http::response show_people(world& w, const http::request& r)
             if (++count > most_to_choose_from)
                 break;
             const auto& who = *w.find_telegram_account(e.person->id + world::telegram_offset);
-            people += "<li><a href=\"" + html_escaped(signed_login_url(back, who, *to, w.now())) + "\">" +
+            people += "<li><a href=\"" +
+                      html_escaped(back + "#tgAuthResult=" + signed_auth_result(who, *to, w.now())) + "\">" +
                       html_escaped(who.first_name + " " + who.last_name) + "</a></li>";
         }
-    return framed("Telegram", "Who are you?", "<ul class=\"card plain\">" + people + "</ul>");
+    return framed("Telegram", "Who are you?",
+        "<ul class=\"card plain\">" + people + "</ul><p><a href=\"" + html_escaped(back) +
+            "\">Decline</a></p>");
 }
 
 } // namespace
@@ -50,7 +56,7 @@ std::vector<http::route> login_widget_routes(world& w)
                 [](http::request&) -> async::task<http::response> {
                     co_return http::response::text(200, script, "text/javascript; charset=utf-8");
                 }},
-        {"GET", "/login-widget",
+        {"GET", "/auth",
             [&w](http::request& r) -> async::task<http::response> { co_return show_people(w, r); }}};
 }
 

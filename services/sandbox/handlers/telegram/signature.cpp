@@ -73,6 +73,18 @@ std::string seconds(base::time_point t)
     return std::to_string(std::chrono::duration_cast<std::chrono::seconds>(t.time_since_epoch()).count());
 }
 
+fields signed_login(const telegram::account& person, const telegram::bot& b, base::time_point now)
+{
+    fields f{
+        {"auth_date", seconds(now)}, {"id", std::to_string(person.id)}, {"first_name", person.first_name}};
+    if (!person.last_name.empty())
+        f["last_name"] = person.last_name;
+    if (!person.username.empty())
+        f["username"] = person.username;
+    f["hash"] = base::to_hex(base::hmac_sha256(base::sha256(b.token), lines(f)));
+    return f;
+}
+
 } // namespace
 
 std::string signed_init_data(const telegram::account& person, const telegram::bot& b,
@@ -94,17 +106,15 @@ std::string signed_init_data(const telegram::account& person, const telegram::bo
 std::string signed_login_url(
     const std::string& url, const telegram::account& person, const telegram::bot& b, base::time_point now)
 {
-    fields f{
-        {"auth_date", seconds(now)}, {"id", std::to_string(person.id)}, {"first_name", person.first_name}};
-    if (!person.last_name.empty())
-        f["last_name"] = person.last_name;
-    if (!person.username.empty())
-        f["username"] = person.username;
-    f["hash"] = base::to_hex(base::hmac_sha256(base::sha256(b.token), lines(f)));
     const auto fragment = std::min(url.find('#'), url.size());
     const auto address = url.substr(0, fragment);
-    return address + (address.find('?') == std::string::npos ? "?" : "&") + as_query(f) +
-           url.substr(fragment);
+    return address + (address.find('?') == std::string::npos ? "?" : "&") +
+           as_query(signed_login(person, b, now)) + url.substr(fragment);
+}
+
+std::string signed_auth_result(const telegram::account& person, const telegram::bot& b, base::time_point now)
+{
+    return base64url(nlohmann::json(signed_login(person, b, now)).dump(-1, ' ', true));
 }
 
 std::string signature_public_key()

@@ -17,6 +17,9 @@ std::string signed_init_data(const telegram::account& person, const telegram::bo
 std::string signed_login_url(
     const std::string& url, const telegram::account& person, const telegram::bot& b, base::time_point now);
 
+// The same fields as JSON in Base64, as the page of consent appends them to "#tgAuthResult=".
+std::string signed_auth_result(const telegram::account& person, const telegram::bot& b, base::time_point now);
+
 std::string signature_public_key(); // 32 bytes in hex, like the key that Telegram publishes
 
 } // namespace coursegate::sandbox

@@ -65,13 +65,31 @@ http::response nothing_here(const gateway& g, const http::request& request)
     return g.pages.problem(404, reader_of(request));
 }
 
+// The widget's script takes a consent from the page's fragment. So the page needs the state, or a link from
+// elsewhere could bring somebody else's consent into a pending attempt.
+std::string path_of_widget(const gateway& g, const std::string& cookie)
+{
+    return std::string(widget_address) + "?state=" + state_of(g, cookie);
+}
+
+// The page that the widget's button would open in a popup. It leads back to the widget's page with the consent in
+// the fragment, and the script goes on from there. Without a consent that page shows the button.
+std::string address_of_consent(const gateway& g, const std::string& cookie)
+{
+    const std::string token = g.providers.telegram_bot_token.expose();
+    return g.providers.telegram_frame + "/auth?bot_id=" + token.substr(0, token.find(':')) +
+           "&origin=" + base::percent_encode(origin_of(g.providers.site)) +
+           "&return_to=" + base::percent_encode(g.providers.site + path_of_widget(g, cookie));
+}
+
 async::task<base::result<std::string>> address_of(
-    const gateway& g, identity_provider w, const std::string& cookie)
+    const gateway& g, identity_provider w, const std::string& cookie, bool is_linking)
 {
     if (w == identity_provider::stepik)
         co_return g.providers.stepik->address_of(g.providers.callback_of(w), state_of(g, cookie));
     if (leads_to_widget(g, w))
-        co_return std::string(widget_address);
+        co_return is_linking || g.providers.site.empty() ? path_of_widget(g, cookie)
+                                                         : address_of_consent(g, cookie);
     oidc_start start;
     start.redirect_uri = g.providers.callback_of(w);
     start.state = state_of(g, cookie);
@@ -110,7 +128,7 @@ async::task<http::response> send_away(
     const auto cookie = new_token();
     a.cookie_hash = base::sha256(cookie);
     a.provider = w;
-    const auto address = co_await address_of(g, w, cookie);
+    const auto address = co_await address_of(g, w, cookie, a.session_id.has_value());
     if (!address.has_value()) {
         request.log.warning(
             "a sign-in could not begin", {{"way", name_of(w)}, {"detail", address.error().detail}});
@@ -457,16 +475,16 @@ async::task<http::response> widget_page(gateway& g, http::request& request)
 {
     if (!leads_to_widget(g, identity_provider::telegram))
         co_return nothing_here(g, request);
-    const auto numbers = attempts_in(request);
-    if (numbers.empty())
+    const auto cookie = attempt_that_came_back(g, request);
+    if (!cookie)
         co_return back_to_sign_in(g, request, 403, too_old, "", remembered_destination(request));
     nlohmann::json data;
     data["script"] = g.providers.telegram_widget_url + "/js/telegram-widget.js?22";
     data["bot"] = g.addresses.telegram_bot;
-    const auto state = state_of(g, numbers.front());
+    const auto state = state_of(g, *cookie);
     data["callback"] = "/login/telegram/callback?state=" + state;
     data["another_way"] = "/login?resume=1&state=" + state;
-    data["here"] = widget_address;
+    data["here"] = path_of_widget(g, *cookie);
     data["strangers_script"] = true; // leaves out our own scripts
     auto out = g.pages.show("telegram_widget", data, reader_of(request));
     out.headers.set("Cache-Control", "no-store");

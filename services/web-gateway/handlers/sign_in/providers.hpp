@@ -73,7 +73,7 @@ nlohmann::json providers_for_page(const gateway& g, const std::string& language,
 async::task<http::response> start_provider_page(gateway& g, http::request& request);
 async::task<http::response> provider_callback_page(gateway& g, http::request& request);
 
-// /login/telegram/widget: where a browser is sent instead of to Telegram when only the bot is set up.
+// /login/telegram/widget: the page with Telegram's legacy widget, when only the bot is set up.
 async::task<http::response> widget_page(gateway& g, http::request& request);
 
 // For visitors: redirects the browser to the provider, to link an account there. {way} is in the path.
