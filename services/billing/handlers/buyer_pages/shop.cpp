@@ -316,8 +316,8 @@ nlohmann::json product_data(const context& d, const site::page_words& words, con
     data["lesson"] = typed.lesson_id == 0 ? std::string() : std::to_string(typed.lesson_id);
     // Whoever turns out to own the product already, or has something to read or to type, decides anew.
     data["may_go_on"] = !v.ways.empty() && is_chosen(v.ways.front(), typed) && !v.refusal &&
-                        !v.goes_on_from && typed.error.empty() &&
-                        (!email.empty() || !needs_email(v.ways.front().provider));
+                        !v.goes_on_from && typed.error.empty();
+    data["needs_email"] = !v.ways.empty() && needs_email(v.ways.front().provider);
     data["asks_email"] = !typed.way.empty() && email.empty();
     return data;
 }

@@ -134,6 +134,13 @@ async::task<std::string> purpose_of(gateway& g, const http::request& request, st
         with);
 }
 
+bool needs_receipt_address(const std::string& next)
+{
+    const auto query = next.find('?');
+    return query != next.npos && product_in(std::string_view(next).substr(0, query)) &&
+           http::query::parse(next.substr(query + 1)).get("way").value_or("").starts_with("yookassa ");
+}
+
 http::response back_to_sign_in(const gateway& g, const http::request& request, int status,
     std::string_view sentence, std::string_view way_title, const std::string& next)
 {

@@ -32,6 +32,9 @@ std::string remembered_destination(const http::request& request);
 // from the database, never from `next`. Empty if there is nothing to say, or the database is down.
 async::task<std::string> purpose_of(gateway& g, const http::request& request, std::string next);
 
+// Whether `next` is a purchase whose way to pay mails a receipt, and so needs an e-mail address.
+bool needs_receipt_address(const std::string& next);
+
 // A page with `sentence` (a text of the catalogue; {way} is `way_title`) that leads back to the sign-in page.
 http::response back_to_sign_in(const gateway& g, const http::request& request, int status,
     std::string_view sentence, std::string_view way_title, const std::string& next);

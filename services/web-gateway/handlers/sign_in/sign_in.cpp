@@ -92,6 +92,14 @@ async::task<http::response> show_login(
     const bool came_by_stepik = data["stepik"].contains("has_account"); // and needs another method once
     for (auto& way : data["first"])
         way["main"] = way["main"].get<bool>() && !came_by_stepik;
+    // Telegram tells no address. So its button stands below the address's field, and the order needs no stop later.
+    if (auto& first = data["first"];
+        needs_receipt_address(next) && !first.empty() && first.back()["is_stepik"] == false)
+    {
+        data["receipt"] = first.back();
+        data["keeps_receipt"] = true;
+        first.erase(first.size() - 1);
+    }
     data["others"] = ways.at("others");
     const bool has_others = is_way_on(g, "code") || is_way_on(g, "password") || !ways.at("others").empty();
     data["folds"] = has_others && (!ways.at("first").empty() || is_way_on(g, "email"));

@@ -81,7 +81,8 @@ function goOn() {
   stored(() => localStorage.removeItem('wish'));
   const button = order.querySelector('button.main');
   const isAsWished = partsOf(button.value) === 0 || (kindOf(button.value) === kindOf(wish.way) && partsOf(button.value) <= partsOf(wish.way));
-  if ('mayGoOn' in order.dataset && isAsWished && wish.opens === opens && Date.now() - wish.at < wishLasts) order.requestSubmit(button);
+  const isComplete = !('needsEmail' in order.dataset) || order.elements.email.value !== '';
+  if ('mayGoOn' in order.dataset && isComplete && isAsWished && wish.opens === opens && Date.now() - wish.at < wishLasts) order.requestSubmit(button);
 }
 
 if (order) {
