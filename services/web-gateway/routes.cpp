@@ -412,7 +412,6 @@ std::vector<http::route> routes(gateway& g)
         // Signing in
         {"GET", "/login", open(login_page)},
         {"POST", "/login", guessed(login_form)},
-        {"POST", "/login/letter", guessed(mail_link_form)},
         {"POST", "/login/email", guessed(email_letter_form)},
         {"GET", "/login/email", open(email_code_page)},
         {"POST", "/login/email/code", open(email_code_form)},

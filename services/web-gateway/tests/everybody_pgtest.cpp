@@ -249,14 +249,14 @@ struct school : classroom
             "POST /profile/identities/telegram/bot", "GET /profile/identities/telegram/confirm",
             "POST /profile/identities/telegram/confirm", "POST /admin/students/{id}/invitation",
             "POST /admin/students/{id}/sign-in-link", "GET /admin/students/{id}/merge",
-            "POST /admin/students/{id}/merge", "POST /login/letter", "POST /login/stepik/account",
-            "POST /profile/password", "GET /login/again", "POST /login/again", "GET /login/email",
-            "POST /login/email", "POST /login/email/code", "GET /login/email/link", "POST /login/email/link",
-            "GET /login/add", "GET /profile/join", "POST /profile/join", "POST /profile/join/begin",
-            "POST /login/again/letter", "GET /login/back", "GET /login/second-factor",
-            "POST /login/second-factor", "GET /profile/second-factor", "POST /profile/second-factor",
-            "POST /profile/second-factor/codes", "POST /profile/second-factor/off",
-            "GET /profile/second-factor/bot", "POST /profile/second-factor/bot"};
+            "POST /admin/students/{id}/merge", "POST /login/stepik/account", "POST /profile/password",
+            "GET /login/again", "POST /login/again", "GET /login/email", "POST /login/email",
+            "POST /login/email/code", "GET /login/email/link", "POST /login/email/link", "GET /login/add",
+            "GET /profile/join", "POST /profile/join", "POST /profile/join/begin", "POST /login/again/letter",
+            "GET /login/back", "GET /login/second-factor", "POST /login/second-factor",
+            "GET /profile/second-factor", "POST /profile/second-factor", "POST /profile/second-factor/codes",
+            "POST /profile/second-factor/off", "GET /profile/second-factor/bot",
+            "POST /profile/second-factor/bot"};
         return list.contains(route) || is_for_tools(route) ||
                route.find(" /app") != std::string::npos; // the Mini App has tokens of its own: app_pgtest
     }

@@ -90,22 +90,24 @@ struct rival_authors : site_with_providers
         const auto due = g.take_letter();
         return due ? due->token : std::string();
     }
-    std::string letter_to(const std::string& email, const std::string& form = "/login/letter")
+    std::string letter_to(const std::string& email, const std::string& form = "/login/email")
     {
         return mailed([&] {
             auto b = visitor();
-            const bool is_link = form == "/login/letter";
-            fields sent{{"csrf", b.get(is_link ? "/login" : form).hidden("csrf")}, {"email", email}};
-            if (is_link)
-                sent.emplace_back("code", "");
-            CHECK(b.post(form, sent).status == 200);
+            const auto page = b.get(form == "/login/email" ? "/login" : form);
+            CHECK(b.post(form, {{"csrf", page.hidden("csrf")}, {"email", email}}).status < 400);
         });
     }
-    bool by_letter(browser& b, const std::string& email)
+    // Whether the link of a sign-in letter lets in. `secret`: the letter's digits, then its token.
+    static bool opens_letter(browser& b, const std::string& secret)
     {
-        const auto link = letter_to(email);
-        return !link.empty() && opens(b, link);
+        const auto token = secret.substr(8);
+        const auto page = b.get("/login/email/link?token=" + token);
+        return page.status == 200 &&
+               b.post("/login/email/link", {{"csrf", page.hidden("csrf")}, {"token", token}}).status == 303 &&
+               b.is_signed_in();
     }
+    bool by_letter(browser& b, const std::string& email) { return opens_letter(b, letter_to(email)); }
     void confirms(browser& b, const std::string& email)
     {
         const auto link = mailed([&] { b.post("/profile/email", {{"csrf", b.csrf()}, {"email", email}}); });
@@ -164,7 +166,7 @@ TEST_CASE("whichever way the owner comes, what an author wrote or handed out let
         s.sign_in("telegram", vera, "vera");
     }
     else if (way == "letter")
-        CHECK(s.opens(vera, kept_letter));
+        CHECK(s.opens_letter(vera, kept_letter));
     else
         s.sign_in(way, vera, way == "stepik" ? "900" : "vera");
     REQUIRE(s.whose(vera) == trap);
@@ -172,10 +174,11 @@ TEST_CASE("whichever way the owner comes, what an author wrote or handed out let
     auto bob = s.visitor();
     CHECK(bob.sign_in(email, "777777777").status == 422);
     CHECK_FALSE(s.opens(bob, kept_link));
-    CHECK_FALSE(s.opens(bob, kept_letter));
+    CHECK_FALSE(s.opens_letter(bob, kept_letter));
     CHECK(s.bot(opens_invitation, 66).status == 404);
     CHECK(s.bot(shares_phone, 66).status == 404);
-    CHECK(s.letter_to(email).empty() == !by_address);
+    auto reader = s.visitor();
+    CHECK(s.by_letter(reader, email) == by_address);
     CHECK(s.letter_to(email, "/login/password/letter").empty() == !by_address);
     CHECK(s.g.one("select by_email from accounts.v_notice_settings where user_id = '" + trap + "'") ==
           (by_address ? "t" : "f"));
@@ -406,10 +409,9 @@ TEST_CASE("an account with somebody's address brings no tries at the owner's pas
     CHECK(stranger.sign_in(email, "777777777").status == 429);
 
     auto known = comes_back(bob);
-    CHECK(known
-              .post("/login/letter",
-                  {{"csrf", known.get("/login").hidden("csrf")}, {"email", email}, {"code", ""}})
-              .status == 429);
+    CHECK(
+        known.post("/login/email", {{"csrf", known.get("/login").hidden("csrf")}, {"email", email}}).status ==
+        429);
     CHECK(by_password(known, hers) == 422);
     REQUIRE(known.sign_in(email, "777777777").status == 303); // the own account stays open
     REQUIRE(sets(known, his) == 303);

@@ -82,7 +82,7 @@ TEST_CASE(
     for (const auto* path : {"/login/password/letter", "/login/password/set?token=x"})
         CHECK(c.b.get(path).status == 404);
     CHECK_FALSE(c.b.get("/login").says("Send me a link"));
-    CHECK(c.b.post("/login/letter", {{"email", "anna@example.org"}}).status == 404);
+    CHECK(c.b.post("/login/email", {{"email", "anna@example.org"}}).status == 404);
     CHECK_FALSE(c.b.get("/login/password").says("forgotten?"));
     c.sign_in();
     CHECK(c.b.get("/profile/email").status == 404);
@@ -109,50 +109,6 @@ TEST_CASE(
     CHECK(other.get("/profile").status == 302); // out everywhere else
     CHECK(c.b.get("/profile").status == 200);
     CHECK(mailing::by_password(other, "anna@example.org", "another long password").status == 303);
-}
-
-TEST_CASE("who has lost the code gets a link by mail, and nobody learns who is here")
-{
-    mailing m;
-    const auto ask_for_link = [&](browser& b, const std::string& email) {
-        const auto page = b.get("/login?next=%2Fprofile");
-        return b.post("/login/letter",
-            {{"csrf", page.hidden("csrf")}, {"next", "/profile"}, {"email", email}, {"code", ""}});
-    };
-    browser b(m.g);
-    auto known = ask_for_link(b, "Anna@example.org");
-    auto unknown = ask_for_link(b, "Nono@example.org");
-    CHECK(known.status == 200);
-    CHECK(known.says("a letter with a link is on its way"));
-    for (auto* page : {&known, &unknown})
-        for (const auto& part :
-            {page->hidden("csrf"), std::string("Anna@example.org"), std::string("Nono@example.org")})
-            for (auto at = page->text.find(part); at != std::string::npos; at = page->text.find(part))
-                page->text.erase(at, part.size());
-    CHECK(known.text == unknown.text);
-    CHECK(ask_for_link(b, "no address").status == 422);
-    CHECK(m.g.count("accounts.mail_queue") == 1);
-    const auto due = m.g.take_letter();
-    REQUIRE(due);
-    CHECK(due->kind == "sign_in_link");
-    CHECK(m.g.everything().find(due->token) == std::string::npos);
-
-    browser reader(m.g); // where the letter is read
-    const auto path = "/login/link?token=" + due->token;
-    const auto page = reader.get(path);
-    const fields form{{"csrf", page.hidden("csrf")}, {"token", page.hidden("token")}};
-    CHECK(reader.post("/login/link", form).header("Location") == "/dashboard");
-    CHECK(reader.get("/profile").says("Signed in with a one-time link"));
-    // Opened once more: who is in goes on, and nobody else comes in.
-    CHECK(reader.get(path).header("Location") == "/dashboard");
-    CHECK(reader.post("/login/link", form).header("Location") == "/dashboard");
-    CHECK(b.get(path).status == 404);
-
-    // Letters are limited, whichever way they are asked for.
-    for (int i = 1; i < failures_per_account; ++i)
-        CHECK(ask_for_link(b, "anna@example.org").status == 200);
-    CHECK(ask_for_link(b, "anna@example.org").status == 429);
-    CHECK(mailing::ask(b, "anna@example.org").status == 429);
 }
 
 TEST_CASE("a password is set by the link in a letter, and signs in")

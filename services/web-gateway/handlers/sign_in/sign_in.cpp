@@ -62,7 +62,6 @@ struct typed
 struct said
 {
     std::string error{};
-    bool is_mailed = false; // a link was mailed, if the account exists
     std::string next_step{};
     std::string email_error{}; // of the form for signing in by e-mail alone
 };
@@ -80,7 +79,6 @@ async::task<http::response> show_login(
     data["next"] = next;
     data["next_in_address"] = base::percent_encode(next);
     data["error"] = above.error;
-    data["is_mailed"] = above.is_mailed;
     data["next_step"] = above.next_step;
     data["purpose"] = co_await purpose_of(g, request, next);
     data["email_error"] = above.email_error;
@@ -104,7 +102,7 @@ async::task<http::response> show_login(
     const bool has_others = is_way_on(g, "code") || is_way_on(g, "password") || !ways.at("others").empty();
     data["folds"] = has_others && (!ways.at("first").empty() || is_way_on(g, "email"));
     data["has_first"] = !ways.at("first").empty();
-    data["unfolded"] = !above.error.empty() || above.is_mailed || !above.next_step.empty() || came_by_stepik;
+    data["unfolded"] = !above.error.empty() || !above.next_step.empty() || came_by_stepik;
     data["here"] = with_next("/login", next);
     co_return show_to_browser(g, request, login_purpose, "login", data, status);
 }
@@ -357,48 +355,6 @@ async::task<http::response> login_form(gateway& g, http::request& request)
         sign_in_failed(g, request, "code", is_right ? "refused" : "wrong", t.email);
         above.error = in_words(g, request, is_right ? not_alone : wrong);
         co_return co_await show_login(g, request, 422, above, t);
-    }
-    catch (const base::dependency_down&) {
-    }
-    co_return database_is_away(g, request);
-}
-
-// A crash before COMMIT stores nothing, and the person asks again. After COMMIT the timer of any gateway
-// sends the letter.
-async::task<http::response> mail_link_form(gateway& g, http::request& request)
-{
-    if (!is_way_on(g, "email"))
-        co_return g.pages.problem(404, reader_of(request));
-    std::string csrf;
-    const auto t = form_in(request, csrf);
-    said above;
-    if (const auto complaint = complaint_about(g, request, login_purpose, csrf); !complaint.empty()) {
-        above.error = in_words(g, request, complaint);
-        co_return co_await show_login(g, request, 403, above, t);
-    }
-    const auto email = known_form_of(t.email);
-    if (email.empty()) {
-        above.error = in_words(g, request, say("Write your e-mail address, and we send the link there."));
-        co_return co_await show_login(g, request, 422, above, t);
-    }
-    try {
-        const auto keys = attempt_keys_of(g, request, t.email, "password_letter");
-        const auto token = new_token();
-        auto mine = co_await begin_try(g, request, keys, aim::letter);
-        auto wait = mine.wait;
-        if (!wait) {
-            auto body = [&](db::transaction& tx) { return mail_link(tx, g, keys, email, token); };
-            wait = co_await g.db.transact(body);
-            mine.failed();
-        }
-        if (wait) {
-            sign_in_failed(g, request, "mail_link", "must_wait", t.email);
-            above.error = sentence_of_wait(g, request, *wait);
-            auto page = co_await show_login(g, request, 429, above, t);
-            co_return must_wait_for(*wait, std::move(page));
-        }
-        above.is_mailed = true;
-        co_return co_await show_login(g, request, 200, above, t);
     }
     catch (const base::dependency_down&) {
     }

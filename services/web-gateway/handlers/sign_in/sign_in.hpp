@@ -14,9 +14,6 @@ namespace coursegate::web_gateway {
 // Open to anybody.
 async::task<http::response> login_page(gateway& g, http::request& request);
 async::task<http::response> login_form(gateway& g, http::request& request);
-// POST /login/letter: a link by mail instead of the code; only if a mail server is set up. The page
-// offers by_email.hpp in its place; this route serves the pages of the previous version that are still open.
-async::task<http::response> mail_link_form(gateway& g, http::request& request);
 
 // The sign-in page, with `error` at the form for signing in by e-mail alone.
 async::task<http::response> refuse_address(gateway& g, const http::request& request, int status,
