@@ -307,6 +307,9 @@ TEST_CASE("a password is removed, but never the last way in")
     m.with_password();
     browser b(m.g);
     REQUIRE(mailing::by_password(b, "anna@example.org", "correct horse battery").status == 303);
+    provider_settings ways;
+    ways.ways_off = {"email"};
+    m.g.set_up_providers(ways);
     const auto last = b.post("/profile/password/remove", {{"csrf", b.csrf()}});
     CHECK(last.status == 409);
     CHECK(last.says("Your password is your last way in."));
@@ -314,9 +317,11 @@ TEST_CASE("a password is removed, but never the last way in")
 
     m.g.sql("update accounts.users set google_sub = 'g-anna' where id = '" + m.anna + "'");
     CHECK(b.post("/profile/password/remove", {{"csrf", b.csrf()}}).status == 409); // there is no Google here
-    provider_settings google;
-    google.google.emplace().issuer = "https://accounts.example.org";
-    m.g.set_up_providers(google);
+    if (GENERATE(true, false))
+        ways.google.emplace().issuer = "https://accounts.example.org";
+    else
+        ways.ways_off.clear(); // the password's letter has proved the address
+    m.g.set_up_providers(ways);
     CHECK(b.post("/profile/password/remove", {{"csrf", b.csrf()}}).status == 303);
     CHECK(m.g.count("accounts.password_hashes") == 0);
     CHECK(m.g.one("select changes->-1->>'text' from accounts.way_in_notices") == "The password was removed");

@@ -184,7 +184,7 @@ async::task<http::response> remove_password_form(gateway& g, http::request& requ
     auto f = sent_form(request);
     f.finish();
     const auto by = who.acting(request);
-    const auto on = providers_that_are_on(g);
+    const ways_on on{providers_that_are_on(g), false, is_way_on(g, "email")};
     auto body = [&](db::transaction& tx) {
         const auto others = [&] { return has_way_in(tx, who.user_id, on); };
         return remove_password(tx, by, who.user_id, others);

@@ -256,9 +256,9 @@ unlinking unlink_identity(db::transaction& tx, const actor& by, const base::uuid
     return unlinking::unlinked;
 }
 
-bool has_way_in(db::transaction& tx, const base::uuid& user_id, const std::set<identity_provider>& on)
+bool has_way_in(db::transaction& tx, const base::uuid& user_id, const ways_on& on)
 {
-    return held(tx, user_id).opens_by(on);
+    return held(tx, user_id).opens_by(on.providers) || (on.email && opens_by_letter(tx, user_id));
 }
 
 std::map<identity_provider, std::string> identities_of(db::transaction& tx, const base::uuid& user_id)

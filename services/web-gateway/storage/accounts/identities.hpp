@@ -65,8 +65,8 @@ struct ways_on
 unlinking unlink_identity(db::transaction& tx, const actor& by, const base::uuid& user_id,
     identity_provider w, const ways_on& on, const base::uuid& keeps);
 
-// Whether the user could sign in without a password, through one of the providers in `on`.
-bool has_way_in(db::transaction& tx, const base::uuid& user_id, const std::set<identity_provider>& on);
+// Whether the user could sign in without a password, by a provider or a letter.
+bool has_way_in(db::transaction& tx, const base::uuid& user_id, const ways_on& on);
 
 // The linked accounts, each with a text to show. A Stepik id that was only noted is included, because results
 // count by it.
