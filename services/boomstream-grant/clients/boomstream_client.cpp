@@ -1,6 +1,5 @@
 #include "clients/boomstream_client.hpp"
 
-#include "clients/boomstream_answers.hpp"
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/metrics/metrics.hpp"
 #include "domain/moscow_time.hpp"
@@ -42,12 +41,7 @@ void count(std::string_view method, std::string_view how)
         .increment();
 }
 
-template <class T>
-answer<T> counted(std::string_view method, answer<T> a)
-{
-    count(method, a.has_value() ? "ok" : to_string(a.error().code));
-    return a;
-}
+const base::secret no_hash; // for a call that is about no buyer
 
 } // namespace
 
@@ -55,21 +49,27 @@ boomstream_client::boomstream_client(http::client& web, boomstream_settings s)
     : web_(web), settings_(std::move(s))
 {}
 
-async::task<answer<http::client_response>> boomstream_client::post(std::string method, base::secret api_key,
-    std::string body, std::size_t max_response_bytes, std::string object)
+template <class T>
+async::task<answer<T>> boomstream_client::ask(const std::string& method, const nlohmann::json& body,
+    const base::secret& api_key, const base::secret& hash, reader<T> read, std::size_t max_response_bytes,
+    std::string_view object)
 {
     http::client_request request;
     request.method = "POST";
-    request.url = settings_.url + "/api/" + object + "/" + method;
+    request.url = settings_.url + "/api/" + std::string(object) + "/" + method;
     request.headers.set("Authorization", "Bearer " + api_key.expose());
     request.headers.set("Content-Type", "application/json");
     request.headers.set("Accept", "application/json");
-    request.body = std::move(body);
+    request.body = text_of(body);
     request.deadline = settings_.deadline;
     request.max_response_bytes = max_response_bytes;
     auto sent = co_await web_.send(std::move(request));
-    if (sent.has_value())
-        co_return std::move(*sent);
+    if (sent.has_value()) {
+        const answers::unspeakable secrets{api_key, hash};
+        auto out = read(raw_of(*sent), secrets);
+        count(method, out.has_value() ? "ok" : to_string(out.error().code));
+        co_return out;
+    }
 
     refusal failed;
     failed.message = sent.error().detail;
@@ -92,12 +92,7 @@ async::task<answer<granted>> boomstream_client::put_buyer(std::string method, ac
     body["access_expire"] = to_moscow(a.ends_at);
     if (a.activations)
         body["activation"] = *a.activations;
-    auto text = text_of(body);
-    auto sent = co_await post(method, a.api_key, std::move(text), answer_limit);
-    if (!sent.has_value())
-        co_return sent.error();
-    const answers::unspeakable secrets{a.api_key, a.hash};
-    co_return counted(method, answers::read_grant(raw_of(*sent), secrets));
+    co_return co_await ask(method, body, a.api_key, a.hash, answers::read_grant, answer_limit);
 }
 
 async::task<answer<granted>> boomstream_client::grant(access a)
@@ -126,12 +121,7 @@ async::task<answer<void>> boomstream_client::revoke(
     auto body = common();
     body["code"] = subscription;
     body["hash"] = hash.expose();
-    auto text = text_of(body);
-    auto sent = co_await post(method, api_key, std::move(text), answer_limit);
-    if (!sent.has_value())
-        co_return sent.error();
-    const answers::unspeakable secrets{api_key, hash};
-    co_return counted(method, answers::read_revoke(raw_of(*sent), secrets));
+    co_return co_await ask(method, body, api_key, hash, answers::read_revoke, answer_limit);
 }
 
 async::task<answer<std::vector<listed_buyer>>> boomstream_client::list(
@@ -140,13 +130,7 @@ async::task<answer<std::vector<listed_buyer>>> boomstream_client::list(
     const std::string method = "listbuyers";
     auto body = common();
     body["code"] = subscription;
-    auto text = text_of(body);
-    auto sent = co_await post(method, api_key, std::move(text), list_limit);
-    if (!sent.has_value())
-        co_return sent.error();
-    const base::secret nobody;
-    const answers::unspeakable secrets{api_key, nobody};
-    co_return counted(method, answers::read_list(raw_of(*sent), secrets));
+    co_return co_await ask(method, body, api_key, no_hash, answers::read_list, list_limit);
 }
 
 async::task<answer<int>> boomstream_client::activations(access buyer)
@@ -157,25 +141,14 @@ async::task<answer<int>> boomstream_client::activations(access buyer)
     body["media"] = buyer.media;
     body["email"] = buyer.email;
     body["hash"] = buyer.hash.expose();
-    auto text = text_of(body);
-    auto sent = co_await post(method, buyer.api_key, std::move(text), answer_limit);
-    if (!sent.has_value())
-        co_return sent.error();
-    const answers::unspeakable secrets{buyer.api_key, buyer.hash};
-    co_return counted(method, answers::read_activations(raw_of(*sent), secrets));
+    co_return co_await ask(method, body, buyer.api_key, buyer.hash, answers::read_activations, answer_limit);
 }
 
 async::task<answer<std::vector<listed_subscription>>> boomstream_client::subscriptions(base::secret api_key)
 {
     const std::string method = "list";
     auto body = common();
-    auto text = text_of(body);
-    auto sent = co_await post(method, api_key, std::move(text), list_limit);
-    if (!sent.has_value())
-        co_return sent.error();
-    const base::secret nobody;
-    const answers::unspeakable secrets{api_key, nobody};
-    co_return counted(method, answers::read_subscriptions(raw_of(*sent), secrets));
+    co_return co_await ask(method, body, api_key, no_hash, answers::read_subscriptions, list_limit);
 }
 
 async::task<answer<std::string>> boomstream_client::create(base::secret api_key, new_subscription s)
@@ -189,13 +162,7 @@ async::task<answer<std::string>> boomstream_client::create(base::secret api_key,
     body["activation"] = s.activations;
     body["device_ban"] = s.bans_devices ? 1 : 0;
     body["ip_recovery"] = 0; // else a neighbour behind the same address would watch, too
-    auto text = text_of(body);
-    auto sent = co_await post(method, api_key, std::move(text), answer_limit);
-    if (!sent.has_value())
-        co_return sent.error();
-    const base::secret nobody;
-    const answers::unspeakable secrets{api_key, nobody};
-    co_return counted(method, answers::read_created(raw_of(*sent), secrets));
+    co_return co_await ask(method, body, api_key, no_hash, answers::read_created, answer_limit);
 }
 
 async::task<answer<void>> boomstream_client::add_video(
@@ -205,13 +172,7 @@ async::task<answer<void>> boomstream_client::add_video(
     auto body = common();
     body["code"] = subscription;
     body["media"] = media;
-    auto text = text_of(body);
-    auto sent = co_await post(method, api_key, std::move(text), answer_limit);
-    if (!sent.has_value())
-        co_return sent.error();
-    const base::secret nobody;
-    const answers::unspeakable secrets{api_key, nobody};
-    co_return counted(method, answers::read_accepted(raw_of(*sent), secrets));
+    co_return co_await ask(method, body, api_key, no_hash, answers::read_accepted, answer_limit);
 }
 
 async::task<answer<std::vector<video_about>>> boomstream_client::videos(
@@ -220,13 +181,7 @@ async::task<answer<std::vector<video_about>>> boomstream_client::videos(
     const std::string method = "listmedia";
     auto body = common();
     body["code"] = subscription;
-    auto text = text_of(body);
-    auto sent = co_await post(method, api_key, std::move(text), list_limit);
-    if (!sent.has_value())
-        co_return sent.error();
-    const base::secret nobody;
-    const answers::unspeakable secrets{api_key, nobody};
-    co_return counted(method, answers::read_about(raw_of(*sent), secrets));
+    co_return co_await ask(method, body, api_key, no_hash, answers::read_about, list_limit);
 }
 
 async::task<answer<std::vector<video_about>>> boomstream_client::about(
@@ -235,14 +190,7 @@ async::task<answer<std::vector<video_about>>> boomstream_client::about(
     const std::string method = "bulkinfo";
     auto body = common();
     body["code"] = media;
-    auto text = text_of(body);
-    const std::string object = "media";
-    auto sent = co_await post(method, api_key, std::move(text), answer_limit, object);
-    if (!sent.has_value())
-        co_return sent.error();
-    const base::secret nobody;
-    const answers::unspeakable secrets{api_key, nobody};
-    co_return counted(method, answers::read_about(raw_of(*sent), secrets));
+    co_return co_await ask(method, body, api_key, no_hash, answers::read_about, answer_limit, "media");
 }
 
 // Posters are on other servers than the API and use their own upstream: an outage of one says nothing about

@@ -5,11 +5,14 @@
 // The answer is never logged: it echoes the key.
 #pragma once
 
+#include "clients/boomstream_answers.hpp"
 #include "clients/video_provider.hpp"
 #include "coursegate/http/client.hpp"
 
 #include <chrono>
 #include <string>
+
+#include <nlohmann/json_fwd.hpp>
 
 namespace coursegate::boomstream_grant {
 
@@ -44,9 +47,14 @@ public:
     std::string circuit() const override;
 
 private:
-    // One POST. `body` is JSON without the parts every call has.
-    async::task<answer<http::client_response>> post(std::string method, base::secret api_key,
-        std::string body, std::size_t max_response_bytes, std::string object = "ppv");
+    template <class T>
+    using reader = answer<T> (*)(const answers::raw&, const answers::unspeakable&);
+    // One POST, read by `read` and counted. No refusal repeats `api_key` or `hash`. Await it at once: it keeps
+    // the references.
+    template <class T>
+    async::task<answer<T>> ask(const std::string& method, const nlohmann::json& body,
+        const base::secret& api_key, const base::secret& hash, reader<T> read, std::size_t max_response_bytes,
+        std::string_view object = "ppv");
     async::task<answer<granted>> put_buyer(std::string method, access a);
 
     http::client& web_;
