@@ -1,12 +1,8 @@
 #include "coursegate/pdf/sheet.hpp"
 
-#include "coursegate/base/uuid.hpp"
-#include "coursegate/testkit/process.hpp"
+#include "coursegate/testkit/pdf_text.hpp"
 
 #include <catch2/catch.hpp>
-
-#include <filesystem>
-#include <fstream>
 
 using namespace coursegate;
 
@@ -21,26 +17,13 @@ std::string file_with(const std::string& name)
     return pdf::render(s);
 }
 
-std::string text_of(const std::string& bytes)
-{
-    const auto file = std::filesystem::temp_directory_path() / (base::to_string(base::new_uuid()) + ".pdf");
-    std::ofstream(file, std::ios::binary) << bytes;
-    testkit::process_options o;
-    o.program = "/usr/bin/pdftotext";
-    o.arguments = {"-layout", file.string(), "-"};
-    testkit::process reader(std::move(o));
-    CHECK(reader.wait(std::chrono::seconds(20)) == 0);
-    std::filesystem::remove(file);
-    return reader.output();
-}
-
 } // namespace
 
 TEST_CASE("a name stands there as its owner writes it")
 {
     for (const char* name :
         {"Nguyễn", "Їжакевич", "Әйгерім", "Σοφία", "გიორგი", "Սարգիս", "李娜", "さくら", "김민준"})
-        CHECK_THAT(text_of(file_with(name)), Catch::Contains(name));
+        CHECK_THAT(testkit::text_of_pdf(file_with(name)), Catch::Contains(name));
 }
 
 TEST_CASE("a character that no font has is left out, and no box stands for it")
@@ -50,6 +33,6 @@ TEST_CASE("a character that no font has is left out, and no box stands for it")
 
 TEST_CASE("a line break stays, and broken UTF-8 does not take the text along")
 {
-    const auto text = text_of(file_with("Anna\nIvanova \xff"));
+    const auto text = testkit::text_of_pdf(file_with("Anna\nIvanova \xff"));
     CHECK_THAT(text, Catch::Contains("Anna\n") && Catch::Contains("Ivanova"));
 }

@@ -3,10 +3,7 @@
 #include "storage/refunds.hpp"
 #include "tests/till.hpp"
 
-#include "coursegate/testkit/process.hpp"
-
-#include <filesystem>
-#include <fstream>
+#include "coursegate/testkit/pdf_text.hpp"
 
 using namespace coursegate;
 using namespace coursegate::billing;
@@ -101,19 +98,6 @@ bool says(const std::string& page, std::string_view text)
     return is_there;
 }
 
-std::string text_of_pdf(const std::string& pdf)
-{
-    const auto file = std::filesystem::temp_directory_path() / (base::to_string(base::new_uuid()) + ".pdf");
-    std::ofstream(file, std::ios::binary) << pdf;
-    testkit::process_options o;
-    o.program = "/usr/bin/pdftotext";
-    o.arguments = {"-layout", file.string(), "-"};
-    testkit::process reader(std::move(o));
-    CHECK(reader.wait(std::chrono::seconds(20)) == 0);
-    std::filesystem::remove(file);
-    return reader.output();
-}
-
 } // namespace
 
 TEST_CASE(
@@ -170,7 +154,7 @@ TEST_CASE("a buyer is led to the provider, pays, and finds the videos open on th
 
     auto reads_russian = s.anna;
     reads_russian.language = "ru";
-    const auto receipt = text_of_pdf(s.gateway.get(reads_russian, purchase + "/receipt").text);
+    const auto receipt = testkit::text_of_pdf(s.gateway.get(reads_russian, purchase + "/receipt").text);
     CHECK(says(receipt, "Одна тысяча пятьсот рублей 00 коп."));
     CHECK(says(receipt, "anna@example.org"));
     CHECK(std::count(receipt.begin(), receipt.end(), '\f') == 1); // pages
@@ -202,7 +186,7 @@ TEST_CASE(
                               " and body::json->'data'->>'fact' like 'order/%/paid'");
     CHECK(says(letter, "You have bought it. {how}"));
     CHECK(says(letter, "Видео открываются по одному")); // in the language of the account
-    const auto receipt = text_of_pdf(s.shown(to.substr(0, to.find('?')) + "/receipt"));
+    const auto receipt = testkit::text_of_pdf(s.shown(to.substr(0, to.find('?')) + "/receipt"));
     CHECK(says(receipt, "Videos open one by one"));
 }
 
