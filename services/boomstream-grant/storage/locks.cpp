@@ -72,11 +72,14 @@ constexpr db::statement show_locks{"access.show_locks", R"(
       order by boom_media on conflict do nothing)
     insert into media_versions as v (course_id) values ($1) on conflict (course_id) do update set version = v.version + 1)"};
 
+// Where Boomstream moves videos, the next lock may be hours away (claim_lock), so nobody waits for it.
 constexpr db::statement select_awaiting{"access.videos_awaiting_locks", R"(
     select boom_media from locks where course_id = $1 and purpose = 'students' and is_wanted and ready_at is null
       and problem is null and exists (select from locks o where o.course_id = $1 and o.purpose = 'students'
-        and o.ready_at is not null))"};
+        and o.ready_at is not null) and not exists (select from locks o where o.course_id = $1 and o.left_former))"};
 
+// A video that Boomstream has moved into its lock is gone for its older students until they have their new grants.
+// So the course's next lock waits until these students are decided and their calls are answered.
 constexpr db::statement claim_lock{"access.claim_lock", R"(
     with next as (
       select l.lock_id, untried.is_first from locks l cross join lateral (select l.purpose = 'students' and not exists
@@ -85,6 +88,13 @@ constexpr db::statement claim_lock{"access.claim_lock", R"(
       where l.due_at <= now() and l.course_id = any($1::bigint[]) and not (untried.is_first and l.is_wanted and exists
         (select from locks o where o.course_id = l.course_id and o.purpose = 'students' and o.is_wanted
           and o.position < l.position))
+        and not (l.purpose = 'students' and l.is_wanted and l.subscription_code is null and exists
+          (select from locks o where o.course_id = l.course_id and o.left_former and o.is_wanted and (
+            exists (select from dirty d join grants g using (user_id) where g.course_id = o.course_id
+              and g.lesson_id = o.lesson_id and g.subscription_code = o.former_code and g.state = 'confirmed')
+            or exists (select from buyers b join grants g using (user_id, subscription_code)
+              where b.subscription_code = o.subscription_code and b.state in ('wanted', 'asked')
+                and g.moves and g.state in ('wanted', 'asked')))))
       order by l.purpose desc, l.position limit 1 for update of l skip locked)
     update locks l set claims = l.claims + 1, due_at = now() + $2::bigint * interval '1 millisecond', problem = null
     from next where l.lock_id = next.lock_id
@@ -94,8 +104,11 @@ constexpr db::statement claim_lock{"access.claim_lock", R"(
         and o.purpose = 'students' and o.lock_id <> l.lock_id and o.is_wanted and o.ready_at is not null),
         l.former_code) as students_code)"};
 
+// Nothing wakes a lock that waits for new grants, so it is looked at each second.
 constexpr db::statement select_next_due{"access.next_due_lock", R"(
-    select least(15000, ceil(extract(epoch from min(due_at) - now()) * 1000))::bigint as ms from locks where due_at > now())"};
+    select least(15000, ceil(extract(epoch from min(due_at) - now()) * 1000), (select min(1000) from locks l
+        where l.due_at <= now() and l.course_id in (select course_id from locks where left_former)))::bigint as ms
+    from locks where due_at > now())"};
 
 constexpr db::statement add_visitor{"access.add_visitor_buyer",
     "insert into visitor_buyers (lock_id, day, hash) values ($1, (now() at time zone 'UTC')::date, $2) on conflict do nothing"};
