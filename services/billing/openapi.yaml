@@ -26,6 +26,10 @@ paths:
                 way: {type: string, enum: [yookassa, stripe, crypto_pay, stars, transfer]}
                 currency: {type: string}
                 amount: {type: string}
+                opens:
+                  type: string
+                  enum: [no_videos, at_once, by_passing, mixed]
+                  description: How the videos open, as the buyer was shown. When that has changed, nothing is ordered (409 opening_changed).
             example: {product_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e02, way: yookassa, currency: RUB, amount: '1500'}
       responses:
         '201':
@@ -34,17 +38,19 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [order_id, number, title, path, pay_url]
+                required: [order_id, number, title, how_it_opens, path, pay_url]
                 properties:
                   order_id: {type: string, format: uuid}
                   number: {type: integer, format: int64}
                   title: {type: string}
+                  how_it_opens: {type: string, description: A sentence to show before the buyer pays; empty without videos.}
                   path: {type: string, description: Its page on the site.}
                   pay_url: {type: string, description: 'Where it is paid; empty: its page says how.'}
               example:
                 order_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e04
                 number: 1042
                 title: Python from the beginning
+                how_it_opens: All videos open at once.
                 path: /purchases/018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e04
                 pay_url: https://yoomoney.example/pay?order=1
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
@@ -58,7 +64,7 @@ paths:
                 type: object
                 required: [error, message]
                 properties:
-                  error: {type: string, enum: [price_changed, bought_already, not_on_sale]}
+                  error: {type: string, enum: [price_changed, opening_changed, bought_already, not_on_sale]}
                   message: {type: string}
               example: {error: bought_already, message: 'It can''t be bought so, or is theirs already.'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}

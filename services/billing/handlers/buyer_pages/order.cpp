@@ -207,6 +207,9 @@ async::task<http::response> buy_route(const context& d, http::request& request, 
     wish.expected = parse_money(body.text("amount"), *in);
     if (!wish.expected)
         throw site::invalid("amount", "An amount is written 1500 or 1500.50.");
+    const auto opens = body.optional_text("opens");
+    if (opens && !parse_opening(*opens))
+        throw site::invalid("opens", "It is one of no_videos, at_once, by_passing, mixed.");
     body.finish();
     const auto once = request.headers.get("Idempotency-Key");
     wish.order_id = once ? order_named_by(who, *once, way) : base::new_uuid();
@@ -214,7 +217,14 @@ async::task<http::response> buy_route(const context& d, http::request& request, 
     wish.email = who.email;
     wish.currency = *in;
 
-    auto place = [&](db::transaction& tx) { return place_order(tx, wish); };
+    auto place = [&](db::transaction& tx) {
+        auto out = place_order(tx, wish);
+        if (!out.refusal && opens &&
+            *opens != to_string(out.order.opens)) // the rollback takes the order back
+            throw site::refused(site::refusal::conflict, "opening_changed",
+                "The seller has changed how the videos open.", "opens");
+        return out;
+    };
     const auto placed = co_await d.db.transact(place);
     if (placed.refusal == order_refusal::too_many_orders)
         co_return http::response::error(
@@ -229,6 +239,7 @@ async::task<http::response> buy_route(const context& d, http::request& request, 
     const auto payments = co_await d.db.read_once(look);
     const nlohmann::json out{{"order_id", base::to_string(order_id)}, {"number", placed.order.number},
         {"title", placed.order.title}, {"path", path_of_purchase(order_id)},
+        {"how_it_opens", how_it_opens(site::page_words(d.pages, who), placed.order.opens)},
         {"pay_url", payments.empty() ? std::string() : payments.front().pay_url}};
     co_return http::response::json(201, out);
 }

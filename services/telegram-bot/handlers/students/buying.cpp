@@ -29,6 +29,9 @@ message invoice_message(const turn& t, const nlohmann::json& bought, std::int64_
 {
     message out;
     out.html = "⭐ " + bold(bought.value("title", "")) + "\n";
+    // The lesson's card may be weeks old. The order keeps its way of opening, so this sentence holds.
+    if (const auto how = bought.value("how_it_opens", ""); !how.empty())
+        out.html += escaped(how) + "\n";
     const auto link = bought.value("pay_url", "");
     if (link.empty()) {
         out.html += html(t.voice, say("The invoice is not ready yet. Try again in a minute."));
