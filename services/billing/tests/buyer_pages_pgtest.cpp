@@ -282,6 +282,21 @@ TEST_CASE("no address orders anything, and a buyer's choice survives sign-in and
     CHECK(says(s.shown(to), "href=\"/lessons/502?course=5\" data-plays=\"lesson\" data-starts"));
 }
 
+TEST_CASE("a program's order says how its videos open, and is refused if that has changed", "[buyer]")
+{
+    shop_front s;
+    const auto orders = [&](const std::string& opens) {
+        return s.gateway
+            .call(s.anna, "POST", "/v1/me/purchases",
+                R"({"way": "yookassa", "currency": "RUB", "amount": "1500", "product_id": ")" +
+                    base::to_string(s.product) + R"(", "opens": ")" + opens + "\"}")
+            .text;
+    };
+    CHECK(says(orders("by_passing"), "opening_changed"));
+    CHECK(s.one("select count(*) from billing.orders") == "0");
+    CHECK(says(orders("at_once"), "All videos open at once."));
+}
+
 TEST_CASE("a buyer asks for the money by the scale that held at the order, and gets it once", "[buyer]")
 {
     shop_front s;
@@ -438,7 +453,8 @@ TEST_CASE(
 {
     shop_front s;
     s.sell_by_stripe();
-    const auto to = s.buys(s.shown("/shop?course=5"));
+    CHECK(s.value_of(s.shown("/shop?course=5"), "way") == "stripe USD 2000"); // she reads English
+    const auto to = s.buys(s.shown("/shop/" + base::to_string(s.product) + "?way=yookassa%20RUB%20150000"));
     const auto purchase = to.substr(0, to.find('?'));
     const auto card = s.object();
     CHECK(says(s.shown_later(purchase), "Not paid yet"));

@@ -16,7 +16,7 @@ namespace {
 
 using texts::say;
 
-// Sort key: 0 for the usual currency of the visitor's language; other currencies follow in enum order.
+// Sort key: the usual currency of the visitor's language, then euros and dollars, then the rest in enum order.
 int likelihood(currency c, const site::visitor& who)
 {
     if (is_in_app(who))
@@ -24,7 +24,7 @@ int likelihood(currency c, const site::visitor& who)
     const auto own = who.language == "ru"   ? currency::rub
                      : who.language == "uk" ? currency::uah
                                             : currency::eur;
-    return c == own ? 0 : 1 + static_cast<int>(c);
+    return c == own ? 0 : c == currency::eur ? 1 : c == currency::usd ? 2 : 3 + static_cast<int>(c);
 }
 
 } // namespace
