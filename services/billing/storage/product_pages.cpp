@@ -12,7 +12,8 @@ namespace coursegate::billing {
 
 BOOST_DESCRIBE_STRUCT(page_texts, (), (trailer, teacher, teacher_about, questions))
 BOOST_DESCRIBE_STRUCT(allowance, (), (title, units_a_day, due_hours))
-BOOST_DESCRIBE_STRUCT(product_story, (), (cover, face, free_lesson, free_title, has_poster, students))
+BOOST_DESCRIBE_STRUCT(
+    product_story, (), (cover, face, free_lesson, free_title, has_poster, students, rating_tenths, reviews))
 BOOST_DESCRIBE_STRUCT(first_video, (), (course_id, lesson_id, title))
 
 namespace {
@@ -33,8 +34,11 @@ constexpr db::statement select_story{"billing.story_of", R"(
       coalesce('/free/' || f.course_id || '/' || f.lesson_id, '') as free_lesson, coalesce(f.lesson_title, '') as free_title,
       coalesce((select v.poster_id is not null from catalog.v_lesson_media m join access.v_media v using (course_id, boom_media)
         where m.course_id = f.course_id and m.lesson_id = f.lesson_id order by m.part limit 1), false) as has_poster,
-      (select coalesce(sum(students), 0)::bigint from learning.v_course_health join sold using (course_id)) as students
-    from (select) one left join billing.product_pages t on t.product_id = $1
+      (select coalesce(sum(students), 0)::bigint from learning.v_course_health join sold using (course_id)) as students,
+      coalesce(r.tenths, 0) as rating_tenths, coalesce(r.reviews, 0) as reviews
+    from (select round(10 * sum(rating * reviews) / sum(reviews))::bigint as tenths, sum(reviews)::bigint as reviews
+      from learning.v_ratings join sold using (course_id)) r
+    left join billing.product_pages t on t.product_id = $1
     left join (select s.course_id, s.lesson_id, s.lesson_title
       from sold join access.v_free_lessons using (course_id) join learning.v_structure s using (course_id, lesson_id)
       where not s.vanished order by s.course_id, s.module_position, s.lesson_position limit 1) f on true)"};

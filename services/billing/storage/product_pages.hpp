@@ -37,8 +37,10 @@ struct product_story
     std::string
         free_lesson; // "/free/5/501": the first lesson of the product's courses that plays for strangers
     std::string free_title;
-    bool has_poster = false;   // of the free lesson
-    std::int64_t students = 0; // of the product's courses, at Stepik
+    bool has_poster = false;        // of the free lesson
+    std::int64_t students = 0;      // of the product's courses, at Stepik
+    std::int64_t rating_tenths = 0; // the average of their reviews there: 48 for 4.8
+    std::int64_t reviews = 0;
     std::vector<allowance> allowances;
 };
 product_story story_of(db::transaction& tx, const base::uuid& product_id);

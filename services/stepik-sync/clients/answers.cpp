@@ -381,6 +381,8 @@ base::result<list_answer<course_answer>> parse_courses(std::string& body)
             }
             else if (key == "learners_count")
                 c.learners_count = read_int(v);
+            else if (key == "review_summary")
+                c.review_summary = read_id(v);
             else if (key == "learners_group")
                 c.learners_group = read_id(v);
             else if (key == "total_units" || key == "lessons_count" || key == "quizzes_count")
@@ -396,6 +398,21 @@ base::result<list_answer<course_answer>> parse_courses(std::string& body)
                             c.can_view_grades = read_bool(enabled);
                     });
                 });
+            }
+        });
+}
+
+base::result<list_answer<rating_answer>> parse_ratings(std::string& body)
+{
+    return parse_objects<rating_answer>(
+        body, "course-review-summaries", [](rating_answer& r, std::string_view key, od::value& v) {
+            if (key == "id")
+                r.id = read_id(v).value_or(0);
+            else if (key == "count")
+                r.reviews = read_int(v).value_or(0);
+            else if (key == "average" && must(v.type()) == json_type::number) {
+                const double average = must(v.get_double());
+                r.average = average >= 1 && average <= 5 ? average : 0;
             }
         });
 }

@@ -37,9 +37,18 @@ struct course_answer
     std::string cover; // address of its picture; empty: none
     std::vector<std::int64_t> sections;
     std::optional<int> learners_count;
+    std::optional<std::int64_t> review_summary; // the id of its rating_answer
     std::optional<bool> can_view_grades;        // nullopt: the answer does not say
     std::optional<std::int64_t> learners_group; // where learners are found; nullopt: not shown to us
     std::string mark;                           // differs when the course was edited
+};
+
+// An object of /api/course-review-summaries. The fields are those of Stepik's own Android app; no fixture has them.
+struct rating_answer
+{
+    std::int64_t id = 0;
+    double average = 0; // 1 to 5; 0: no reviews, or not a rating
+    int reviews = 0;
 };
 
 struct section_answer
@@ -82,6 +91,7 @@ struct list_answer
 };
 
 base::result<list_answer<course_answer>> parse_courses(std::string& body);
+base::result<list_answer<rating_answer>> parse_ratings(std::string& body);
 base::result<list_answer<section_answer>> parse_sections(std::string& body);
 base::result<list_answer<unit_answer>> parse_units(std::string& body);
 base::result<list_answer<lesson_answer>> parse_lessons(std::string& body);

@@ -469,6 +469,13 @@ async::task<base::result<objects<T>>> stepik_client::by_ids(const application& a
     co_return out;
 }
 
+async::task<base::result<objects<rating_answer>>> stepik_client::rating(
+    const application& app, std::int64_t id)
+{
+    std::vector<std::int64_t> ids{id};
+    co_return co_await by_ids<rating_answer>(app, "course-review-summaries", std::move(ids), parse_ratings);
+}
+
 async::task<base::result<objects<section_answer>>> stepik_client::sections(
     const application& app, std::vector<std::int64_t> ids)
 {

@@ -79,6 +79,8 @@ public:
 
     // not_found also where Stepik does not show the course to the application's owner.
     async::task<base::result<course_answer>> course(const application& app);
+    // `id` is a course's review_summary.
+    async::task<base::result<objects<rating_answer>>> rating(const application& app, std::int64_t id);
 
     // Downloads a course's cover without checking its content. Sends no token: the URL may point to any host.
     async::task<base::result<std::string>> cover(std::string url);

@@ -118,6 +118,13 @@ async::task<base::result<structure_facts>> read_structure(
                 s.position = found->second->position.value_or(s.position);
                 s.block = found->second->block;
             }
+
+    if (course.review_summary)
+    { // a rating that can't be read must not delay the structure: the last one stays
+        const auto rated = co_await stepik.rating(app, *course.review_summary);
+        if (rated.has_value() && !rated->items.empty())
+            out.rating = {rated->items.front().average, rated->items.front().reviews};
+    }
     co_return out;
 }
 

@@ -117,6 +117,8 @@ constexpr db::statement structure_done{"learning.structure_done", R"(
       else now() + $6::bigint * interval '1 second' end,
       structure_asked_at = null, structure_claimed_by = null, structure_claimed_until = null
     where course_id = $1::bigint)"};
+constexpr db::statement note_rating{"learning.note_rating",
+    "update courses set rating = $2::float8, reviews = $3::int where course_id = $1::bigint"};
 constexpr db::statement count_failure{"learning.structure_failed", R"(
     update courses set structure_failures = structure_failures + 1, structure_asked_at = null,
       structure_claimed_by = null, structure_claimed_until = null
@@ -284,6 +286,8 @@ async::task<structure_change> structure_store::save(
             else
                 shown.push_back(l.id);
         tx.exec(lessons_read, course_id, shown, turn.claimed_at);
+        if (facts.rating)
+            tx.exec(note_rating, course_id, facts.rating->average, facts.rating->reviews);
         tx.exec(structure_done, course_id, turn.claimed_at, facts.mark, facts.learners_count, opaque,
             static_cast<std::int64_t>(every.count()), facts.learners_group, change.vanished_steps);
 

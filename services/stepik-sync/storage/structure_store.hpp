@@ -30,6 +30,12 @@ struct structure_facts
         std::string file; // as downloaded; empty: the course no longer has a cover
     };
     std::optional<course_cover> cover{}; // nullopt: unchanged
+    struct course_rating
+    {
+        double average; // 1 to 5; 0: none
+        int reviews;
+    };
+    std::optional<course_rating> rating{}; // nullopt: not read
 };
 
 class structure_store

@@ -339,3 +339,17 @@ TEST_CASE("an error's sentence is kept short and on one line")
     const auto cut = error_detail(R"({"detail":")" + std::string(159, 'a') + "ёж и ещё\"}");
     CHECK(cut == std::string(159, 'a') + "…");
 }
+
+TEST_CASE("a rating is read from its summary, and a number outside 1 to 5 is none")
+{
+    std::string body =
+        R"({"course-review-summaries":[{"id":7,"course":1,"average":4.825,"count":40,"distribution":[0,0,1,5,34]},)"
+        R"({"id":8,"average":5,"count":1},{"id":9,"average":96.5,"count":3},{"id":10,"average":null}]})";
+    const auto read = parse_ratings(body);
+    REQUIRE(read.has_value());
+    std::vector<double> averages;
+    for (const auto& one : read->items)
+        averages.push_back(one.average);
+    CHECK(averages == std::vector<double>{4.825, 5, 0, 0});
+    CHECK(read->items[0].reviews == 40);
+}

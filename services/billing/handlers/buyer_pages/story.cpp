@@ -17,6 +17,7 @@ namespace {
 using texts::say;
 
 constexpr std::int64_t students_worth_telling = 20;
+constexpr std::int64_t reviews_worth_telling = 5;
 
 // Where a click on the seller's contact leads; empty if the contact is no single address, name or number.
 std::string link_of_contact(std::string contact)
@@ -78,6 +79,13 @@ nlohmann::json story_data(
     if (s.students >= students_worth_telling)
         out["students"] =
             words.plural(say("{n} student on Stepik"), say("{n} students on Stepik"), s.students);
+    if (s.reviews >= reviews_worth_telling) {
+        const auto stars = std::to_string(s.rating_tenths / 10) + (words.language() == "en" ? "." : ",") +
+                           std::to_string(s.rating_tenths % 10);
+        out["rating"] = words.plural(say("rated {stars} of 5 in {n} review"),
+            say("rated {stars} of 5 in {n} reviews"), s.reviews, {{"stars", stars}});
+    }
+    out["has_standing"] = out.contains("students") || out.contains("rating");
     for (const auto& q : questions_in(s.texts.questions))
         out["questions"].push_back({{"asked", q.asked}, {"answer", html_of_markdown(q.answer, 3)}});
     out["has_questions"] = out.contains("questions");

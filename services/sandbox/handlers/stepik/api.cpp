@@ -29,6 +29,20 @@ struct stepik_api::impl
         return list(r, w.settings, "courses", all, print, ",\"enrollments\":[]");
     }
 
+    // A course's summary has the course's id here, and all courses have the same reviews.
+    http::response review_summaries(const http::request& r, const caller& c) const
+    {
+        const auto print = [&](std::int64_t id) {
+            auto out = objects.course(id, c);
+            if (out)
+                out = json{{"id", id}, {"course", id}, {"average", 4.825}, {"count", 40},
+                    {"distribution", {0, 0, 1, 5, 34}}};
+            return out;
+        };
+        auto out = by_id(r, w.settings, "course-review-summaries", print);
+        return out ? std::move(*out) : not_found();
+    }
+
     http::response sections(const http::request& r) const
     {
         const auto print = [&](std::int64_t id) { return objects.section(id); };
@@ -286,6 +300,8 @@ struct stepik_api::impl
             about.detail = std::to_string(n) + " ids";
         if (object == "courses")
             return courses(r, *c);
+        if (object == "course-review-summaries")
+            return review_summaries(r, *c);
         if (object == "sections")
             return sections(r);
         if (object == "units")

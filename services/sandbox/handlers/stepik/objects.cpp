@@ -101,6 +101,7 @@ std::optional<json> stepik_objects::course(std::int64_t id, const caller& c) con
     out["quizzes_count"] = quizzes;
     out["challenges_count"] = challenges;
     out["learners_count"] = learners;
+    out["review_summary"] = id;
     out["subscriptions"] = subscriptions("78", id);
     out["last_step"] = "78-" + text;
     out["continue_url"] = "/course/" + text + "/continue";
