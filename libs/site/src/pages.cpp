@@ -108,6 +108,8 @@ void note_school(nlohmann::json& out)
     out["school"] = name_of_school();
     out["school_mark"] = std::move(s.mark);
     out["school_colours"] = std::move(s.colours);
+    out["school_terms"] = s.terms.size() == 1 ? s.terms.front() : std::string();
+    out["school_has_sellers"] = s.terms.size() > 1;
 }
 
 // `common` holds all navigation entries.

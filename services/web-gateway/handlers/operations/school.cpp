@@ -5,6 +5,7 @@
 #include "handlers/boundary/person_limits.hpp"
 #include "handlers/boundary/staff.hpp"
 #include "storage/operations/school.hpp"
+#include "storage/sign_in/offers.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/images/images.hpp"
@@ -43,7 +44,7 @@ void show_everywhere(const own_school& s)
 }
 
 // A slice that sells, gives or awards something has pages for students. The navigation hides them until the
-// slice has anything to show.
+// slice has anything to show. Likewise the foot has legal links once a seller has terms.
 async::task<void> find_empty_places(gateway& g)
 {
     std::vector<std::string> empty;
@@ -59,8 +60,12 @@ async::task<void> find_empty_places(gateway& g)
         if (!is_used)
             empty.insert(empty.end(), places.begin(), places.end());
     }
+    const auto sellers = co_await g.db.read_once(first_sellers_with_terms);
     auto now = site::current_school();
     now.empty_places = std::move(empty);
+    now.terms.clear();
+    for (const auto& id : sellers)
+        now.terms.push_back("/shops/" + base::to_string(id) + "/terms");
     site::set_school(std::move(now));
 }
 

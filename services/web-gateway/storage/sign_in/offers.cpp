@@ -8,7 +8,15 @@ namespace {
 constexpr db::statement select_offer{
     "accounts.find_offer", "select title, currency, amount from billing.v_offers where product_id = $1"};
 
+constexpr db::statement select_sellers_with_terms{
+    "accounts.sellers_with_terms", "select seller_id from billing.v_sellers_with_terms limit 2"};
+
 } // namespace
+
+std::vector<base::uuid> first_sellers_with_terms(db::transaction& tx)
+{
+    return db::column<base::uuid>(tx.exec(select_sellers_with_terms), "seller_id");
+}
 
 std::optional<offer_on_sale> find_offer(db::transaction& tx, const base::uuid& product_id)
 {

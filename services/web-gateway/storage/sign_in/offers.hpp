@@ -8,6 +8,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace coursegate::web_gateway {
 
@@ -19,5 +20,8 @@ struct offer_on_sale
 
 // Nothing for a draft, a withdrawn product, or an unknown id.
 std::optional<offer_on_sale> find_offer(db::transaction& tx, const base::uuid& product_id);
+
+// At most two: enough to tell no seller from one, and one from several.
+std::vector<base::uuid> first_sellers_with_terms(db::transaction& tx);
 
 } // namespace coursegate::web_gateway

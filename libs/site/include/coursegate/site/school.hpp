@@ -12,7 +12,8 @@ struct school
     std::string mark{};    // address of its picture; empty: none
     std::string colours{}; // address of a stylesheet with its colour; empty: the site's own
     std::vector<std::string>
-        empty_places{}; // paths that the navigation leaves out: there is nothing to see yet
+        empty_places{};               // paths that the navigation leaves out: there is nothing to see yet
+    std::vector<std::string> terms{}; // the paths of the sellers' terms, for the foot; two at most
 };
 
 // Sets the branding for all pages of this process from now on. Thread safe.
