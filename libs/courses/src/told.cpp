@@ -268,7 +268,9 @@ private:
         out.title = t.lesson.name();
         out.path = path(t);
         out.seen = l.seen;
-        out.state_word = state_words_[static_cast<std::size_t>(l.seen)];
+        out.icon = icon_of(l.at);
+        out.state_word =
+            l.at == stage::no_video ? text(word_of(l.at)) : state_words_[static_cast<std::size_t>(l.seen)];
         out.sentence = std::move(told.sentence);
         out.video = video_of(t, l.seen == look::open);
         out.solved = t.progress ? t.progress->steps_passed : 0;

@@ -142,6 +142,18 @@ std::string_view word_of(look l)
     return say("locked");
 }
 
+std::string_view icon_of(stage s)
+{
+    return s == stage::no_video ? "no_video" : to_string(look_of(s));
+}
+
+std::string_view word_of(stage s)
+{
+    if (s == stage::no_video)
+        return say("no video yet");
+    return word_of(look_of(s));
+}
+
 standing standing_of(const trail_student& who, const student_course& c)
 {
     standing out;

@@ -49,6 +49,8 @@ public:
             return std::string_view(l_.path);
         if (name == "state")
             return to_string(l_.seen);
+        if (name == "icon")
+            return l_.icon;
         if (name == "state_word")
             return std::string_view(l_.state_word);
         if (name == "sentence")

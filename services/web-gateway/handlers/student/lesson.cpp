@@ -96,7 +96,8 @@ public:
         out["module_title"] = l.module_title;
         out["on_stepik"] = stepik_link(l.id, {});
         out["state"] = to_string(p.seen);
-        out["state_word"] = text(word_of(p.seen));
+        out["icon"] = icon_of(p.at);
+        out["state_word"] = text(word_of(p.at));
         out["from"] = path_of_lesson(l.id, p.t.course.id);
         out["moves"] = p.seen == look::moving ? "true" : "false";
         out["before"] = p.before ? neighbour(*p.before, p.t.course.id) : nlohmann::json();
@@ -164,7 +165,8 @@ private:
     {
         auto out = neighbour(l.t.lesson, l.t.course.id);
         out["state"] = to_string(l.seen);
-        out["state_word"] = text(word_of(l.seen));
+        out["icon"] = icon_of(l.at);
+        out["state_word"] = text(word_of(l.at));
         const bool is_to_solve = l.at == stage::steps_missing;
         out["how_far"] = is_to_solve ? how_far(reader_voice(), l.t) : std::string();
         if (l.seen == look::open && !l.t.media.empty())

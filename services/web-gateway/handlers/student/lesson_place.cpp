@@ -22,7 +22,7 @@ nlohmann::json listed_lesson(
     return {{"id", l.lesson_id}, {"title", l.title},
         {"path", student != nullptr ? lesson_path(*student, l.course_id, l.lesson_id)
                                     : path_of_lesson(l.lesson_id, l.course_id)},
-        {"state", to_string(l.seen)}, {"icon", is_watched ? std::string_view("watched") : to_string(l.seen)},
+        {"state", to_string(l.seen)}, {"icon", is_watched ? std::string_view("watched") : l.icon},
         {"state_word", is_watched ? say_it.text(say("watched")) : l.state_word}, {"is_open", is_open},
         {"is_watched", is_watched}, {"is_done", l.is_done}, {"is_here", is_here},
         {"length", is_open && l.video.seconds > 0 ? courses::clock_of(l.video.seconds) : std::string()}};

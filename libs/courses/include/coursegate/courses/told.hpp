@@ -22,6 +22,7 @@ struct told_lesson
     std::string title;
     std::string path; // the path of the lesson's page
     look seen = look::locked;
+    std::string_view icon{}; // see icon_of
     std::string state_word;
     std::string sentence;
     std::string action;     // empty: nothing to do

@@ -55,6 +55,9 @@ enum class look
 };
 std::string_view to_string(look l); // also the name of its style
 std::string_view word_of(look l);   // a text of the catalogue
+// As to_string and word_of of the stage's look, but a lesson without a video is not locked: "no_video".
+std::string_view icon_of(stage s);
+std::string_view word_of(stage s);
 
 // One lesson that the student is shown.
 struct seen_lesson
