@@ -105,7 +105,7 @@ TEST_CASE("a buyer sends a link, somebody does it on a page, and the buyer reads
         Contains(">Done</h1>") && Contains("<p>It is.</p>") && Contains("href=\"https://example.org/why\""));
     CHECK_THAT(o.page(o.anna, "/work"), Contains("You can send 1 more today") && Contains("It is."));
     o.leads_to(o.send_link("github.com/anna/tables"));
-    CHECK_THAT(o.page(o.anna, "/work"), Contains("Again in ") && !Contains("name=\"address\""));
+    CHECK_THAT(o.page(o.anna, "/work"), Contains("That is all for today.") && !Contains("name=\"address\""));
     CHECK(o.send_link("github.com/anna/trees").status == 422);
     CHECK(o.one("select count(*) from fulfilment.tasks") == "2");
 }

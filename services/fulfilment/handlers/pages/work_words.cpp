@@ -41,7 +41,8 @@ std::string said_quota(const site::page_words& words, const quota& q)
             {{"time", said_wait(words, wait)}});
     if (wait > longest_day)
         return words.text(say("It begins on {day}"), {{"day", words.day(*q.next_at)}});
-    return words.text(say("Again in {time}"), {{"time", said_wait(words, wait)}});
+    return words.text(
+        say("That is all for today. You can send more in {time}"), {{"time", said_wait(words, wait)}});
 }
 
 nlohmann::json text_lines(std::string_view text)
