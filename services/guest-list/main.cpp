@@ -15,10 +15,12 @@ try {
 
     site::inner_settings inner;
     std::string site_url;
+    bool site_mails = false;
     runtime::slice_daemon daemon{argc, argv, "guest-list",
         "People who see all videos of a course without passing its lessons.", [&](runtime::environment& env) {
             inner = site::read_inner_settings(env);
             site_url = env.url("APP_URL", "where people reach the site");
+            site_mails = !env.text("MAIL_FROM", "the address that letters come from", "").empty();
         }};
     auto& db = daemon.database();
     runtime::follow_accounts(daemon, {.join = follow_account, .forget = forget_guest, .changed = recognise});
@@ -26,7 +28,7 @@ try {
         [&db]() -> async::task<void> { co_await db.transact(recognise_all); });
 
     const site::pages pages;
-    const link_context linking{db, pages, {daemon.keys(), site_url}};
+    const link_context linking{db, pages, {daemon.keys(), site_url}, site_mails};
     auto routes = guest_pages(db, pages);
     for (const auto& more : {invitation_pages(db, pages), guests_api(db, linking.addresses),
              invite_page(linking), link_pages(linking), links_api(linking)})

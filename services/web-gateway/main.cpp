@@ -17,6 +17,7 @@
 #include "handlers/operations/on_audit_noted.hpp"
 #include "handlers/operations/school.hpp"
 #include "handlers/people/imports.hpp"
+#include "handlers/people/invitation_letters.hpp"
 #include "handlers/people/stepik_matches.hpp"
 #include "handlers/people/students.hpp"
 #include "handlers/sign_in/letters.hpp"
@@ -111,6 +112,7 @@ try {
     });
     daemon.every(std::chrono::minutes(1), "backups", [&db] { return show_backups(db); });
     daemon.every(std::chrono::seconds(2), "ways in", [&g] { return tell_ways_in(g); });
+    daemon.every(std::chrono::seconds(15), "invitations", [&g] { return mail_invitations(g); });
     // Crash before COMMIT: the next run writes the event. After COMMIT: the outbox has it.
     daemon.every(std::chrono::seconds(1), "ended access", [&db]() -> async::task<void> {
         auto body = [](db::transaction& tx) { tell_ended_access(tx); };

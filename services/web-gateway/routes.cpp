@@ -39,6 +39,7 @@
 #include "handlers/people/erasure.hpp"
 #include "handlers/people/imports.hpp"
 #include "handlers/people/invitation.hpp"
+#include "handlers/people/invitation_letters.hpp"
 #include "handlers/people/leavers.hpp"
 #include "handlers/people/let_in_again.hpp"
 #include "handlers/people/merge.hpp"
@@ -319,6 +320,8 @@ std::vector<http::route> routes(gateway& g)
         {"POST", "/admin/students/import", for_staff(g, right::owner, upload_form), a_table},
         {"GET", "/admin/students/imports/{id}", for_staff(g, right::owner, one_import_page)},
         {"POST", "/admin/students/imports/{id}", for_staff(g, right::owner, start_import_form)},
+        {"POST", "/admin/students/imports/{id}/letters", for_staff(g, right::owner, import_letters_form)},
+        {"POST", "/admin/guest-letters/{id}", for_staff(g, right::free_access, guest_letter_form)},
         {"GET", "/admin/students/imports/{id}/csv", for_staff(g, right::owner, import_csv)},
         {"GET", "/admin/students/{id}", for_staff(g, right::students, student_page)},
         {"POST", "/admin/students/{id}/lessons", for_staff(g, right::students, student_lessons_form), a_list},

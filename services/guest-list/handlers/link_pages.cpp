@@ -145,9 +145,11 @@ async::task<http::response> address_page(const link_context& d, http::request& r
     const auto may = rights_of(who);
     guest g;
     std::string holder;
+    std::string letter;
     auto body = [&](db::transaction& tx) {
         g = seen_guest(tx, may, to.id);
         holder = holder_of(tx, to.id);
+        letter = letter_to(tx, to.id);
         return card_of(tx, to, {}).value();
     };
     const auto card = co_await d.db.transact(body);
@@ -155,8 +157,11 @@ async::task<http::response> address_page(const link_context& d, http::request& r
     const site::page_words say_it(d.pages, who);
     nlohmann::json data{{"email", g.email}, {"course_title", card.course},
         {"until", said_end(say_it, g.until)}, {"is_" + card.state, true}, {"holder", holder}};
-    if (card.state == "open" && may.changes(g.course_id))
+    if (card.state == "open" && may.changes(g.course_id)) {
         data["to_send"] = to_send(d, say_it, to, card);
+        if (d.site_mails)
+            data["letter"] = {{letter, true}, {"action", "/admin/guest-letters/" + base::to_string(to.id)}};
+    }
     co_return staff_page(d, who, "invited_address", data);
 }
 

@@ -16,6 +16,7 @@ struct link_context
     db::pool& db;
     const site::pages& pages;
     link_addresses addresses;
+    bool site_mails = false; // web-gateway can mail an invitation
 };
 
 // /invite/<token>: the page that the invited person opens, and its button (invite_page.cpp).

@@ -92,6 +92,10 @@ constexpr db::statement select_holder{"guests.holder_of", R"(
     from guests.guests g join accounts.v_users u using (user_id) join accounts.v_emails e using (user_id)
     where g.guest_id = $1)"};
 
+constexpr db::statement select_letter{"guests.letter_to", R"(
+    select case when sent_at is null then 'waits' else 'sent' end as state
+    from accounts.v_invitation_letters where invited_id = $1)"};
+
 constexpr db::statement delete_own{"guests.decline", R"(
     delete from guests.guests where guest_id = $1
     returning guest_id, course_id, email, user_id, user_id is not null as has_account, until, invited_at)"};
@@ -218,6 +222,11 @@ guest seen_guest(db::transaction& tx, const site::staff_rights& may, const base:
 std::string holder_of(db::transaction& tx, const base::uuid& guest_id)
 {
     return db::get_first<std::string>(tx.exec(select_holder, guest_id), "holder").value_or("");
+}
+
+std::string letter_to(db::transaction& tx, const base::uuid& guest_id)
+{
+    return db::get_first<std::string>(tx.exec(select_letter, guest_id), "state").value_or("unasked");
 }
 
 guest invite(db::transaction& tx, const site::actor& by, const invitation& i)

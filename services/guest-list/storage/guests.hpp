@@ -43,6 +43,9 @@ guest seen_guest(db::transaction& tx, const site::staff_rights& may, const base:
 // "Anna Ivanova, anna@example.org": the account for which the invitation has taken effect. Empty while it waits.
 std::string holder_of(db::transaction& tx, const base::uuid& guest_id);
 
+// How far web-gateway is with mailing the invitation: "unasked", "waits" or "sent".
+std::string letter_to(db::transaction& tx, const base::uuid& guest_id);
+
 struct invitation
 {
     std::int64_t course_id = 0;

@@ -245,6 +245,7 @@ struct school : classroom
             "GET /login/password/set", "POST /login/password/set", "GET /profile/password",
             "POST /profile/password/letter", "POST /profile/password/remove", "GET /profile/email",
             "POST /profile/email", "GET /profile/email/confirm", "POST /profile/email/confirm",
+            "POST /admin/guest-letters/{id}", "POST /admin/students/imports/{id}/letters",
             "GET /block-sender", "POST /block-sender", "POST /admin/students/{id}/stepik",
             "POST /profile/identities/telegram/bot", "GET /profile/identities/telegram/confirm",
             "POST /profile/identities/telegram/confirm", "POST /admin/students/{id}/invitation",

@@ -1,6 +1,7 @@
 // Students as a table, from the upload to the last account.
 #include "classroom.hpp"
 
+#include "handlers/people/invitation_letters.hpp"
 #include "storage/people/imports.hpp"
 
 #include "coursegate/async/gate.hpp"
@@ -203,6 +204,65 @@ TEST_CASE("a started import creates who is new, once, and tells what became of t
     CHECK(fourth.sign_in("new4@example.org", code).status == 303);
     CHECK(o.g.last_audit().at("/what") == "session.start");
     CHECK(o.g.count("accounts.audit_log where what = 'import.download'") == 1);
+}
+
+TEST_CASE(
+    "invitations go out once, at a daily pace, and not to people who have blocked the sender", "[letters]")
+{
+    office o;
+    std::string table = "email\n";
+    for (int i = 0; i < 52; ++i)
+        table += "new" + std::to_string(i) + "@example.org\n";
+    const auto path = o.looked_at(table);
+    o.start(path);
+    o.carry_out();
+    CHECK_FALSE(o.author.get(path).says("Send invitations")); // no mail server
+    CHECK(o.start(path + "/letters").status == 404);
+    o.g.set_up_passwords();
+    CHECK(o.author.get(path).says("Send invitations"));
+    const auto mailed = [&] {
+        o.g.sql("delete from accounts.mail_queue");
+        o.g.run([&] { return mail_invitations(o.g.wiring()); });
+        return o.g.count("accounts.mail_queue where kind = 'invitation'");
+    };
+    const auto next_day = [&] {
+        o.g.sql("update accounts.invitation_letters set sent_at = sent_at - interval '1 day'");
+    };
+    o.g.sql(
+        "update accounts.users set first_name = 'Clara' where id = '" + o.clara +
+        "';"
+        "insert into accounts.refused_senders select id, 'course/5' from accounts.users where email = 'new0@example.org'");
+    for (int i = 0; i < 2; ++i)
+        CHECK(o.start(path + "/letters").status == 303);
+    auto letters = mailed();
+    CHECK(o.author.get(path).says("Invitations sent: 50. Waiting for their turn: 2."));
+    CHECK(o.g.count("accounts.mail_queue where subject like 'Clara%'") == letters);
+    CHECK(mailed() == 0);
+    next_day();
+    CHECK(letters + mailed() == 51);
+    CHECK(o.author.get(path).says("Invitations sent: 52.")); // the block does not show
+
+    const auto invite_guest = [&](int course, const std::string& email) {
+        const auto id =
+            o.g.one("insert into guests.guests (guest_id, course_id, email) values (gen_random_uuid(), " +
+                    std::to_string(course) + ", '" + email + "') returning guest_id");
+        return o.start("/admin/guest-letters/" + id).status;
+    };
+    CHECK(invite_guest(6, "reviewer@example.org") == 404); // not her course
+    CHECK(invite_guest(5, "New1@example.org") == 303);     // has had this course's letter
+    CHECK(invite_guest(5, "reviewer@example.org") == 303);
+    REQUIRE(mailed() == 1);
+    const auto token = o.g.one("select substring(text from 'token=(\\S+)') from accounts.mail_queue");
+    browser reader(o.g);
+    CHECK(reader.get("/block-sender?token=" + token).says("Clara"));
+    CHECK(reader.post("/block-sender", {{"token", token}}).says("The sender is blocked"));
+    o.g.sql(
+        "insert into accounts.user_roles (user_id, role, course_id) values ('" + o.clara + "', 'author', 6)");
+    CHECK(invite_guest(6, "Reviewer@example.com") == 303);
+    CHECK(o.start("/admin/guest-letters/" +
+                  o.g.one("select guest_id from guests.guests where course_id = 6 and email like '%.org'"))
+              .status == 303);
+    CHECK(mailed() == 1); // the block holds for her other course
 }
 
 TEST_CASE("a program brings a table, reads what would become of each row, and starts it")

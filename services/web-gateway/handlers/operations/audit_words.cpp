@@ -37,6 +37,7 @@ constexpr auto audit_words = std::to_array<std::pair<std::string_view, std::stri
     {"api_key.revoke", say("An API key was revoked")},
     {"import.upload", say("A table of students was looked at")},
     {"import.start", say("A table of students was imported")},
+    {"invitation.mail", say("Invitations were sent by e-mail")},
     {"import.download", say("The result of an import was taken")},
     {"password.set", say("A password was set")},
     {"password.change", say("The password was changed")},

@@ -3,10 +3,12 @@
 #include "handlers/boundary/person_limits.hpp"
 #include "handlers/boundary/staff.hpp"
 #include "handlers/people/import_words.hpp"
+#include "handlers/sign_in/own_passwords.hpp"
 #include "handlers/sign_in/providers.hpp"
 #include "storage/accounts/profile.hpp"
 #include "storage/audit_log.hpp"
 #include "storage/people/imports.hpp"
+#include "storage/people/invitation_letters.hpp"
 
 #include "coursegate/input/code.hpp"
 #include "coursegate/site/countries.hpp"
@@ -94,7 +96,7 @@ void note_download(db::transaction& tx, const actor& by, const base::uuid& user_
         nullptr, {{"created", i.created}});
 }
 
-// The text that the importer sends to the students. We write to nobody who has not come here.
+// The text that the importer sends to the students.
 std::string invitation_text(const gateway& g, const http::request& request, const import_words& words)
 {
     const auto site = g.addresses.site.empty() ? request.headers.get("Host").value_or("") : g.addresses.site;
@@ -105,6 +107,17 @@ std::string invitation_text(const gateway& g, const http::request& request, cons
             : words.text(say(
                   "The videos of our course are waiting for you. Open the link and sign in with your e-mail and the code that you get from me."));
     return how + "\n" + std::string(site) + "/login";
+}
+
+// For one_import.html: the button that mails the invitations, or how far they are.
+nlohmann::json letters_of_import(const import_words& words, const invitation_counts& letters)
+{
+    nlohmann::json out;
+    out["may_ask"] = letters.sent + letters.waiting == 0;
+    out["counts"] = words.text(say("Invitations sent: {sent}. Waiting for their turn: {waiting}."),
+        {{"sent", std::to_string(letters.sent)}, {"waiting", std::to_string(letters.waiting)}});
+    out["a_day"] = invitation_letters_a_day;
+    return out;
 }
 
 // ---- The same for the API ----
@@ -202,6 +215,7 @@ async::task<http::response> one_import_page(gateway& g, http::request& request, 
     std::vector<import_row> filling_rows;
     std::vector<import_row> new_rows;
     std::vector<import_row> unlinked_rows;
+    invitation_counts letters;
     auto body = [&](db::transaction& tx) {
         i = own_import(tx, who.user_id, id);
         const bool running = i.state == "running";
@@ -214,6 +228,7 @@ async::task<http::response> one_import_page(gateway& g, http::request& request, 
         filling_rows = some("fills");
         new_rows = some("new");
         unlinked_rows = some("not_linked");
+        letters = invitations_of_import(tx, id);
     };
     co_await g.db.snapshot(body);
 
@@ -240,6 +255,8 @@ async::task<http::response> one_import_page(gateway& g, http::request& request, 
     if (i.state == "done" && i.created + i.filled + i.known > 0) {
         data["invitation"] = invitation_text(g, request, words);
         data["copies"] = true;
+        data["letters"] =
+            g.passwords.mails() && i.people > 0 ? letters_of_import(words, letters) : nlohmann::json();
     }
     data["any_people"] = i.people > 0 && i.state == "done";
     data["linked"] = words.text(say("Linked: {linked} of {people}."),
@@ -283,6 +300,30 @@ async::task<http::response> start_import_form(gateway& g, http::request& request
     auto body = [&](db::transaction& tx) {
         own_import(tx, who.user_id, id);
         start_import(tx, by, who.user_id, id);
+    };
+    co_await g.db.transact(body);
+    co_return http::response::redirect(path_of_import(id));
+}
+
+// A crash before COMMIT asks for nothing. After COMMIT, the form that is sent again asks for no second letter.
+async::task<http::response> import_letters_form(gateway& g, http::request& request, const visitor& who)
+{
+    must_be_allowed(member_of(who));
+    const auto id = path_uuid(request, "id");
+    if (!g.passwords.mails())
+        co_return g.pages.problem(404, reader_of(who));
+    sent_form(request).finish();
+    const auto by = who.acting(request);
+    const auto alone = co_await g.person_limits.alone(base::to_string(who.user_id));
+    auto body = [&](db::transaction& tx) {
+        own_import(tx, who.user_id, id);
+        std::vector<base::uuid> accounts;
+        for (const auto& r : rows_of_import(tx, g.keys, id, "", 0, most_student_rows))
+            if (r.user_id)
+                accounts.push_back(*r.user_id);
+        invite_imported(tx, who.user_id, id, accounts);
+        write_audit(tx, by, "invitation.mail", name_in_log(who.user_id) + "/import/" + base::to_string(id),
+            nullptr, nullptr);
     };
     co_await g.db.transact(body);
     co_return http::response::redirect(path_of_import(id));

@@ -19,6 +19,9 @@ async::task<http::response> one_import_page(gateway& g, http::request& request, 
 // POST /admin/students/imports/{id}
 async::task<http::response> start_import_form(gateway& g, http::request& request, const visitor& who);
 
+// POST /admin/students/imports/{id}/letters: mails an invitation to each student who has not come yet.
+async::task<http::response> import_letters_form(gateway& g, http::request& request, const visitor& who);
+
 // GET /admin/students/imports/{id}/csv: every row with what became of it, and the codes that were made.
 async::task<http::response> import_csv(gateway& g, http::request& request, const visitor& who);
 

@@ -15,14 +15,17 @@ async::task<http::response> answer(gateway& g, http::request& request, base::uui
     auto body = [&](db::transaction& tx) {
         if (refuses)
             refuse_senders(tx, token);
-        return has_refused_senders(tx, token);
+        return sender_of_token(tx, token);
     };
-    const auto is_refused = co_await g.db.transact(body);
-    if (!is_refused)
+    const auto sender = co_await g.db.transact(body);
+    if (!sender)
         co_return g.pages.problem(404, reader_of(request));
     nlohmann::json data;
     data["token"] = base::to_string(token);
-    data["is_refused"] = *is_refused;
+    data["is_refused"] = sender->is_refused;
+    data["courses"] = sender->courses;
+    data["people"] = sender->people;
+    data["is_of_letter"] = sender->is_of_letter;
     data["here"] = "/block-sender?token=" + base::to_string(token); // another language keeps the page
     data["has_session"] = reader_of(request).has_session;
     auto out = g.pages.show("block_sender", data, reader_of(request));

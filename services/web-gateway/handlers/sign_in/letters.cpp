@@ -100,6 +100,11 @@ mail::letter written(
 {
     if (due.kind == email_sign_in_letter)
         return sign_in_letter(g, due, secret);
+    if (due.kind == invitation_letter) {
+        auto out = mail::as_put(due);
+        out.from_name = name_of_school();
+        return out;
+    }
     const auto words = words_of(due.kind);
     const auto text = [&](std::string_view msgid) {
         return g.pages.text(due.language, msgid, {{"email", email}});

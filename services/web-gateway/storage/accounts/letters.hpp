@@ -34,6 +34,9 @@ inline constexpr const char* email_sign_in_letter = "email_sign_in";
 void write_sign_in_letter(db::transaction& tx, const base::keyring& keys, const std::string& to,
     const std::string& language, const base::secret& secret);
 
+// The kind of a letter that is queued with its subject and text (handlers/people/invitation_letters.hpp).
+inline constexpr const char* invitation_letter = "invitation";
+
 // Empty if the letter has no token. Throws runtime_error if SECRET_KEY does not decrypt it.
 base::secret token_in(const base::keyring& keys, const mail::queued_letter& l);
 

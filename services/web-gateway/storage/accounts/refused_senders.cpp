@@ -1,14 +1,28 @@
 #include "storage/accounts/refused_senders.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(sender_of_message, (), (courses, people, is_refused, is_of_letter))
+
 namespace {
 
-constexpr db::statement select_refused{"accounts.has_refused_senders", R"(
-    select n.senders <@ array(select sender from accounts.refused_senders r where r.user_id = n.user_id) as is_refused
-    from telegram.v_unasked_notices n join accounts.users u on u.id = n.user_id
-    where n.token = $1 and u.deleted_at is null)"};
+constexpr db::statement select_refused{"accounts.sender_of_token", R"(
+    select is_refused, is_of_letter,
+      (select coalesce(string_agg(c.title, ', ' order by c.title), '') from catalog.courses c
+        where 'course/' || c.course_id = any (t.senders) and c.title <> '') as courses,
+      (select coalesce(string_agg(nullif(trim(u.first_name || ' ' || u.last_name), ''), ', ' order by u.id), '')
+        from unnest(t.senders) sender join accounts.users u
+          on u.id = substring(sender from '^user/([0-9a-f-]{36})$')::uuid and u.deleted_at is null) as people
+    from (select n.senders, false as is_of_letter,
+        n.senders <@ array(select sender from accounts.refused_senders r where r.user_id = n.user_id) as is_refused
+      from telegram.v_unasked_notices n join accounts.users u on u.id = n.user_id
+      where n.token = $1 and u.deleted_at is null
+      union all select senders, true, is_refused from accounts.invitation_letters where token = $1) t)"};
+
+constexpr db::statement refuse_by_letter{"accounts.refuse_invitation_letters",
+    "update accounts.invitation_letters set is_refused = true where token = $1"};
 
 constexpr db::statement insert_refused{"accounts.refuse_senders", R"(
     insert into accounts.refused_senders (user_id, sender)
@@ -29,15 +43,15 @@ constexpr db::statement delete_refused{"accounts.allow_sender", R"(
 
 } // namespace
 
-std::optional<bool> has_refused_senders(db::transaction& tx, const base::uuid& token)
+std::optional<sender_of_message> sender_of_token(db::transaction& tx, const base::uuid& token)
 {
-    const auto rows = tx.exec(select_refused, token);
-    return rows.empty() ? std::nullopt : std::optional(db::get<bool>(rows[0], "is_refused"));
+    return db::read_first<sender_of_message>(tx.exec(select_refused, token));
 }
 
 void refuse_senders(db::transaction& tx, const base::uuid& token)
 {
     tx.exec(insert_refused, token);
+    tx.exec(refuse_by_letter, token);
 }
 
 std::vector<refused_course> refused_courses(db::transaction& tx, const base::uuid& user_id)

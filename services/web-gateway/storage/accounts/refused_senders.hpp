@@ -11,8 +11,16 @@
 
 namespace coursegate::web_gateway {
 
-// Whether the reader of the notice with this token has refused its senders; nullopt: no notice has the token.
-std::optional<bool> has_refused_senders(db::transaction& tx, const base::uuid& token);
+struct sender_of_message
+{
+    std::string courses;     // titles, with commas between; may be empty
+    std::string people;      // names, likewise
+    bool is_refused = false; // by the message's reader
+    bool is_of_letter =
+        false; // an invitation to an address (storage/people/invitation_letters.hpp), not to an account
+};
+// Nothing: no notice or invitation has the token.
+std::optional<sender_of_message> sender_of_token(db::transaction& tx, const base::uuid& token);
 
 // Changes nothing if the token is unknown, or was used already.
 void refuse_senders(db::transaction& tx, const base::uuid& token);

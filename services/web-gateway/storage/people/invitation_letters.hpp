@@ -1,0 +1,55 @@
+// accounts.invitation_letters: letters that staff have asked for, to imported students and guests who have not
+// come yet.
+//
+// Asking only notes the wish. A timer decides later whether a letter goes out, and counts the letter as sent
+// either way. So no answer tells the host who has an account or has blocked them.
+#pragma once
+
+#include "coursegate/base/keyring.hpp"
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+#include "coursegate/site/visitor.hpp"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace coursegate::web_gateway {
+
+inline constexpr int invitation_letters_a_day = 50;   // of a host, and of a course with all its staff
+inline constexpr int most_waiting_invitations = 1000; // of a host
+
+// Notes a letter for each of the `accounts` of an import that nobody has entered. Idempotent. Throws `refused`
+// (limit_reached) if too many letters would wait.
+void invite_imported(db::transaction& tx, const base::uuid& host_id, const base::uuid& import_id,
+    const std::vector<base::uuid>& accounts);
+
+// The same for a guest. Throws `refused` if the guest has come already, or `host` may not change the course.
+// Returns the guest's course.
+std::int64_t invite_guest(db::transaction& tx, const site::visitor& host, const base::uuid& guest_id);
+
+struct invitation_counts
+{
+    std::int64_t sent = 0;
+    std::int64_t waiting = 0;
+};
+invitation_counts invitations_of_import(db::transaction& tx, const base::uuid& import_id);
+
+struct due_invitation
+{
+    std::string email;
+    std::string language;
+    std::string host;   // a name; may be empty
+    std::string course; // a title; empty: no single course
+    bool is_guest = false;
+    base::uuid token{};
+};
+// Marks the next letters within the daily limits as sent, and returns those that are to go out: not those to an
+// address that has blocked a sender or has had this invitation, nor to a person who has come or gone meanwhile.
+// The caller queues them in the same transaction.
+std::vector<due_invitation> take_due_invitations(db::transaction& tx, const base::keyring& keys);
+
+// Deletes up to `most` letters that are a year old and have blocked nobody; returns how many.
+int purge_invitation_letters(db::transaction& tx, int most);
+
+} // namespace coursegate::web_gateway
