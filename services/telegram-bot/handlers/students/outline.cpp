@@ -17,6 +17,7 @@ outlined_lesson line_of(const courses::seen_lesson& l)
     out.id = l.t.lesson.id;
     out.title = l.t.lesson.name();
     out.seen = l.seen;
+    out.lacks_video = l.at == courses::stage::no_video;
     out.is_passed = l.t.progress && l.t.progress->passed;
     if (l.seen == look::open)
         for (const auto& g : l.t.grants)
@@ -49,7 +50,7 @@ std::string_view sign_of(const outlined_lesson& l)
     case look::locked:
         break;
     }
-    return "🔒";
+    return l.lacks_video ? "▫️" : "🔒";
 }
 
 std::string outlined_progress::words(const texts::voice& v) const

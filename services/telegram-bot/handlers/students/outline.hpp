@@ -20,10 +20,11 @@ struct outlined_lesson
     std::string title;
     courses::look seen = courses::look::locked;
     bool is_passed = false;
+    bool lacks_video = false;
     std::optional<base::time_point> opened_at{}; // set if the lesson is open
 };
 
-// ✅ passed and open, 🔓 open, ⏳ on its way, 🔒 locked
+// ✅ passed and open, 🔓 open, ⏳ on its way, 🔒 locked, ▫️ no video yet
 std::string_view sign_of(const outlined_lesson& l);
 
 struct outlined_progress
