@@ -80,10 +80,11 @@ nlohmann::json homework_json(const texts::voice& say_it, const lesson_homework& 
     nlohmann::json out{{"tasks", nlohmann::json::array()}, {"packages", nlohmann::json::array()}};
     for (const auto& p : h.packages)
         out["packages"].push_back({{"path", p.path + "&lesson=" + std::to_string(lesson_id)},
-            {"named", h.packages.size() > 1 ? p.title : std::string()}});
+            {"is_used_today", p.is_used_today}, {"named", h.packages.size() > 1 ? p.title : std::string()}});
     for (const auto& t : h.tasks) {
-        const bool is_of_package = std::ranges::any_of(
-            h.packages, [&](const lesson_homework::package& p) { return t.reply_path.starts_with(p.path); });
+        const bool is_of_package = std::ranges::any_of(h.packages, [&](const lesson_homework::package& p) {
+            return !p.is_used_today && t.reply_path.starts_with(p.path);
+        });
         out["tasks"].push_back({{"number", t.number}, {"sent", t.sent}, {"path", t.path},
             {"look", t.state == "done" ? "open" : "moving"},
             {"state_word", say_it.text(word_of_task(t.state))}, {"when", say_it.ago(t.changed_at)},

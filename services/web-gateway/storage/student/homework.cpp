@@ -8,10 +8,12 @@ namespace coursegate::web_gateway {
 namespace {
 
 constexpr db::statement select_packages{"student.homework_packages", R"(
-    select distinct g.title, g.path from billing.v_bought_goods b join billing.v_goods g using (item_id)
+    select g.title, g.path, bool_and(u.order_id is not null) as is_used_today
+    from billing.v_bought_goods b join billing.v_goods g using (item_id)
+    left join fulfilment.v_used_days u on u.user_id = $1 and u.order_id = b.order_id and u.item_id = b.item_id
     where b.user_id = $1 and b.course_id = $2 and g.slice = 'fulfilment'
       and b.since <= now() and (b.until is null or b.until > now())
-    order by g.title, g.path)"};
+    group by g.title, g.path order by g.title, g.path)"};
 
 constexpr db::statement select_tasks{"student.homework_tasks", R"(
     select number, sent, state, answer, changed_at, path, reply_path from fulfilment.v_lesson_tasks
@@ -24,7 +26,8 @@ lesson_homework homework_of(
 {
     lesson_homework out;
     for (const auto& r : tx.exec(select_packages, user_id, course_id))
-        out.packages.push_back({db::get<std::string>(r, "title"), db::get<std::string>(r, "path")});
+        out.packages.push_back({db::get<std::string>(r, "title"), db::get<std::string>(r, "path"),
+            db::get<bool>(r, "is_used_today")});
     for (const auto& r : tx.exec(select_tasks, user_id, course_id, lesson_id))
         out.tasks.push_back({db::get<std::int64_t>(r, "number"), db::get<std::string>(r, "sent"),
             db::get<std::string>(r, "state"), db::get<std::string>(r, "answer"),

@@ -16,7 +16,8 @@ struct lesson_homework
     struct package
     {
         std::string title;
-        std::string path; // of its form; has a query already
+        std::string path;           // of its form; has a query already
+        bool is_used_today = false; // no unit is left before the day ends
     };
     struct task
     {
