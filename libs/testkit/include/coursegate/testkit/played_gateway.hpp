@@ -8,10 +8,13 @@
 #include "coursegate/site/caller.hpp"
 #include "coursegate/site/inner_server.hpp"
 #include "coursegate/site/part.hpp"
+#include "coursegate/slices/slices.hpp"
 #include "coursegate/testkit/run.hpp"
 
 #include <boost/asio/io_context.hpp>
 #include <catch2/catch.hpp>
+
+#include <fnmatch.h>
 
 #include <string>
 #include <utility>
@@ -56,7 +59,9 @@ public:
         r.body = body;
         for (const auto& [name, value] : headers)
             r.headers.set(name, value);
-        const site::caller by{who, "203.0.113.7", base::to_string(base::new_uuid())};
+        site::caller by{who, "203.0.113.7", base::to_string(base::new_uuid())};
+        if (!who.teams.empty())
+            by.who.route_needs = needs_of(method, target.substr(0, target.find('?')));
         r.headers.set(std::string(site::caller_header),
             site::sign_caller(token_, {method, target, body, site::signed_headers(r.headers)}, by));
         site::announce_body(token_, target, r);
@@ -72,11 +77,48 @@ public:
     }
 
 private:
+    // The right that the route's slice.json names.
+    static slices::right needs_of(const std::string& method, const std::string& path)
+    {
+        for (const auto& s : slices::all())
+            for (const auto& route : s.routes) {
+                auto pattern = route.path;
+                while (pattern.find('{') != pattern.npos)
+                    pattern.replace(pattern.find('{'), pattern.find('}') - pattern.find('{') + 1, "*");
+                if (route.method == method && fnmatch(pattern.c_str(), path.c_str(), FNM_PATHNAME) == 0)
+                    return route.needs;
+            }
+        return slices::right::owner;
+    }
+
     boost::asio::io_context& loop_;
     base::secret token_{"token-of-a-daemon-in-tests"};
     std::string url_;
     http::client web_;
 };
+
+// Makes an account that is in the team of a course, and returns it as web-gateway would sign it. `rights`:
+// names of slices::right.
+template <class Database>
+site::visitor team_member(Database& db, std::int64_t course_id, const std::vector<std::string>& rights)
+{
+    site::visitor out;
+    out.user_id = base::new_uuid();
+    out.language = "en";
+    out.time_zone = "UTC";
+    const auto id = base::to_string(out.user_id);
+    auto& held = out.teams[course_id];
+    std::string names;
+    for (const auto& name : rights) {
+        held.insert(slices::right_named(name).value());
+        names += (names.empty() ? "" : ",") + name;
+    }
+    db.sql("insert into accounts.users (id, email) values ('" + id + "', '" + id +
+           "@example.org');"
+           "insert into accounts.team_members (course_id, user_id, rights) values (" +
+           std::to_string(course_id) + ", '" + id + "', '{" + names + "}')");
+    return out;
+}
 
 // A visitor who holds ADMIN_API_TOKEN.
 inline site::visitor admin_token()
