@@ -40,13 +40,15 @@ constexpr db::statement insert_request{
 constexpr db::statement update_request{"billing.answer_refund_request",
     "update billing.refund_requests set state = $2, answer = $3 where order_id = $1"};
 
-// Authors who run the shop, and administrators who hear of its orders.
+// Authors and members who may give the money back, and administrators who hear of the shop's orders.
 constexpr db::statement select_told_of_request{"billing.who_hears_of_request", R"(
-    select distinct p.user_id from accounts.v_roles p
-    where (p.role = 'author' and not exists (select from billing.seller_courses c where c.seller_id = $1
-        and not exists (select from accounts.v_roles r
-          where r.user_id = p.user_id and r.role = 'author' and r.course_id = c.course_id)))
-      or (p.role = 'admin' and exists (select from billing.sale_notices n where n.seller_id = $1 and n.user_id = p.user_id)))"};
+    select user_id from (
+      select r.user_id from accounts.v_roles r join billing.seller_courses c using (course_id)
+      where c.seller_id = $1 and r.role = 'author'
+      union select m.user_id from accounts.v_team_members m join billing.seller_courses c using (course_id)
+      where c.seller_id = $1
+      union select user_id from billing.sale_notices where seller_id = $1) p
+    where billing.runs_shop(user_id, $1, '{sales,refunds}'))"};
 
 constexpr db::statement select_waiting_requests{"billing.waiting_requests", R"(
     select order_id, o.number, r.reason from billing.refund_requests r join billing.orders o using (order_id)

@@ -25,15 +25,13 @@ constexpr db::statement upsert_how{"billing.want_notices", R"(
 constexpr db::statement delete_how{
     "billing.want_no_notices", "delete from billing.sale_notices where seller_id = $1 and user_id = $2"};
 
-// Here and below: a person is told only while they may change all of the seller's courses.
+// Here and below: a person is told only while they work in the shop.
 constexpr db::statement select_told_of_order{"billing.who_hears_of_order", R"(
     select n.user_id, s.locale, o.number, o.title, o.total, o.currency
     from billing.orders o join billing.sale_notices n using (seller_id)
     join accounts.v_notice_settings s on s.user_id = n.user_id
     where o.order_id = $1 and n.how = 'each'
-      and not exists (select from billing.seller_courses c where c.seller_id = n.seller_id
-        and not exists (select from accounts.v_roles r where r.user_id = n.user_id
-          and (r.role = 'admin' or (r.role = 'author' and r.course_id = c.course_id)))))"};
+      and billing.runs_shop(n.user_id, n.seller_id, '{sales}'))"};
 
 // A day begins at seven in the evening. What was earned in each currency is a row.
 constexpr db::statement take_days{"billing.who_hears_of_day", R"(
@@ -42,9 +40,7 @@ constexpr db::statement take_days{"billing.who_hears_of_day", R"(
         from billing.sale_notices n join accounts.v_notice_settings s using (user_id)
         where n.how = 'daily' and date_trunc('day', (now() at time zone s.time_zone) - interval '19 hours')
             > date_trunc('day', (n.told_until at time zone s.time_zone) - interval '19 hours')
-          and not exists (select from billing.seller_courses c where c.seller_id = n.seller_id
-            and not exists (select from accounts.v_roles r where r.user_id = n.user_id
-              and (r.role = 'admin' or (r.role = 'author' and r.course_id = c.course_id))))
+          and billing.runs_shop(n.user_id, n.seller_id, '{sales}')
         for update of n skip locked),
       due as (update billing.sale_notices n set told_until = now() from before
         where n.seller_id = before.seller_id and n.user_id = before.user_id returning before.*)

@@ -4,7 +4,7 @@
 #include "storage/account_rows.hpp"
 #include "storage/order_rows.hpp"
 #include "storage/products.hpp"
-#include "storage/sellers.hpp"
+#include "storage/team_limits.hpp"
 
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/site/audit.hpp"
@@ -39,14 +39,17 @@ constexpr db::statement select_lent{"billing.is_lent_by_another", R"(
 
 } // namespace
 
-bool may_address_gift(db::transaction& tx, const site::actor& by, const site::staff_rights& may,
+bool may_address_gift(db::transaction& tx, const site::actor& by, const site::visitor& who,
     const base::uuid& product_id, const std::string& email)
 {
     const auto p = find_product(tx, product_id);
+    const auto may = site::rights_of(who, right::sales);
     if (!p || may.sees_all)
         return true;
     seller_to_run(tx, may, p->seller_id);
-    if (!tx.exec(select_seen, email, by.who, p->seller_id, may.seen_courses()).empty())
+    must_give(who, *p);
+    const auto with_students = site::rights_of(who, right::students).seen_courses();
+    if (!tx.exec(select_seen, email, by.who, p->seller_id, with_students).empty())
         return true;
     tx.exec(lock_giver, by.who);
     if (tx.exec(insert_lookup, by.who, gift_lookups_a_day).affected_rows() == 0)

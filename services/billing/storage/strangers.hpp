@@ -6,7 +6,7 @@
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/principal.hpp"
 #include "coursegate/site/refused.hpp"
-#include "coursegate/site/staff.hpp"
+#include "coursegate/site/visitor.hpp"
 
 #include <string>
 
@@ -18,7 +18,7 @@ inline constexpr int gift_lookups_a_day = 10;
 // is none of the giver's students or buyers is counted and gets an audit row, whether or not somebody has it.
 // False: the giver has had enough of these in 24 hours. A crash between the two transactions costs one of them.
 // Throws `refused` as seller_to_run does. A product that does not exist is left to the caller.
-bool may_address_gift(db::transaction& tx, const site::actor& by, const site::staff_rights& may,
+bool may_address_gift(db::transaction& tx, const site::actor& by, const site::visitor& who,
     const base::uuid& product_id, const std::string& email);
 site::refused too_many_strangers(); // names "email"
 

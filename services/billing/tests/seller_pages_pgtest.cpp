@@ -510,3 +510,115 @@ TEST_CASE("an uploaded picture is stored as a JPEG of our own, and a broken one 
     CHECK(uploads(s.author, "remove-cover", "on").status == 303);
     CHECK(stored().empty());
 }
+
+TEST_CASE("a member sells in the owner's shop, and gives away only what a tick allows", "[seller][team]")
+{
+    back_office o;
+    const auto shop = base::to_string(o.seller), sold = base::to_string(o.product);
+    const auto member = testkit::team_member(o, 5, {"sales"});
+    const auto with = [&](const std::string& tick) { return testkit::team_member(o, 5, {"sales", tick}); };
+    const auto api = [&](const site::visitor& who, const std::string& method, const std::string& path,
+                         const std::string& body = "") {
+        o.last = o.gateway.call(who, method, path, body);
+        return o.last.status;
+    };
+    const auto lacks = [&](const std::string& path, std::initializer_list<std::string_view> texts) {
+        const auto page = o.shown(member, path);
+        for (const auto text : texts)
+            CHECK_THAT(page, !Catch::Contains(std::string(text)));
+    };
+
+    CHECK(has(o.shown(member, ""), "team of the shop “School”"));
+    lacks("", {"/money", "/terms", "/csv", "/admin/sales/shop", "seller=new"});
+    CHECK(o.post(member, "",
+              {{"once", o.new_id()}, {"name", "Mine"}, {"contact", "me"}, {"course-5", "on"}}) == 404);
+
+    // Egor is let in to the owners' routes as an author, and is a member here.
+    auto egor = o.egor;
+    egor.teams[5] = {slices::given_rights.begin(), slices::given_rights.end()};
+    for (const auto* page : {"/money", "/money/yookassa", "/terms"})
+        CHECK(o.gateway.get(egor, "/admin/sales" + std::string(page) + "?seller=" + shop).status == 403);
+    CHECK(o.post(egor, "/shop", {{"seller", shop}, {"name", "Mine"}, {"contact", "me"}}) == 403);
+    CHECK(has(o.shown(egor, ""), "seller=new"));
+    CHECK_THAT(o.shown(egor, "?seller=new"), Catch::Contains("course-6") && !Catch::Contains("course-5"));
+    CHECK(o.post(egor, "", {{"once", o.new_id()}, {"name", "Mine"}, {"contact", "me"}, {"course-6", "on"}}) ==
+          303);
+    CHECK_THAT(o.shown(egor, ""), Catch::Contains("?seller=" + shop) && !Catch::Contains("team of the shop"));
+
+    const auto code_id = o.new_id();
+    const auto code = [&](const site::visitor& who, const std::string& less, const std::string& in) {
+        return o.post(who, "/codes/" + code_id,
+            {{"seller", shop}, {"code", "SECRET"}, {"less", less}, {"in", in}, {"product", ""},
+                {"most_uses", ""}, {"most_per_person", "1"}, {"until", ""}});
+    };
+    const auto price = [&](const site::visitor& who, const std::string& roubles) {
+        return o.post(who, "/products/" + sold,
+            {{"seller", shop}, {"title", "Algebra"}, {"about", ""}, {"term", "forever"},
+                {"price-RUB", roubles}, {"opens-5.0.0", "on"}});
+    };
+    CHECK(code(member, "50", "percent") == 303);
+    CHECK(code(member, "51", "percent") == 422);
+    CHECK(price(member, "99") == 422);
+    CHECK(price(with("free_access"), "99") == 303);
+    CHECK(price(member, "1500") == 303);
+    CHECK(code(member, "751", "RUB") == 422);
+    CHECK(code(member, "750", "RUB") == 303);
+    CHECK(price(member, "1400") == 422);
+    CHECK(o.one("select amount from billing.prices") == "150000");
+    CHECK(api(member, "PUT", "/v1/codes/" + o.new_id(), R"({"code": "ALL", "percent": 100})") == 400);
+    CHECK(
+        api(member, "PUT", "/v1/products/" + sold,
+            R"({"title": "A", "contents": [{"course_id": 5}], "prices": [{"currency": "RUB", "amount": "800"}]})") ==
+        400);
+    CHECK(has(o.last.text, "more than half"));
+    CHECK(code(with("large_codes"), "90", "percent") == 303);
+    lacks("/codes", {"SECRET"});
+    CHECK(api(member, "GET", "/v1/codes") == 200);
+    CHECK(o.last.text == R"({"codes":[]})");
+
+    const auto order_id = o.order();
+    const auto order = "/orders/" + base::to_string(order_id);
+    const auto payment = o.want(order_id, "transfer");
+    o.ask(payment);
+    lacks(order, {"/arrived", "/admin/students"});
+    const auto arrived = [&](const site::visitor& who, const std::string& amount) {
+        return o.post(who, order + "/arrived",
+            {{"once", o.new_id()}, {"payment", base::to_string(payment.payment_id)}, {"amount", amount}});
+    };
+    CHECK(arrived(member, "1500") == 403);
+    CHECK(arrived(with("free_access"), "1500") == 303);
+    o.sql("update billing.orders set full_price = 10 * total, code = 'SECRET'");
+    lacks(order, {"/refund", "/dispute", "SECRET"});
+    CHECK(has(o.shown(with("large_codes"), order), "SECRET"));
+    const back_office::fields refund{{"once", o.new_id()}, {"amount", "100"}, {"reason", "asked"}};
+    CHECK(o.post(member, order + "/refund", refund) == 403);
+    CHECK(api(member, "POST", "/v1" + order + "/refund", R"({"amount": "100", "reason": "asked"})") == 403);
+    CHECK(o.post(testkit::team_member(o, 5, {"refunds"}), order + "/refund", refund) == 404);
+    CHECK(o.post(with("refunds"), order + "/refund", refund) == 303);
+
+    const auto gift = R"({"email": "egor@example.org", "product_id": ")" + sold + "\"}";
+    lacks("/orders", {"without money"});
+    CHECK(api(member, "POST", "/v1/orders", gift) == 403);
+    CHECK(api(with("free_access"), "POST", "/v1/orders", gift) == 201);
+    o.sql("update billing.seller_courses set for_buyers_since = now()");
+    lacks("/products", {"for_buyers"});
+    CHECK(o.post(member, "/courses/5", {{"seller", shop}, {"for_buyers", "no"}}) == 403);
+    CHECK(o.post(with("free_access"), "/courses/5", {{"seller", shop}, {"for_buyers", "no"}}) == 303);
+    for (const auto* table : {"/admin/sales/csv", "/v1/ledger"}) {
+        CHECK(api(member, "GET", table) == 403);
+        CHECK(api(with("exports"), "GET", table) == 200);
+    }
+
+    CHECK(o.post(member, "/notices", {{"seller", shop}, {"notices", "each"}}) == 303);
+    const auto told = [&] {
+        o.write([&](db::transaction& tx) { tell_of_order(tx, order_id, {}); });
+        return o.one("select count(*) from billing.outbox where body like '%" +
+                     base::to_string(member.user_id) +
+                     "%sale/%'"
+                     " or body like '%sale/%" +
+                     base::to_string(member.user_id) + "%'");
+    };
+    CHECK(told() == "1");
+    o.sql("delete from accounts.team_members");
+    CHECK(told() == "1");
+}

@@ -6,6 +6,7 @@
 #include "storage/refunds.hpp"
 #include "storage/sales.hpp"
 #include "storage/strangers.hpp"
+#include "storage/team_limits.hpp"
 
 #include "coursegate/site/idempotency.hpp"
 #include "coursegate/site/input.hpp"
@@ -52,7 +53,7 @@ order order_seen(db::transaction& tx, const visitor& who, const base::uuid& orde
     auto found = find_order(tx, order_id);
     if (!found)
         throw site::not_found("There is no such order.", "order_id");
-    seller_to_see(tx, site::rights_of(who), found->seller_id);
+    hide_large_code(who, seller_to_see(tx, site::rights_of(who, right::sales), found->seller_id), *found);
     return std::move(*found);
 }
 
@@ -75,8 +76,12 @@ async::task<http::response> list_orders_route(const context& d, http::request& r
     query.finish();
     s.most = limit + 1;
     auto body = [&](db::transaction& tx) {
-        s.seller_id = seller_asked(tx, who, asked).seller_id;
-        return search_orders(tx, s);
+        const auto shop = seller_asked(tx, who, asked);
+        s.seller_id = shop.seller_id;
+        auto out = search_orders(tx, s);
+        for (auto& o : out)
+            hide_large_code(who, shop, o);
+        return out;
     };
     const auto found = co_await d.db.snapshot(body);
     co_return http::response::json(200, site::list_answer("orders", found, limit, &order::number));
@@ -101,7 +106,7 @@ async::task<http::response> give_route(const context& d, http::request& request,
     body.finish();
     const auto by = who.acting(request);
     auto count = [&](db::transaction& tx) {
-        return may_address_gift(tx, by, site::rights_of(who), gift.product_id, gift.email);
+        return may_address_gift(tx, by, who, gift.product_id, gift.email);
     };
     const bool may_ask = co_await d.db.transact(count);
     if (!may_ask)
@@ -111,7 +116,8 @@ async::task<http::response> give_route(const context& d, http::request& request,
         const auto p = find_product(tx, gift.product_id);
         if (!p)
             throw site::not_found("There is no such product.", "product_id");
-        seller_to_run(tx, site::rights_of(who), p->seller_id);
+        shop_to_run(tx, who, p->seller_id);
+        must_give(who, *p);
         return site::json_response(201, order_with_money(tx, give(tx, by, gift)));
     };
     co_return co_await site::write(d.db, d.keys, request, by, work);
@@ -131,7 +137,7 @@ async::task<http::response> refund_route(const context& d, http::request& reques
     const auto by = who.acting(request);
     auto work = [&](db::transaction& tx) {
         const auto o = order_seen(tx, who, id);
-        seller_to_run(tx, site::rights_of(who), o.seller_id);
+        shop_to_run(tx, who, o.seller_id);
         const auto m = parse_money(amount, o.total.currency);
         if (!m)
             throw site::invalid("amount", "An amount is written 1500 or 1500.50.");
@@ -155,7 +161,10 @@ async::task<http::response> list_ledger_route(const context& d, http::request& r
     const auto limit = query.limit(100, 500);
     query.finish();
     auto body = [&](db::transaction& tx) {
-        f.seller_id = seller_asked(tx, who, asked).seller_id;
+        const auto shop = seller_asked(tx, who, asked);
+        if (!site::rights_of(who).sees_all)
+            must_hold_route(who, shop);
+        f.seller_id = shop.seller_id;
         return entries(tx, f, below, limit + 1);
     };
     const auto found = co_await d.db.snapshot(body);

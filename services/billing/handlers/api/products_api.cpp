@@ -1,6 +1,7 @@
 #include "handlers/api/products_api.hpp"
 
 #include "handlers/api/shapes.hpp"
+#include "storage/team_limits.hpp"
 
 #include "coursegate/site/idempotency.hpp"
 #include "coursegate/site/input.hpp"
@@ -101,9 +102,8 @@ async::task<http::response> put_product_route(const context& d, http::request& r
     const auto by = who.acting(request);
     auto work = [&](db::transaction& tx) {
         auto p = wish;
-        p.seller_id =
-            seller_to_run(tx, site::rights_of(who), seller_asked(tx, who, asked).seller_id).seller_id;
-        save_product(tx, by, p);
+        p.seller_id = seller_asked(tx, who, asked).seller_id;
+        save_product_as(tx, by, who, p);
         return site::json_response(200, json_of(*find_product(tx, id)));
     };
     co_return co_await site::write(d.db, d.keys, request, by, work);
@@ -112,7 +112,7 @@ async::task<http::response> put_product_route(const context& d, http::request& r
 async::task<http::response> list_codes_route(const context& d, http::request& request, const visitor& who)
 {
     const auto asked = seller_in(request);
-    auto body = [&](db::transaction& tx) { return codes_of(tx, seller_asked(tx, who, asked).seller_id); };
+    auto body = [&](db::transaction& tx) { return codes_for(tx, who, seller_asked(tx, who, asked)); };
     const auto found = co_await d.db.snapshot(body);
     co_return http::response::json(200, {{"codes", json_of(found)}});
 }
@@ -128,9 +128,8 @@ async::task<http::response> put_code_route(const context& d, http::request& requ
     const auto by = who.acting(request);
     auto work = [&](db::transaction& tx) {
         auto c = wish;
-        c.seller_id =
-            seller_to_run(tx, site::rights_of(who), seller_asked(tx, who, asked).seller_id).seller_id;
-        save_code(tx, by, c);
+        c.seller_id = seller_asked(tx, who, asked).seller_id;
+        save_code_as(tx, by, who, c);
         return site::json_response(200, json_of(*find_code(tx, c.seller_id, c.code)));
     };
     co_return co_await site::write(d.db, d.keys, request, by, work);

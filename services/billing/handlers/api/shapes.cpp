@@ -49,7 +49,7 @@ money money_in(site::body_reader& body)
 seller seller_asked(
     db::transaction& tx, const site::visitor& who, const std::optional<std::string>& seller_id)
 {
-    const auto may = site::rights_of(who);
+    const auto may = site::rights_of(who, site::right::sales);
     if (seller_id)
         return seller_to_see(tx, may, site::checked_uuid(*seller_id, "seller_id"));
     auto all = sellers(tx, may);

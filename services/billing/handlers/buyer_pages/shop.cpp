@@ -123,7 +123,7 @@ struct product_view
 
 bool sees_drafts(const visitor& who, const product& p)
 {
-    const auto may = site::rights_of(who);
+    const auto may = site::rights_of(who, site::right::sales);
     return std::ranges::any_of(p.contents, [&](const content& c) { return may.sees(c.course_id); });
 }
 

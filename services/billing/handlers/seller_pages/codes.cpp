@@ -97,7 +97,7 @@ async::task<http::response> show_codes(const context& d, const visitor& who, std
             return std::vector<promo_code>();
         products = products_of(tx, shops.now().seller_id);
         accounts = accounts_of(tx, shops.now().seller_id);
-        return codes_of(tx, shops.now().seller_id);
+        return codes_for(tx, who, shops.now());
     };
     const auto found = co_await d.db.snapshot(body);
     if (shops.none())
@@ -112,6 +112,7 @@ async::task<http::response> show_codes(const context& d, const visitor& who, std
         typed = typed_again(*changed, words.seen_by);
     auto data = with_tabs(site::json_of(typed), words, shops, "/codes");
     data["none"] = found.empty();
+    data["large_codes"] = holds(who, shops.now(), right::large_codes);
     if (fault.field == "percent" || fault.field == "less.amount")
         fault.field = "less";
     else if (fault.field == "product_id")
@@ -183,7 +184,7 @@ async::task<http::response> save_code_form(const context& d, http::request& requ
                 c = known;
         c.code_id = id;
         c.seller_id = shops.now().seller_id;
-        save_code(tx, by, understood_code(std::move(c), typed, seen_by));
+        save_code_as(tx, by, who, understood_code(std::move(c), typed, seen_by));
         path = shops.path("/codes");
     };
     const auto fault = co_await site::find_fault(d.pages, who, d.db.transact(body));
@@ -202,10 +203,10 @@ async::task<http::response> switch_code_form(const context& d, http::request& re
     const auto by = who.acting(request);
     auto body = [&](db::transaction& tx) {
         const auto shops = shops_of(tx, who, seller);
-        for (auto& c : codes_of(tx, shops.now().seller_id))
+        for (auto& c : codes_for(tx, who, shops.now()))
             if (c.code_id == id && c.is_on != is_on) {
                 c.is_on = is_on;
-                save_code(tx, by, c);
+                save_code_as(tx, by, who, c);
             }
         return shops.path("/codes");
     };

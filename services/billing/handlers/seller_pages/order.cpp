@@ -34,6 +34,9 @@ struct whole_order
     bool has_buyer_left = false;
     std::optional<missing_enrolment> to_enrol;
     bool is_self_employed = false; // the seller
+    bool may_refund = false;       // the visitor, as the next two
+    bool may_give = false;
+    bool sees_buyer = false;
 
     // What is neither refunded nor disputed; 0 for a payment that has not succeeded.
     money left_of(const payment& p) const
@@ -51,6 +54,12 @@ whole_order read_whole_order(db::transaction& tx, const visitor& who, const base
 {
     whole_order out;
     out.order = order_to_run(tx, who, order_id);
+    out.may_refund = holds(who, find_seller(tx, out.order.seller_id).value(), right::refunds);
+    const auto sold = find_product(tx, out.order.product_id).value();
+    out.may_give = may_give(who, sold);
+    const auto helps = site::rights_of(who, right::students);
+    out.sees_buyer =
+        std::ranges::any_of(sold.contents, [&](const content& c) { return helps.sees(c.course_id); });
     out.request = refund_standing_of(tx, out.order);
     out.payments = payments_of(tx, order_id);
     out.refunds = refunds_of(tx, order_id);
@@ -222,7 +231,7 @@ order order_to_run(db::transaction& tx, const visitor& who, const base::uuid& or
     auto found = find_order(tx, order_id);
     if (!found)
         throw site::not_found("There is no such order.", "id");
-    seller_to_run(tx, site::rights_of(who), found->seller_id);
+    hide_large_code(who, shop_to_run(tx, who, found->seller_id), *found);
     return std::move(*found);
 }
 
@@ -242,8 +251,8 @@ async::task<http::response> show_order(
         {"orders_path", std::string(sales_path) + "/orders" + seller},
         {"entries_path",
             std::string(sales_path) + "/entries" + seller + "&order=" + base::to_string(order_id)},
-        {"student_path", "/admin/students/" + base::to_string(o.user_id)},
-        {"once", base::to_string(base::new_uuid())}};
+        {"student_path", w.sees_buyer ? "/admin/students/" + base::to_string(o.user_id) : std::string()},
+        {"may_refund", w.may_refund}, {"may_give", w.may_give}, {"once", base::to_string(base::new_uuid())}};
     data["total"] = o.is_given ? std::string() : words.sum(o.total);
     if (o.full_price.parts != o.total.parts && !o.is_given)
         data["full_price"] = words.sum(o.full_price);
@@ -262,7 +271,7 @@ async::task<http::response> show_order(
     data["awaited"] = words.awaited(w);
     data["stuck"] = words.stuck(w);
     data["disputes"] = words.disputes(w);
-    data["is_open"] = o.state == order_state::open;
+    data["may_cancel"] = o.state == order_state::open && (w.may_refund || w.missing == o.total);
     data["waits"] = std::ranges::any_of(w.refunds, // the page waits for the provider's answer
         [](const refund& r) { return r.state == refund_state::decided || r.state == refund_state::sent; });
     if (o.state == order_state::open && w.missing.parts > 0 && w.missing.parts < o.total.parts)

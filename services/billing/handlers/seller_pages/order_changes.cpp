@@ -109,7 +109,12 @@ async::task<http::response> cancel_form(const context& d, http::request& request
     const auto call = site::once_per_form(who, request, f);
     f.finish();
     const auto by = who.acting(request);
-    const order_change change = [&](db::transaction& tx, const order& o) { cancel(tx, by, o.order_id); };
+    const order_change change = [&](db::transaction& tx, const order& o) {
+        if (const auto now = locked_order(tx, o.order_id);
+            now.state == order_state::open && lacking(tx, now) != now.total) // money goes back
+            must_hold(who, find_seller(tx, o.seller_id).value(), right::refunds);
+        cancel(tx, by, o.order_id);
+    };
     co_return co_await change_order(d, request, who, call, change, no_refund);
 }
 
@@ -124,6 +129,7 @@ async::task<http::response> arrived_form(const context& d, http::request& reques
     const auto by = who.acting(request);
     const order_change change = [&](db::transaction& tx, const order& o) {
         must_be_of_order(is_among(payments_of(tx, o.order_id), &payment::payment_id, payment_id));
+        must_give(who, find_product(tx, o.product_id).value()); // only staff's word says that money came
         confirm_by_hand(tx, by, payment_id, typed_amount(amount, o.total.currency));
     };
     co_return co_await change_order(d, request, who, call, change, no_refund);

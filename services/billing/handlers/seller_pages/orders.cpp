@@ -88,7 +88,7 @@ async::task<http::response> show_orders(const context& d, const visitor& who, or
                         (wish.state.empty() ? "" : "&state=" + wish.state) +
                         "&before=" + std::to_string(found.back().number);
     for (const auto& p : products)
-        if (!p.contents.empty())
+        if (!p.contents.empty() && may_give(who, p))
             data["products"].push_back({{"value", base::to_string(p.product_id)}, {"text", p.title},
                 {"chosen", wish.given == base::to_string(p.product_id)}});
     data["may_give"] = !data["products"].empty();
@@ -132,11 +132,12 @@ async::task<http::response> give_form(const context& d, http::request& request, 
         const auto p = find_product(tx, gift.product_id);
         if (!p || p->seller_id != shops.now().seller_id)
             throw wrong("product", say("There is no such product."));
+        must_give(who, *p);
         gift.email = email;
         give(tx, by, gift);
     };
     auto count = [&](db::transaction& tx) {
-        if (!may_address_gift(tx, by, site::rights_of(who), site::checked_uuid(typed.given, "product"),
+        if (!may_address_gift(tx, by, who, site::checked_uuid(typed.given, "product"),
                 site::checked_email(typed.given_to, "email")))
             throw too_many_strangers();
     };

@@ -65,13 +65,18 @@ overview read_overview(db::transaction& tx, const visitor& who, const std::optio
     out.funnel = funnel_of(tx, id, days.front());
     out.products = products_of(tx, id);
     out.accounts = accounts_of(tx, id);
-    out.awaited = awaited_by_hand(tx, id);
-    out.stuck = stuck_refunds(tx, id);
-    out.doubles = double_purchases(tx, id);
-    out.differences = differences_of(tx, id);
+    // What needs attention is read only for those who may see to it.
+    if (site::rights_of(who, right::free_access).changes_any())
+        out.awaited = awaited_by_hand(tx, id);
+    if (holds(who, out.shops.now(), right::refunds)) {
+        out.requests = waiting_requests(tx, id);
+        out.stuck = stuck_refunds(tx, id);
+        out.doubles = double_purchases(tx, id);
+    }
+    if (out.shops.is_owner())
+        out.differences = differences_of(tx, id);
     out.unowned = unowned(tx, id);
-    out.courses_left = courses_to_sell(tx, site::rights_of(who));
-    out.requests = waiting_requests(tx, id);
+    out.courses_left = courses_to_sell(tx, site::rights_of(who, right::owner));
     out.has_terms = terms_of(tx, id).has_value();
     out.waits_for_terms = waits_for_terms(tx, id);
     out.notices = notices_for(tx, id, who.user_id);
@@ -83,7 +88,7 @@ struct first_step
 {
     bool is_done = false;
     std::string_view what, way; // the sentence, and its button
-    std::string path;
+    std::string path;           // empty: the step is the owner's, and a member reads it
 };
 
 std::vector<first_step> first_steps(const overview& o)
@@ -96,13 +101,16 @@ std::vector<first_step> first_steps(const overview& o)
     const bool is_paid = has_sold || std::ranges::any_of(o.accounts, &seller_account::is_on);
     const auto offer =
         o.products.empty() ? o.shops.path("/new-product") : path_of_offer(o.products.front().product_id);
+    const auto owners = [&](std::string_view page) {
+        return o.shops.is_owner() ? o.shops.path(page) : std::string();
+    };
     std::vector<first_step> out{
         {is_priced, say("Say what you sell, and for how much"), say("Make a product"), offer},
-        {is_paid, say("Choose how you get paid"), say("Choose"), o.shops.path("/money")},
+        {is_paid, say("Choose how you get paid"), say("Choose"), owners("/money")},
         {is_on_sale, say("Put the product on sale"), say("To the product"), offer}};
     if (o.has_terms || o.waits_for_terms) // an older seller goes on selling, and is asked among the needs
         out.insert(out.end() - 1,
-            {o.has_terms, say("Say who sells, and on which terms"), say("Fill in"), o.shops.path("/terms")});
+            {o.has_terms, say("Say who sells, and on which terms"), say("Fill in"), owners("/terms")});
     return out;
 }
 
@@ -137,11 +145,11 @@ struct overview_writer : shop_words
         bool is_next = true;
         for (const auto& s : steps) {
             nlohmann::json one{{"is_done", s.is_done}, {"sentence", text(s.what)}, {"path", s.path}};
-            if (!s.is_done && std::exchange(is_next, false))
+            if (!s.is_done && !s.path.empty() && std::exchange(is_next, false))
                 one["way"] = text(s.way);
             out.push_back(std::move(one));
         }
-        return is_next ? nlohmann::json::array() : out;
+        return std::ranges::all_of(steps, &first_step::is_done) ? nlohmann::json::array() : out;
     }
 
     nlohmann::json needs() const
@@ -156,7 +164,7 @@ struct overview_writer : shop_words
             add(text(say("The buyer of order {number} asks for the money back"),
                     {{"number", std::to_string(r.number)}}),
                 r.reason, path_of_order(r.order_id), say("To the order"));
-        if (!o.has_terms && !o.waits_for_terms)
+        if (o.shops.is_owner() && !o.has_terms && !o.waits_for_terms)
             add(text(say("Say who sells, and on which terms")),
                 text(say("Buyers look for an offer and refund terms before they pay.")),
                 o.shops.path("/terms"), say("Fill in"));
@@ -174,7 +182,7 @@ struct overview_writer : shop_words
                         {"number", std::to_string(twice.number)}}),
                 twice.email + " · " + twice.title, path_of_order(twice.order_id), say("Send it back"));
         for (const auto& a : o.accounts)
-            if (a.is_on && !a.trouble.empty())
+            if (o.shops.is_owner() && a.is_on && !a.trouble.empty())
                 add(text(say("{provider} refuses your keys"), {{"provider", provider(a.provider)}}),
                     a.trouble,
                     std::string(sales_path) + "/money/" + a.provider +
@@ -271,6 +279,7 @@ async::task<http::response> show_overview(
     data["any_needs"] = !data["needs"].empty();
     data["has_sold"] = o.month.orders > 0 || o.month.earned != 0;
     data["adds_up"] = o.unowned.empty();
+    data["may_export"] = holds(who, o.shops.now(), right::exports);
     data["several"] = o.currencies.size() > 1;
     for (const auto c : o.currencies)
         data["currencies"].push_back({{"name", std::string(to_string(c))}, {"chosen", c == o.in},
@@ -301,6 +310,8 @@ async::task<http::response> sales_overview(const context& d, http::request& requ
     const auto in = query.text("currency").value_or("");
     query.finish();
     const site::fault nothing;
+    if (asked == "new") // for an author who works in others' shops, too
+        co_return co_await first_visit(d, who, std::nullopt, nothing);
     co_return co_await show_overview(d, who, asked, in, nothing);
 }
 

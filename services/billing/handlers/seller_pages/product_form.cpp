@@ -133,7 +133,7 @@ product product_to_change(db::transaction& tx, const visitor& who, const base::u
     auto found = find_product(tx, product_id);
     if (!found)
         throw site::not_found("There is no such product.", "id");
-    seller_to_run(tx, site::rights_of(who), found->seller_id);
+    shop_to_run(tx, who, found->seller_id);
     return std::move(*found);
 }
 
@@ -234,7 +234,7 @@ async::task<http::response> show_form(const context& d, const visitor& who, std:
     data["heading"] = f.saved ? f.saved->title : words.text(say("A new product"));
     if (f.saved) {
         data["link"] = d.site_url + path_of_product(product_id);
-        data["terms_form"] = f.has_terms ? std::string() : f.shops.path("/terms");
+        data["terms_form"] = f.has_terms || !f.shops.is_owner() ? std::string() : f.shops.path("/terms");
         data["saved"] = card_of(words, *f.saved, f.parts, who);
         data["saved"]["is_on_sale"] = f.saved->state == "on_sale";
         data["saved"]["how_it_opens"] = how_it_opens(words, f.saved->opens);
@@ -311,7 +311,7 @@ async::task<http::response> save_product_form(const context& d, http::request& r
         auto p = find_product(tx, id).value_or(product{});
         p.product_id = id;
         p.seller_id = shops_of(tx, who, seller).now().seller_id;
-        save_product(tx, by, understood_product(std::move(p), typed, seen_by));
+        save_product_as(tx, by, who, understood_product(std::move(p), typed, seen_by));
     };
     const auto fault = co_await site::find_fault(d.pages, who, d.db.transact(body));
     if (!fault.empty())
@@ -332,7 +332,7 @@ async::task<http::response> product_state_form(const context& d, http::request& 
     auto body = [&](db::transaction& tx) {
         auto p = product_to_change(tx, who, id);
         p.state = state;
-        save_product(tx, by, p);
+        save_product_as(tx, by, who, p);
     };
     const auto fault = co_await site::find_fault(d.pages, who, d.db.transact(body));
     if (!fault.empty())

@@ -107,6 +107,7 @@ async::task<http::response> products_page(const context& d, http::request& reque
         nlohmann::json one{{"course_title", c.title}, {"is_for_buyers", c.for_buyers_since.has_value()},
             {"path", std::string(sales_path) + "/courses/" + std::to_string(c.course_id)}};
         if (c.for_buyers_since) {
+            one["may_free"] = site::rights_of(who, right::free_access).changes(c.course_id);
             one["since"] = words.day(*c.for_buyers_since);
             one["free_lessons_path"] = "/admin/courses/" + std::to_string(c.course_id) + "/free-lessons";
             one["modules"] = lessons_to_leave_free(c, outlines.at(c.course_id));
@@ -148,6 +149,8 @@ async::task<http::response> for_buyers_form(const context& d, http::request& req
             throw site::not_found("Nobody sells this course.", "course");
         title = course->title;
         const bool switches = yes != course->for_buyers_since.has_value();
+        if (course->for_buyers_since || !free.empty()) // lessons may become free
+            must_give(who, course_id);
         to_ask.clear();
         if (switches && yes && !has_answered)
             to_ask = products_of_course(tx, course_id);

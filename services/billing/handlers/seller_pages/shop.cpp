@@ -14,12 +14,14 @@ namespace {
 
 using texts::say;
 
+constexpr std::string_view owners_tab = "/money"; // keys and payouts
+
 constexpr auto sales_tabs = std::to_array<std::pair<std::string_view, std::string_view>>({
     {"", say("Overview")},
     {"/orders", say("Orders")},
     {"/products", say("Products")},
     {"/codes", say("Promo codes")},
-    {"/money", say("Payment")},
+    {owners_tab, say("Payment")},
 });
 
 } // namespace
@@ -79,11 +81,15 @@ std::string run_shops::path(std::string_view page) const
 
 run_shops shops_of(db::transaction& tx, const visitor& who, const std::optional<std::string>& asked)
 {
-    const auto may = site::rights_of(who);
     run_shops out;
-    for (auto& s : sellers(tx, may)) // staff may see sellers that they may not change
-        if (std::ranges::all_of(s.courses, [&](const sold_course& c) { return may.changes(c.course_id); }))
-            out.all.push_back(std::move(s));
+    out.all = sellers(tx, site::rights_of(who, right::sales));
+    // Staff may see sellers that they may not change.
+    std::erase_if(out.all, [&](const seller& s) { return !holds(who, s, right::sales); });
+    const auto others =
+        std::ranges::stable_partition(out.all, [&](const seller& s) { return holds(who, s, right::owner); });
+    out.owned = out.all.size() - others.size();
+    out.can_open_own =
+        out.owned == 0 && !out.none() && !courses_to_sell(tx, site::rights_of(who, right::owner)).empty();
     if (asked) {
         const auto id = site::checked_uuid(*asked, "seller");
         const auto found = std::ranges::find(out.all, id, &seller::seller_id);
@@ -91,6 +97,8 @@ run_shops shops_of(db::transaction& tx, const visitor& who, const std::optional<
             throw site::not_found("There is no such seller.", "seller");
         out.at = static_cast<std::size_t>(found - out.all.begin());
     }
+    if (!out.none())
+        must_hold_route(who, out.now());
     return out;
 }
 
@@ -98,13 +106,17 @@ nlohmann::json with_tabs(
     nlohmann::json data, const shop_words& words, const run_shops& shops, std::string_view page)
 {
     for (const auto& [path, name] : sales_tabs)
-        data["tabs"].push_back(
-            {{"path", shops.path(path)}, {"name", words.text(name)}, {"chosen", path == page}});
+        if (shops.is_owner() || path != owners_tab)
+            data["tabs"].push_back(
+                {{"path", shops.path(path)}, {"name", words.text(name)}, {"chosen", path == page}});
     auto other = shops;
-    for (other.at = 0; shops.all.size() > 1 && other.at < shops.all.size(); ++other.at)
-        data["shops"].push_back(
-            {{"path", other.path(page)}, {"name", other.now().name}, {"chosen", other.at == shops.at}});
-    data["has_shops"] = shops.all.size() > 1;
+    for (other.at = 0; other.at < shops.all.size(); ++other.at)
+        data["shops"].push_back({{"path", other.path(other.is_owner() || page != owners_tab ? page : "")},
+            {"name", other.now().name}, {"chosen", other.at == shops.at}});
+    data["has_shops"] = shops.all.size() > 1 || shops.can_open_own;
+    data["can_open_own"] = shops.can_open_own;
+    data["is_owner"] = shops.is_owner();
+    data["shop_name"] = shops.now().name;
     data["seller"] = base::to_string(shops.now().seller_id);
     return data;
 }

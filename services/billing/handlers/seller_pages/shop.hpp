@@ -3,7 +3,7 @@
 
 #include "domain/money.hpp"
 #include "handlers/context.hpp"
-#include "storage/sellers.hpp"
+#include "storage/team_limits.hpp"
 
 #include "coursegate/site/idempotency.hpp"
 #include "coursegate/site/page_form.hpp"
@@ -42,16 +42,19 @@ struct shop_words : site::page_words
 // The shops that the visitor runs, and the shop that the page shows.
 struct run_shops
 {
-    std::vector<seller> all;
+    std::vector<seller> all; // the visitor's own first, then those where the visitor is in the team
     std::size_t at = 0;
+    std::size_t owned = 0;     // how many of `all` are the visitor's own
+    bool can_open_own = false; // the visitor works in others' shops only, and has a course that nobody sells
 
     bool none() const { return all.empty(); }
+    bool is_owner() const { return at < owned; }
     const seller& now() const { return all.at(at); }
     // "/admin/sales/codes", with ?seller= if the visitor runs several shops.
     std::string path(std::string_view page) const;
 };
-// `asked`: the `seller` parameter of the query or form; nothing: the first shop. Throws `refused` (not_found)
-// for a shop that the visitor does not run.
+// `asked`: the `seller` parameter of the query or form; nothing: the first shop. Throws `refused`: not_found
+// for a shop that the visitor does not run, forbidden if the visitor lacks the route's right there.
 run_shops shops_of(db::transaction& tx, const visitor& who, const std::optional<std::string>& asked);
 
 // Adds the tabs to `data`; `page` ("/codes") is the selected tab.

@@ -33,7 +33,7 @@ seller_wish sent_wish(site::form& f)
 async::task<http::response> first_visit(
     const context& d, const visitor& who, std::optional<seller_wish> typed, site::fault fault)
 {
-    auto body = [&](db::transaction& tx) { return courses_to_sell(tx, site::rights_of(who)); };
+    auto body = [&](db::transaction& tx) { return courses_to_sell(tx, site::rights_of(who, right::owner)); };
     const auto courses = co_await d.db.read_once(body);
     seller_wish usual;
     usual.name = who.first_name + (who.last_name.empty() ? "" : " " + who.last_name);
@@ -41,6 +41,7 @@ async::task<http::response> first_visit(
     const auto wish = typed.value_or(usual);
     nlohmann::json data{{"seller_name", wish.name}, {"contact", wish.contact}, {"none", courses.empty()},
         {"once", base::to_string(base::new_uuid())}};
+    data["waits_for_owner"] = courses.empty() && !who.teams.empty();
     point_out(data, fault, {"name", "contact", "courses"});
     for (const auto& c : courses)
         data["courses"].push_back({{"course_id", c.course_id}, {"course_title", c.title},

@@ -43,7 +43,7 @@ product product_with_story(db::transaction& tx, const visitor& who, const base::
     auto found = find_product(tx, product_id);
     if (!found)
         throw site::not_found("There is no such product.", "id");
-    seller_to_run(tx, site::rights_of(who), found->seller_id);
+    shop_to_run(tx, who, found->seller_id);
     return std::move(*found);
 }
 
