@@ -2,6 +2,7 @@
 #include "handlers/context.hpp"
 #include "storage/lease_ends.hpp"
 #include "storage/tasks.hpp"
+#include "storage/workers.hpp"
 
 #include "coursegate/db/listener.hpp"
 #include "coursegate/runtime/accounts.hpp"
@@ -44,6 +45,8 @@ try {
     site::inner_server server{daemon, inner, pages, routes(d)};
     daemon.every(std::chrono::hours(1), "old-files",
         [&db]() -> async::task<void> { co_await db.transact(forget_old_files); });
+    daemon.every(std::chrono::minutes(5), "waiting-work",
+        [&db]() -> async::task<void> { co_await db.transact(tell_of_waiting); });
     daemon.every(std::chrono::minutes(5), "stored-bytes", [&db, &limits]() -> async::task<void> {
         auto body = [&](db::transaction& tx) { measure_stored(tx, limits); };
         co_await db.transact(body);

@@ -53,8 +53,24 @@ constexpr db::statement mark_silent{"fulfilment.mark_silent", R"(
 constexpr db::statement select_told_of_silence{"fulfilment.who_hears_of_silence", R"(
     select distinct on (r.user_id) r.user_id, p.course_id
     from fulfilment.lease_ends l join fulfilment.tasks t using (task_id) join fulfilment.packages p using (package_id)
-    join accounts.v_roles r on r.role = 'author' and r.course_id = p.course_id
+    cross join fulfilment.checkers_of(p.course_id) r
     where l.worker_id = $1 and l.ended_at > $2 and l.outcome = 'expired' order by r.user_id, p.course_id)"};
+
+// Of two instances, the second finds the first one's row and tells nothing.
+constexpr db::statement take_waiting{"fulfilment.who_hears_of_waiting", R"(
+    with waiting as (
+      select p.course_id, count(*)::int as n, min(t.created_at) as since
+      from fulfilment.tasks t join fulfilment.packages p using (package_id)
+      where t.state = 'waiting' group by p.course_id having min(t.created_at) < now() - interval '10 minutes'),
+    told as (
+      insert into fulfilment.waiting_notices as last (course_id, told_at) select course_id, now() from waiting order by 1
+      on conflict (course_id) do update set told_at = now()
+      where last.told_at < now() - interval '1 day'
+        or last.told_at < (select since from waiting where course_id = last.course_id)
+      returning course_id, told_at)
+    select c.user_id, course_id, told_at, n, coalesce(h.title, '') as title
+    from told join waiting using (course_id) left join catalog.v_course_heads h using (course_id)
+    cross join fulfilment.checkers_of(course_id) c)"};
 
 constexpr db::statement count_silent{"fulfilment.count_silent",
     "select count(*)::int as n from fulfilment.workers where silent_since is not null"};
@@ -99,6 +115,21 @@ int note_silent(db::transaction& tx)
         }
     }
     return db::get<int>(tx.exec(count_silent)[0], "n");
+}
+
+void tell_of_waiting(db::transaction& tx)
+{
+    for (const auto& r : tx.exec(take_waiting)) {
+        const auto course_id = db::get<std::int64_t>(r, "course_id");
+        events::notice_wanted n(db::get<base::uuid>(r, "user_id"),
+            "work/" + std::to_string(course_id) + "/" +
+                base::to_iso8601(db::get<base::time_point>(r, "told_at")),
+            say("Homework waits for you"), say("“{course}”, in line: {n}"),
+            {{"course", db::get<std::string>(r, "title")}, {"n", std::to_string(db::get<int>(r, "n"))}});
+        n.leads_to(path_of_tasks(), say("To the tasks"));
+        n.course_id = course_id;
+        outbox::add(tx, service, n);
+    }
 }
 
 } // namespace coursegate::fulfilment

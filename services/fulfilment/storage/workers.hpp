@@ -41,8 +41,13 @@ std::vector<worker_score> scoreboard(
 // Records that the worker was seen. Writes the row at most once a second.
 void note_worker(db::transaction& tx, const worker& seen);
 
-// Marks workers as silent that let a lease expire and have not called for two lease periods, and notifies the
-// authors of the affected courses. Returns how many workers are silent now.
+// Marks workers as silent that let a lease expire and have not called for two lease periods, and notifies those
+// who check homework in the affected courses. Returns how many workers are silent now.
 int note_silent(db::transaction& tx);
+
+// Tells those who check homework in a course that a task has waited there for ten minutes. The next notice
+// comes when that line was cleared and a new one waits, or a day later. After a crash before COMMIT, the next
+// call tells.
+void tell_of_waiting(db::transaction& tx);
 
 } // namespace coursegate::fulfilment

@@ -1,5 +1,6 @@
 // What a buyer and an author do on their pages, as web-gateway passes it on.
 #include "handlers/context.hpp"
+#include "storage/workers.hpp"
 #include "workshop.hpp"
 
 #include "coursegate/slices/slices.hpp"
@@ -197,4 +198,38 @@ TEST_CASE("an author makes a package, and reads which number was wrong", "[pages
     CHECK_THAT(o.page(o.clara, path), Contains(">Topic</label>")); // as buyers see it
     typed[0].second = "6";
     CHECK(o.gateway.post(o.clara, path, typed).status >= 403); // somebody else's
+}
+
+TEST_CASE("a member with the right to homework hears that work waits, and does it", "[team]")
+{
+    front_office o;
+    const auto curator = testkit::team_member(o, 5, {"homework"});
+    const auto seller = testkit::team_member(o, 5, {"sales"});
+    const auto told = [&](const std::string& later) {
+        o.jump(later);
+        o.sql("update fulfilment.waiting_notices set told_at = told_at - interval '" + later + "'");
+        o.in(tell_of_waiting);
+        return o.one("select count(*) from fulfilment.outbox where body like '%Homework waits%'");
+    };
+    o.add_tasks(1);
+    CHECK(told("9 minutes") == "0");
+    CHECK(told("2 minutes") == "1");
+    CHECK_THAT(o.one("select body from fulfilment.outbox order by id desc limit 1"),
+        Contains(o.text(curator.user_id)));
+    CHECK(told("1 hour") == "1");
+    CHECK(told("1 day") == "2");
+
+    CHECK(o.gateway.post(seller, "/admin/work/next", {}).status == 403);
+    const auto task = o.leads_to(o.gateway.post(curator, "/admin/work/next", {}));
+    CHECK_THAT(o.page(curator, task), Contains("/result"));
+    CHECK(o.gateway.get(seller, task).status == 404);
+    CHECK_THAT(o.page(curator, "/admin/work"), !Contains("package") && Contains("/admin/work/workers"));
+    CHECK_THAT(
+        o.page(seller, "/admin/work/packages"), Contains("Reviews") && !Contains("/admin/work/workers"));
+    CHECK(o.gateway.get(curator, "/admin/work/packages/" + o.text(o.reviews.package_id)).status == 404);
+
+    o.add_tasks(1); // a new line
+    CHECK(told("11 minutes") == "3");
+    CHECK(o.gateway.call(seller, "POST", "/v1/tasks/lease", "{}").status == 403);
+    CHECK_THAT(o.gateway.call(curator, "POST", "/v1/tasks/lease", "{}").text, Contains("second exercise"));
 }

@@ -26,10 +26,15 @@ constexpr std::chrono::hours shown_for{24 * 30};
 constexpr int tasks_on_page = 50;
 constexpr int tasks_in_section = 10;
 
-constexpr auto work_tabs = std::to_array<std::pair<std::string_view, std::string_view>>({
-    {"", say("Requests")},
-    {"/packages", say("Packages")},
-    {"/workers", say("Who works")},
+struct work_tab
+{
+    std::string_view path, title;
+    site::right needs;
+};
+constexpr auto work_tabs = std::to_array<work_tab>({
+    {"", say("Requests"), site::right::homework},
+    {"/packages", say("Packages"), site::right::sales},
+    {"/workers", say("Who works"), site::right::homework},
 });
 
 // The filters of the task list. The first shows the tasks that need attention.
@@ -105,9 +110,11 @@ http::response show_staff(const context& d, const visitor& who, std::string_view
     nlohmann::json data, const std::string& fault)
 {
     data["fault"] = fault;
-    for (const auto& [tab, title] : work_tabs)
-        data["tabs"].push_back({{"path", path_of_tasks().append(tab)},
-            {"name", d.pages.text(who.language, title)}, {"chosen", tab == path}});
+    data["sells"] = site::rights_of(who, site::right::sales).changes_any();
+    for (const auto& [tab, title, needs] : work_tabs)
+        if (site::rights_of(who, needs).is_staff())
+            data["tabs"].push_back({{"path", path_of_tasks().append(tab)},
+                {"name", d.pages.text(who.language, title)}, {"chosen", tab == path}});
     auto part = d.pages.draw(name, data, site::reader_of(who));
     part.is_wide = true;
     return site::answer_of(part, fault.empty() ? 200 : 422);
