@@ -45,7 +45,9 @@ constexpr db::statement recognise_guests{"guests.recognise", R"(
       cross join lateral (select p.written_by is null or p.written_by = w.invited_by as is_owner) t
       cross join lateral (select t.is_owner and (w.invited_by not like 'user/%'
         or w.invited_by in (p.made_by, 'user/' || p.user_id) or p.proved_at >= w.invited_at
-        or exists (select from accounts.v_roles r where 'user/' || r.user_id = w.invited_by and (r.role <> 'author'
+        or exists (select from (select user_id, role, course_id from accounts.v_roles union all
+            select user_id, 'author', course_id from accounts.v_team_members where 'students' = any (rights)) r
+          where 'user/' || r.user_id = w.invited_by and (r.role <> 'author'
           or exists (select from accounts.v_students s join learning.v_enrolments e using (stepik_user_id)
             where s.user_id = p.user_id and e.course_id = r.course_id and not exists (select from accounts.v_stepik_notes n
               where n.user_id = s.user_id and e.course_id <> all (n.courses)))))) is true as opens) o

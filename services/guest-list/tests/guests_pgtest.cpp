@@ -569,3 +569,18 @@ TEST_CASE("openapi.yaml describes the API as it answers")
     CHECK(o.gateway.call(o.clara, "DELETE", one).status == 204);
     CHECK(ask("GET", all_links, all_links, 200).at("links").at(0).at("state") == "closed");
 }
+
+TEST_CASE("a member invites guests only with the right to free access, and learns of nobody by it", "[team]")
+{
+    course_office o;
+    o.add_student("anna@example.net");
+    const auto invites = [&](const std::vector<std::string>& rights) {
+        o.sql("delete from guests.guests");
+        const auto member = testkit::team_member(o, 5, rights);
+        o.gateway.call(member, "POST", "/v1/guests", R"({"course_id": 5, "email": "anna@example.net"})");
+        return o.one("select case when user_id is null then 'waits' else 'open' end from guests.guests");
+    };
+    CHECK(invites({"students", "homework", "course", "sales"}) == "(none)");
+    CHECK(invites({"free_access"}) == "waits");
+    CHECK(invites({"free_access", "students"}) == "open");
+}
