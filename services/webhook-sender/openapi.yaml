@@ -55,6 +55,7 @@ paths:
                 url: {$ref: '#/components/schemas/WebhookUrl'}
                 types: {$ref: '#/components/schemas/WebhookTypes'}
                 course_id: {type: integer, format: int64, minimum: 1, nullable: true, description: 'Left out: every course that the owner may change, now and later.'}
+                with_contacts: {type: boolean, default: false, description: 'Events about a student or a buyer carry `email`, `first_name` and `last_name`.'}
                 state: {type: string, enum: [active, paused], default: active}
             example: {url: 'https://example.org/hooks/coursegate', types: [lesson_passed, grant_issued], course_id: 247644}
       responses:
@@ -68,6 +69,7 @@ paths:
                 url: https://example.org/hooks/coursegate
                 types: [grant_issued, lesson_passed]
                 course_id: 247644
+                with_contacts: false
                 owner: anna@example.org
                 state: active
                 off_because: null
@@ -107,6 +109,7 @@ paths:
                 url: https://example.org/hooks/coursegate
                 types: [grant_issued, lesson_passed]
                 course_id: 247644
+                with_contacts: false
                 owner: anna@example.org
                 state: active
                 off_because: null
@@ -142,6 +145,7 @@ paths:
                 url: {$ref: '#/components/schemas/WebhookUrl'}
                 types: {$ref: '#/components/schemas/WebhookTypes'}
                 course_id: {type: integer, format: int64, minimum: 1, nullable: true}
+                with_contacts: {type: boolean}
                 state: {type: string, enum: [active, paused]}
             example: {state: paused}
       responses:
@@ -210,6 +214,7 @@ paths:
                 url: https://example.org/hooks/coursegate
                 types: [grant_issued, lesson_passed]
                 course_id: 247644
+                with_contacts: false
                 owner: anna@example.org
                 state: active
                 off_because: null
@@ -413,12 +418,13 @@ components:
     DeliveryState: {type: string, enum: [waiting, delivered, given_up]}
     Webhook:
       type: object
-      required: [webhook_id, url, types, course_id, owner, state, off_because, failing_since, old_secret_until, created_at]
+      required: [webhook_id, url, types, course_id, with_contacts, owner, state, off_because, failing_since, old_secret_until, created_at]
       properties:
         webhook_id: {type: string, format: uuid}
         url: {$ref: '#/components/schemas/WebhookUrl'}
         types: {$ref: '#/components/schemas/WebhookTypes'}
         course_id: {type: integer, format: int64, nullable: true, description: 'None: every course that the owner may change.'}
+        with_contacts: {type: boolean}
         owner: {type: string, nullable: true, description: 'E-mail; none: the admin token.'}
         state: {type: string, enum: [active, paused, 'off']}
         off_because:

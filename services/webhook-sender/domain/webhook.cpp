@@ -50,11 +50,42 @@ std::string webhook_host(std::string_view url)
     return std::string(url.substr(0, url.find("://") + 3)) + std::string(host_in(url));
 }
 
-bool is_told(const webhook_settings& w, const staff_rights& owner, std::string_view type,
+right right_for(std::string_view type)
+{
+    if (type == "order_paid" || type == "refund_made")
+        return right::sales;
+    if (type == "unit_used" || type == "task_done")
+        return right::homework;
+    if (type == "lesson_passed" || type.starts_with("grant_") || type.starts_with("student_"))
+        return right::students;
+    return type == webhook_test_type ? right::exports : right::course;
+}
+
+std::set<std::string> sales_preset()
+{
+    return {"order_paid", "refund_made"};
+}
+
+std::set<std::string> learning_preset()
+{
+    return {"student_enrolled", "student_left", "lesson_passed", "grant_issued"};
+}
+
+bool owner_rights::covers(right needed, const std::optional<std::int64_t>& course_id) const
+{
+    if (course_id ? by_role.changes(*course_id) : by_role.changes_any())
+        return true;
+    return std::ranges::any_of(teams, [&](const auto& team) {
+        const auto& [id, held] = team;
+        return course_id.value_or(id) == id && held.contains(right::exports) && held.contains(needed);
+    });
+}
+
+bool is_told(const webhook_settings& w, const owner_rights& owner, std::string_view type,
     const std::optional<std::int64_t>& course_id)
 {
-    return course_id && owner.changes(*course_id) && (!w.course_id || w.course_id == course_id) &&
-           w.types.contains(std::string(type));
+    return course_id && owner.covers(right_for(type), course_id) &&
+           (!w.course_id || w.course_id == course_id) && w.types.contains(std::string(type));
 }
 
 base::secret new_webhook_secret()

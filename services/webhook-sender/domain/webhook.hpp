@@ -27,6 +27,13 @@ inline constexpr auto webhook_types =
         "student_enrolled", "student_left", "course_structure_synced", "lesson_media_changed",
         "access_rule_changed", "audit_completed", "order_paid", "refund_made", "unit_used", "task_done"});
 
+// The right that a member of a team needs, beside `exports`, to be told such events.
+right right_for(std::string_view type);
+
+// The types that the page offers with one tick.
+std::set<std::string> sales_preset();
+std::set<std::string> learning_preset();
+
 inline constexpr std::string_view webhook_test_type = "webhook_test"; // sent when the owner asks for a test
 
 inline constexpr int most_webhooks_of_person = 20;
@@ -37,6 +44,7 @@ struct webhook_settings
     std::string url;
     std::set<std::string> types;
     std::optional<std::int64_t> course_id{}; // nothing: every course that its owner may change
+    bool with_contacts = false;              // events about a person carry the e-mail and the name
 
     bool operator==(const webhook_settings&) const = default;
 };
@@ -51,8 +59,18 @@ std::set<std::string> checked_webhook_types(std::set<std::string> types, const s
 // The URL's scheme and host, without the parts that may contain a secret.
 std::string webhook_host(std::string_view url);
 
+// The rights of a webhook's owner at one moment.
+struct owner_rights
+{
+    staff_rights by_role;
+    team_rights teams{};
+
+    // Whether the owner has `needed` and `exports` in the course; without a course, in any.
+    bool covers(right needed, const std::optional<std::int64_t>& course_id) const;
+};
+
 // Whether the webhook gets such an event, given its owner's current rights.
-bool is_told(const webhook_settings& w, const staff_rights& owner, std::string_view type,
+bool is_told(const webhook_settings& w, const owner_rights& owner, std::string_view type,
     const std::optional<std::int64_t>& course_id);
 
 // ---- Signing ----

@@ -71,7 +71,8 @@ webhook_try outcome_of(const due_delivery& d, base::result<http::client_response
     std::chrono::milliseconds asked_for{0};
     if (answered.has_value()) {
         out.status = answered->status;
-        out.answer = kept_answer(std::move(answered->body));
+        if (!d.has_contacts) // an answer may repeat them
+            out.answer = kept_answer(std::move(answered->body));
         out.is_delivered = answered->status / 100 == 2;
         out.is_gone = answered->status == 410;
         asked_for = answered->retry_after().value_or(asked_for);
@@ -111,10 +112,20 @@ async::task<void> sender::stop()
 
 async::task<std::chrono::microseconds> sender::work()
 {
+    co_await drop_those_of_former_members();
     const bool unsettled = co_await note_events();
     co_await send_due();
     co_await measure();
     co_return unsettled ? unsettled_poll : poll;
+}
+
+async::task<void> sender::drop_those_of_former_members()
+{
+    const auto now = std::chrono::steady_clock::now();
+    if (now - dropped_at_ < poll)
+        co_return;
+    dropped_at_ = now;
+    co_await db_.transact(delete_webhooks_of_former_members);
 }
 
 async::task<bool> sender::note_events()
@@ -158,13 +169,13 @@ async::task<void> sender::deliver(std::shared_ptr<const due_webhook> w, const du
         t = outcome_of(
             d, base::fail(base::errc::unknown_key, "Its secret does not open any more: make a new one."));
     }
-    else if (d.course_id ? w->owner.changes(*d.course_id) : w->owner.changes_any()) {
+    else if (w->owner.covers(right_for(d.type), d.course_id)) {
         auto request = request_for(*w, d);
         auto answered = co_await web_.send(std::move(request));
         t = outcome_of(d, std::move(answered));
     }
     else
-        t.problem = "The owner of this webhook may not change the course any more.";
+        t.problem = "The owner of this webhook has no right to this event any more.";
     t.took = std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now() - began);
     count(t);
     try {

@@ -35,6 +35,7 @@ public:
 
 private:
     async::task<std::chrono::microseconds> work();
+    async::task<void> drop_those_of_former_members();
     async::task<bool> note_events(); // true: more events wait for an older transaction to end
     async::task<void> send_due();
     async::task<void> measure();
@@ -44,7 +45,7 @@ private:
     const base::keyring& keys_;
     http::client web_;
     async::gate tries_;
-    std::chrono::steady_clock::time_point measured_at_{};
+    std::chrono::steady_clock::time_point measured_at_{}, dropped_at_{};
     async::loop loop_;
 };
 

@@ -26,6 +26,19 @@ constexpr std::string_view section = "/admin/webhooks";
 constexpr int most_shown = 500;
 constexpr int rows_of_page = 50;
 
+struct preset
+{
+    const char* field;
+    std::string_view name, help;
+    std::set<std::string> (*types)();
+    right needs;
+};
+constexpr preset presets[] = {
+    {"sales", say("Sales"), say("an order is paid, money went back"), sales_preset, right::sales},
+    {"learning", say("Learning"), say("a student joined or left, passed a lesson, got a video"),
+        learning_preset, right::students},
+};
+
 std::string path_of(const base::uuid& id)
 {
     return std::string(section) + "/" + base::to_string(id);
@@ -50,6 +63,10 @@ webhook_settings typed_in(form& f)
     out.url = f.text("url");
     const auto types = f.ticked("type-");
     out.types = {types.begin(), types.end()};
+    for (const auto& p : presets)
+        if (f.text_or(p.field, "") == "on")
+            out.types.merge(p.types());
+    out.with_contacts = f.text_or("with_contacts", "") == "on";
     if (!f.text("course").empty())
         out.course_id = f.id("course");
     return out;
@@ -63,18 +80,32 @@ webhook_settings checked(const context& d, webhook_settings typed)
 }
 
 // The fields of the form, filled with `now`.
-nlohmann::json form_data(const page_words& words, const staff_rights& may,
+nlohmann::json form_data(const page_words& words, const visitor& who,
     const std::vector<course_title>& courses, const webhook_settings& now)
 {
     nlohmann::json out;
     out["url"] = now.url;
+    out["with_contacts"] = now.with_contacts;
+    const auto may = rights_as_owner(who);
     for (const auto& c : courses)
-        if (may.changes(c.course_id))
+        if (may.covers(right::exports, c.course_id))
             out["courses"].push_back(
                 {{"value", c.course_id}, {"text", c.title}, {"chosen", now.course_id == c.course_id}});
+    auto single = now.types; // those that no ticked preset stands for
+    for (const auto& p : presets) {
+        const auto types = p.types();
+        const bool is_ticked = std::ranges::includes(now.types, types);
+        if (is_ticked)
+            std::erase_if(single, [&](const std::string& type) { return types.contains(type); });
+        if (may.covers(p.needs, std::nullopt))
+            out["presets"].push_back({{"field", p.field}, {"name", words.text(p.name)},
+                {"help", words.text(p.help)}, {"ticked", is_ticked}});
+    }
+    out["singles_open"] = !single.empty() || !out.contains("presets");
     for (const auto type : webhook_types)
-        out["types"].push_back({{"type", type}, {"text", words.text(events::title_of(type))},
-            {"ticked", now.types.contains(std::string(type))}});
+        if (may.covers(right_for(type), std::nullopt))
+            out["types"].push_back({{"type", type}, {"text", words.text(events::title_of(type))},
+                {"ticked", single.contains(std::string(type))}});
     return out;
 }
 
@@ -103,7 +134,7 @@ async::task<http::response> show_list(
     };
     const auto found = co_await d.db.snapshot(body);
     const page_words words(d.pages, who);
-    auto data = form_data(words, rights_of(who), courses, typed);
+    auto data = form_data(words, who, courses, typed);
     for (const auto& w : found) {
         data["webhooks"].push_back({{"path", path_of(w.webhook_id)}, {"address", w.settings.url},
             {"course_title", course_of(words, courses, w)}, {"state_word", words.text(word_of(w.state))},
@@ -204,7 +235,7 @@ async::task<http::response> show_one(const context& d, http::request& request, c
     const bool more = drop_extra_row(found, rows_of_page);
 
     const page_words words(d.pages, who);
-    auto data = form_data(words, rights_of(who), courses, typed ? *typed : w.settings);
+    auto data = form_data(words, who, courses, typed ? *typed : w.settings);
     data["path"] = path_of(id);
     data["address"] = w.settings.url;
     data["course_title"] = course_of(words, courses, w);
@@ -245,7 +276,7 @@ async::task<http::response> webhooks_page(const context& d, http::request& reque
 {
     must_be_allowed(who);
     webhook_settings usual;
-    usual.types = {"lesson_passed", "grant_issued"};
+    usual.types = learning_preset();
     std::string done;
     if (request.query.get("deleted"))
         done = d.pages.text(who.language, say("The webhook was deleted."));
@@ -297,7 +328,11 @@ async::task<http::response> change_webhook_form(const context& d, http::request&
     const auto by = who.acting(request);
     auto body = [&](db::transaction& tx) {
         const auto wish = checked(d, typed);
-        change_webhook(tx, by, who, id, {.url = wish.url, .types = wish.types, .course_id = wish.course_id});
+        change_webhook(tx, by, who, id,
+            {.url = wish.url,
+                .types = wish.types,
+                .course_id = wish.course_id,
+                .with_contacts = wish.with_contacts});
     };
     const auto error = co_await fault_in(d.pages, who, d.db.transact(body));
     if (!error.empty())

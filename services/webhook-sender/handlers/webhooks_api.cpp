@@ -17,8 +17,9 @@ using site::json_of;
 nlohmann::json json_of(const webhook& w)
 {
     auto out = site::json_of(w);
-    out.update({{"url", w.settings.url}, {"types", w.settings.types},
-        {"course_id", json_of(w.settings.course_id)}, {"owner", json_or_null(w.owner)}});
+    out.update(
+        {{"url", w.settings.url}, {"types", w.settings.types}, {"with_contacts", w.settings.with_contacts},
+            {"course_id", json_of(w.settings.course_id)}, {"owner", json_or_null(w.owner)}});
     return out;
 }
 
@@ -67,6 +68,7 @@ async::task<http::response> create_webhook_route(const context& d, http::request
     wish.settings.types = types_in(body.optional_texts("types").value_or(std::vector<std::string>()));
     if (const auto id = body.optional_integer("course_id"))
         wish.settings.course_id = checked_id(*id, "course_id");
+    wish.settings.with_contacts = body.optional_flag("with_contacts").value_or(false);
     wish.is_paused = checked_state(body.optional_text("state").value_or("active")) == "paused";
     body.finish();
     wish.secret = new_webhook_secret();
@@ -109,6 +111,7 @@ async::task<http::response> change_webhook_route(const context& d, http::request
     changes.course_id = body.nullable_integer("course_id");
     if (changes.course_id && *changes.course_id)
         checked_id(**changes.course_id, "course_id");
+    changes.with_contacts = body.optional_flag("with_contacts");
     if (auto state = body.optional_text("state"))
         changes.state = checked_state(std::move(*state));
     body.finish();

@@ -1,6 +1,7 @@
 #include "storage/deliveries.hpp"
 
 #include "domain/refused.hpp"
+#include "storage/contacts.hpp"
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/events/notice_wanted.hpp"
@@ -15,7 +16,7 @@
 namespace coursegate::webhook_sender {
 
 BOOST_DESCRIBE_STRUCT(
-    due_delivery, (), (delivery_id, event_id, course_id, about, body, tries, first_tried_at))
+    due_delivery, (), (delivery_id, event_id, type, course_id, about, body, tries, first_tried_at))
 BOOST_DESCRIBE_STRUCT(webhook_delivery, (),
     (delivery_id, event_id, type, body, state, tries, created_at, tried_at, next_try_at, status, answer,
         problem, took_ms))
@@ -32,10 +33,8 @@ constexpr db::statement update_place{
     "webhooks.move_in_log", "update webhooks.place_in_log set xid = $1::xid8, seq = $2"};
 
 constexpr db::statement select_listening{"webhooks.listening", R"(
-    select w.webhook_id, w.types, w.course_id, w.user_id is null as by_token,
-      array(select distinct r.role from accounts.v_roles r where r.user_id = w.user_id) as roles,
-      array(select r.course_id from accounts.v_roles r where r.user_id = w.user_id and r.role = 'author') as courses
-    from webhooks.webhooks w where w.state <> 'off')"};
+    select w.webhook_id, w.types, w.course_id, w.user_id is null as by_token, r.*
+    from webhooks.webhooks w, webhooks.rights_of(w.user_id) r where w.state <> 'off')"};
 
 // Locks in id order, so that two transactions that lock several webhooks can't deadlock.
 constexpr db::statement lock_webhooks{"webhooks.lock_those_of_deliveries",
@@ -65,16 +64,17 @@ constexpr db::statement arrange{"webhooks.arrange_deliveries", R"(
 
 // Picks at random among the webhooks with due deliveries, so that each gets its turn.
 constexpr db::statement lock_ready{"webhooks.lock_with_something_due", R"(
-    select w.webhook_id, w.url, w.failing_since is not null as fails, w.secret_box,
-      case when w.old_secret_until > now() then w.old_secret_box end as old_secret_box, w.user_id is null as by_token,
-      array(select distinct r.role from accounts.v_roles r where r.user_id = w.user_id) as roles,
-      array(select r.course_id from accounts.v_roles r where r.user_id = w.user_id and r.role = 'author') as courses
+    select w.webhook_id, w.user_id, w.url, w.with_contacts, w.failing_since is not null as fails, w.secret_box,
+      case when w.old_secret_until > now() then w.old_secret_box end as old_secret_box
     from webhooks.webhooks w where w.state = 'active'
       and exists (select 1 from webhooks.deliveries d where d.webhook_id = w.webhook_id
         and d.state = 'waiting' and d.due_at <= now())
       and (select count(*) from webhooks.deliveries d where d.webhook_id = w.webhook_id
         and d.taken_until > now()) < case when w.failing_since is null then $1 else 1 end
     order by random() limit 1 for update of w skip locked)"};
+
+constexpr db::statement select_owner{
+    "webhooks.rights_of_owner", "select $1::uuid is null as by_token, * from webhooks.rights_of($1)"};
 
 // The lease of 30 seconds is longer than a try and storing its outcome may take.
 constexpr db::statement take_due{"webhooks.take_due_deliveries", R"(
@@ -85,7 +85,7 @@ constexpr db::statement take_due{"webhooks.take_due_deliveries", R"(
       where webhook_id = $1 and state = 'waiting' and due_at <= now() order by due_at, delivery_id
       limit greatest(0, $2 - (select count(*) from webhooks.deliveries
           where webhook_id = $1 and taken_until > now())))
-    returning delivery_id, event_id, course_id, about, body, tries, first_tried_at)"};
+    returning delivery_id, event_id, type, course_id, about, body, tries, first_tried_at)"};
 
 constexpr db::statement lock_webhook{"webhooks.lock_of_delivery", R"(
     select state, user_id, course_id, failing_since, failing_since is not null as fails,
@@ -138,13 +138,27 @@ constexpr db::statement delete_old{"webhooks.purge_deliveries", R"(
       limit $1)
     returning webhook_id, about)"};
 
-staff_rights rights_in(const pqxx::row& r)
+owner_rights rights_in(const pqxx::row& r)
 {
     if (db::get<bool>(r, "by_token"))
-        return all_rights();
+        return {all_rights()};
     const auto roles = db::get<std::vector<std::string>>(r, "roles");
     const auto courses = db::get<std::vector<std::int64_t>>(r, "courses");
-    return rights_of({roles.begin(), roles.end()}, {courses.begin(), courses.end()});
+    return {rights_of({roles.begin(), roles.end()}, {courses.begin(), courses.end()}),
+        teams_named(db::get<std::vector<std::string>>(r, "teams"))};
+}
+
+// Changes only the copy that is sent, so that no row keeps contacts and each try asks anew.
+void prepare_body(db::transaction& tx, const owner_rights& owner, bool with_contacts, due_delivery& d)
+{
+    const bool hides_code = d.type == "order_paid" && !owner.covers(right::large_codes, d.course_id);
+    if (!hides_code && !with_contacts)
+        return;
+    auto event = nlohmann::json::parse(d.body);
+    if (hides_code) // it may be a code that the owner may not hand out
+        event.erase("code");
+    d.has_contacts = with_contacts && add_contacts(tx, event);
+    d.body = event.dump();
 }
 
 std::string target_of(const webhook& w)
@@ -257,10 +271,11 @@ std::optional<due_webhook> take_due_deliveries(db::transaction& tx, const base::
             if (auto secret = open_webhook_secret(keys, out.webhook_id, db::get_bytes(r, box));
                 !secret.empty())
                 out.secrets.push_back(std::move(secret));
-    out.owner = rights_in(r);
+    out.owner = rights_in(tx.exec(select_owner, db::get_optional<base::uuid>(r, "user_id"))[0]);
     const int most = db::get<bool>(r, "fails") ? 1 : most_under_way;
     for (const auto& row : tx.exec(take_due, out.webhook_id, most))
-        out.deliveries.push_back(db::read<due_delivery>(row));
+        prepare_body(tx, out.owner, db::get<bool>(r, "with_contacts"),
+            out.deliveries.emplace_back(db::read<due_delivery>(row)));
     return out;
 }
 

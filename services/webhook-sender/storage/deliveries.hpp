@@ -34,7 +34,7 @@ struct listening_webhook
 {
     base::uuid webhook_id{};
     webhook_settings settings; // without the URL
-    staff_rights owner;        // as of now
+    owner_rights owner;        // as of now
 };
 std::vector<listening_webhook> listening_webhooks(db::transaction& tx);
 
@@ -55,9 +55,11 @@ struct due_delivery
 {
     std::int64_t delivery_id = 0;
     base::uuid event_id{};
+    std::string type;
     std::optional<std::int64_t> course_id{};
     std::string about;
-    std::string body;
+    std::string body; // as it is sent
+    bool has_contacts = false;
     int tries = 0; // this one included
     base::time_point first_tried_at{};
 };
@@ -66,7 +68,7 @@ struct due_webhook
     base::uuid webhook_id{};
     std::string url;
     std::vector<base::secret> secrets; // the current secret first
-    staff_rights owner;                // as of now
+    owner_rights owner;                // as of now
     std::vector<due_delivery> deliveries;
 };
 // Leases the due deliveries of one webhook. Nothing: no webhook has both a due delivery and a free slot. A

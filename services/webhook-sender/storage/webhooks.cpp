@@ -26,30 +26,31 @@ constexpr db::statement count_others{"webhooks.count_webhooks", R"(
     where webhook_id <> $3)"};
 
 constexpr db::statement insert_webhook{"webhooks.create_webhook",
-    "insert into webhooks.webhooks (webhook_id, user_id, url, types, course_id, state, secret_box)"
-    " values ($1, $2, $3, $4, $5, $6, $7)"};
+    "insert into webhooks.webhooks (webhook_id, user_id, url, types, course_id, state, secret_box, with_contacts,"
+    " of_member) values ($1, $2, $3, $4, $5, $6, $7, $8, webhooks.is_member($2, $5))"};
 
 constexpr db::statement select_seen{"webhooks.webhooks_of", R"(
-    select w.webhook_id, w.url, w.types, w.course_id, w.state, w.off_because, w.failing_since, w.created_at,
+    select w.webhook_id, w.url, w.types, w.course_id, w.with_contacts, w.state, w.off_because, w.failing_since, w.created_at,
       case when w.old_secret_until > now() then w.old_secret_until end as old_secret_until,
       coalesce((select email from accounts.v_notice_settings o where o.user_id = w.user_id), '') as owner
     from webhooks.webhooks w where ($1::boolean or w.user_id = $2) and ($3::uuid is null or w.webhook_id > $3)
     order by w.webhook_id limit $4)"};
 
 constexpr db::statement select_one{"webhooks.find_webhook", R"(
-    select w.webhook_id, w.url, w.types, w.course_id, w.state, w.off_because, w.failing_since, w.created_at,
+    select w.webhook_id, w.url, w.types, w.course_id, w.with_contacts, w.state, w.off_because, w.failing_since, w.created_at,
       case when w.old_secret_until > now() then w.old_secret_until end as old_secret_until,
       coalesce((select email from accounts.v_notice_settings o where o.user_id = w.user_id), '') as owner
     from webhooks.webhooks w where ($1::boolean or w.user_id = $2) and w.webhook_id = $3)"};
 
 constexpr db::statement lock_one{"webhooks.lock_webhook", R"(
-    select w.webhook_id, w.url, w.types, w.course_id, w.state, w.off_because, w.failing_since, w.created_at,
+    select w.webhook_id, w.url, w.types, w.course_id, w.with_contacts, w.state, w.off_because, w.failing_since, w.created_at,
       case when w.old_secret_until > now() then w.old_secret_until end as old_secret_until,
       coalesce((select email from accounts.v_notice_settings o where o.user_id = w.user_id), '') as owner
     from webhooks.webhooks w where ($1::boolean or w.user_id = $2) and w.webhook_id = $3 for update of w)"};
 
 constexpr db::statement update_settings{"webhooks.change_webhook",
-    "update webhooks.webhooks set url = $2, types = $3, course_id = $4 where webhook_id = $1"};
+    "update webhooks.webhooks set url = $2, types = $3, course_id = $4, with_contacts = $5,"
+    " of_member = webhooks.is_member(user_id, $4) where webhook_id = $1"};
 
 constexpr db::statement update_state{"webhooks.change_webhook_state",
     "update webhooks.webhooks set state = $2, off_because = null, failing_since = null where webhook_id = "
@@ -62,6 +63,12 @@ constexpr db::statement update_secret{"webhooks.replace_webhook_secret",
 
 constexpr db::statement delete_one{
     "webhooks.delete_webhook", "delete from webhooks.webhooks where webhook_id = $1"};
+
+constexpr db::statement delete_former{"webhooks.delete_those_of_former_members", R"(
+    delete from webhooks.webhooks w where of_member and not webhooks.is_member(user_id, course_id)
+      and not exists (select from accounts.v_roles r where r.user_id = w.user_id
+        and (r.role = 'admin' or (r.role = 'author' and r.course_id = coalesce(w.course_id, r.course_id))))
+    returning webhook_id, url, course_id)"};
 
 constexpr db::statement delete_left{
     "webhooks.delete_those_of_who_left", "delete from webhooks.webhooks where user_id = $1"};
@@ -106,6 +113,7 @@ webhook read_webhook(const pqxx::row& r)
     const auto types = db::get<std::vector<std::string>>(r, "types");
     out.settings.types = {types.begin(), types.end()};
     out.settings.course_id = db::get_optional<std::int64_t>(r, "course_id");
+    out.settings.with_contacts = db::get<bool>(r, "with_contacts");
     return out;
 }
 
@@ -155,6 +163,16 @@ void must_change_course(db::transaction& tx, const visitor& who, const std::opti
         throw refused(refusal::forbidden, slug::forbidden, "Webhooks are for authors and admins.");
 }
 
+void must_cover_types(const visitor& who, const webhook_settings& s)
+{
+    const auto may = rights_as_owner(who);
+    const input::sentence why{
+        std::string(texts::say("Your rights in this course do not cover some of these events."))};
+    for (const auto& type : s.types)
+        if (!may.covers(right_for(type), s.course_id))
+            throw invalid("types", why);
+}
+
 void must_fit_into_course(const others& o)
 {
     if (o.of_course >= most_webhooks_of_course)
@@ -164,10 +182,16 @@ void must_fit_into_course(const others& o)
 nlohmann::json audit_view(const webhook_settings& s, const std::string& state)
 {
     return {{"host", webhook_host(s.url)}, {"types", s.types}, {"state", state},
+        {"with_contacts", s.with_contacts},
         {"course_id", s.course_id ? nlohmann::json(*s.course_id) : nlohmann::json()}};
 }
 
 } // namespace
+
+owner_rights rights_as_owner(const visitor& who)
+{
+    return {rights_of(who, right::owner), who.teams};
+}
 
 std::string webhook_target(const base::uuid& webhook_id, const std::optional<std::int64_t>& course_id)
 {
@@ -190,13 +214,14 @@ webhook create_webhook(
     db::transaction& tx, const base::keyring& keys, const actor& by, const visitor& who, const new_webhook& w)
 {
     must_change_course(tx, who, w.settings.course_id);
+    must_cover_types(who, w.settings);
     const auto there = count(tx, who, w.webhook_id, w.settings.course_id);
     if (there.of_person >= most_webhooks_of_person)
         throw too_many("You have", most_webhooks_of_person, "url");
     must_fit_into_course(there);
     const std::string state = w.is_paused ? "paused" : "active";
     tx.exec(insert_webhook, w.webhook_id, person_of(who), w.settings.url, list_of(w.settings.types),
-        w.settings.course_id, state, sealed(keys, w.webhook_id, w.secret));
+        w.settings.course_id, state, sealed(keys, w.webhook_id, w.secret), w.settings.with_contacts);
     write_audit(tx, service, by, "webhook.create", webhook_target(w.webhook_id, w.settings.course_id),
         nullptr, audit_view(w.settings, state));
     return webhook_named(tx, who, w.webhook_id);
@@ -228,10 +253,13 @@ webhook change_webhook(db::transaction& tx, const actor& by, const visitor& who,
     now.url = changes.url.value_or(now.url);
     now.types = changes.types.value_or(now.types);
     now.course_id = changes.course_id.value_or(now.course_id);
+    now.with_contacts = changes.with_contacts.value_or(now.with_contacts);
+    if (changes.types || changes.course_id)
+        must_cover_types(who, now);
     const auto state = changes.state.value_or(before.state);
     if (now == before.settings && state == before.state)
         return before;
-    tx.exec(update_settings, webhook_id, now.url, list_of(now.types), now.course_id);
+    tx.exec(update_settings, webhook_id, now.url, list_of(now.types), now.course_id, now.with_contacts);
     if (state != before.state)
         tx.exec(update_state, webhook_id, state);
     write_audit(tx, service, by, "webhook.change", webhook_target(webhook_id, now.course_id),
@@ -256,6 +284,17 @@ void delete_webhook(db::transaction& tx, const actor& by, const visitor& who, co
     tx.exec(delete_one, webhook_id);
     write_audit(tx, service, by, "webhook.delete", webhook_target(webhook_id, w.settings.course_id),
         audit_view(w.settings, w.state), nullptr);
+}
+
+void delete_webhooks_of_former_members(db::transaction& tx)
+{
+    actor by;
+    by.who = service;
+    for (const auto& r : tx.exec(delete_former))
+        write_audit(tx, service, by, "webhook.delete",
+            webhook_target(
+                db::get<base::uuid>(r, "webhook_id"), db::get_optional<std::int64_t>(r, "course_id")),
+            {{"host", webhook_host(db::get<std::string>(r, "url"))}}, nullptr);
 }
 
 // Their webhooks tell nothing from the moment on in which their roles have ended.

@@ -42,6 +42,8 @@ struct webhook
 BOOST_DESCRIBE_STRUCT(
     webhook, (), (webhook_id, owner, state, off_because, failing_since, old_secret_until, created_at))
 
+owner_rights rights_as_owner(const visitor& who);
+
 struct new_webhook
 {
     base::uuid webhook_id{};
@@ -50,7 +52,7 @@ struct new_webhook
     base::secret secret;
 };
 // Throws `refused`: course_not_found, forbidden, too_many_webhooks. The error names the field "course_id" if
-// the course is the cause.
+// the course is the cause, and "types" (invalid_value) for events that the visitor's rights do not cover.
 webhook create_webhook(db::transaction& tx, const base::keyring& keys, const actor& by, const visitor& who,
     const new_webhook& w);
 
@@ -66,6 +68,7 @@ struct webhook_changes // a field that is not set stays unchanged
     std::optional<std::string> url{};
     std::optional<std::set<std::string>> types{};
     std::optional<std::optional<std::int64_t>> course_id{};
+    std::optional<bool> with_contacts{};
     std::optional<std::string> state{}; // active, paused
 };
 // Deliveries that wait while the webhook is paused or off are sent when it is active again. A call that
@@ -79,6 +82,10 @@ webhook replace_webhook_secret(db::transaction& tx, const base::keyring& keys, c
 
 // Deletes the webhook's deliveries too.
 void delete_webhook(db::transaction& tx, const actor& by, const visitor& who, const base::uuid& webhook_id);
+
+// Deletes the webhooks that people made in a team which they have left, with an audit row each. After a crash
+// before COMMIT the next call does it; nothing is sent to them meanwhile, because each try asks for the rights.
+void delete_webhooks_of_former_members(db::transaction& tx);
 
 // The account has ended: its webhooks go, and so does what people wrote about the person.
 void forget_person(db::transaction& tx, const base::uuid& user_id);

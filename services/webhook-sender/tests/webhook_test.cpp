@@ -89,16 +89,36 @@ TEST_CASE("a webhook is told what it asked for, as far as its owner's roles reac
 {
     const webhook_settings of_all{"", {"lesson_passed"}, std::nullopt};
     const webhook_settings of_5{"", {"lesson_passed"}, 5};
-    const auto author = rights_of({"author"}, {5, 6});
+    const std::set<std::int64_t> none;
+    const owner_rights author{rights_of({"author"}, {5, 6})};
     CHECK(is_told(of_all, author, "lesson_passed", 6));
     CHECK_FALSE(is_told(of_all, author, "lesson_passed", 7));
     CHECK_FALSE(is_told(of_all, author, "grant_issued", 6));
     CHECK(is_told(of_5, author, "lesson_passed", 5));
     CHECK_FALSE(is_told(of_5, author, "lesson_passed", 6));
-    CHECK(is_told(of_all, rights_of({"admin"}, {}), "lesson_passed", 7));
-    CHECK_FALSE(is_told(of_all, all_rights(), "lesson_passed", std::nullopt));
-    CHECK_FALSE(is_told(of_5, rights_of({"support", "ops"}, {}), "lesson_passed", 5));
-    CHECK_FALSE(is_told(of_5, rights_of({}, {}), "lesson_passed", 5));
+    CHECK(is_told(of_all, {rights_of({"admin"}, none)}, "lesson_passed", 7));
+    CHECK_FALSE(is_told(of_all, {all_rights()}, "lesson_passed", std::nullopt));
+    CHECK_FALSE(is_told(of_5, {rights_of({"support", "ops"}, none)}, "lesson_passed", 5));
+    CHECK_FALSE(is_told(of_5, {rights_of({}, none)}, "lesson_passed", 5));
+
+    const webhook_settings all{"", {webhook_types.begin(), webhook_types.end()}, std::nullopt};
+    const auto told = [&](std::set<right> held) {
+        const owner_rights member{{}, {{5, std::move(held)}, {6, {right::exports}}}};
+        std::string out;
+        for (const auto type : webhook_types) {
+            CHECK_FALSE(is_told(all, member, type, 6));
+            if (is_told(all, member, type, 5))
+                out.append(type).append(" ");
+        }
+        return out;
+    };
+    CHECK(told({right::students, right::homework, right::course, right::sales}).empty());
+    CHECK(told({right::exports, right::sales}) == "order_paid refund_made ");
+    CHECK(told({right::exports, right::homework}) == "unit_used task_done ");
+    CHECK(told({right::exports, right::students}) ==
+          "lesson_passed grant_issued grant_failed grant_revoked student_enrolled student_left ");
+    CHECK(told({right::exports, right::course}) ==
+          "course_structure_synced lesson_media_changed access_rule_changed audit_completed ");
 }
 
 TEST_CASE("an answer is kept as far as it is text")

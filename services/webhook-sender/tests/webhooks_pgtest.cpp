@@ -380,3 +380,53 @@ TEST_CASE("who has left takes their webhooks along")
     CHECK(o.count("webhooks.webhooks") == 1);
     CHECK(o.count("webhooks.webhooks where user_id is null") == 1);
 }
+
+TEST_CASE("a member's webhook has a preset and contacts of students only, and goes when the member leaves",
+    "[team]")
+{
+    office o;
+    const auto member = testkit::team_member(o, 5, {"exports", "students"});
+    const auto make = [&](const std::string& preset) {
+        return o.gateway.post(member, "/admin/webhooks",
+            {{"once", office::once()}, {"url", o.there.url()}, {"course", "5"}, {preset, "on"},
+                {"with_contacts", "on"}});
+    };
+    CHECK_FALSE(says(o.gateway.get(member, "/admin/webhooks"), "order_paid"));
+    CHECK(make("sales").status == 422);
+    REQUIRE(make("learning").status == 200);
+    CHECK(o.one("select types from webhooks.webhooks") ==
+          "{grant_issued,lesson_passed,student_enrolled,student_left}");
+    const auto page =
+        o.gateway.get(member, "/admin/webhooks/" + o.one("select webhook_id from webhooks.webhooks"));
+    CHECK(says(page, "name=\"learning\" checked"));
+    CHECK(says(page, "name=\"with_contacts\" checked"));
+    CHECK_FALSE(says(page, "name=\"type-lesson_passed\" checked"));
+
+    // 900 is a student. 901 is only a guest, 902 has another author's note of the number, and 903 has left the site.
+    o.sql(R"(
+    insert into accounts.users (id, email, first_name, stepik_user_id, stepik_courses, deleted_at)
+    select gen_random_uuid(), n || '@example.net', 'Anna', n, case n when 902 then '{6}'::bigint[] end,
+      case n when 903 then now() end from generate_series(900, 903) n;
+    insert into learning.enrolments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, found_by)
+    select 5, n, now(), now(), false, gen_random_uuid() from unnest('{900,902,903}'::int[]) n)");
+    for (int student = 900; student <= 903; ++student)
+        o.happens(student, 5, "grant_issued");
+    o.there.answer = [](const program::request&) { return 200; };
+    sending now(o);
+    now.until([&] { return o.deliveries("state = 'delivered'") == 4; });
+    for (const auto& r : o.there.requests) {
+        const auto event = nlohmann::json::parse(r.body);
+        CHECK(event.value("email", "") + event.value("first_name", "") ==
+              (r.student() == 900 ? "900@example.netAnna" : ""));
+    }
+    CHECK(o.deliveries("body like '%example.net%'") == 0);
+    CHECK(o.deliveries("answer = ''") == 1);
+
+    o.make_on_page(); // Clara's, without contacts
+    o.sql("delete from accounts.team_members");
+    o.happens(900);
+    now.until([&] { return o.count("webhooks.webhooks") == 1 && o.deliveries("state = 'delivered'") == 1; });
+    CHECK(o.there.requests.size() == 5);
+    CHECK(o.there.requests.back().body.find("email") == std::string::npos);
+    CHECK(o.last_event("audit_noted")["what"] == "webhook.delete");
+}
