@@ -20,7 +20,7 @@ constexpr db::statement select_people{"telegram.people", R"(
     left join lateral (select user_id, stepik_user_id, locale, time_zone from accounts.v_students
       where telegram_id = i.telegram_id and not telegram.is_blank(user_id) limit 1) s on true
     -- LIMIT: by the index, never all students
-    left join telegram.rights_of(s.user_id) r on true
+    left join telegram.rights_with_teams(s.user_id) r on true
     left join chats c on c.bot = i.bot and c.chat_id = i.chat_id
     left join dialogues d on d.bot = i.bot and d.chat_id = i.chat_id and d.expires_at > now()
     order by i.place)",
@@ -104,6 +104,7 @@ std::optional<student> read_student(const pqxx::row& r, std::int64_t telegram_id
         out.roles.insert(roles->begin(), roles->end());
     if (const auto courses = db::get_optional<std::vector<std::int64_t>>(r, "authors_of"))
         out.authors_of.insert(courses->begin(), courses->end());
+    out.teams = site::teams_named(db::get<std::vector<std::string>>(r, "teams"));
     const auto slices = db::get<std::vector<std::string>>(r, "entitled_by");
     out.entitled_by.insert(slices.begin(), slices.end());
     out.is_locked = db::get<bool>(r, "is_locked");

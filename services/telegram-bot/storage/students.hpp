@@ -3,6 +3,7 @@
 
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
+#include "coursegate/site/staff.hpp"
 #include "coursegate/texts/voice.hpp"
 
 #include <cstdint>
@@ -20,10 +21,11 @@ struct student
     texts::listener speaks;            // language and time zone
     std::set<std::string> roles;       // author, support, ops, admin; most have none
     std::set<std::int64_t> authors_of; // courses
+    site::team_rights teams{};
     std::set<std::string> entitled_by; // slices where they bought something, or were given or won it
     bool is_locked = false;            // the staff commands wait until the person opens them on the site
 
-    bool is_staff() const { return !roles.empty(); }
+    bool is_staff() const { return !roles.empty() || !teams.empty(); }
 };
 
 // A blank account, which the Mini App has made and which holds nothing yet, counts as none: its owner is still

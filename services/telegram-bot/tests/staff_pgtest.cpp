@@ -226,3 +226,53 @@ TEST_CASE("the staff's commands wait until they are opened on the site")
             has(staff_world::text_of(co_await w.write(12, "/admin")), "Confirm on the site that it is you"));
     });
 }
+
+TEST_CASE("each staff command and button asks a member of a team for its right", "[team]")
+{
+    staff_world w;
+    fill(w);
+    const auto lesson = in_button(*base::parse_uuid(anna)) + "_5_502";
+    const auto id = in_button(*base::parse_uuid(request));
+    const std::vector<std::string> of_students{"staff_trouble", "staff_incident", "staff_again_x",
+        "staff_find", "staff_student_" + lesson, "staff_lessons_" + lesson, "staff_lesson_" + lesson,
+        "staff_open_" + lesson, "staff_close_" + lesson, "staff_neutral", "staff_order_" + id, "cast_new",
+        "cast_passed_5", "cast_unpassed_5", "cast_to_5_everybody", "cast_edit_" + id, "cast_send_" + id,
+        "cast_stop_" + id, "cast_show_" + id, "cast_list"};
+    const auto is_refused = [](const response& r) {
+        return has(staff_world::text_of(r), "do not cover this");
+    };
+    w.play([&]() -> async::task<void> {
+        std::int64_t who = 100;
+        for (const auto held : slices::given_rights) {
+            const std::string name(slices::to_string(held));
+            INFO(name);
+            const auto user = base::to_string(w.add_person(++who, name + "@example.org"));
+            w.sql("insert into accounts.team_members (course_id, user_id, rights) values (5, '" + user +
+                  "', '{" + name + "}')");
+            const auto locked = co_await w.write(who, "/admin");
+            CHECK(staff_world::has_button(locked, "Confirm on the site"));
+            w.sql("update accounts.user_roles set bot_until = 'infinity'");
+
+            const bool helps = held == site::right::students;
+            const auto menu = co_await w.write(who, "/admin");
+            CHECK(staff_world::has_button(menu, "Refresh"));
+            for (const auto* button : {"Find a student", "Trouble", "Write to students", "Last broadcasts"})
+                CHECK(staff_world::has_button(menu, button) == helps);
+            w.calls.clear();
+            for (const auto& data : of_students) {
+                INFO(data);
+                const auto answer = co_await w.press(who, data);
+                CHECK(is_refused(answer) != helps);
+            }
+            const auto redrive = co_await w.press(who, "staff_back_x");
+            CHECK(is_refused(redrive));
+            CHECK(w.calls.empty() != helps);
+        }
+
+        // The right goes while its question is open.
+        co_await w.press(101, "staff_open_" + lesson);
+        w.sql("update accounts.team_members set rights = '{homework}'");
+        const auto late = co_await w.write(101, "a reason");
+        CHECK(is_refused(late));
+    });
+}

@@ -155,7 +155,7 @@ constexpr std::array<std::pair<std::string_view, staff_screen>, 9> steps{{
 
 async::task<response> steer_broadcast(tools& with, const turn& t)
 {
-    if (auto no = not_for_staff(with, t))
+    if (auto no = not_for_staff(with, t, site::right::students))
         co_return response::in_place(t, std::move(*no));
     const callback_words pressed(t.update.data);
     const auto word = pressed.word(1);
@@ -169,7 +169,7 @@ async::task<response> steer_broadcast(tools& with, const turn& t)
 // The same function builds the preview and the real message. The buttons come in a second message.
 async::task<response> answer_broadcast(tools& with, const turn& t)
 {
-    if (auto no = not_for_staff(with, t))
+    if (auto no = not_for_staff(with, t, site::right::students))
         co_return response(std::move(*no));
     const auto known = nlohmann::json::parse(t.question->data);
     broadcast b;

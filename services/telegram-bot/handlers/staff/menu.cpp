@@ -2,6 +2,8 @@
 #include "clients/staff_calls.hpp"
 #include "handlers/staff/screens.hpp"
 
+#include <nlohmann/json.hpp>
+
 #include <algorithm>
 #include <array>
 #include <utility>
@@ -9,6 +11,7 @@
 namespace coursegate::telegram_bot {
 namespace {
 
+using site::right;
 using texts::say;
 
 async::task<response> leave_question(tools& with, const turn& t, const callback_words& pressed)
@@ -28,31 +31,36 @@ async::task<response> show_trouble_anew(tools& with, const turn& t, const callba
     co_return out;
 }
 
-// Keyed by the word after "staff_".
-constexpr std::array<std::pair<std::string_view, staff_screen>, 14> screens{{
-    {"today", show_today},
-    {"never", leave_question},
-    {"trouble", show_trouble},
-    {"incident", show_trouble_anew},
-    {"again", ask_why_retry},
-    {"back", ask_why_redrive},
-    {"find", ask_for_student},
-    {"student", show_student},
-    {"lessons", show_lessons},
-    {"lesson", show_trail},
-    {"open", ask_why_open},
-    {"close", ask_why_close},
-    {"neutral", leave_neutral},
-    {"order", show_request},
+struct menu_screen
+{
+    std::string_view word; // after "staff_"
+    staff_screen show;
+    right needs;
+};
+constexpr std::array<menu_screen, 14> screens{{
+    {"today", show_today, right::member},
+    {"never", leave_question, right::member},
+    {"trouble", show_trouble, right::students},
+    {"incident", show_trouble_anew, right::students},
+    {"again", ask_why_retry, right::students},
+    {"back", ask_why_redrive, right::owner},
+    {"find", ask_for_student, right::students},
+    {"student", show_student, right::students},
+    {"lessons", show_lessons, right::students},
+    {"lesson", show_trail, right::students},
+    {"open", ask_why_open, right::students},
+    {"close", ask_why_close, right::students},
+    {"neutral", leave_neutral, right::students},
+    {"order", show_request, right::students},
 }};
 
 // A button of a removed screen leads to the first screen.
-staff_screen screen_named(const std::string& word)
+const menu_screen& screen_named(std::string_view word)
 {
-    for (const auto& [name, screen] : screens)
-        if (name == word)
+    for (const auto& screen : screens)
+        if (screen.word == word)
             return screen;
-    return show_today;
+    return screens.front();
 }
 
 // The lines are numbered, because several buttons can have the same label.
@@ -80,18 +88,26 @@ message message_of_today(const tools& with, const texts::voice& v, const told_to
 
 async::task<response> staff_menu(tools& with, const turn& t)
 {
-    if (auto no = not_for_staff(with, t))
-        co_return response::in_place(t, std::move(*no));
     const callback_words pressed(t.update.what == happened::pressed ? t.update.data : back_to_admin);
     const auto screen = screen_named(pressed.word(1));
-    co_return co_await screen(with, t, pressed);
+    if (auto no = not_for_staff(with, t, screen.needs))
+        co_return response::in_place(t, std::move(*no));
+    co_return co_await screen.show(with, t, pressed);
 }
 
 async::task<response> answer_staff(tools& with, const turn& t)
 {
-    if (auto no = not_for_staff(with, t))
-        co_return response(std::move(*no));
-    if (t.question->step == "staff.reason")
+    // A question needs the right of the screen that asked it; the right may have been taken away since.
+    const bool is_reason = t.question->step == "staff.reason";
+    const auto asked_by =
+        is_reason ? nlohmann::json::parse(t.question->data).at("do").get<std::string>() : "find";
+    if (auto no = not_for_staff(with, t, screen_named(asked_by).needs)) {
+        response out(std::move(*no));
+        if (t.known && !t.known->is_locked)
+            end_question(out, t);
+        co_return out;
+    }
+    if (is_reason)
         co_return co_await make_request(with, t);
     co_return co_await show_found_students(with, t);
 }
@@ -107,12 +123,13 @@ async::task<response> show_today(tools& with, const turn& t, const callback_word
         m = message_of_today(with, v, *today);
     else // the buttons below may still work
         m.html = "<b>" + v.text(say("Today")) + "</b>";
-    m.rows.push_back({press("👤 " + v.text(say("Find a student")), "staff_find"),
-        press("⚠️ " + v.text(say("Trouble")), "staff_trouble")});
+    if (rights.is_staff())
+        m.rows.push_back({press("👤 " + v.text(say("Find a student")), "staff_find"),
+            press("⚠️ " + v.text(say("Trouble")), "staff_trouble")});
     if (rights.changes_any())
         m.rows.push_back({press("📣 " + v.text(say("Write to students")), "cast_new"),
             press("🗂 " + v.text(say("Last broadcasts")), "cast_list")});
-    else
+    else if (rights.is_staff())
         m.rows.push_back({press("🗂 " + v.text(say("Last broadcasts")), "cast_list")});
     m.rows.push_back({press("🔄 " + v.text(say("Refresh")), std::string(back_to_admin))});
     if (!with.site.empty()) {

@@ -8,7 +8,7 @@ namespace coursegate::telegram_bot {
 
 using texts::say;
 
-std::optional<message> not_for_staff(const tools& with, const turn& t)
+std::optional<message> not_for_staff(const tools& with, const turn& t, site::right needed)
 {
     message out;
     if (t.update.is_group)
@@ -21,19 +21,25 @@ std::optional<message> not_for_staff(const tools& with, const turn& t)
             out.rows.push_back({link_to(
                 t.voice.text(say("Confirm on the site")), with.site + "/profile/second-factor/bot")});
     }
-    else if (!t.known || !rights_in(t).is_staff())
+    else if (!t.known || !rights_in(t, site::right::member).is_staff())
         out.html =
             t.voice.text(say("This is for people who run a course. If you are one of them, an admin can "
                              "give you the role on the site."));
+    else if (!rights_in(t, needed).is_staff()) {
+        out.html =
+            t.voice.text(say("Your rights in the team do not cover this. The course's author gives them."));
+        out.rows.push_back({press(t.voice.text(say("Back")), std::string(back_to_admin))});
+    }
     else
         return std::nullopt;
     return out;
 }
 
-site::staff_rights rights_in(const turn& t)
+site::staff_rights rights_in(const turn& t, site::right needed)
 {
-    return t.known && !t.known->is_locked ? site::rights_of(t.known->roles, t.known->authors_of)
-                                          : site::staff_rights{};
+    return t.known && !t.known->is_locked
+               ? site::rights_of(t.known->roles, t.known->authors_of, t.known->teams, needed)
+               : site::staff_rights{};
 }
 
 response ask_reason(const turn& t, const std::string& what, const nlohmann::json& known)

@@ -44,11 +44,12 @@ async::task<response> show_request(tools& with, const turn& t, const callback_wo
 
 // --- Pieces ---
 
-// The admin area is for staff, in a private chat. Returns the refusal for other people and for staff who must
-// first open the commands on the site; nullopt if the caller may enter.
-std::optional<message> not_for_staff(const tools& with, const turn& t);
-// These rights only hide buttons that would lead to a refusal; the gateway authorises every call.
-site::staff_rights rights_in(const turn& t);
+// The admin area is for staff, in a private chat. Returns the refusal for other people, for staff who must
+// first open the commands on the site, and for members of a team without the right `needed`; nullopt if the
+// caller may enter.
+std::optional<message> not_for_staff(const tools& with, const turn& t, site::right needed);
+// The courses where a member holds `needed` count as own. The gateway authorises each call to it again.
+site::staff_rights rights_in(const turn& t, site::right needed = site::right::students);
 
 // "Why?", for the audit log; `known` says what is to be done once it is answered.
 response ask_reason(const turn& t, const std::string& what, const nlohmann::json& known);
