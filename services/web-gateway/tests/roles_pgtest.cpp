@@ -103,20 +103,21 @@ TEST_CASE("the admin area is for people with a role, and everybody sees their ow
 
 TEST_CASE("each role's rights")
 {
+    const std::set<std::int64_t> no_courses;
     const auto author = rights_of({"student", "author"}, {5});
     CHECK((author.sees(5) && author.changes(5) && author.repairs_in(5)));
     CHECK_FALSE((author.sees(6) || author.changes(6) || author.repairs_in(6) || author.changes_all));
     CHECK(author.seen_courses() == std::vector<std::int64_t>{5});
-    const auto support = rights_of({"support"}, {});
+    const auto support = rights_of({"support"}, no_courses);
     CHECK((support.sees(5) && !support.changes(5) && !support.repairs_in(5)));
-    const auto ops = rights_of({"ops"}, {});
+    const auto ops = rights_of({"ops"}, no_courses);
     CHECK((ops.sees(5) && !ops.changes(5) && ops.repairs_in(5)));
-    const auto admin = rights_of({"admin"}, {});
+    const auto admin = rights_of({"admin"}, no_courses);
     CHECK((admin.sees(5) && admin.changes(5) && admin.repairs_in(5) && admin.changes_all));
-    CHECK_FALSE(rights_of({"student"}, {}).is_staff());
+    CHECK_FALSE(rights_of({"student"}, no_courses).is_staff());
     CHECK_FALSE(rights_of({"student"}, {5}).sees(5)); // not an author any more
     CHECK(admin.seen_courses() == std::nullopt);
-    const auto of_nothing = rights_of({"author"}, {}).seen_courses();
+    const auto of_nothing = rights_of({"author"}, no_courses).seen_courses();
     REQUIRE(of_nothing.has_value());
     CHECK(of_nothing->empty()); // and not all
 }
