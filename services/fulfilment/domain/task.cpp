@@ -45,6 +45,10 @@ std::optional<task_state> after(task_state s, task_news n)
         if (s == waiting || s == leased || s == failed)
             return cancelled;
         break;
+    case task_news::resumed:
+        if (s == waiting || s == failed)
+            return leased;
+        break;
     case task_news::sent_back:
         if (s == failed)
             return waiting;

@@ -4,6 +4,8 @@
 //      ▲                 │  │
 //      ├─────tried───────┘  └─given_up─► failed ──sent_back──► waiting
 //      └ cancelled is reached from waiting, leased and failed
+//
+// `resumed` leads from waiting and failed back to leased.
 #pragma once
 
 #include <chrono>
@@ -30,6 +32,7 @@ enum class task_news
     given_up, // the lease ended without a result, and there is no retry
     cancelled,
     sent_back, // by staff; resets the count of tries
+    resumed,   // a result has come for the last lease, which had run out
 };
 
 // The new state; nothing if the transition is not allowed.

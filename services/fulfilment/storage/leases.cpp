@@ -49,6 +49,12 @@ constexpr db::statement extend_lease{"fulfilment.extend", R"(
     update fulfilment.tasks t set leased_until = now() + make_interval(secs => p.lease_seconds), begun = true
     from fulfilment.packages p where t.task_id = $1 and p.package_id = t.package_id returning t.leased_until as at)"};
 
+// The result replaces the record that the lease ran out.
+constexpr db::statement resume_lease{"fulfilment.resume_lease", R"(
+    with ran_out as (delete from fulfilment.lease_ends
+      where token = $1 and task_id = $2 and worker_id = $3 and outcome = 'expired' returning task_id)
+    update fulfilment.tasks set state = 'leased', ended_at = null where task_id = (select task_id from ran_out))"};
+
 constexpr db::statement select_same_end{"fulfilment.same_lease_end", R"(
     select from fulfilment.lease_ends where token = $1 and task_id = $2 and worker_id = $3 and outcome = $4 and said = $5)"};
 
@@ -87,6 +93,16 @@ bool may_touch(const lease_report& r, const locked_task& t)
 bool has_lease(const lease_report& r, const locked_task& t)
 {
     return t.state == task_state::leased && t.token == r.token && t.worker_id == r.worker_id;
+}
+
+// Finished work is taken after its lease has run out, as long as no later lease exists. The task's row is
+// locked, so either this result or a later lease wins, never both.
+void resume_for_late_result(db::transaction& tx, const lease_report& r, locked_task& t)
+{
+    const auto resumed = after(t.state, task_news::resumed);
+    if (r.word == lease_word::done && resumed && t.token == r.token &&
+        tx.exec(resume_lease, r.token, r.task_id, r.worker_id).affected_rows() > 0)
+        t.state = *resumed;
 }
 
 // A report that finds no lease either repeats the report that ended the lease, or is refused.
@@ -146,9 +162,10 @@ std::optional<base::time_point> next_free(db::transaction& tx)
 
 report_answer report(db::transaction& tx, const lease_report& r)
 {
-    const auto t = lock_task(tx, r.task_id);
+    auto t = lock_task(tx, r.task_id);
     if (!t || !may_touch(r, *t))
         return {};
+    resume_for_late_result(tx, r, *t);
     if (!has_lease(r, *t))
         return {answer_late_report(tx, r, *t), t->state};
     const auto news = news_of(r, *t);

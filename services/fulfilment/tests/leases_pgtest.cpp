@@ -37,6 +37,30 @@ TEST_CASE(
     CHECK(w.events("notice_wanted") == "1");
 }
 
+TEST_CASE("finished work that comes after its lease is taken, once, when nobody else has taken the task")
+{
+    workshop w(GENERATE(1, 3)); // the task is a dead letter by then, or waits
+    w.add_tasks(2);
+    const auto both = w.lease(w.wanda, 2);
+    const auto t = both.at(0);
+    w.jump("11 minutes");
+    CHECK(w.expire() == 2);
+    CHECK(w.say(w.willi, t, lease_word::done, "stolen").answer != lease_answer::accepted);
+    CHECK(w.say(w.wanda, t, lease_word::failed, "no").answer != lease_answer::accepted);
+    CHECK(w.say(w.wanda, t, lease_word::done, "late").answer == lease_answer::accepted);
+    CHECK(w.say(w.wanda, t, lease_word::done, "late").answer == lease_answer::repeated);
+    CHECK(w.say(w.wanda, t, lease_word::done, "later").answer == lease_answer::ended);
+    CHECK(w.again(t).state == task_state::done);
+    CHECK(w.again(t).said == "late");
+
+    w.in([&](db::transaction& tx) {
+        cancel_task(tx, somebody(), site::all_rights(), both.at(1).task_id, "no");
+    });
+    CHECK(w.say(w.wanda, both.at(1), lease_word::done, "late").answer == lease_answer::ended);
+    CHECK(w.lease(w.willi).empty());
+    CHECK(w.events("task_done") == "1");
+}
+
 TEST_CASE("a lease that is extended does not run out")
 {
     workshop w;

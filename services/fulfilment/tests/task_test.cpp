@@ -21,10 +21,12 @@ TEST_CASE("a task moves only as the picture in task.hpp says")
         {{leased, task_news::cancelled}, cancelled},
         {{failed, task_news::cancelled}, cancelled},
         {{failed, task_news::sent_back}, waiting},
+        {{waiting, task_news::resumed}, leased},
+        {{failed, task_news::resumed}, leased},
     };
     for (const auto s : {waiting, leased, done, failed, cancelled})
         for (const auto n : {task_news::leased, task_news::extended, task_news::done, task_news::tried,
-                 task_news::given_up, task_news::cancelled, task_news::sent_back})
+                 task_news::given_up, task_news::cancelled, task_news::sent_back, task_news::resumed})
         {
             INFO(to_string(s) << ", news " << static_cast<int>(n));
             const auto expected = legal.find({s, n});
