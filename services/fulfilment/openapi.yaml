@@ -473,9 +473,12 @@ paths:
       operationId: getPendingTasksOfOlderSystem
       x-scope: tasks
       summary: For workers of an older system, take tasks
-      description: What the list has is kept for this key as long as a lease lasts.
+      description: |
+        The listed tasks are kept for this key as long as a lease lasts, and are listed again until a status is written.
+        Below `/api`, unknown fields and parameters are ignored. Two more routes need no key, and answer 503 when tasks can't
+        be taken: `GET /api/bot/status` gives `{"status": "running"}`, and `GET /health` gives `{"status": "healthy"}`.
       parameters:
-        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 50, default: 10}}
+        - {name: limit, in: query, description: More than 50 counts as 50., schema: {type: integer, minimum: 1, default: 10}}
       responses:
         '200':
           description: Tasks to do.
@@ -483,16 +486,18 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [tasks]
+                additionalProperties: false
+                required: [success, tasks_sent]
                 properties:
-                  tasks:
+                  success: {type: boolean}
+                  tasks_sent:
                     type: array
                     items: {$ref: '#/components/schemas/OlderTask'}
-        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
-        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
-        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
-        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
-        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+        '400': {$ref: '#/components/responses/OlderRefusal'}
+        '401': {$ref: '#/components/responses/OlderRefusal'}
+        '403': {$ref: '#/components/responses/OlderRefusal'}
+        '429': {$ref: '#/components/responses/OlderRefusal'}
+        '503': {$ref: '#/components/responses/OlderRefusal'}
   /api/tasks/{id}/status:
     parameters:
       - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
@@ -501,6 +506,7 @@ paths:
       operationId: putStatusOfOlderSystem
       x-scope: tasks
       summary: For workers of an older system, say what became of a task
+      description: '`created`, `sent` and `processing` renew the lease. After `failed` the task is tried again, as its package says.'
       requestBody:
         required: true
         content:
@@ -508,57 +514,89 @@ paths:
             schema:
               type: object
               required: [status]
-              additionalProperties: false
               properties:
-                status: {type: string, enum: [sent, processing, completed, failed, cancelled]}
-                result: {type: string}
-                reason: {type: string}
-            example: {status: completed, result: Done.}
+                status: {type: string, enum: [created, sent, processing, completed, failed, cancelled]}
+                external_task_id: {type: string, description: Shown to staff on the task's page.}
+                response_data: {type: object, description: 'The buyer reads it as names and values, up to 10,000 characters.'}
+            example: {status: completed, external_task_id: their_task_77, response_data: {reviewed: 1, note: well done}}
       responses:
         '200':
-          description: The task.
+          description: The status was taken.
           content:
             application/json:
-              schema: {$ref: '#/components/schemas/OlderTask'}
-        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
-        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
-        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
-        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
-        '409':
-          description: Another worker has it by now, or it has ended.
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/TaskError'}
-        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
-        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+              schema:
+                type: object
+                required: [success, task_id, status]
+                properties:
+                  success: {type: boolean}
+                  task_id: {type: string, format: uuid}
+                  status: {type: string}
+        '404': {$ref: '#/components/responses/OlderRefusal'}
+        '409': {$ref: '#/components/responses/OlderRefusal'}
+        '400': {$ref: '#/components/responses/OlderRefusal'}
+        '401': {$ref: '#/components/responses/OlderRefusal'}
+        '403': {$ref: '#/components/responses/OlderRefusal'}
+        '429': {$ref: '#/components/responses/OlderRefusal'}
+        '503': {$ref: '#/components/responses/OlderRefusal'}
   /api/stats/admin:
     get:
       tags: [tasks]
       operationId: getStatisticsOfOlderSystem
       x-scope: tasks
-      summary: For programs of an older system, how many tasks there are
+      summary: For programs of an older system, people, orders and tasks in numbers
+      description: Posts are tasks. A member of a team sees orders only with the right `sales`.
       responses:
         '200':
-          description: By status.
+          description: Of the caller's courses.
           content:
             application/json:
               schema:
                 type: object
-                required: [total, created, sent, processing, completed, failed, cancelled]
+                additionalProperties: false
+                required: [total_users, active_users, total_orders, paid_orders, total_revenue, total_posts, active_posts, completed_posts, packages_count, recent_orders]
                 properties:
-                  total: {type: integer}
-                  created: {type: integer}
-                  sent: {type: integer}
-                  processing: {type: integer}
-                  completed: {type: integer}
-                  failed: {type: integer}
-                  cancelled: {type: integer}
-        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
-        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
-        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
-        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+                  total_users: {type: integer, description: People with an order or a task.}
+                  active_users: {type: integer, description: People who have used a unit in the last 30 days.}
+                  total_orders: {type: integer}
+                  paid_orders: {type: integer}
+                  total_revenue: {type: number, description: 'Without refunds, in the currency of the first order that brought money; other currencies are left out.'}
+                  total_posts: {type: integer}
+                  active_posts: {type: integer}
+                  completed_posts: {type: integer}
+                  packages_count: {type: integer}
+                  recent_orders:
+                    type: array
+                    description: The last ten.
+                    items:
+                      type: object
+                      required: [id, title, status, amount, currency, created_at]
+                      properties:
+                        id: {type: integer, format: int64}
+                        title: {type: string}
+                        status: {type: string}
+                        amount: {type: number}
+                        currency: {type: string}
+                        created_at: {type: string, format: date-time}
+        '400': {$ref: '#/components/responses/OlderRefusal'}
+        '401': {$ref: '#/components/responses/OlderRefusal'}
+        '403': {$ref: '#/components/responses/OlderRefusal'}
+        '429': {$ref: '#/components/responses/OlderRefusal'}
+        '503': {$ref: '#/components/responses/OlderRefusal'}
 
 components:
+  responses:
+    OlderRefusal:
+      description: A refusal, as programs of the older system read it.
+      content:
+        application/json:
+          schema:
+            type: object
+            additionalProperties: false
+            required: [success, error]
+            properties:
+              success: {type: boolean, enum: [false]}
+              error: {type: string}
+          example: {success: false, error: There is no such task.}
   parameters:
     TaskId: {name: task_id, in: path, required: true, schema: {type: string, format: uuid}}
   schemas:
@@ -675,13 +713,26 @@ components:
             package_id: {type: string, format: uuid}
     OlderTask:
       type: object
-      required: [id, status, package, category, link, comment, fields, created_at]
+      additionalProperties: false
+      required: [task_id, post_data, user_data, package_data]
       properties:
-        id: {type: string, format: uuid}
-        status: {type: string, enum: [created, sent, processing, completed, failed, cancelled]}
-        package: {type: string}
-        category: {type: string}
-        link: {type: string}
-        comment: {type: string}
-        fields: {type: object, additionalProperties: {type: string}}
-        created_at: {type: string, format: date-time}
+        task_id: {type: string, format: uuid}
+        post_data:
+          type: object
+          required: [url, platform]
+          properties:
+            url: {type: string}
+            platform: {type: string, enum: [telegram, instagram, tiktok, youtube, other]}
+        user_data:
+          type: object
+          description: Both are empty if the buyer has not linked Telegram.
+          required: [telegram_id, username]
+          properties:
+            telegram_id: {type: string}
+            username: {type: string}
+        package_data:
+          type: object
+          required: [name, features]
+          properties:
+            name: {type: string}
+            features: {type: object, additionalProperties: {type: string}, description: 'The fields of the package, as the buyer filled them in.'}

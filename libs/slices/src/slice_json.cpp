@@ -124,7 +124,8 @@ route read_route(const members& m)
     out.method = m.text("method", method_form);
     out.path = m.text("path", path_form);
     out.open_to = read_audience(m);
-    const bool is_api = out.path.starts_with("/v1/") || out.path.starts_with("/api/");
+    const bool is_api =
+        out.path.starts_with("/v1/") || (out.path.starts_with("/api/") && out.open_to != audience::providers);
     if (is_api != (out.open_to == audience::tools))
         m.wrong("for", "is 'tools' where the path is below /v1 or /api, and only there");
     if (m.has("scope")) {

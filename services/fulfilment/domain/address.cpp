@@ -273,4 +273,16 @@ std::string address_examples(const std::vector<address_kind>& allowed)
     return out;
 }
 
+std::string_view platform_of(std::string_view address)
+{
+    const auto parts = read_address(address);
+    const auto host = "." + (parts ? parts->host : std::string());
+    for (const auto& [domain, platform] : {std::pair<const char*, const char*>{".t.me", "telegram"},
+             {".telegram.me", "telegram"}, {".instagram.com", "instagram"}, {".tiktok.com", "tiktok"},
+             {".youtube.com", "youtube"}, {".youtu.be", "youtube"}})
+        if (host.ends_with(domain))
+            return platform;
+    return "other";
+}
+
 } // namespace coursegate::fulfilment

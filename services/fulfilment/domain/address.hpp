@@ -32,4 +32,7 @@ std::string checked_address(
 // "t.me/channel/15, github.com/name/project"
 std::string address_examples(const std::vector<address_kind>& allowed);
 
+// By the link's host: "telegram", "instagram", "tiktok", "youtube", else "other".
+std::string_view platform_of(std::string_view address);
+
 } // namespace coursegate::fulfilment

@@ -67,7 +67,8 @@ constexpr db::statement select_email{
 
 constexpr db::statement forget_words{"fulfilment.forget_what_was_said", R"(
     with left_behind as (
-      update fulfilment.tasks set user_id = $2, address = '', words = '', fields = '{}' where user_id = $1 returning task_id),
+      update fulfilment.tasks set user_id = $2, address = '', words = '', fields = '{}', external_id = null
+      where user_id = $1 returning task_id),
     files as (delete from fulfilment.files where task_id in (select task_id from left_behind))
     update fulfilment.lease_ends set said = '' where said <> '' and task_id in (select task_id from left_behind))"};
 

@@ -150,32 +150,62 @@ TEST_CASE("a worker that waits is called when there is a task")
     CHECK(given.size() == 1);
 }
 
-TEST_CASE("workers of the older system ask for a list, and write a status")
+// tests/integration/older_worker.py has the examples of that system's documentation, and the refusals.
+TEST_CASE("workers of the older system ask for a list, and write each of their statuses")
 {
     open_workshop w;
-    w.add_tasks(3);
+    w.add_tasks(6);
+    w.sql(
+        "update fulfilment.tasks set address = (array['https://youtu.be/x', 'https://www.instagram.com/p/x',"
+        " 'https://vm.tiktok.com/x', 'https://t.me.example.org/x', '', 'https://t.me/x/1'])[number]");
     const auto old = w.program();
-    const auto list = [&](const site::visitor& who) {
-        return w.ask(who, "GET", "/api/tasks/pending?limit=2", "/api/tasks/pending", 200)["tasks"];
+    const auto list = [&](const site::visitor& who, const std::string& query) {
+        return w.ask(who, "GET", "/api/tasks/pending?" + query, "/api/tasks/pending", 200)["tasks_sent"];
     };
-    const auto tasks = list(old);
-    REQUIRE(tasks.size() == 2);
-    CHECK(tasks[0]["status"] == "sent");
-    CHECK(list(old) == tasks); // the answer may have got lost
-    CHECK(list(w.program()).size() == 1);
-    const auto put = [&](const nlohmann::json& task, const std::string& status, int answer) {
-        return w.ask(old, "PUT", "/api/tasks/" + task["id"].get<std::string>() + "/status",
-            "/api/tasks/{id}/status", answer, {{"status", status}});
+    const auto tasks = list(old, "limit=5&unknown=1");
+    std::string platforms;
+    for (const auto& t : tasks)
+        platforms += t["post_data"]["platform"].get<std::string>() + " ";
+    REQUIRE(platforms == "youtube instagram tiktok other other ");
+    CHECK(list(old, "limit=5") == tasks); // the answer may have got lost
+    CHECK(list(w.program(), "limit=1000").size() == 1);
+
+    // "<HTTP status> <the task's state> <what the buyer reads>"
+    const auto put = [&](int nth, const std::string& body) {
+        const auto id = tasks[nth]["task_id"].get<std::string>();
+        const auto got = w.gateway.call(old, "PUT", "/api/tasks/" + id + "/status", body);
+        return std::to_string(got.status) + " " +
+               w.one("select state || ' ' || left(said, 60) from fulfilment.task_rows where task_id = '" +
+                     id + "'");
     };
-    CHECK(put(tasks[0], "processing", 200)["status"] == "processing");
-    CHECK(put(tasks[0], "completed", 200)["status"] == "completed");
-    CHECK(put(tasks[0], "completed", 200)["status"] == "completed");
-    put(tasks[0], "failed", 409);
-    CHECK(put(tasks[1], "cancelled", 200)["status"] == "cancelled");
-    const auto numbers = w.ask(w.clara, "GET", "/api/stats/admin", "/api/stats/admin", 200);
-    CHECK(numbers["total"] == 3);
-    CHECK(numbers["sent"] == 1);
-    CHECK(numbers["completed"] == 1);
+    CHECK(put(0, R"({"status": "created"})") == "200 leased ");
+    CHECK(put(1, R"({"status": "sent", "external_task_id": 7})") == "200 leased ");
+    CHECK(put(2, R"({"status": "processing"})") == "200 leased ");
+    CHECK(list(old, "").size() == 2); // the worker has the first three
+    const std::string done =
+        R"({"status": "completed", "response_data": {"z": "a\nb", "a": {"l": [1, true]}, "n": null}})";
+    CHECK(put(0, done) == "200 done z: a b\na.l.1: 1\na.l.2: true");
+    CHECK(put(0, done).starts_with("200 done"));
+    CHECK(put(0, R"({"status": "failed"})").starts_with("409 done"));
+    CHECK(put(1, R"({"status": "failed", "response_data": {"error": "closed"}})") ==
+          "200 waiting error: closed");
+    CHECK(put(2, R"({"status": "cancelled"})").starts_with("200 cancelled"));
+    CHECK(put(2, R"({"status": "cancelled"})").starts_with("200 cancelled"));
+    CHECK(put(3, R"({"status": "paused"})") == "400 leased ");
+    CHECK(put(3, R"({"status": "completed", "response_data": "text"})") == "400 leased ");
+    w.jump("11 minutes");
+    w.expire();
+    CHECK(put(3, R"({"status": "completed", "response_data": {"long": ")" + std::string(20'000, 'x') + "\"}}")
+              .starts_with("200 done long: xxx"));
+
+    auto numbers = w.ask(w.clara, "GET", "/api/stats/admin", "/api/stats/admin", 200);
+    CHECK(numbers ==
+          nlohmann::json::parse(R"({"total_users": 3, "active_users": 3, "total_orders": 0, "paid_orders": 0,
+        "total_revenue": 0, "total_posts": 6, "active_posts": 3, "completed_posts": 2, "packages_count": 1, "recent_orders": []})"));
+    w.jump("31 days");
+    CHECK(w.ask(w.clara, "GET", "/api/stats/admin", "/api/stats/admin", 200)["active_users"] == 0);
+    w.clara.authors_of = {6};
+    CHECK(w.ask(w.clara, "GET", "/api/stats/admin", "/api/stats/admin", 200)["total_posts"] == 0);
 }
 
 TEST_CASE("who only looks at the older system's list never makes a dead letter of a task")
@@ -184,7 +214,8 @@ TEST_CASE("who only looks at the older system's list never makes a dead letter o
     w.add_tasks(1);
     for (int i = 0; i < 5; ++i) {
         CHECK(
-            w.ask(w.program(), "GET", "/api/tasks/pending", "/api/tasks/pending", 200)["tasks"].size() == 1);
+            w.ask(w.program(), "GET", "/api/tasks/pending", "/api/tasks/pending", 200)["tasks_sent"].size() ==
+            1);
         w.jump("11 minutes");
         w.expire();
     }

@@ -4,6 +4,7 @@
 #include "handlers/api/shapes.hpp"
 #include "handlers/pages/staff.hpp"
 #include "handlers/pages/work_words.hpp"
+#include "storage/older_system.hpp"
 #include "storage/tasks.hpp"
 
 #include "coursegate/base/encoding.hpp"
@@ -25,6 +26,7 @@ struct task_view
 {
     task what;
     std::string buyer_email; // empty: the account has gone
+    std::string external_id; // the id that an older system's worker has given; empty: none
     std::vector<past_lease> past;
     std::optional<task> earlier{}; // the task whose answer `what` replies to
 };
@@ -69,6 +71,7 @@ page_answer show_task(
         task_view out;
         out.what = task_seen_by(tx, site::rights_of(who), task_id);
         out.buyer_email = email_of(tx, out.what.user_id);
+        out.external_id = external_id_of(tx, task_id);
         out.past = past_leases(tx, task_id);
         if (out.what.reply_to)
             out.earlier = task_seen_by(tx, site::rights_of(who), *out.what.reply_to);
@@ -88,6 +91,7 @@ page_answer show_task(
         {"can_cancel", after(t.state, task_news::cancelled).has_value() && can_change},
         {"has_answer", has_ended(t.state) && !t.said.empty()}, {"lines", text_lines(t.said)},
         {"has_past", !view.past.empty()}, {"past", nlohmann::json::array()}};
+    data["external_id"] = view.external_id;
     if (t.due_at && !has_ended(t.state))
         data["due"] = t.is_late(words.now())
                           ? words.text(say("was due {when}"), {{"when", words.moment(*t.due_at)}})

@@ -1,6 +1,7 @@
 #include "handlers/boundary/site.hpp"
 
 #include "domain/refused.hpp"
+#include "handlers/boundary/older_refusals.hpp"
 
 #include "coursegate/http/gzip.hpp"
 #include "coursegate/log/log.hpp"
@@ -91,13 +92,15 @@ bool wants_page(const http::request& request)
 {
     const auto& path = request.path;
     const bool is_for_machines =
-        path == "/healthz" || path == "/v1" || path.starts_with("/v1/") || path.starts_with("/api/");
+        path == "/healthz" || path == "/v1" || path.starts_with("/v1/") || is_of_older_system(path);
     return !is_for_machines &&
            request.headers.get("Accept").value_or("").find("text/html") != std::string::npos;
 }
 
 void word_refusal(const pages& site, const http::request& request, http::response& answer)
 {
+    if (is_of_older_system(request.path))
+        word_for_older_system(answer);
     if (!wants_page(request))
         return;
     try {

@@ -24,7 +24,7 @@ http::response made_small(const http::request& request, http::response answer);
 bool wants_page(const http::request& request);
 
 // For http::server_settings::word_refusal: turns the server's own error response to a browser into a page in
-// the reader's language. API responses stay unchanged.
+// the reader's language. Responses below /v1 stay unchanged; older_refusals.hpp words those below /api.
 void word_refusal(const pages& site, const http::request& request, http::response& answer);
 
 // Where to go after a form: `path` when it leads to a page of this site, else "/".

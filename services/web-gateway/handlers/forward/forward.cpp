@@ -5,6 +5,7 @@
 #include "handlers/boundary/boundary.hpp"
 #include "handlers/boundary/menu.hpp"
 #include "handlers/boundary/more_proof.hpp"
+#include "handlers/boundary/older_refusals.hpp"
 #include "handlers/boundary/person_limits.hpp"
 #include "handlers/boundary/site_addresses.hpp"
 #include "handlers/boundary/staff.hpp"
@@ -384,6 +385,8 @@ std::vector<http::route> with_inner_routes(gateway& g, inner_daemons& d, std::ve
             const auto to = std::make_shared<const destination>(destination{d, daemon, r});
             out.push_back({r.method, r.path, handler_of(g, to), body_limit_of(r)});
             out.back().admit = admission_to(g, to);
+            if (is_of_older_system(r.path))
+                speak_as_older_system(out.back());
             if (r.app)
                 add_to_app(g, to, out);
             if (r.method == "GET" && r.path == "/shop" && r.open_to == slices::audience::anybody)
