@@ -1405,6 +1405,86 @@ paths:
               example: {error: idempotency_key_reused, message: This Idempotency-Key came with another request before.}
         '503': {$ref: '#/components/responses/Unavailable'}
 
+  /v1/users/{id}/courses/{course_id}/end:
+    parameters:
+      - $ref: '#/components/parameters/UserId'
+      - $ref: '#/components/parameters/CourseId'
+    get:
+      tags: [people]
+      operationId: getStudentEnd
+      x-scope: read
+      summary: A student's own end of access
+      responses:
+        '200': {$ref: '#/components/responses/StudentEnd'}
+        '304': {$ref: '#/components/responses/NotModified'}
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/UserNotFound'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+    put:
+      tags: [people]
+      operationId: putStudentEnd
+      x-scope: grants
+      summary: Set or move a student's own end of access
+      description: |
+        From then on the student's videos of this course are closed, here and at Boomstream. The end can't be later than the
+        course's. What the student has bought or was given keeps its own end: `stays_open` lists it.
+      parameters:
+        - $ref: '#/components/parameters/Actor'
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [access_until, reason]
+              properties:
+                access_until: {type: string, format: date-time}
+                reason: {$ref: '#/components/schemas/Reason'}
+            example: {access_until: '2030-06-30T20:59:59Z', reason: the spring group}
+      responses:
+        '200': {$ref: '#/components/responses/StudentEnd'}
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/UserNotFound'}
+        '409': {$ref: '#/components/responses/KeyReused'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+    delete:
+      tags: [people]
+      operationId: removeStudentEnd
+      x-scope: grants
+      summary: Remove a student's own end of access
+      description: What the end had closed opens again.
+      parameters:
+        - $ref: '#/components/parameters/Actor'
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [reason]
+              properties:
+                reason: {$ref: '#/components/schemas/Reason'}
+            example: {reason: stays for the autumn}
+      responses:
+        '200': {$ref: '#/components/responses/StudentEnd'}
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/UserNotFound'}
+        '409': {$ref: '#/components/responses/KeyReused'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
   /v1/users/{id}/merge:
     parameters:
       - $ref: '#/components/parameters/UserId'
@@ -4372,6 +4452,7 @@ paths:
                   media:
                     - {lesson_id: 1140055, part: 1, boom_media: HOP3CJoH, subscription_code: SBX00001, title: Part 1}
                   opens_on: null
+                  access_until: null
                   entitlement: null
                   decision: {open: false, reason: not_passed, detail: Opens when every task of the lesson is passed on Stepik., by: null, because: null, for_student: null, decided_at: '2026-01-02T03:04:05.200000Z'}
                   grants: []
@@ -4467,6 +4548,33 @@ components:
       schema: {$ref: '#/components/schemas/StepikId'}
 
   responses:
+    StudentEnd:
+      description: The end as it is now.
+      content:
+        application/json:
+          schema:
+            type: object
+            additionalProperties: false
+            required: [course_id, access_until, course_access_until, stays_open]
+            properties:
+              course_id: {$ref: '#/components/schemas/StepikId'}
+              access_until: {$ref: '#/components/schemas/MaybeTime'}
+              course_access_until: {$ref: '#/components/schemas/MaybeTime'}
+              stays_open:
+                type: array
+                description: What was bought or given, and lasts longer than the student's own end.
+                items:
+                  type: object
+                  required: [cause, until, lessons]
+                  properties:
+                    cause: {type: string}
+                    until: {$ref: '#/components/schemas/MaybeTime'}
+                    lessons: {type: integer, nullable: true, description: How many; null for the whole course.}
+          example:
+            course_id: 247644
+            access_until: '2030-06-30T20:59:59.000000Z'
+            course_access_until: null
+            stays_open: [{cause: bought, until: null, lessons: 3}]
     BadInput:
       description: |
         `invalid_json`, `missing_field`, `wrong_type`, `unknown_field`, `invalid_value`. Nothing was changed.
@@ -5193,7 +5301,7 @@ components:
                 module_title: {type: string}
         trail:
           type: object
-          required: [rule, progress, stepik, media, opens_on, entitlement, decision, grants]
+          required: [rule, progress, stepik, media, opens_on, access_until, entitlement, decision, grants]
           properties:
             rule: {$ref: '#/components/schemas/GoverningRule'}
             progress: {$ref: '#/components/schemas/Progress'}
@@ -5205,6 +5313,7 @@ components:
                 last_read_at: {type: string, format: date-time, nullable: true, description: When we last read this student.}
             media: {type: array, items: {$ref: '#/components/schemas/MediaPart'}}
             opens_on: {$ref: '#/components/schemas/MaybeTime'}
+            access_until: {$ref: '#/components/schemas/MaybeTime'}
             entitlement:
               type: object
               nullable: true

@@ -44,6 +44,7 @@
 #include "handlers/people/let_in_again.hpp"
 #include "handlers/people/merge.hpp"
 #include "handlers/people/roles_api.hpp"
+#include "handlers/people/student_end.hpp"
 #include "handlers/people/student_page.hpp"
 #include "handlers/people/students.hpp"
 #include "handlers/people/undo_form.hpp"
@@ -162,6 +163,13 @@ std::vector<http::route> routes(gateway& g)
         {"DELETE", "/v1/users/{id}/second-factor", admin(reset_factor_route)},
         {"DELETE", "/v1/users/{id}", admin(erase_user_route)},
         {"GET", "/v1/roles", admin(list_roles_route)},
+
+        {"GET", "/v1/users/{id}/courses/{course_id}/end",
+            tools(read, reach::a_course, right::students, student_end_route)},
+        {"PUT", "/v1/users/{id}/courses/{course_id}/end",
+            tools(grants, reach::a_course, right::students, change_student_end_route)},
+        {"DELETE", "/v1/users/{id}/courses/{course_id}/end",
+            tools(grants, reach::a_course, right::students, change_student_end_route)},
 
         {"GET", "/v1/imports", tools(read, reach::own, right::owner, list_imports_route)},
         {"POST", "/v1/imports", tools(people, reach::own, right::owner, upload_route), a_table},
@@ -325,6 +333,7 @@ std::vector<http::route> routes(gateway& g)
         {"GET", "/admin/students/imports/{id}/csv", for_staff(g, right::owner, import_csv)},
         {"GET", "/admin/students/{id}", for_staff(g, right::students, student_page)},
         {"POST", "/admin/students/{id}/lessons", for_staff(g, right::students, student_lessons_form), a_list},
+        {"POST", "/admin/students/{id}/end", for_staff(g, right::students, student_end_form)},
         {"POST", "/admin/undo/{id}", for_staff(g, right::students, undo_form)},
         {"POST", "/admin/students/{id}/code", for_staff(g, right::owner, student_code_form)},
         {"POST", "/admin/students/{id}/account", for_staff(g, right::owner, student_account_form)},

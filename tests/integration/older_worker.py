@@ -71,7 +71,7 @@ def run_older_worker(world, author, product):
     """`product` contains the package "Homework reviews"; the author's first orders were paid in roubles. Stops fulfilment."""
     user = world.gateway("POST", "/v1/users", {"email": "vera@example.org", "locale": "en"})["id"]
     world.sql("update accounts.users set telegram_id = 7000000001, telegram_username = 'vera', telegram_proved_at = now() where id = %s", user)
-    world.gateway("POST", "/v1/orders/gifts", {"user": user, "product_id": product})
+    world.gateway("POST", "/v1/orders", {"email": "vera@example.org", "product_id": product})
     vera = world.visitor("vera@example.org")
     vera.send("/work", "/work/", address="https://t.me/school/12")
     page = author.send("/profile/api-keys", "/profile/api-keys", name="older", **{"scope-tasks": "on"})

@@ -1,5 +1,6 @@
 // A course and a student are changed step by step at random: passes, purchases, leaving and coming back, rules, whom the course is for,
-// videos, locks, structure, the end of access moved both ways. After each step boomstream-grant's decision, the student's page and the preview of a rule have to
+// videos, locks, structure, the course's and the student's end of access moved both ways.
+// After each step boomstream-grant's decision, the student's page and the preview of a rule have to
 // agree on every lesson; and whenever Boomstream has caught up, it has open exactly what the page says is open.
 //
 // GET /v1/why answers with stage_of() of the verdict that judge() gives. each_lesson() calls the same two functions for the
@@ -66,7 +67,7 @@ public:
     {
         const auto id = *rc::gen::inRange<std::int64_t>(1, lessons + 1);
         auto& l = structure_[static_cast<std::size_t>(id - 1)];
-        switch (*rc::gen::inRange(0, 27)) {
+        switch (*rc::gen::inRange(0, 30)) {
         case 0:
             who_.stepik_user_id = 900;
             break;
@@ -110,9 +111,7 @@ public:
             break;
         case 15:
         case 16:
-            course_.access_until = *rc::gen::inRange(0, 3) == 0 ? std::nullopt
-                                                                : std::optional<base::time_point>(
-                                                                      now_ + day * *rc::gen::inRange(-1, 4));
+            course_.access_until = some_end();
             break;
         case 17:
         case 18:
@@ -137,6 +136,11 @@ public:
             for (const auto& [subscription, until] : boomstream_.buyers)
                 boomstream_.student.who.may_leave.insert(subscription);
             break;
+        case 25:
+        case 26:
+        case 27:
+            done_.own_end = some_end();
+            break;
         default:
             change_rules(id);
         }
@@ -149,6 +153,7 @@ public:
         RC_ASSERT(told() == decided);
         RC_ASSERT(promised() == decided);
         compare_with_what_was_sold();
+        compare_with_own_end();
         if (!has_caught_up_)
             return;
         lesson_ids open_there;
@@ -158,14 +163,47 @@ public:
                     until != boomstream_.buyers.end() && until->second > now_)
                     open_there.insert(id);
         RC_ASSERT(told_open() == open_there);
+        // Boomstream closes by itself, on the day that the student is told.
+        seen_by_student([&](const courses::seen_lesson& l) {
+            if (l.seen == courses::look::open)
+                RC_ASSERT(boomstream_.buyers.at(*subscription_of(l.t, l.t.media.at(0))) ==
+                          l.t.course.access_until.value_or(boomstream_grant::never_ends()));
+            return false;
+        });
     }
 
 private:
+    std::optional<base::time_point> some_end() const
+    {
+        if (*rc::gen::inRange(0, 3) == 0)
+            return std::nullopt;
+        return now_ + day * *rc::gen::inRange(-1, 4);
+    }
+
+    // The student's own end closes every lesson that no entitlement covers, and changes nothing else.
+    void compare_with_own_end() const
+    {
+        const auto terms = terms_of(structure_, rules_, media_);
+        auto who = standing_of(who_, facts());
+        const auto with_end = judge(course_, terms, who, now_);
+        who.own_end.reset();
+        const auto without = judge(course_, terms, who, now_);
+        for (std::size_t i = 0; i < terms.size(); ++i) {
+            const bool is_covered = std::ranges::any_of(who.entitlements, [&](const courses::entitlement& e) {
+                return e.holds(now_) && (e.lesson_id == 0 || e.lesson_id == terms[i].lesson_id);
+            });
+            const bool closes = done_.own_end && *done_.own_end <= now_ && !is_covered;
+            RC_ASSERT(with_end[i].open == (without[i].open && !closes));
+            RC_ASSERT(!course_.access_until || with_end[i].ends_at.value() <= *course_.access_until);
+        }
+    }
+
     // What the sentence above a product's button promises, and that a purchase opens nothing else.
     void compare_with_what_was_sold() const
     {
         const auto terms = terms_of(structure_, rules_, media_);
-        const auto buyer = standing_of(who_, facts());
+        auto buyer = standing_of(who_, facts());
+        buyer.own_end.reset(); // compare_with_own_end() has that
         const auto bought = judge(course_, terms, buyer, now_);
         auto without_purchase = buyer;
         without_purchase.entitlements.clear();
@@ -299,6 +337,7 @@ private:
                 e.left_at = now_;
         }
         out.entitlements = done_.entitlements;
+        out.own_end = done_.own_end;
         out.reading.emplace();
         const auto syllabus = std::make_shared<courses::syllabus>();
         for (const auto& l : structure_) {

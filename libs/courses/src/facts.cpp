@@ -36,12 +36,13 @@ constexpr db::statement select_students{"student.courses", R"(
     from accounts.v_students u left join accounts.v_stepik_notes note on note.user_id = u.user_id
     left join lateral (
       select c.*, e.course_id is not null as enrolled, e.date_joined, e.last_read_at, e.left_at, e.is_teacher,
-        coalesce(e.date_joined, e.first_seen_at) as joined_at,
+        coalesce(e.date_joined, e.first_seen_at) as joined_at, own.access_until as own_end,
         (select request_id from accounts.v_requests where kind = 'sync' and stepik_user_id = u.stepik_user_id
             and course_id = c.course_id and requested_at > now() - interval '10 minutes'
           order by requested_at desc limit 1) as last_check, done.*, given.*, had.*, seen.*
       from heads c left join learning.v_enrolments e on e.course_id = c.course_id
         and e.stepik_user_id = u.stepik_user_id and coalesce(c.course_id = any (note.courses), true)
+      left join accounts.v_student_ends own on own.user_id = u.user_id and own.course_id = c.course_id
       cross join lateral (
         select array_agg(array[lesson_id, passed::int, steps_passed, steps_total, backfill::int,
             coalesce((date_part('epoch', passed_after) * 1000000)::bigint, 0)]) as progress,
@@ -67,7 +68,8 @@ constexpr db::statement select_students{"student.courses", R"(
         where user_id = u.user_id and course_id = c.course_id and (until is null or until > now())) had
       cross join lateral (select array_agg(array[lesson_id, part, position, to_the_end::int]) as watching
         from accounts.v_watching where user_id = u.user_id and course_id = c.course_id) seen
-      where e.course_id is not null or open is not null or not_open is not null or entitlements is not null) s on true
+      where e.course_id is not null or open is not null or not_open is not null or entitlements is not null
+        or own.access_until is not null) s on true
     where u.user_id = any (array(select unnest($1::uuid[]))) order by u.user_id, s.course_id)"};
 
 // for_student: what the student may read about the last request that opened or closed the lesson by hand.
@@ -105,6 +107,7 @@ student_course read_course(const pqxx::row& r)
     out.course.contact = db::get<std::string>(r, "contact");
     out.course.access_until = db::get_optional<base::time_point>(r, "access_until");
     out.course.reserved = reservation_in(r);
+    out.own_end = db::get_optional<base::time_point>(r, "own_end");
     if (db::get<bool>(r, "enrolled")) {
         auto& e = out.enrolment.emplace();
         e.date_joined = db::get_optional<base::time_point>(r, "date_joined");

@@ -173,7 +173,7 @@ private:
         told_course out;
         out.course_id = c.course.id;
         out.title = c.course.name();
-        out.end = tell_end(voice_, c.course);
+        out.end = tell_end(voice_, c);
         out.cover = c.syllabus->cover;
         out.fresh = freshness(c);
         out.last_read_at = c.enrolment ? c.enrolment->last_read_at : std::nullopt;
@@ -222,8 +222,7 @@ private:
 
     void note_lapse(const student_course& c, told_course& out) const
     {
-        const auto* last =
-            c.entitlements.empty() && !c.course.has_ended(view_.now) ? last_lapsed(c) : nullptr;
+        const auto* last = c.entitlements.empty() && !closed_since(c, view_.now) ? last_lapsed(c) : nullptr;
         if (last == nullptr || (out.progress.open > 0 && view_.now - *last->revoked_at > lapse_is_news_for))
             return;
         auto& lapse = out.lapse.emplace();

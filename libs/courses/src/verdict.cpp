@@ -167,8 +167,6 @@ verdict by_everything(const course& c, const lesson_terms& l, const standing& wh
 {
     if (there.manual == false)
         return refused(reason::closed_by_hand);
-    if (c.has_ended(now))
-        return refused(reason::access_ended);
     auto out = by_rule(l, who, there, before, now);
     const auto at_once = entitlement_to(who, l, there, false, now);
     const auto with_rule = entitlement_to(who, l, there, true, now);
@@ -205,6 +203,17 @@ std::optional<reason> missing_piece(const course& c, const lesson_terms& l, cons
     if (c.state == "paused")
         return reason::course_paused;
     return std::nullopt;
+}
+
+void apply_end(verdict& v, const std::optional<base::time_point>& end, base::time_point now)
+{
+    if (end && *end <= now && v.why != reason::closed_by_hand) {
+        auto ended = refused(reason::access_ended);
+        ended.previous = v.previous;
+        ended.missing = v.missing;
+        v = ended;
+    }
+    v.ends_at = end;
 }
 
 } // namespace
@@ -244,6 +253,22 @@ std::vector<lesson_terms> terms_of(const std::vector<lesson>& structure,
     return out;
 }
 
+std::optional<base::time_point> end_of_access(const course& c, std::optional<base::time_point> own_end,
+    const std::vector<entitlement>& entitlements, std::int64_t lesson_id, base::time_point now)
+{
+    const auto outlasts = [&](const entitlement& e) {
+        const auto from = std::max(*own_end, now);
+        return (e.lesson_id == 0 || e.lesson_id == lesson_id) && e.holds(from);
+    };
+    while (own_end) {
+        const auto longer = std::find_if(entitlements.begin(), entitlements.end(), outlasts);
+        if (longer == entitlements.end())
+            return c.access_until ? std::min(*c.access_until, *own_end) : *own_end;
+        own_end = longer->until;
+    }
+    return c.access_until;
+}
+
 std::vector<verdict> judge(
     const course& c, const std::vector<lesson_terms>& lessons, const standing& who, base::time_point now)
 {
@@ -262,6 +287,9 @@ std::vector<verdict> judge(
         if (!lessons[i].vanished) // a vanished lesson is never the previous lesson
             previous = i;
     }
+    // Afterwards, so that a lesson that has ended does not hold back a bought lesson that opens with it.
+    for (std::size_t i = 0; i < lessons.size(); ++i)
+        apply_end(out[i], end_of_access(c, who.own_end, who.entitlements, lessons[i].lesson_id, now), now);
     return out;
 }
 

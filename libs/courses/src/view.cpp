@@ -2,8 +2,10 @@
 
 #include "coursegate/courses/checks.hpp"
 #include "coursegate/courses/entitlements.hpp"
+#include "coursegate/courses/words.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace coursegate::courses {
@@ -54,6 +56,7 @@ trail trail_of(const student_view& v, const student_course& c)
 void note(trail& t, const student_course& c, const verdict& says)
 {
     t.says = says;
+    t.course.access_until = says.ends_at;
     t.entitlement.reset();
     if (says.entitlement)
         t.entitlement = c.entitlements[*says.entitlement];
@@ -192,7 +195,30 @@ standing standing_of(const trail_student& who, const student_course& c)
         out.lessons.push_back(there);
     }
     out.entitlements = c.entitlements;
+    out.own_end = c.own_end;
     return out;
+}
+
+std::optional<base::time_point> closed_since(const student_course& c, base::time_point now)
+{
+    const auto holds = [now](const entitlement& e) { return e.holds(now); };
+    const auto own_end = std::ranges::any_of(c.entitlements, holds) ? std::nullopt : c.own_end;
+    const auto end = end_of_access(c.course, own_end, {}, 0, now);
+    return end && *end <= now ? end : std::nullopt;
+}
+
+std::string tell_end(const texts::voice& say_it, const student_course& c)
+{
+    auto seen = c.course;
+    const auto end_of = [&](std::int64_t lesson_id) {
+        return end_of_access(c.course, c.own_end, c.entitlements, lesson_id, say_it.now());
+    };
+    seen.access_until = end_of(0);
+    const auto out = tell_end(say_it, seen);
+    const auto lasts_longer = [&](const entitlement& e) { return end_of(e.lesson_id) != seen.access_until; };
+    return !out.empty() && std::ranges::any_of(c.entitlements, lasts_longer)
+               ? say_it.text(say("{end}, except those that were bought or given"), {{"end", out}})
+               : out;
 }
 
 void judge_lesson(db::transaction& tx, trail& t)

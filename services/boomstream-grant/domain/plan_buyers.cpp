@@ -135,9 +135,9 @@ void planner::add_buyer(const std::string& code, const std::vector<work*>& mine,
     for (const auto* g : mine) {
         if (g->needs_buyer())
             out.way = urgent(out.way, g->way);
-        // Never call Boomstream with the key of a course that has ended.
-        const auto course = courses_.find(g->course_id);
-        const bool has_ended = course != courses_.end() && course->second->has_ended(now_);
+        // Never call Boomstream for a lesson whose access has ended.
+        const auto end = end_of_lesson(*g);
+        const bool has_ended = end && *end <= now_;
         if (g->active() && !has_ended && (!first || (!first->needs_buyer() && g->needs_buyer())))
             first = g;
     }
@@ -152,12 +152,20 @@ void planner::add_buyer(const std::string& code, const std::vector<work*>& mine,
     plan_.buyers.push_back(std::move(out));
 }
 
+std::optional<base::time_point> planner::end_of_lesson(const work& g) const
+{
+    const auto lesson = decided_.find({g.course_id, g.lesson_id});
+    return lesson == decided_.end() ? std::nullopt : lesson->second.ends_at;
+}
+
 std::optional<base::time_point> planner::end_of(const std::vector<work*>& mine) const
 {
     std::optional<base::time_point> out;
     for (const auto* g : mine)
-        if (const auto course = courses_.find(g->course_id); g->active() && course != courses_.end())
-            out = out ? std::max(*out, course->second->ends_at) : course->second->ends_at;
+        if (const auto course = courses_.find(g->course_id); g->active() && course != courses_.end()) {
+            const auto latest = course->second->ends_at;
+            out = std::max(out, std::optional(std::min(latest, end_of_lesson(*g).value_or(latest))));
+        }
     return out;
 }
 

@@ -83,7 +83,9 @@ private:
     void revoke_now(work& g);
     void close_later(const std::vector<work*>& mine);
     void add_buyer(const std::string& code, const std::vector<work*>& mine, lane way, bool in_flight);
-    // Courses may share a subscription: its buyer stays until the last of them ends.
+    // When access to the grant's lesson ends for this student. Empty: never.
+    std::optional<base::time_point> end_of_lesson(const work& g) const;
+    // Lessons and courses may share a subscription: its buyer stays until the last of them ends.
     std::optional<base::time_point> end_of(const std::vector<work*>& mine) const;
     void move_end(const buyer* b, const std::vector<work*>& mine);
 

@@ -132,6 +132,7 @@ void planner::lessons_of(const course_settings& course)
     const auto& done = found == student_.done.end() ? nothing : found->second;
     for (const auto& e : done.entitlements)
         look_again(e.since > now_ ? e.since : e.until.value_or(now_));
+    look_again(done.own_end.value_or(now_));
     for (const auto& d : decide(course, &student_.who, done, held, manual, now_)) {
         say(course.id, d);
         look_again(d.opens_at.value_or(now_));

@@ -49,6 +49,7 @@ public:
             d.detail = detail_of(v, terms);
             d.opens_at = v.opens_at;
             d.has_lapsed = v.has_lapsed;
+            d.ends_at = v.ends_at;
             if (v.allowed_by) {
                 origins[i] = origin_of(v, terms, v.previous ? &origins[*v.previous] : nullptr);
                 d.lacks = v.missing;
@@ -117,6 +118,7 @@ private:
             out.lessons.push_back(there);
         }
         out.entitlements = done_.entitlements;
+        out.own_end = done_.own_end;
         return out;
     }
 

@@ -68,6 +68,7 @@ struct progress
     std::optional<enrolment> enrolled;
     std::map<std::int64_t, pass> passed; // by lesson
     std::vector<courses::entitlement> entitlements;
+    std::optional<base::time_point> own_end{}; // as in courses::standing
 };
 
 // A lesson's existing grants, for the rule "what is open stays open". The rule does not cover a grant that
@@ -109,14 +110,15 @@ struct lesson_decision
     std::int64_t lesson_id = 0;
     bool open = false; // should be open, and nothing is missing for it
     reason why = reason::not_passed;
-    std::string detail;                       // a sentence
-    std::optional<reason> lacks;              // what is missing for a lesson that should be open
-    std::vector<wish> wishes;                 // none while a piece is missing
-    cause because = cause::on_pass;           // set even while a piece is missing
-    std::string entitled_by;                  // as in `wishes`
-    std::optional<pass> clocks;               // of the pass that opened it
-    std::optional<base::time_point> opens_at; // too_early: when to look again
-    bool has_lapsed = false;                  // an entitlement had opened it, and has ended
+    std::string detail;                        // a sentence
+    std::optional<reason> lacks;               // what is missing for a lesson that should be open
+    std::vector<wish> wishes;                  // none while a piece is missing
+    cause because = cause::on_pass;            // set even while a piece is missing
+    std::string entitled_by;                   // as in `wishes`
+    std::optional<pass> clocks;                // of the pass that opened it
+    std::optional<base::time_point> opens_at;  // too_early: when to look again
+    bool has_lapsed = false;                   // an entitlement had opened it, and has ended
+    std::optional<base::time_point> ends_at{}; // the end of access for this student
 };
 
 // `who` is nullptr for a student without an account. `held` has the lessons with a grant that is not revoked.

@@ -71,8 +71,8 @@ constexpr db::statement select_ours{"access.select_our_buyers", R"(
     select buyer_id, user_id, state, hash_box, asked_until is null and settled_at < $2 as settled,
       activations_left, activations_most,
       -- Another course may use the same subscription; its buyers' ends are its own audit's business.
-      -- Nor is an end that Boomstream is yet to be told: that has its own turn.
-      case when course_id = $3 and not extend then $4::timestamptz else '-infinity' end as ends_at
+      -- Nor is an end that Boomstream is yet to be told: that has its own turn. A student's own end may be earlier.
+      case when course_id = $3 and not extend then least($4::timestamptz, ends_at) else '-infinity' end as ends_at
     from buyers where subscription_code = $1 and hash_box is not null)"};
 
 // Marks missing buyers as gone, so that each is added again with the student's current code. The grants stay
@@ -82,7 +82,7 @@ constexpr db::statement bury_missing{"access.bury_missing_buyers",
     " where buyer_id = any($1::uuid[]) and state = 'live' and asked_until is null returning user_id"};
 
 constexpr db::statement extend_buyers{"access.extend_buyers",
-    "update buyers set extend = true, ends_at = $2, due_at = now(), lane = 'backfill', settled_at = now()"
+    "update buyers set extend = true, ends_at = least(ends_at, $2), due_at = now(), lane = 'backfill', settled_at = now()"
     " where buyer_id = any($1::uuid[]) and state = 'live' and asked_until is null"};
 
 // Deletes again a buyer that we deleted and Boomstream still lists, unless the same student has become a

@@ -12,6 +12,8 @@ constexpr db::statement end_former{"access.end_former_buyers", R"(
       select b.buyer_id from buyers b left join accounts.v_users u using (user_id) left join catalog.v_courses c using (course_id)
       where b.may_move and b.state = 'closing' and b.due_at > now() + interval '1 hour'
         and (not coalesce(u.has_code, false) or u.code_version <> b.code_version or c.access_until < b.ends_at
+          or exists (select from accounts.v_student_ends e where e.user_id = b.user_id and e.course_id = b.course_id
+            and e.access_until < b.ends_at)
           or exists (select from grants g where g.user_id = b.user_id and g.course_id = b.course_id
             and (g.closing or g.state = 'revoked'))
           or exists (select from accounts.v_watched w where w.user_id = b.user_id and w.course_id = b.course_id

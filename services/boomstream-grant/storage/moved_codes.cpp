@@ -43,6 +43,7 @@ constexpr db::statement end_spare{"access.end_spare_buyers", R"(
     update buyers o set due_at = now() from buyers n
     where o.state = 'closing' and o.move_at is not null and o.due_at > now() and o.asked_until is null
       and n.moved_from = o.buyer_id and n.state = 'live' and (n.activations_left < n.activations_most
+        or n.ends_at < o.ends_at -- the old code must not outlast the end of access
         or exists (select from grants g join accounts.v_watched w using (user_id, course_id, lesson_id)
           where g.user_id = o.user_id and g.subscription_code = o.subscription_code and g.state = 'confirmed'
             -- The page may have been led by the old code in the moment of the switch.

@@ -63,6 +63,9 @@ constexpr db::statement select_entitlements{"access.select_entitlements", R"(
       and course_id = any (array(select course_id from catalog.v_courses))
       and (until is null or until > now()) group by 1, 2)"};
 
+constexpr db::statement select_own_ends{"access.select_own_ends",
+    "select user_id, course_id, access_until from accounts.v_student_ends where user_id = any (array(table named_students))"};
+
 constexpr db::statement select_grants{"access.select_grants", R"(
     select grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state, closing, lane,
       next_try_at, cause = 'manual' as by_hand,
@@ -129,6 +132,7 @@ public:
         read_buyers(found[5]);
         read_decisions(found[6]);
         read_requests(found[7]);
+        read_own_ends(found[8]);
         out_.settings = known.get(tx_, out_.courses, wanted_);
         return std::move(out_);
     }
@@ -139,7 +143,7 @@ private:
     {
         const std::vector<db::query> look{{lock_students, {}}, {select_courses, {}}, {select_progress, {}},
             {select_entitlements, {}}, {select_grants, {}}, {select_buyers, {}}, {select_decisions, {}},
-            {select_requests, {}}};
+            {select_requests, {}}, {select_own_ends, {}}};
         std::vector<db::query> all{{take_named, {to_string(way_), limit}}};
         for (const auto& q : look)
             all.push_back(q);
@@ -218,6 +222,14 @@ private:
                     courses::parse_entitlements(get<std::string>(row, "entitlements"));
                 wanted_.insert(course_id);
             }
+    }
+
+    void read_own_ends(const pqxx::result& rows)
+    {
+        for (const auto& row : rows)
+            if (auto* s = owner(row); s != nullptr)
+                s->done[get<std::int64_t>(row, "course_id")].own_end =
+                    get<base::time_point>(row, "access_until");
     }
 
     void read_progress(const pqxx::result& rows)

@@ -5,6 +5,7 @@
 #include "coursegate/courses/view.hpp"
 #include "coursegate/events/access_ended.hpp"
 #include "coursegate/events/course_structure_synced.hpp"
+#include "coursegate/events/entitlement_changed.hpp"
 
 #include <cstdlib>
 #include <iostream>
@@ -39,6 +40,39 @@ async::task<void> end_access(world& w, std::string until, std::int64_t course = 
 }
 
 } // namespace
+
+TEST_CASE("Boomstream gets a student's own end, and nothing opens after it until it is removed")
+{
+    world w;
+    course_of(w, {11, 12});
+    events::entitlement_changed changed;
+    changed.user_id = w.add_user(101);
+    changed.course_id = course_id;
+    const auto end_of = [&](const char* code) { return w.stub.buyers[code]["123456789"].end; };
+    const auto ended = [&] {
+        return w.number("select count(*) from access.v_lesson_decision where reason = 'access_ended'");
+    };
+    w.play([&]() -> async::task<void> {
+        co_await w.pass(101, 11);
+        co_await w.until("open", [&] { return w.outbox("grant_issued") == 1 && w.quiet(); });
+        w.sql("insert into accounts.student_ends values ('" + base::to_string(changed.user_id) + "', " +
+              std::to_string(course_id) + ", '2090-06-30 20:59:59+00')");
+        co_await w.deliver(changed);
+        co_await w.until("its end", [&] { return end_of("SUB11") == "2090-06-30 23:59:59" && w.quiet(); });
+        w.sql("update accounts.student_ends set access_until = now() + interval '2 seconds'");
+        co_await w.deliver(changed);
+        co_await w.until("the end, without an event", [&] { return ended() == 2 && w.quiet(); });
+        CHECK(parse_moscow(end_of("SUB11")).value() <= base::now());
+        co_await w.pass(101, 12);
+        co_await w.until("nothing is due", [&] { return w.quiet(); });
+        CHECK(w.outbox("grant_issued") == 1);
+        w.sql("delete from accounts.student_ends");
+        co_await w.deliver(changed);
+        co_await w.until("open again",
+            [&] { return w.outbox("grant_issued") == 2 && end_of("SUB11") == never && w.quiet(); });
+        CHECK(ended() == 0);
+    });
+}
 
 TEST_CASE("Boomstream follows an end of access that moves, in both directions and without an audit")
 {

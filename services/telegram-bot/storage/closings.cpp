@@ -11,26 +11,37 @@ namespace {
 constexpr int at_once = 500;
 
 constexpr db::statement look_for_ends{"telegram.courses_that_close",
-    "select exists (select from catalog.v_access_ends"
-    " where access_until between now() and now() + interval '7 days') as any"};
+    R"(
+    select exists (select from catalog.v_access_ends where access_until between now() and now() + interval '7 days')
+      or exists (select from accounts.v_student_ends where access_until between now() and now() + interval '7 days') as any)"};
 
 constexpr db::statement select_page{"telegram.accounts_to_tell_of_ends", R"(
     select max(user_id::text) as last, count(*)::int as n from (select user_id from accounts.v_students
       where $1::uuid is null or user_id > $1 order by user_id limit $2) page)"};
 
-// Telegram first, then mail if Telegram failed; each channel has its own notice id.
+// Telegram first, then mail if Telegram failed; each channel has its own notice id. `ends` has the courses'
+// ends and the students' own. An end is told only if it closes an open video: an
+// entitlement keeps its lessons open beyond the student's own end.
 constexpr db::statement select_untold{"telegram.untold_closings", R"(
     select s.user_id, c.course_id, coalesce(nullif(c.title, ''), c.course_id::text) as title, ends.access_until,
       first.state = 'failed' as tried, case when first.state = 'failed' then ids.by_mail else ids.by_bot end as notice_id
-    from catalog.v_access_ends ends join catalog.v_course_heads c on c.course_id = ends.course_id
-    join accounts.v_students s on ($1::uuid is null or s.user_id > $1) and s.user_id <= $2
+    from (select e.course_id, e.access_until, s.user_id, false as is_own from catalog.v_access_ends e, accounts.v_students s
+      union all select o.course_id, o.access_until, o.user_id, true from accounts.v_student_ends o where not exists (
+        select from catalog.v_access_ends e where e.course_id = o.course_id and e.access_until <= o.access_until)) ends
+    join catalog.v_course_heads c on c.course_id = ends.course_id
+    join accounts.v_students s on s.user_id = ends.user_id and ($1::uuid is null or ends.user_id > $1) and ends.user_id <= $2
+    left join accounts.v_student_ends own on own.user_id = s.user_id and own.course_id = c.course_id
     cross join lateral (select md5(concat_ws('/', 'closing', s.user_id, c.course_id, date_part('epoch', ends.access_until)))::uuid as by_bot,
         md5(concat_ws('/', 'closing by mail', s.user_id, c.course_id, date_part('epoch', ends.access_until)))::uuid as by_mail) ids
     left join telegram.notices first on first.notice_id = ids.by_bot
     where ends.access_until between now() and now() + interval '7 days' and coalesce(first.state = 'failed', true)
       and not exists (select from telegram.notices n where n.notice_id = ids.by_mail)
       and exists (select from access.v_grants g
-        where g.user_id = s.user_id and g.course_id = c.course_id and g.state = 'confirmed')
+        where g.user_id = s.user_id and g.course_id = c.course_id and g.state = 'confirmed'
+          and case when ends.is_own or own.access_until < ends.access_until then ends.is_own <> exists (
+            select from access.v_entitlements t where t.user_id = s.user_id and t.course_id = c.course_id
+              and coalesce(t.lesson_id = g.lesson_id, true) and t.since <= ends.access_until
+              and coalesce(t.until > ends.access_until, true)) else true end)
       and not exists (select from learning.v_enrolments e where e.course_id = c.course_id
         and e.stepik_user_id = s.stepik_user_id and e.left_at is not null)
     order by s.user_id, c.course_id)"};

@@ -268,9 +268,11 @@ TEST_CASE("/my shows the newest video first, /why one lesson for each reason, /n
 TEST_CASE("after the end of access the bot says since when, and before it until when", "[telegram]")
 {
     school s;
-    s.sql("update catalog.courses set access_until = now() + interval '1 day'");
+    s.sql("insert into accounts.student_ends select id, 5, '2099-01-01' from accounts.users");
+    const std::string end = GENERATE("catalog.courses", "accounts.student_ends");
+    s.sql("update " + end + " set access_until = now() + interval '1 day'");
     CHECK_THAT(seen(s.command(start)), Contains("1 video open\n⏳ Videos open until "));
-    s.sql("update catalog.courses set access_until = '2026-01-05 12:00+00'");
+    s.sql("update " + end + " set access_until = '2026-01-05 12:00+00'");
     CHECK_THAT(seen(s.command(start)), Contains("0 videos open\n⏳ Videos closed since 5 January 2026"));
     CHECK_THAT(seen(s.command(my_videos)),
         Contains("The videos of “C++ from the start” have been closed since 5 January 2026."));

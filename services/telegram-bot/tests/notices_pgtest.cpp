@@ -180,7 +180,14 @@ TEST_CASE("who has open videos is told once that a course closes soon, by the bo
     look();
     CHECK(s.count("telegram.notices") == 0);
 
-    s.sql("update catalog.courses set access_until = now() + interval '1 day';"
+    // The course's end, or the students' own. Of two ends only the earlier one closes anything.
+    const auto [of_course, own] =
+        GENERATE(table<std::string, std::string>({{"1", "2"}, {"2", "1"}, {"8", "1"}}));
+    s.sql("insert into accounts.student_ends select id, 5, now() + interval '" + own +
+          " days' from accounts.users;"
+          "update catalog.courses set access_until = now() + interval '" +
+          of_course +
+          " days';"
           "update telegram.chats set gone_at = now() where chat_id = 901");
     look();
     look();

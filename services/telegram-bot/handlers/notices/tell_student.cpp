@@ -45,7 +45,7 @@ opening::standing standing_of(const courses::seen_lesson& l)
 
 std::string_view why_silent(const courses::student_view& v, const courses::student_course& c)
 {
-    if (c.course.has_ended(v.now))
+    if (courses::closed_since(c, v.now))
         return "access has ended";
     return c.enrolment && c.enrolment->left_at && c.entitlements.empty() ? "the student has left the course"
                                                                          : "";

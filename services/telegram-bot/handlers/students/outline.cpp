@@ -96,7 +96,7 @@ outline outline_of(const texts::voice& v, const courses::student_view& all, cons
     outline out;
     out.course_id = c.course.id;
     out.title = c.course.name();
-    out.end = courses::tell_end(v, c.course);
+    out.end = courses::tell_end(v, c);
     const bool can_do_something = all.student.stepik_user_id.has_value();
     courses::each_lesson(all, c, [&](const courses::seen_lesson& l) {
         const auto& about = l.t.lesson;

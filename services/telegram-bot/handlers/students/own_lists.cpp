@@ -86,10 +86,10 @@ std::string why_none_is_open(const turn& t, const visible_courses& s)
 {
     std::string out;
     for (const auto* c : s.courses_of(t.bot))
-        if (c->course.has_ended(t.voice.now()))
+        if (const auto since = courses::closed_since(*c, t.voice.now()))
             out += (out.empty() ? "" : "\n") +
                    html(t.voice, say("The videos of “{course}” have been closed since {date}."),
-                       {{"course", c->course.name()}, {"date", t.voice.day(*c->course.access_until)}});
+                       {{"course", c->course.name()}, {"date", t.voice.day(*since)}});
     return !out.empty() ? out
                         : html(t.voice, say("No video is open yet. Pass a lesson on Stepik, and its video "
                                             "opens by itself."));

@@ -51,6 +51,8 @@ constexpr auto audit_words = std::to_array<std::pair<std::string_view, std::stri
     {"grant.grant", say("Opened by hand")},
     {"grant.revoke", say("Closed by hand")},
     {"grant.undo", say("Taken back")},
+    {"student_end.set", say("An end of access was set")},
+    {"student_end.remove", say("The end of access was removed")},
     {"devices.give", say("New devices were given")},
     {"buyer.take_over", say("A buyer at Boomstream was taken over")},
     {"user.delete", say("The account was deleted")},

@@ -131,6 +131,7 @@ nlohmann::json trail_json(const trail& t)
         out["media"].push_back(std::move(entry));
     }
     out["opens_on"] = json_of(opens_on(t));
+    out["access_until"] = json_of(t.says.ends_at);
     out["entitlement"] = nullptr;
     if (t.entitlement)
         out["entitlement"] = {{"slice", t.entitlement->slice}, {"source", t.entitlement->source},

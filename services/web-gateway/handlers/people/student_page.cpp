@@ -7,6 +7,7 @@
 #include "handlers/people/lesson_squares.hpp"
 #include "handlers/people/lessons_question.hpp"
 #include "handlers/people/student_accounts.hpp"
+#include "handlers/people/student_end.hpp"
 #include "handlers/people/timeline_words.hpp"
 #include "handlers/people/undo_form.hpp"
 #include "handlers/sign_in/telegram_links.hpp"
@@ -168,6 +169,7 @@ struct page_notice
     std::string done{};
     std::vector<stepik_person> found{};
     looked_at_lesson lesson{};
+    sent_end end{};
 };
 
 async::task<http::response> show_student(
@@ -229,6 +231,7 @@ async::task<http::response> show_student(
     for (const auto& c : about.view.courses) {
         auto one = squares_of(words, about.view, c, about.decisions, about.explained);
         one["may_change"] = rights_of(who).changes(c.course.id);
+        one["end"] = student_end_json(words, c, above.end);
         data["courses"].push_back(std::move(one));
     }
     data["undoable"] = undoable_json(words, about.undoable);
@@ -377,6 +380,16 @@ async::task<http::response> student_account_form(gateway& g, http::request& requ
     };
     const auto fault = co_await fault_in(g.pages, who, work());
     co_return co_await after_form(g, who, id, fault);
+}
+
+async::task<http::response> student_end_form(gateway& g, http::request& request, const visitor& who)
+{
+    const auto id = path_uuid(request, "id");
+    page_notice above;
+    above.error = co_await fault_in(g.pages, who, save_student_end(g, request, who, above.end));
+    if (above.error.empty())
+        co_return http::response::redirect(path_of_student(id) + "?done=1");
+    co_return co_await show_student(g, who, id, above);
 }
 
 async::task<http::response> student_roles_form(gateway& g, http::request& request, const visitor& who)

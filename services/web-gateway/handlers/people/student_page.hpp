@@ -26,6 +26,8 @@ async::task<http::response> student_page(gateway& g, http::request& request, con
 async::task<http::response> student_lessons_form(gateway& g, http::request& request, const visitor& who);
 // POST /admin/students/{id}/code: a new code, shown once
 async::task<http::response> student_code_form(gateway& g, http::request& request, const visitor& who);
+// POST /admin/students/{id}/end: sets or removes the student's own end of access
+async::task<http::response> student_end_form(gateway& g, http::request& request, const visitor& who);
 // POST /admin/students/{id}/account
 async::task<http::response> student_account_form(gateway& g, http::request& request, const visitor& who);
 // POST /admin/students/{id}/roles: gives or takes away a role; for admins

@@ -28,6 +28,8 @@ nlohmann::json happened(const page_words& words, const timeline_item& i)
                     : i.lesson_id           ? std::to_string(*i.lesson_id)
                     : i.lessons > 1         ? words.plural(say("{n} lesson"), say("{n} lessons"), i.lessons)
                                             : std::string();
+    if (i.access_until)
+        out["lesson"] = words.text(say("last day {date}"), {{"date", words.last_day(*i.access_until)}});
     out["who"] = name_or_email("", i.who);
     out["why"] = reason_in_words(words, i.why);
     return out;

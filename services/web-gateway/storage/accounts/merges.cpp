@@ -99,6 +99,12 @@ constexpr db::statement move_refusals{"accounts.move_refused_senders", R"(
     insert into accounts.refused_senders (user_id, sender, refused_at)
     select $1, sender, refused_at from accounts.refused_senders where user_id = $2 on conflict do nothing)"};
 
+// Joining is no way around an end of access. Of two ends the later one counts.
+constexpr db::statement move_student_ends{"accounts.move_student_ends", R"(
+    insert into accounts.student_ends as e (user_id, course_id, access_until)
+    select $1, course_id, access_until from accounts.student_ends where user_id = $2
+    on conflict (user_id, course_id) do update set access_until = greatest(e.access_until, excluded.access_until))"};
+
 struct belongings
 {
     std::optional<std::string> email{};
@@ -268,6 +274,7 @@ merge_plan merge_accounts(
     tx.exec(move_watched, stays, leaves);
     tx.exec(move_watching, stays, leaves);
     tx.exec(move_refusals, stays, leaves);
+    tx.exec(move_student_ends, stays, leaves);
     auto emptying = by;
     emptying.why = "The account was joined to another.";
     empty_account(tx, emptying, leaves); // first, to free its ids for the staying account

@@ -86,6 +86,8 @@ constexpr db::statement select_all{"accounts.all_about", R"(
           where n.user_id = $1),
           'blocked_senders', (select coalesce(jsonb_agg(jsonb_build_object('course', sender, 'blocked_at', refused_at)), '[]')
           from accounts.refused_senders where user_id = $1 and sender like 'course/%'),
+          'ends_of_access', (select coalesce(jsonb_agg(to_jsonb(e) - 'user_id'), '[]') from accounts.student_ends e
+          where e.user_id = $1),
           'watched', (select coalesce(jsonb_agg(to_jsonb(w) - 'user_id'), '[]') from accounts.watched w
           where w.user_id = $1),
           'watching', (select coalesce(jsonb_agg(to_jsonb(w) - 'user_id'), '[]') from accounts.watching w
@@ -175,6 +177,9 @@ constexpr db::statement delete_watched{
 
 constexpr db::statement delete_refusals{
     "accounts.delete_refused_senders_of", "delete from accounts.refused_senders where user_id = $1"};
+
+constexpr db::statement delete_student_ends{
+    "accounts.delete_student_ends_of", "delete from accounts.student_ends where user_id = $1"};
 
 constexpr db::statement delete_watching{
     "accounts.delete_watching_of", "delete from accounts.watching where user_id = $1"};
@@ -320,6 +325,7 @@ emptied empty_account(db::transaction& tx, const actor& by, const base::uuid& us
     tx.exec(delete_watched, user_id);
     tx.exec(delete_watching, user_id);
     tx.exec(delete_refusals, user_id);
+    tx.exec(delete_student_ends, user_id);
     tx.exec(empty_user, user_id);
     tx.exec(empty_audit, user_id);
     return out;

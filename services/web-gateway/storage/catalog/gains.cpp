@@ -34,7 +34,8 @@ constexpr db::statement select_people{"gains.people", R"(
         from access.v_entitlements
         where user_id = p.id and course_id = $1 and (until is null or until > now())) as entitlements,
       (select array_agg(d.lesson_id) from access.v_lesson_decision d where d.course_id = $1
-        and d.user_id = p.id and d.reason = 'closed_by_hand') as closed
+        and d.user_id = p.id and d.reason = 'closed_by_hand') as closed,
+      (select access_until from accounts.student_ends where user_id = p.id and course_id = $1) as own_end
     from page p left join learning.v_enrolments e on e.course_id = $1 and e.stepik_user_id = p.stepik_user_id
     order by p.id)"};
 
@@ -46,6 +47,7 @@ standing standing_of(const pqxx::row& r, const std::unordered_map<std::int64_t, 
     out.teaches = db::get<bool>(r, "teaches");
     if (db::get<bool>(r, "enrolled"))
         out.joined_at = db::get<base::time_point>(r, "joined_at");
+    out.own_end = db::get_optional<base::time_point>(r, "own_end");
     out.lessons.resize(places.size());
     const auto each = [&](const char* column, const auto& note) {
         for (const auto id :

@@ -46,7 +46,7 @@ constexpr db::statement select_shared{"accounts.is_shared_student", R"(
 constexpr db::statement select_timeline{"accounts.timeline_of", R"(
     (select recorded_at as at, false as by_somebody, f.seq as id, type as what, '' as who,
         coalesce(event->'data'->>'reason', '') as why, f.course_id, f.lesson_id,
-        coalesce(s.lesson_title, '') as lesson_title, 1 as lessons
+        coalesce(s.lesson_title, '') as lesson_title, 1 as lessons, null::timestamptz as access_until
       from accounts.feed f left join learning.v_structure s on s.course_id = f.course_id
         and s.lesson_id = f.lesson_id
       where (f.user_id = $3 or f.stepik_user_id = $4::bigint)
@@ -64,7 +64,8 @@ constexpr db::statement select_timeline{"accounts.timeline_of", R"(
       (select at, true, id, what, case when is_ours then coalesce(on_behalf_of, case when who ~ '^user/[0-9a-f-]{36}$' then
           (select w.email from accounts.users w where w.id = substr(who, 6)::uuid) end, who) else '' end,
         case when is_ours then coalesce(why, '') else '' end, a.course_id, (a.after->'lessons'->>0)::bigint, coalesce(s.lesson_title, ''),
-        coalesce(jsonb_array_length(a.after->'lessons'), 0)
+        coalesce(jsonb_array_length(a.after->'lessons'), 0),
+        case when what = 'student_end.set' then (a.after->>'access_until')::timestamptz end
       from accounts.audit_log a
       cross join lateral (select $1::boolean or a.course_id is not null or who in ($9, 'user/' || $3::text) as is_ours) o
       left join learning.v_structure s on jsonb_array_length(a.after->'lessons') = 1
@@ -194,6 +195,7 @@ std::vector<timeline_item> timeline_of(db::transaction& tx, const student_scope&
         i.lesson_id = db::get_optional<std::int64_t>(r, "lesson_id");
         i.lesson_title = db::get<std::string>(r, "lesson_title");
         i.lessons = db::get<int>(r, "lessons");
+        i.access_until = db::get_optional<base::time_point>(r, "access_until");
         if (i.lessons != 1)
             i.lesson_id.reset();
         out.push_back(std::move(i));

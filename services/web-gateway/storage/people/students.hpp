@@ -72,7 +72,8 @@ struct timeline_item : timeline_place
     std::optional<std::int64_t> course_id{};
     std::optional<std::int64_t> lesson_id{};
     std::string lesson_title;
-    int lessons = 0; // how many it concerns; a single lesson is named
+    int lessons = 0;                                // how many it concerns; a single lesson is named
+    std::optional<base::time_point> access_until{}; // the end of access that was set
 };
 
 // Newest first: events of the courses in scope, and what people did to or about this student. Returns up to

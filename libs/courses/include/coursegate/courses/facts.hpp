@@ -44,6 +44,7 @@ struct student_course
     std::shared_ptr<const courses::syllabus> syllabus;
     std::vector<student_lesson> lessons; // one for each lesson of the syllabus
     std::vector<entitlement> entitlements;
+    std::optional<base::time_point> own_end{}; // as in `standing`
     std::optional<student_check> last_check{}; // only a check of the last ten minutes
 };
 
@@ -51,8 +52,8 @@ struct student_facts
 {
     std::optional<std::int64_t> stepik_user_id{};
     bool has_code = false;
-    // The courses where Stepik lists the student, or where the student has a grant or an entitlement;
-    // ascending.
+    // The courses where Stepik lists the student, or where the student has a grant, an entitlement
+    // or an end of access; ascending.
     std::vector<student_course> courses;
 };
 

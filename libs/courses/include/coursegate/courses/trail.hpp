@@ -114,7 +114,7 @@ struct trail
 {
     base::time_point now{};
     trail_student student;
-    courses::course course;
+    courses::course course; // once judged, its access_until is that of this student and lesson
     courses::lesson lesson;
     std::optional<courses::lesson> previous{}; // the lesson before it in the course
     governing_rule rule;
@@ -140,7 +140,7 @@ enum class stage
 {
     open,              // every part has its confirmed grant
     revoked,           // closed by a person
-    access_ended,      // the course's access has ended
+    access_ended,      // the course's access has ended, or the student's
     no_video,          // the author attached none
     no_subscription,   // a part names no subscription and the course has no default one
     no_account,        // known on Stepik only

@@ -6,6 +6,9 @@
 // of access, and the end of an entitlement (bought, given or won) if nothing else has opened the lesson. A
 // grant that has not been requested yet follows rules, structure and enrolment in both directions.
 //
+// The end of access is the course's, or the student's own if that is earlier. A student's own end never cuts
+// an entitlement short: end_of_access().
+//
 // For a student who joined a reserved course later and has no entitlement, nothing new opens except the free
 // lessons. With an entitlement the lesson's rule may decide, as for everybody else, and the access that the
 // rule opens ends with the entitlement.
@@ -91,6 +94,7 @@ struct standing
     bool teaches = false;                 // staff of the course on Stepik, which keeps no progress for staff
     std::vector<lesson_standing> lessons; // one for each lesson of the course
     std::vector<entitlement> entitlements;
+    std::optional<base::time_point> own_end{}; // the end of access that staff have set for this student
 };
 
 // --- What comes out ----------------------------------------------------------------------------------------
@@ -119,7 +123,7 @@ enum class reason
     no_stepik_account, // the account is not linked to Stepik, so there is no progress to look at
     left_course,       // the student has left the course on Stepik: nothing new opens
     teaches,           // the account is the course's staff on Stepik: there is no progress to look at
-    access_ended,      // the course's access has ended: nothing is open
+    access_ended,      // the course's access has ended, or the student's
 
     no_video,        // no video is attached
     no_subscription, // videos are attached, but neither they nor the course name a Boomstream subscription
@@ -142,7 +146,14 @@ struct verdict
     // An entitlement had opened the lesson and has ended; `why` says what opens it now.
     bool has_lapsed = false;
     bool once_bought = false; // to_be_bought, and the rule would open the lesson after a purchase
+    std::optional<base::time_point> ends_at{}; // end_of_access() of the lesson
 };
+
+// When access to a lesson ends for a student; empty: never. That is the course's end, or `own_end` if that is
+// earlier. Entitlements to the lesson put `own_end` off for as long as they follow each other without a gap.
+// `lesson_id` 0 stands for a lesson that only entitlements to the whole course cover.
+std::optional<base::time_point> end_of_access(const course& c, std::optional<base::time_point> own_end,
+    const std::vector<entitlement>& entitlements, std::int64_t lesson_id, base::time_point now);
 
 // One verdict for each of `lessons`.
 std::vector<verdict> judge(

@@ -7,6 +7,7 @@
 #include "coursegate/courses/estimate.hpp"
 #include "coursegate/courses/facts.hpp"
 #include "coursegate/courses/trail.hpp"
+#include "coursegate/texts/voice.hpp"
 
 #include <functional>
 #include <map>
@@ -70,6 +71,12 @@ struct seen_lesson
 
 // The facts about the student that judge() needs.
 standing standing_of(const trail_student& who, const student_course& c);
+
+// Since when no video of the course is open to the student because access has ended; empty: it has not.
+std::optional<base::time_point> closed_since(const student_course& c, base::time_point now);
+
+// tell_end() of words.hpp for a whole course, with the student's own end.
+std::string tell_end(const texts::voice& say_it, const student_course& c);
 
 // Decides whether this student may open this lesson. `t` must name the student, the course and the lesson.
 // Reads the current facts and stores the verdict in `t`.
