@@ -1405,6 +1405,35 @@ paths:
               example: {error: idempotency_key_reused, message: This Idempotency-Key came with another request before.}
         '503': {$ref: '#/components/responses/Unavailable'}
 
+  /v1/students/csv:
+    get:
+      tags: [people]
+      operationId: downloadStudents
+      x-scope: read
+      summary: Students with their progress, for a spreadsheet
+      description: |
+        A row for each student and course, of any length; a download that breaks off is aborted. UTF-8 with a byte order mark.
+        In English the separator is a comma, else a semicolon. A cell that a spreadsheet would take for a formula begins with an
+        apostrophe. Days are in the caller's time zone. Each course gets an audit row.
+      parameters:
+        - {name: q, in: query, description: 'Part of a name or an e-mail, or a Stepik id.', schema: {type: string, maxLength: 100}}
+        - {name: show, in: query, schema: {type: string, enum: [stuck, away, no-account]}}
+        - {name: lang, in: query, description: 'Of the column titles; else Accept-Language, else English.', schema: {$ref: '#/components/schemas/Locale'}}
+      responses:
+        '200':
+          description: The table.
+          content:
+            text/csv:
+              schema: {type: string}
+              example: |
+                Name,E-mail,Stepik id,Course,Lessons passed,Lessons with tasks,"Passed, %",Next lesson,Lessons open,Joined,Last seen on Stepik,Left the course,Own last day of access
+                Anna,anna@example.org,900,Python,2,3,66,Loops,2,2026-01-02,2026-01-09,,
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
   /v1/users/{id}/courses/{course_id}/end:
     parameters:
       - $ref: '#/components/parameters/UserId'

@@ -47,6 +47,7 @@
 #include "handlers/people/student_end.hpp"
 #include "handlers/people/student_page.hpp"
 #include "handlers/people/students.hpp"
+#include "handlers/people/students_csv.hpp"
 #include "handlers/people/undo_form.hpp"
 #include "handlers/people/users_api.hpp"
 #include "handlers/profile/api_key_pages.hpp"
@@ -253,6 +254,7 @@ std::vector<http::route> routes(gateway& g)
             tools(read, reach::a_course, right::students, numbers_route)},
         {"GET", "/v1/courses/{course_id}/students",
             tools(read, reach::a_course, right::students, counted_students_route)},
+        {"GET", "/v1/students/csv", tools(read, reach::own, right::exports, students_csv_route)},
         {"GET", "/v1/audit-log", tools(read, reach::own, right::owner, audit_log_route)},
 
         // Telling authors' programs what happens
@@ -324,6 +326,7 @@ std::vector<http::route> routes(gateway& g)
         {"GET", "/admin/moves", for_staff(g, right::member, staff_moves)},
         {"GET", "/admin/students", for_staff(g, right::students, students_page)},
         {"POST", "/admin/students", for_staff(g, right::owner, create_student_form)},
+        {"GET", "/admin/students/csv", for_staff(g, right::exports, students_csv)},
         {"GET", "/admin/students/import", for_staff(g, right::owner, import_page)},
         {"POST", "/admin/students/import", for_staff(g, right::owner, upload_form), a_table},
         {"GET", "/admin/students/imports/{id}", for_staff(g, right::owner, one_import_page)},

@@ -55,6 +55,7 @@ const std::vector<probe> probes{
     {"GET /v1/audit-log", "?target=h1%40example.org"},
     {"GET /v1/why", "?user=h1%40example.org&course=6&lesson=501"},
     {"GET /admin/students", "?q=h1"},
+    {"GET /v1/students/csv", "?q=h1"},
     {"POST /v1/imports", "",
         R"({"table": "email,phone,stepik_user_id\nh3@example.org,+79160000003,913\nh4@example.org,+79160000004,914\n"})"},
     {"POST /v1/imports/{id}/start", "", "{}"},

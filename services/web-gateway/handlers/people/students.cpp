@@ -60,6 +60,13 @@ const chip& chip_named(const std::string& name)
     return *found;
 }
 
+// The inverse of filter_in().
+std::string query_of(const people_filter& filter)
+{
+    const auto& chosen = *std::ranges::find(chips, filter.shown, &chip::shown);
+    return "?show=" + std::string(chosen.name) + "&q=" + base::percent_encode(filter.words);
+}
+
 // "AK" of "Anna Karenina": its first letters, whatever their alphabet.
 std::string initials_of(const std::string& name)
 {
@@ -197,10 +204,7 @@ async::task<http::response> show_list(gateway& g, const visitor& who, const aske
     if (found.people.size() > static_cast<std::size_t>(on_a_page)) {
         found.people.pop_back();
         const auto& last = found.people.back();
-        const auto& chosen =
-            *std::find_if(chips.begin(), chips.end(), [&](const chip& c) { return c.shown == filter.shown; });
-        data["more"]["path"] = std::string(section) + "?show=" + std::string(chosen.name) +
-                               "&q=" + base::percent_encode(filter.words) +
+        data["more"]["path"] = std::string(section) + query_of(filter) +
                                (are_strangers ? "&after=" + std::to_string(*last.stepik_user_id)
                                               : "&cursor=" + cursor_after(*last.user_id));
     }
@@ -208,6 +212,8 @@ async::task<http::response> show_list(gateway& g, const visitor& who, const aske
     for (const auto& p : found.people)
         data["people"].push_back(card(words, p, found.titles));
     data["none"] = found.people.empty();
+    if (!found.people.empty() && rights_of(who, right::exports).is_staff())
+        data["table"]["path"] = std::string(section) + "/csv" + query_of(filter);
     data["left"] = nlohmann::json::array();
     for (const auto& [id, people] : found.leavers)
         data["left"].push_back({{"course_title", found.titles[id]}, {"path", path_of_leavers(id)},
@@ -224,12 +230,19 @@ async::task<http::response> show_list(gateway& g, const visitor& who, const aske
 
 } // namespace
 
+people_filter filter_in(query_reader& query)
+{
+    people_filter out;
+    out.words = checked_line(query.text("q").value_or(""), "q", 100);
+    out.shown = chip_named(query.text("show").value_or("")).shown;
+    return out;
+}
+
 async::task<http::response> students_page(gateway& g, http::request& request, const visitor& who)
 {
     query_reader query(request);
     asked_list asked;
-    asked.filter.words = checked_line(query.text("q").value_or(""), "q", 100);
-    asked.filter.shown = chip_named(query.text("show").value_or("")).shown;
+    asked.filter = filter_in(query);
     asked.filter.before = query.cursor();
     asked.filter.after = query.id("after");
     if (const auto number = query.id("newcomer"))

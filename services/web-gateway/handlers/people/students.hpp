@@ -2,8 +2,14 @@
 #pragma once
 
 #include "handlers/boundary/visitor.hpp"
+#include "storage/people/people_list.hpp"
+
+#include "coursegate/site/reading.hpp"
 
 namespace coursegate::web_gateway {
+
+// Reads whom the list shows: `q` and `show`. Throws `refused`.
+people_filter filter_in(query_reader& query);
 
 // GET, POST /admin/students
 async::task<http::response> students_page(gateway& g, http::request& request, const visitor& who);

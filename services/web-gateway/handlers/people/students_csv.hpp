@@ -1,0 +1,13 @@
+// The list of students as a table for a spreadsheet: a row for each student and course, with the progress.
+#pragma once
+
+#include "handlers/boundary/boundary.hpp"
+#include "handlers/boundary/visitor.hpp"
+
+namespace coursegate::web_gateway {
+
+// GET /admin/students/csv and GET /v1/students/csv. Both take the filter of the list.
+async::task<http::response> students_csv(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> students_csv_route(gateway& g, call& c);
+
+} // namespace coursegate::web_gateway
