@@ -26,6 +26,7 @@
 #include "handlers/operations/agenda.hpp"
 #include "handlers/operations/audit_log_pages.hpp"
 #include "handlers/operations/buyers.hpp"
+#include "handlers/operations/calendar.hpp"
 #include "handlers/operations/dead_letter_pages.hpp"
 #include "handlers/operations/grant_list.hpp"
 #include "handlers/operations/grant_requests.hpp"
@@ -393,6 +394,10 @@ std::vector<http::route> routes(gateway& g)
         {"GET", "/admin/numbers/csv", for_staff(g, right::students, numbers_csv)},
         {"GET", "/admin/numbers/students", for_staff(g, right::students, counted_students_page)},
         {"GET", "/admin/numbers/students/csv", for_staff(g, right::exports, counted_students_csv)},
+        {"GET", "/admin/calendar", for_staff(g, right::students, calendar_page)},
+        {"POST", "/admin/calendar", for_staff(g, right::students, calendar_link_form)},
+        {"GET", "/admin/calendar/ics", for_staff(g, right::students, calendar_file)},
+        {"GET", "/calendar/{secret_token}/ends.ics", open(subscribed_calendar_route)},
         {"GET", "/admin/audit-log", for_staff(g, right::owner, audit_log_page)},
         {"GET", "/admin/audit-log/csv", for_staff(g, right::owner, audit_log_csv)},
         // The admin area: a course, its media map and its rules

@@ -35,6 +35,8 @@ constexpr auto audit_words = std::to_array<std::pair<std::string_view, std::stri
     {"role.take", say("A role was taken away")},
     {"api_key.create", say("An API key was made")},
     {"api_key.revoke", say("An API key was revoked")},
+    {"calendar_link.create", say("An address for a calendar app was made")},
+    {"calendar_link.remove", say("The address for a calendar app was switched off")},
     {"import.upload", say("A table of students was looked at")},
     {"import.start", say("A table of students was imported")},
     {"invitation.mail", say("Invitations were sent by e-mail")},

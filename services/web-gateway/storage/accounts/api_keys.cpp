@@ -1,6 +1,7 @@
 #include "storage/accounts/api_keys.hpp"
 
 #include "domain/refused.hpp"
+#include "storage/accounts/calendar_links.hpp"
 #include "storage/accounts/known_person_columns.hpp"
 #include "storage/accounts/way_in_notices.hpp"
 #include "storage/audit_log.hpp"
@@ -114,6 +115,7 @@ bool revoke_api_key(db::transaction& tx, const actor& by, const base::uuid& user
 void drop_api_keys(db::transaction& tx, const base::uuid& user_id)
 {
     tx.exec(delete_keys_of, user_id);
+    drop_calendar_link(tx, user_id);
 }
 
 std::optional<api_key_owner> find_api_key(db::transaction& tx, const std::string& key_hash)

@@ -49,7 +49,7 @@ std::vector<listed_api_key> api_keys_of(db::transaction& tx, const base::uuid& u
 bool revoke_api_key(
     db::transaction& tx, const actor& by, const base::uuid& user_id, const base::uuid& key_id);
 
-// Deletes all of the user's keys, when the access that they gave ends.
+// Deletes all of the user's keys and the calendar's address, when the access that they gave ends.
 void drop_api_keys(db::transaction& tx, const base::uuid& user_id);
 
 // The owner of a key.

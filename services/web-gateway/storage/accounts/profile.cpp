@@ -86,6 +86,7 @@ constexpr db::statement select_all{"accounts.all_about", R"(
           where n.user_id = $1),
           'blocked_senders', (select coalesce(jsonb_agg(jsonb_build_object('course', sender, 'blocked_at', refused_at)), '[]')
           from accounts.refused_senders where user_id = $1 and sender like 'course/%'),
+          'calendar_link_made_at', (select created_at from accounts.calendar_links where user_id = $1),
           'ends_of_access', (select coalesce(jsonb_agg(to_jsonb(e) - 'user_id'), '[]') from accounts.student_ends e
           where e.user_id = $1),
           'watched', (select coalesce(jsonb_agg(to_jsonb(w) - 'user_id'), '[]') from accounts.watched w

@@ -1,0 +1,23 @@
+// accounts.calendar_links: the secret address from which a staff member's calendar app reads what ends when. A
+// person has at most one. Only the secret's hash is stored.
+#pragma once
+
+#include "storage/accounts/known_person.hpp"
+#include "storage/audit_log.hpp"
+
+#include "coursegate/base/clock.hpp"
+
+namespace coursegate::web_gateway {
+
+// Replaces the person's address, and writes an audit row.
+void put_calendar_link(
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const std::string& token);
+// Returns false if the person had none.
+bool drop_calendar_link(db::transaction& tx, const base::uuid& user_id);
+// When the person's address was made; nothing: there is none.
+std::optional<base::time_point> calendar_link_since(db::transaction& tx, const base::uuid& user_id);
+
+// The owner with the rights of this moment; nothing for an unknown token.
+std::optional<known_person> owner_of_calendar_link(db::transaction& tx, const std::string& token);
+
+} // namespace coursegate::web_gateway

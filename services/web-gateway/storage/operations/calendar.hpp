@@ -1,0 +1,48 @@
+// What ends when: the ends of courses, of single students, and of whatever access.v_entitlements and
+// billing.v_bought_goods report.
+#pragma once
+
+#include "storage/student_scope.hpp"
+
+#include "coursegate/base/clock.hpp"
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace coursegate::web_gateway {
+
+struct ending_person
+{
+    base::uuid user_id{};
+    std::string name;
+    std::string email;
+};
+
+// The ends of one kind in one course on one day.
+struct ending
+{
+    std::string day;       // the last day in the reader's zone: "2027-01-31"
+    base::time_point at{}; // the earliest of these ends
+    std::int64_t course_id = 0;
+    std::string course_title;
+    std::string kind;                   // "course", "student" or "entitlement"
+    std::string cause;                  // of an entitlement: a text of the catalogue; may be empty
+    int people = 0;                     // for a course: those who have open videos
+    std::vector<ending_person> named{}; // the first of them that the reader may see; none for a course
+};
+
+struct ending_filter
+{
+    base::time_point from{}; // ends after this time
+    std::string time_zone;
+    int limit = 0; // of the result
+    int names = 0; // of each entry
+};
+
+// By day. Leaves out an end that closes nothing: the course ends before it, or an entitlement goes on after it.
+std::vector<ending> endings(db::transaction& tx, const student_scope& scope, const ending_filter& filter);
+
+} // namespace coursegate::web_gateway
