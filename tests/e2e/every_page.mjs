@@ -12,7 +12,7 @@ await mkdir(pictures, { recursive: true });
 
 // What answers with something else than a page of its own.
 const notPages = [
-  /\/(stream|moves|csv|receipt|file|light)$/, // event streams, tables, papers and files to take away, a word for programs
+  /\/(stream|moves|csv|ics|ends\.ics|receipt|file|light)$/, // event streams, tables, papers and files to take away, a word for programs
   /^\/(app\/)?play\//, // one use each; tests/e2e/site
   /^\/free\//, // needs a ticked lesson; tests/e2e/course
   /^\/shop\/\{product\}\/pictures\//, // tests/e2e/shop

@@ -1,4 +1,4 @@
-// The end of a course's access, and who is in the course: on pages, in the API, and before an author changes it.
+// The end of a course's or a student's access, the calendar of ends, and who is in the course: on pages, in the API, and before an author changes it.
 #include "classroom.hpp"
 
 #include "storage/catalog/catalog.hpp"
@@ -89,6 +89,149 @@ TEST_CASE("an end of access that is set earlier has to say for how many, and a l
     CHECK(put(R"({"access_until": null})").status == 200);
     c.g.sql("delete from fixture.v_grants where state = 'confirmed'"); // nobody has anything to lose
     CHECK(put(R"({"access_until": "2090-01-01T00:00:00Z"})").status == 200);
+}
+
+TEST_CASE("a student's own end closes what was not bought, on every page, until it is removed", "[own end]")
+{
+    classroom c;
+    c.sign_in();
+    c.member("clara@example.net", "333333333", R"({"role": "author", "course_id": 5})");
+    auto clara = c.signed_in("clara@example.net", "333333333");
+    const auto page = "/admin/students/" + c.anna;
+    const auto api = "/v1/users/" + c.anna + "/courses/5/end";
+    const auto send = [&](const std::string& what, const std::string& day) {
+        return clara.post(page + "/end", {{"csrf", clara.csrf()}, {"course", "5"}, {"access_until", day},
+                                             {"reason", "spring group"}, {"what", what}});
+    };
+    c.g.sql("update catalog.courses set access_until = '2090-01-01'");
+    const auto later = send("set", "2091-01-01");
+    CHECK(later.status == 422);
+    CHECK((later.says("prolong it.</p>") && later.says("value=\"2091-01-01\"") &&
+           later.says("value=\"spring group\"")));
+    CHECK(send("set", "").status == 422);
+    CHECK(send("set", "0026-01-05").status == 422);
+    CHECK(c.g.events("entitlement_changed") == 0);
+
+    CHECK(send("set", "2026-01-05").status == 303);
+    CHECK(send("set", "2026-01-05").status == 303);
+    CHECK(c.g.events("entitlement_changed") == 1);
+    CHECK(c.dashboard().says("<p>Videos closed since 5 January 2026</p>"));
+    CHECK(c.b.get("/lessons/501").says("have been closed since 5 January 2026."));
+    CHECK(why(c, 501).at("/stage") == "access_ended");
+    CHECK(why(c, 501).at("/trail/access_until") == "2026-01-05T23:59:59.000000Z");
+    CHECK(clara.get(page).says("An end of access was set: last day 5 January 2026"));
+    CHECK(clara.get(page).says("spring group"));
+    const auto data = c.b.get("/profile/data");
+    CHECK((data.says("2026-01-05T23:59:59") && !data.says("spring group")));
+
+    c.g.sql("insert into fixture.v_entitlements (slice, user_id, course_id, lesson_id, since, until, cause)"
+            " values ('billing', '" +
+            c.anna + "', 5, 501, '2026-01-01', '2080-01-01', 'bought')");
+    CHECK(why(c, 501).at("/open") == "true");
+    CHECK(why(c, 502).at("/stage") == "access_ended");
+    CHECK(c.dashboard().says("Videos closed since 5 January 2026, except those that were bought or given"));
+    CHECK(clara.get(page).says("1 lesson (bought): open until 31 December 2079, whatever you set here."));
+    CHECK(c.g.call("GET", api).at("/stays_open/0/lessons") == "1");
+
+    CHECK(c.g.call("PUT", api, R"({"access_until": "2070-01-01T00:00:00Z"})").refusal() ==
+          "400 missing_field reason");
+    CHECK(c.g.call("PUT", api, R"({"access_until": "2070-01-01T00:00:00Z", "reason": "x"})").status == 200);
+    CHECK(why(c, 502).at("/stage") == "asked");
+    const auto olga = c.member("olga@example.net", "444444444", R"({"role": "support"})");
+    CHECK(c.by(c.key_of(olga, {"grants"}), "DELETE", api, R"({"reason": "x"})").status == 403);
+    CHECK(c.g.call("DELETE", api, R"({"reason": "x"})").at("/access_until") == "null");
+    CHECK(clara.get(page).says("The end of access was removed"));
+
+    // The end follows a joined account, and goes with a deleted account.
+    CHECK(send("set", "2026-01-05").status == 303);
+    const auto other = c.member("other@example.org", "555555555");
+    CHECK(c.g.call("POST", "/v1/users/" + other + "/merge",
+                 R"({"from": "anna@example.org", "dry_run": false, "reason": "x"})")
+              .status == 200);
+    CHECK(c.g.one("select string_agg(user_id::text, ' ') from accounts.student_ends") == other);
+    c.g.call("DELETE", "/v1/users/" + other, R"({"reason": "asked for it"})");
+    CHECK(c.g.count("accounts.student_ends") == 0);
+}
+
+TEST_CASE("the calendar has each end on its last day, for those who see its course", "[calendar]")
+{
+    classroom c;
+    c.g.add_course(6);
+    const auto id = c.member("clara@example.net", "333333333", R"({"role": "author", "course_id": 5})");
+    auto clara = c.signed_in("clara@example.net", "333333333");
+    c.g.sql(R"(
+    update accounts.users set time_zone = 'Asia/Tokyo';
+    update catalog.courses set access_until = '2090-01-01 00:00+09';
+    insert into accounts.student_ends select id, 5, '2080-03-01 00:30+09' from accounts.users where first_name = 'Anna';
+    insert into accounts.users (id, email) values (gen_random_uuid(), 'hidden@example.org');
+    insert into fixture.v_entitlements (slice, user_id, course_id, since, until, cause)
+    select slice, id, course, since::timestamptz, until::timestamptz, cause from accounts.users, (values
+      ('billing', 5, '2026-01-01', '2060-01-01 00:00+09', 'bought'), -- renewed
+      ('billing', 5, '2060-01-01 00:00+09', '2061-01-01 00:00+09', 'bought'),
+      ('a-later-daemon', 5, '2062-01-01', '2063-01-01 00:00+09', null),
+      ('billing', 5, '2085-01-01', '2095-01-01', 'bought'), -- the course ends first
+      ('billing', 6, '2026-01-01', '2070-01-01', 'bought')) e (slice, course, since, until, cause)
+    where email in ('anna@example.org', 'hidden@example.org'))");
+    const auto days_in = [](const seen_page& page, const std::string& mark, std::size_t length) {
+        std::string out;
+        for (auto at = page.text.find(mark); at != std::string::npos; at = page.text.find(mark, at + 1))
+            out += page.text.substr(at + mark.size(), length) + " ";
+        return out;
+    };
+    const auto page = clara.get("/admin/calendar");
+    CHECK(days_in(page, "<h2 id=\"day-", 10) == "2060-12-31 2062-12-31 2080-03-01 2089-12-31 ");
+    CHECK(page.says("Access ends (bought)</strong>: 2 students"));
+    CHECK((page.says("31 December 2089") && page.says("/admin/write?student=" + c.anna) &&
+           !page.says("hidden@")));
+    CHECK(days_in(clara.get("/admin/calendar?from=2080-03-01"), "<h2 id=\"day-", 10) ==
+          "2080-03-01 2089-12-31 ");
+
+    const auto press = [&](const std::string& what) {
+        const auto text = clara.post("/admin/calendar", {{"csrf", clara.csrf()}, {"what", what}}).text;
+        const auto at = std::min(text.find("/calendar/", text.find("<textarea")), text.size());
+        return text.substr(at, text.find('<', at) - at);
+    };
+    browser app(c.g);
+    const auto first = press("renew");
+    CHECK(days_in(app.get(first), "DTSTART;VALUE=DATE:", 8) == "20601231 20621231 20800301 20891231 ");
+    CHECK_FALSE(app.get(first).says("Anna"));
+    const auto second = press("renew");
+    CHECK((app.get(first).status == 404 && app.get(second).status == 200));
+    press("off");
+    CHECK(app.get(second).status == 404);
+    const auto third = press("renew");
+    c.g.sql("delete from accounts.user_roles where user_id = '" + id + "'");
+    CHECK(app.get(third).status == 404);
+}
+
+TEST_CASE("the table of students follows the list's filter, whatever its length", "[table]")
+{
+    classroom c;
+    const auto id = c.member("clara@example.net", "333333333", R"({"role": "author", "course_id": 5})");
+    auto clara = c.signed_in("clara@example.net", "333333333");
+    c.g.sql(R"(
+    update accounts.users set first_name = '=1+1', last_name = '"A"' where first_name = 'Anna';
+    insert into accounts.users (id, email, stepik_user_id)
+    select gen_random_uuid(), 's' || n || '@example.org', 1000 + n from generate_series(1, 1100) n;
+    insert into fixture.v_enrolments (course_id, stepik_user_id)
+    select case when n <= 1000 then 5 else 6 end, 1000 + n from generate_series(1, 1100) n;
+    insert into accounts.people_in_need (need, course_id, stepik_user_id) values ('stuck', 5, 900))");
+    CHECK(std::ranges::count(clara.get("/admin/students/csv").text, '\n') == 1002);
+    CHECK(clara.get("/admin/students?show=stuck").says("href=\"/admin/students/csv?show=stuck&amp;q=\""));
+    const auto stuck = clara.get("/admin/students/csv?show=stuck");
+    CHECK(stuck.text.starts_with("\xef\xbb\xbfName,E-mail,"));
+    CHECK(std::ranges::count(stuck.text, '\n') == 2);
+    CHECK_THAT(stuck.text, Catch::Contains("\r\n\"'=1+1 \"\"A\"\"\",anna@example.org,900,") &&
+                               Catch::Contains(",2,3,66,Tasks,"));
+    CHECK(c.g.count("accounts.audit_log where what = 'course.download' and course_id = 5") == 1);
+    const header_list key{{"Authorization", "Bearer " + c.key_of(id, {"read"})}};
+    CHECK(browser(c.g).get("/v1/students/csv?q=anna", key).text == stuck.text);
+    CHECK(browser(c.g).get("/v1/students/csv?q=anna&lang=ru", key).says(";2;3;66;"));
+
+    c.g.sql("insert into accounts.team_members values (5, '" + c.anna + "', '{students}')");
+    c.sign_in();
+    CHECK_FALSE(c.b.get("/admin/students").says("/admin/students/csv"));
+    CHECK(c.b.get("/admin/students/csv").status == 403);
 }
 
 TEST_CASE("who has left a course keeps what is open, hears that nothing new opens, and is in no number")
