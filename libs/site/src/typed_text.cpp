@@ -1,0 +1,82 @@
+#include "coursegate/site/typed_text.hpp"
+
+#include "coursegate/input/cleaned.hpp"
+#include "coursegate/input/link.hpp"
+#include "coursegate/site/input.hpp"
+#include "coursegate/site/refused.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <algorithm>
+
+namespace coursegate::site {
+namespace {
+
+constexpr std::size_t deepest_indentation = 24;
+
+std::string without_markup(std::string_view text)
+{
+    std::string out;
+    for (const char c : text)
+        if (c == '&' || c == '<' || c == '>' || c == '"' || c == '\'')
+            out += "&#" + std::to_string(c) + ";";
+        else
+            out += c;
+    return out;
+}
+
+// The link in a word, without the brackets and the punctuation of the sentence around it; empty if there is none.
+std::string_view link_in_word(std::string_view word)
+{
+    word.remove_prefix(std::min(word.find_first_not_of('('), word.size()));
+    const auto* const around = word.find('(') == word.npos ? ".,;:!?)" : ".,;:!?";
+    word = word.substr(0, word.find_last_not_of(around) + 1);
+    return input::is_honest_link(word) ? word : std::string_view();
+}
+
+} // namespace
+
+std::string checked_typed_text(std::string_view text, const std::string& field, std::size_t most)
+{
+    if (!is_utf8(text))
+        throw invalid(field, "This is not UTF-8 text.");
+    std::string out;
+    for (bool has_gap = false; !text.empty();) {
+        const auto typed = text.substr(0, text.find('\n'));
+        text.remove_prefix(std::min(typed.size() + 1, text.size()));
+        const auto line = input::cleaned(typed);
+        if (!line.empty() && !out.empty())
+            out += (has_gap ? "\n\n" : "\n") +
+                   std::string(std::min(typed.find_first_not_of(' '), deepest_indentation), ' ');
+        out += line;
+        has_gap = line.empty();
+    }
+    if (out.empty())
+        throw invalid(field, input::sentence{std::string(texts::say("Write a few words first.")), {}});
+    if (length_of(out) > most)
+        throw invalid(field,
+            input::sentence{std::string(texts::say("This is too long: {most} characters are the most.")),
+                {{"most", std::to_string(most)}}});
+    return out;
+}
+
+std::string html_of_typed_text(std::string_view text)
+{
+    std::string out;
+    while (!text.empty()) {
+        const auto word = text.substr(0, std::max<std::size_t>(text.find_first_of(" \n"), 1));
+        text.remove_prefix(word.size());
+        const auto link = link_in_word(word);
+        if (link.empty()) {
+            out += without_markup(word);
+            continue;
+        }
+        const auto begin = word.find(link);
+        const auto shown = without_markup(link);
+        out += without_markup(word.substr(0, begin)) + "<a href=\"" + shown +
+               "\" rel=\"nofollow noreferrer\">" + shown + "</a>" +
+               without_markup(word.substr(begin + link.size()));
+    }
+    return out;
+}
+
+} // namespace coursegate::site
