@@ -62,6 +62,8 @@ tags:
   - name: looking
   - name: own
     description: What people see and decide about themselves.
+  - name: help
+    description: What is asked most, and questions to a person.
   - name: open
 
 paths:
@@ -2837,6 +2839,377 @@ paths:
       requestBody: *media_rows
       responses: *media_report
 
+  /v1/faq:
+    post:
+      tags: [help]
+      operationId: addFaqEntry
+      x-scope: courses
+      summary: Add an entry to a list of what is asked most
+      description: |
+        A list holds 30 entries. An entry that the list has already is returned as it is.
+      parameters:
+        - $ref: '#/components/parameters/Actor'
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [list, question, answer]
+              properties:
+                list: {$ref: '#/components/schemas/FaqListName'}
+                question: {type: string, minLength: 1, maxLength: 200}
+                answer: {$ref: '#/components/schemas/TypedText'}
+            example: {list: course/247644, question: 'Is there a certificate?', answer: 'Yes, after the last lesson.'}
+      responses:
+        '201':
+          description: Added at the end.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/FaqEntry'}
+              example: &faq_entry
+                entry_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7f01
+                list: course/247644
+                position: 1
+                question: Is there a certificate?
+                answer: 'Yes, after the last lesson.'
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/KeyReused'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+    get:
+      tags: [help]
+      operationId: faqLists
+      x-scope: read
+      summary: The lists of what is asked most that the caller may change
+      responses:
+        '200':
+          description: Each list with its entries in order.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/FaqLists'}
+              example:
+                lists:
+                  - list: course/247644
+                    entries:
+                      - *faq_entry
+        '304': {$ref: '#/components/responses/NotModified'}
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
+  /v1/faq/{id}:
+    parameters:
+      - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+    patch:
+      tags: [help]
+      operationId: changeFaqEntry
+      x-scope: courses
+      summary: Change or move an entry
+      parameters:
+        - $ref: '#/components/parameters/Actor'
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                question: {type: string, minLength: 1, maxLength: 200}
+                answer: {$ref: '#/components/schemas/TypedText'}
+                position: {type: integer, minimum: 1, maximum: 30}
+            example: {position: 1}
+      responses:
+        '200':
+          description: Changed.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/FaqEntry'}
+              example: *faq_entry
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/KeyReused'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+    delete:
+      tags: [help]
+      operationId: removeFaqEntry
+      x-scope: courses
+      summary: Remove an entry
+      parameters:
+        - $ref: '#/components/parameters/Actor'
+        - $ref: '#/components/parameters/IdempotencyKey'
+      responses:
+        '204':
+          description: The entry is not there any more.
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/KeyReused'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
+  /v1/questions/{id}:
+    parameters:
+      - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+    get:
+      tags: [help]
+      operationId: getQuestion
+      x-scope: read
+      summary: A question with its messages
+      responses:
+        '200':
+          description: The question.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Question'}
+              example: &question
+                question_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7f02
+                user_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e8f
+                asker: Ann Lee
+                course_id: 247644
+                course: Python from the start
+                in_bot: false
+                waits_since: '2026-01-02T03:04:05.678901Z'
+                is_student: true
+                passed: 3
+                lessons: 51
+                messages:
+                  - {is_answer: false, writer: '', text: 'Is there a certificate?', written_at: '2026-01-02T03:04:05.678901Z'}
+        '304': {$ref: '#/components/responses/NotModified'}
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
+  /v1/questions:
+    get:
+      tags: [help]
+      operationId: listQuestions
+      x-scope: read
+      summary: The questions about the caller's courses
+      parameters:
+        - {name: state, in: query, schema: {type: string, enum: [waiting, done]}}
+        - $ref: '#/components/parameters/Limit'
+        - $ref: '#/components/parameters/Cursor'
+      responses:
+        '200':
+          description: 'Those that wait, the oldest first; then the others, the newest first.'
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Questions'}
+              example:
+                questions:
+                  - *question
+                next_cursor: null
+        '304': {$ref: '#/components/responses/NotModified'}
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
+  /v1/questions/{id}/answers:
+    parameters:
+      - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+    post:
+      tags: [help]
+      operationId: answerQuestion
+      x-scope: people
+      summary: Answer a question
+      description: |
+        The answer goes to the chat in which the asker wrote last, or else as a notice. Emits `notice_wanted`.
+      parameters:
+        - $ref: '#/components/parameters/Actor'
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [text]
+              properties:
+                text: {$ref: '#/components/schemas/TypedText'}
+                seen: {type: integer, minimum: 1, description: 'How many messages you have read. If the asker has written more, the question goes on waiting.'}
+            example: {text: 'Yes, after the last lesson.', seen: 1}
+      responses:
+        '201':
+          description: Sent.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Question'}
+              example: *question
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/KeyReused'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
+  /v1/questions/{id}/close:
+    parameters:
+      - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+    post:
+      tags: [help]
+      operationId: closeQuestion
+      x-scope: people
+      summary: Let a question stop waiting without an answer
+      parameters:
+        - $ref: '#/components/parameters/Actor'
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                seen: {type: integer, minimum: 1, description: 'How many messages you have read. If the asker has written more, the question goes on waiting.'}
+            example: {seen: 1}
+      responses:
+        '200':
+          description: The asker is not told.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Question'}
+              example: *question
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/KeyReused'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
+  /v1/me/questions:
+    get:
+      tags: [help]
+      operationId: ownQuestions
+      x-scope: me
+      summary: One's own questions, with their answers
+      security: *by_session_or_key
+      parameters:
+        - {name: state, in: query, schema: {type: string, enum: [waiting, done]}}
+        - $ref: '#/components/parameters/Limit'
+        - $ref: '#/components/parameters/Cursor'
+      responses:
+        '200':
+          description: 'Those that wait, the oldest first; then the others, the newest first.'
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Questions'}
+              example:
+                questions:
+                  - *question
+                next_cursor: null
+        '304': {$ref: '#/components/responses/NotModified'}
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/NobodySignedIn'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+    post:
+      tags: [help]
+      operationId: askQuestion
+      x-scope: me
+      summary: Write to a person
+      description: |
+        A person has 5 new questions and 20 messages a day, and 40 messages in a question. Emits `notice_wanted` for the
+        course's staff, unless the question waits already.
+      security: *by_key
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [text]
+              properties:
+                text: {$ref: '#/components/schemas/TypedText'}
+                question_id: {type: string, format: uuid, description: The own question that this message continues.}
+                course_id: {type: integer, format: int64, description: 'Of a new question; left out: to the school.'}
+            example: {course_id: 247644, text: 'Is there a certificate?'}
+      responses:
+        '201':
+          description: Sent.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Question'}
+              example: *question
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/NobodySignedIn'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/KeyReused'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
+  /v1/chat-questions:
+    post:
+      tags: [help]
+      operationId: askQuestionInChat
+      x-scope: none
+      summary: Pass on a question that somebody wrote to the bot
+      description: |
+        For the bot; as `askQuestion`. A person without an account gets the one that a launch of the Mini App would make.
+      security: *by_daemon_itself
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [text, bot, telegram_id]
+              properties:
+                text: {$ref: '#/components/schemas/TypedText'}
+                question_id: {type: string, format: uuid, description: The own question that this message continues.}
+                course_id: {type: integer, format: int64, description: 'Of a new question; left out: to the school.'}
+                bot: {type: string, maxLength: 64, description: The name of the bot that brings the answer.}
+                telegram_id: {type: integer, format: int64, minimum: 1}
+                username: {type: string, maxLength: 64}
+                first_name: {type: string, maxLength: 100}
+                last_name: {type: string, maxLength: 100}
+                language: {$ref: '#/components/schemas/Locale'}
+            example: {bot: main, telegram_id: 424242, course_id: 247644, text: 'Is there a certificate?'}
+      responses:
+        '201':
+          description: Sent.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Question'}
+              example: *question
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/KeyReused'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
   /v1/courses/{course_id}/rules:
     parameters:
       - $ref: '#/components/parameters/CourseId'
@@ -4881,6 +5254,61 @@ components:
         has_boom_code: {type: boolean}
         code_version: {type: integer, description: Grows by one with each new code.}
         created_at: {$ref: '#/components/schemas/Time'}
+    TypedText: {type: string, minLength: 1, maxLength: 2000, description: Plain text. Nothing in it is markup.}
+    FaqListName:
+      type: string
+      description: '`school`, `course/<id>`, or `author/<user id>` for all courses of an author who has several.'
+    FaqEntry:
+      type: object
+      required: [entry_id, list, position, question, answer]
+      properties:
+        entry_id: {type: string, format: uuid}
+        list: {$ref: '#/components/schemas/FaqListName'}
+        position: {type: integer, minimum: 1}
+        question: {type: string}
+        answer: {$ref: '#/components/schemas/TypedText'}
+    FaqLists:
+      type: object
+      required: [lists]
+      properties:
+        lists:
+          type: array
+          items:
+            type: object
+            required: [list, entries]
+            properties:
+              list: {$ref: '#/components/schemas/FaqListName'}
+              entries: {type: array, items: {$ref: '#/components/schemas/FaqEntry'}}
+    Question:
+      type: object
+      required: [question_id, user_id, asker, course_id, course, in_bot, waits_since, is_student, passed, lessons, messages]
+      properties:
+        question_id: {type: string, format: uuid}
+        user_id: {type: string, format: uuid}
+        asker: {type: string, description: 'The name, else the name at Telegram, else the e-mail.'}
+        course_id: {type: integer, format: int64, nullable: true, description: 'Null: a question to the school.'}
+        course: {type: string, description: The title.}
+        in_bot: {type: boolean, description: The answer goes to the bot's chat.}
+        waits_since: {$ref: '#/components/schemas/MaybeTime'}
+        is_student: {type: boolean, description: 'The course lists the asker, or has opened a video for the asker.'}
+        passed: {type: integer, description: The lessons of the course that the asker has passed.}
+        lessons: {type: integer, description: The lessons of the course that can be passed.}
+        messages:
+          type: array
+          items:
+            type: object
+            required: [is_answer, writer, text, written_at]
+            properties:
+              is_answer: {type: boolean}
+              writer: {type: string, description: The name below an answer; may be empty.}
+              text: {$ref: '#/components/schemas/TypedText'}
+              written_at: {$ref: '#/components/schemas/Time'}
+    Questions:
+      type: object
+      required: [questions, next_cursor]
+      properties:
+        questions: {type: array, items: {$ref: '#/components/schemas/Question'}}
+        next_cursor: {$ref: '#/components/schemas/NextCursor'}
     SignInLink:
       type: object
       additionalProperties: false

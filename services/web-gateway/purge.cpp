@@ -9,6 +9,7 @@
 #include "storage/accounts/telegram_questions.hpp"
 #include "storage/accounts/way_in_notices.hpp"
 #include "storage/event_log/feed.hpp"
+#include "storage/help/questions.hpp"
 #include "storage/people/imports.hpp"
 #include "storage/people/invitation_letters.hpp"
 #include "storage/requests.hpp"
@@ -60,6 +61,7 @@ async::task<void> purge(db::pool& db)
     co_await purge_one(db, "mini_app_sign_ins", purge_app_sign_ins);
     co_await purge_one(db, "stepik_proofs", purge_stepik_proofs);
     co_await purge_one(db, "left_chats", purge_left_chats);
+    co_await purge_one(db, "questions", purge_questions);
     co_await purge_one(db, "imports", purge_imports);
     co_await purge_one(db, "invitation_letters", purge_invitation_letters);
     co_await purge_one(db, "way_in_notices", purge_way_in_notices);

@@ -22,6 +22,10 @@
 #include "handlers/catalog/rule_pages.hpp"
 #include "handlers/catalog/rules_api.hpp"
 #include "handlers/event_log/stream.hpp"
+#include "handlers/help/faq_pages.hpp"
+#include "handlers/help/help_api.hpp"
+#include "handlers/help/help_pages.hpp"
+#include "handlers/help/question_pages.hpp"
 #include "handlers/operations/access_times.hpp"
 #include "handlers/operations/agenda.hpp"
 #include "handlers/operations/audit_log_pages.hpp"
@@ -95,6 +99,7 @@ namespace {
 constexpr std::size_t kilobyte = 1024;
 constexpr std::size_t by_strangers = http::unchecked_body; // on every route, whatever its limit
 constexpr std::size_t by_people = 16 * kilobyte;
+constexpr std::size_t a_text = 32 * kilobyte;    // 2,000 characters of any script, escaped
 constexpr std::size_t a_list = 64 * kilobyte;    // of lessons or of a lesson's videos
 constexpr std::size_t a_table = 1024 * kilobyte; // of students or of a course's videos
 
@@ -291,6 +296,40 @@ std::vector<http::route> routes(gateway& g)
         {"GET", "/school/{file}", open(school_file_route)},
         {"GET", "/openapi.yaml", open(api_description_route)},
         {"POST", "/language", open(language_route)},
+
+        // What is asked most, and questions to a person
+        {"GET", "/help", {for_anybody(g, help_page), by_strangers}},
+        {"GET", "/help/ask", for_visitor(g, ask_page)},
+        {"POST", "/help/ask", for_visitor(g, ask_form), a_text},
+        {"GET", "/help/questions/{id}", for_visitor(g, own_question_page)},
+        {"POST", "/help/questions/{id}", for_visitor(g, follow_up_form), a_text},
+        {"GET", "/app/help", open(app_shell)},
+        {"GET", "/app/help/ask", open(app_shell)},
+        {"GET", "/app/help/questions/{id}", open(app_shell)},
+        {"GET", "/app/parts/help", for_app(g, help_page)},
+        {"GET", "/app/parts/help/ask", for_app(g, ask_page)},
+        {"POST", "/app/help/ask", for_app(g, ask_form), a_text},
+        {"GET", "/app/parts/help/questions/{id}", for_app(g, own_question_page)},
+        {"POST", "/app/help/questions/{id}", for_app(g, follow_up_form), a_text},
+        {"GET", "/admin/questions", for_staff(g, right::students, questions_page)},
+        {"GET", "/admin/questions/{id}", for_staff(g, right::students, question_page)},
+        {"POST", "/admin/questions/{id}", for_staff(g, right::students, answer_form), a_text},
+        {"POST", "/admin/questions/{id}/faq", for_staff(g, right::students, question_to_faq_form)},
+        {"GET", "/admin/faq", for_staff(g, right::course, faq_page)},
+        {"POST", "/admin/faq", for_staff(g, right::course, faq_form), a_text},
+        {"GET", "/v1/faq", tools(read, reach::own, right::course, faq_route)},
+        {"POST", "/v1/faq", tools(courses, reach::own, right::course, add_faq_route), a_text},
+        {"PATCH", "/v1/faq/{id}", tools(courses, reach::own, right::course, change_faq_route), a_text},
+        {"DELETE", "/v1/faq/{id}", tools(courses, reach::own, right::course, remove_faq_route)},
+        {"GET", "/v1/questions", tools(read, reach::own, right::students, questions_route)},
+        {"GET", "/v1/questions/{id}", tools(read, reach::own, right::students, question_route)},
+        {"POST", "/v1/questions/{id}/answers", tools(people, reach::own, right::students, answer_route),
+            a_text},
+        {"POST", "/v1/questions/{id}/close",
+            tools(people, reach::own, right::students, close_question_route)},
+        {"GET", "/v1/me/questions", for_person(g, own_questions_route)},
+        {"POST", "/v1/me/questions", for_person(g, ask_route), a_text},
+        {"POST", "/v1/chat-questions", daemons(ask_in_chat_route), a_text},
 
         // A lesson and its video
         {"GET", "/lessons/{id}", for_visitor(g, lesson_page)},

@@ -184,6 +184,14 @@ try {
     await page.getByText('Now write to your guest yourself').waitFor();
     filled['{id}'].addresses = page.url().split('/').pop();
 
+    await page.goto(`${site}/admin/faq`);
+    await page.getByRole('button', { name: /^Add (?!the question)/ }).first().click();
+    await page.goto(`${site}/help/ask`);
+    await page.getByLabel('Your question').fill(`Why does https://example.org/${'a-long-address/'.repeat(5)} not open?`);
+    await page.getByRole('button', { name: 'Send' }).click();
+    await page.getByText('The answer will be here').waitFor();
+    filled['{id}'].questions = page.url().split('/').pop();
+
     if (!filled['{order}']) {
       await sellSomething(page);
       await blockSender(page);

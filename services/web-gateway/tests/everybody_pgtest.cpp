@@ -54,6 +54,11 @@ struct school : classroom
         g.sql("update fixture.v_grants set provider_reason = 'geheimer Grund', changed_at = now() where "
               "state = 'failed'");
         sign_in();
+        g.sql(R"(
+    insert into accounts.questions (question_id, user_id, course_id, bot)
+    select id, id, 5, '' from accounts.users where last_name = 'Geheimnis';
+    insert into accounts.question_messages (message_id, question_id, nth, is_answer, text)
+    select gen_random_uuid(), question_id, n, n = 2, 'Geheimnis' from accounts.questions, generate_series(1, 2) n)");
         g.sql(
             "update fixture.v_enrolments set left_at = now();"
             "insert into accounts.requests (request_id, kind, course_id, lesson_id, user_id, actor, batch_id) values"
@@ -128,6 +133,21 @@ struct school : classroom
             {"GET /profile/identities", {"/profile/identities", whose::own}},
             {"GET /profile/way-in", {"/profile/way-in", whose::own}},
             {"GET /login", {"/login"}},
+            {"GET /help", {"/help"}},
+            {"GET /help/ask", {"/help/ask", whose::own}},
+            {"POST /help/ask",
+                {"/help/ask", whose::own, {{"once", once()}, {"course", "5"}, {"text", "Why?"}}}},
+            {"GET /help/questions/{id}", {"/help/questions/" + anna, whose::annas}},
+            {"POST /help/questions/{id}",
+                {"/help/questions/" + anna, whose::annas, {{"once", once()}, {"text", "And?"}}}},
+            {"GET /admin/questions", {"/admin/questions", whose::course_5}},
+            {"GET /admin/questions/{id}", {"/admin/questions/" + anna, whose::course_5}},
+            {"POST /admin/questions/{id}", {"/admin/questions/" + anna, whose::course_5,
+                                               {{"once", once()}, {"seen", "2"}, {"text", "So."}}}},
+            {"POST /admin/questions/{id}/faq", {"/admin/questions/" + anna + "/faq", whose::course_5}},
+            {"GET /admin/faq", {"/admin/faq?list=course/5", whose::course_5}},
+            {"POST /admin/faq", {"/admin/faq", whose::course_5,
+                                    {{"list", "course/5"}, {"question", "How?"}, {"answer", "So."}}}},
             {"GET /admin", {"/admin", whose::course_5}},
             {"GET /admin/grants", {"/admin/grants?course=5", whose::course_5}},
             {"GET /admin/numbers", {"/admin/numbers?course=5", whose::course_5}},

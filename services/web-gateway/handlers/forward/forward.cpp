@@ -13,6 +13,7 @@
 #include "handlers/forward/inner_answer.hpp"
 #include "handlers/forward/inner_daemons.hpp"
 #include "handlers/forward/onward_request.hpp"
+#include "handlers/help/help_data.hpp"
 #include "handlers/student/app.hpp"
 #include "handlers/student/app_visitor.hpp"
 
@@ -181,7 +182,8 @@ async::task<http::response> front_page(
     }
     if (!shelf)
         co_return co_await plain(request);
-    const nlohmann::json data{{"shelf", shelf->body}, {"shop_player", origin_of(g.addresses.player)}};
+    auto data = co_await front_faq_data(g);
+    data.update({{"shelf", shelf->body}, {"shop_player", origin_of(g.addresses.player)}});
     auto out = g.pages.show("front", data, reader_of(request));
     allow_player(g, out);
     co_return out;

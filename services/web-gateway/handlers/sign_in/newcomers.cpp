@@ -22,9 +22,9 @@ bool is_for_strangers(const std::string& next)
     const auto fits = [&](const slices::route& r) {
         return r.method == "GET" && r.open_to == slices::audience::anybody && slices::meet(r.path, path);
     };
-    return is_invitation_page(path) || std::ranges::any_of(slices::all(), [&](const slices::slice& s) {
-        return std::ranges::any_of(s.routes, fits);
-    });
+    return is_invitation_page(path) || path == "/help/ask" ||
+           std::ranges::any_of(
+               slices::all(), [&](const slices::slice& s) { return std::ranges::any_of(s.routes, fits); });
 }
 
 std::string mail_domain_of(const std::string& site)

@@ -8,7 +8,8 @@
 
 namespace coursegate::web_gateway {
 
-// Whether the page `next`, of any daemon, is open to anonymous visitors, or is an invitation.
+// Whether the page `next`, of any daemon, is open to anonymous visitors, or is an invitation or the form for a
+// question.
 bool is_for_strangers(const std::string& next);
 bool is_invitation_page(std::string_view path);
 

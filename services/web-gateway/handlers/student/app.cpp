@@ -18,7 +18,6 @@
 #include "handlers/student/player.hpp"
 #include "storage/accounts/blank_accounts.hpp"
 #include "storage/accounts/identities.hpp"
-#include "storage/accounts/newcomers.hpp"
 #include "storage/accounts/profile.hpp"
 #include "storage/accounts/sessions.hpp"
 #include "storage/sign_in/mini_app.hpp"
@@ -95,15 +94,6 @@ http::response show_notice(const gateway& g, int status, const notice& n, const 
 
 // ---- Who opened it ----
 
-struct telegram_user
-{
-    std::int64_t id = 0;
-    std::string username;
-    std::string language; // one of ours, or empty
-    std::string first_name;
-    std::string last_name;
-};
-
 // Empty if the profile would refuse the name.
 std::string launch_name(const nlohmann::json& user, const char* field)
 {
@@ -178,24 +168,13 @@ struct begun
     bool is_blank = false;
 };
 
-// Telegram's signature proves the person as "Sign in with Telegram" on the site does.
 base::uuid sign_up_by_launch(
-    db::transaction& tx, const gateway& g, const http::request& request, const telegram_user& user)
+    db::transaction& tx, const gateway& g, const http::request& request, telegram_user user)
 {
-    actor by = visitor().acting(request);
-    by.who = made_by_launch;
-    identity who;
-    who.provider = identity_provider::telegram;
-    who.subject = std::to_string(user.id);
-    who.shown = user.username;
-    new_user wish;
-    wish.first_name = user.first_name;
-    wish.last_name = user.last_name;
-    wish.locale = user.language.empty() ? reader_of(request).language : user.language;
-    const auto id = create_newcomer(
-        tx, g.keys, by, wish, {{}, "telegram-" + who.subject, mail_domain_of(g.addresses.site)});
-    link_identity(tx, by, id, who);
-    return id;
+    if (user.language.empty())
+        user.language = reader_of(request).language;
+    return create_blank_account(
+        tx, g.keys, visitor().acting(request), user, mail_domain_of(g.addresses.site));
 }
 
 begun begin(db::transaction& tx, const gateway& g, const http::request& request, const telegram_user& user,

@@ -4,6 +4,7 @@
 
 #include "handlers/boundary/site.hpp"
 #include "handlers/boundary/student_state.hpp"
+#include "handlers/help/help_data.hpp"
 #include "handlers/sign_in/providers.hpp"
 #include "handlers/student/dashboard_html.hpp"
 #include "handlers/student/own_check.hpp"
@@ -125,7 +126,8 @@ async::task<told_courses> courses_of(gateway& g, const base::uuid& user_id, cons
 async::task<http::response> home_page(gateway& g, http::request& request)
 {
     const auto who = co_await find_visitor(g, request);
-    co_return g.pages.show("home", nlohmann::json::object(), who ? reader_of(*who) : reader_of(request));
+    const auto data = co_await front_faq_data(g);
+    co_return g.pages.show("home", data, who ? reader_of(*who) : reader_of(request));
 }
 
 async::task<http::response> me_page(gateway&, http::request&, const visitor&)

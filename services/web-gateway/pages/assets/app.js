@@ -213,7 +213,7 @@ function offerMain(isBusy = false) {
 // Other daemons' pages, as their patterns name them: /guests/{id}
 const others = document.body.dataset.pages.split(' ').filter(Boolean).map((pattern) => new RegExp(`^${pattern.replaceAll('.', '\\.').replace(/\{\w+\}/g, '[^/]+')}$`));
 const isView = ({ origin, pathname }) => origin === window.location.origin
-  && (/^\/(dashboard|profile|(lessons|finished)\/\d+)$/.test(pathname) || isFree(pathname) || others.some((one) => one.test(pathname)));
+  && (/^\/(dashboard|profile|help(\/ask|\/questions\/[^/]+)?|(lessons|finished)\/\d+)$/.test(pathname) || isFree(pathname) || others.some((one) => one.test(pathname)));
 
 document.addEventListener('click', (event) => {
   const link = event.target.closest('a[href]');

@@ -1,8 +1,10 @@
 #include "storage/accounts/blank_accounts.hpp"
 
 #include "storage/accounts/identities.hpp"
+#include "storage/accounts/newcomers.hpp"
 #include "storage/accounts/profile.hpp"
 #include "storage/audit_log.hpp"
+#include "storage/help/questions.hpp"
 
 #include "coursegate/db/transaction.hpp"
 
@@ -26,6 +28,23 @@ constexpr db::statement select_left_since{
 
 } // namespace
 
+base::uuid create_blank_account(db::transaction& tx, const base::keyring& keys, actor by,
+    const telegram_user& person, const std::string& mail_domain)
+{
+    by.who = made_by_launch;
+    identity who;
+    who.provider = identity_provider::telegram;
+    who.subject = std::to_string(person.id);
+    who.shown = person.username;
+    new_user wish;
+    wish.first_name = person.first_name;
+    wish.last_name = person.last_name;
+    wish.locale = person.language;
+    const auto id = create_newcomer(tx, keys, by, wish, {{}, "telegram-" + who.subject, mail_domain});
+    link_identity(tx, by, id, who);
+    return id;
+}
+
 bool is_blank(db::transaction& tx, const base::uuid& user_id)
 {
     return !tx.exec(select_blank_account, user_id).empty();
@@ -40,6 +59,7 @@ std::optional<base::uuid> lasting_user_of_telegram(db::transaction& tx, std::int
 void end_blank_account(db::transaction& tx, actor by, const base::uuid& blank, const base::uuid& stays)
 {
     by.why = "Its owner has an older account.";
+    move_questions(tx, stays, blank);
     empty_account(tx, by, blank);
     tx.exec(note_blank_joined, blank, stays);
     write_audit(tx, by, "user.merge", name_in_log(blank), nullptr, {{"into", name_in_log(stays)}});

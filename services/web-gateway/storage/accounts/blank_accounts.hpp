@@ -1,20 +1,35 @@
-// A blank account is one that a launch of the Mini App made, and that holds nothing yet: no other way in, no
+// A blank account is one that a launch of the Mini App or a question in the bot made, and that holds nothing yet: no other way in, no
 // purchase, no lesson. Its owner may have an older account here, so a blank account never keeps its Telegram
 // account from being linked to another one (decision 65).
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/keyring.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/principal.hpp"
 
 #include <cstdint>
 #include <optional>
+#include <string>
 
 namespace coursegate::web_gateway {
 
 // The actor that makes these accounts; accounts.v_app_accounts knows them by this name.
 inline constexpr const char* made_by_launch = "sign-in/mini_app";
+
+// A person as Telegram names them.
+struct telegram_user
+{
+    std::int64_t id = 0;
+    std::string username;
+    std::string language; // one of ours; a launch may name none
+    std::string first_name;
+    std::string last_name;
+};
+// Telegram's word proves the person as "Sign in with Telegram" on the site does. `mail_domain`: newcomers.hpp.
+base::uuid create_blank_account(db::transaction& tx, const base::keyring& keys, actor by,
+    const telegram_user& person, const std::string& mail_domain);
 
 bool is_blank(db::transaction& tx, const base::uuid& user_id);
 

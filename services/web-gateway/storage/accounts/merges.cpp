@@ -8,6 +8,7 @@
 #include "storage/accounts/users.hpp"
 #include "storage/accounts/way_in_notices.hpp"
 #include "storage/audit_log.hpp"
+#include "storage/help/questions.hpp"
 #include "storage/requests.hpp"
 #include "storage/student_scope.hpp"
 
@@ -275,6 +276,7 @@ merge_plan merge_accounts(
     tx.exec(move_watching, stays, leaves);
     tx.exec(move_refusals, stays, leaves);
     tx.exec(move_student_ends, stays, leaves);
+    move_questions(tx, stays, leaves);
     auto emptying = by;
     emptying.why = "The account was joined to another.";
     empty_account(tx, emptying, leaves); // first, to free its ids for the staying account

@@ -6,6 +6,7 @@
 #include "storage/accounts/second_factors.hpp"
 #include "storage/accounts/sessions.hpp"
 #include "storage/audit_log.hpp"
+#include "storage/help/questions.hpp"
 #include "storage/requests.hpp"
 
 #include "coursegate/db/rows.hpp"
@@ -89,6 +90,9 @@ constexpr db::statement select_all{"accounts.all_about", R"(
           'calendar_link_made_at', (select created_at from accounts.calendar_links where user_id = $1),
           'ends_of_access', (select coalesce(jsonb_agg(to_jsonb(e) - 'user_id'), '[]') from accounts.student_ends e
           where e.user_id = $1),
+          'questions', (select coalesce(jsonb_agg(jsonb_build_object('question_id', question_id, 'course_id', q.course_id,
+                  'is_answer', m.is_answer, 'text', m.text, 'written_at', m.written_at) order by question_id, m.nth), '[]')
+          from accounts.questions q join accounts.question_messages m using (question_id) where q.user_id = $1),
           'watched', (select coalesce(jsonb_agg(to_jsonb(w) - 'user_id'), '[]') from accounts.watched w
           where w.user_id = $1),
           'watching', (select coalesce(jsonb_agg(to_jsonb(w) - 'user_id'), '[]') from accounts.watching w
@@ -323,6 +327,7 @@ emptied empty_account(db::transaction& tx, const actor& by, const base::uuid& us
     tx.exec(delete_finds, user_id);
     tx.exec(delete_letters, user_id);
     tx.exec(delete_app_sign_ins, user_id);
+    forget_questions(tx, user_id);
     tx.exec(delete_watched, user_id);
     tx.exec(delete_watching, user_id);
     tx.exec(delete_refusals, user_id);

@@ -1,0 +1,17 @@
+// Where staff write what is asked most.
+#pragma once
+
+#include "handlers/boundary/visitor.hpp"
+
+namespace coursegate::web_gateway {
+
+// `list` as in storage/help/faq.hpp.
+std::string path_of_faq(const std::string& list);
+
+// GET /admin/faq?list=&open=<entry id>
+async::task<http::response> faq_page(gateway& g, http::request& request, const visitor& who);
+
+// POST /admin/faq: adds an entry or, with the field "entry", changes, moves ("position") or removes ("remove") it.
+async::task<http::response> faq_form(gateway& g, http::request& request, const visitor& who);
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,186 @@
+#include "handlers/help/help_api.hpp"
+
+#include "handlers/sign_in/newcomers.hpp"
+#include "storage/accounts/blank_accounts.hpp"
+#include "storage/accounts/identities.hpp"
+#include "storage/help/faq.hpp"
+#include "storage/help/questions.hpp"
+
+#include "coursegate/site/input.hpp"
+#include "coursegate/site/list_answer.hpp"
+#include "coursegate/site/reading.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::web_gateway {
+namespace {
+
+nlohmann::json question_json(const asked_question& q)
+{
+    auto out = site::json_of(q);
+    out["messages"] = site::json_of(q.messages);
+    return out;
+}
+
+async::task<http::response> list_questions(gateway& g, const http::request& request, question_search s)
+{
+    query_reader query(request);
+    if (const auto state = query.text("state")) {
+        if (*state != "waiting" && *state != "done")
+            throw invalid("state", "This must be \"waiting\" or \"done\".");
+        s.waits = *state == "waiting";
+    }
+    const auto limit = query.limit(20, 100);
+    s.limit = limit + 1;
+    s.skipped = query.skipped();
+    query.finish();
+    auto body = [&](db::transaction& tx) { return find_questions(tx, s); };
+    auto found = co_await g.db.snapshot(body);
+    const auto cursor = [&](const asked_question&) { return std::to_string(s.skipped + limit); };
+    co_return http::response::json(
+        200, list_answer("questions", std::move(found), limit, question_json, cursor));
+}
+
+new_question question_in(body_reader& body)
+{
+    new_question out;
+    out.follows = body.optional_text("question_id", checked_uuid);
+    out.course_id = body.optional_integer("course_id");
+    out.text = body.text("text");
+    return out;
+}
+
+kept_response ask_and_show(db::transaction& tx, const new_question& wish)
+{
+    return json_response(201, question_json(own_question(tx, wish.user_id, ask_question(tx, wish))));
+}
+
+async::task<http::response> answer_or_close(gateway& g, call& c, bool has_text)
+{
+    const auto id = path_uuid(c.request, "id");
+    body_reader body(c.request);
+    const auto text = has_text ? std::optional(body.text("text")) : std::nullopt;
+    const auto seen = body.optional_integer("seen", 1, 1000);
+    body.finish();
+    auto work = [&](db::transaction& tx) {
+        answer_question(tx, c.by, c.staff, id, text, seen);
+        return json_response(has_text ? 201 : 200, question_json(question_for_staff(tx, c.staff.rights, id)));
+    };
+    co_return co_await write(g, c, work);
+}
+
+} // namespace
+
+async::task<http::response> faq_route(gateway& g, call& c)
+{
+    query_reader(c.request).finish();
+    auto body = [&](db::transaction& tx) {
+        auto lists = nlohmann::json::array();
+        for (const auto& [list, title] : faq_lists_of(tx, c.staff))
+            lists.push_back({{"list", list}, {"entries", site::json_of(faq_entries_of(tx, c.staff, list))}});
+        return nlohmann::json{{"lists", std::move(lists)}};
+    };
+    const auto out = co_await g.db.snapshot(body);
+    co_return http::response::json(200, out);
+}
+
+async::task<http::response> add_faq_route(gateway& g, call& c)
+{
+    body_reader body(c.request);
+    faq_entry wish;
+    wish.list = body.text("list");
+    wish.question = body.text("question");
+    wish.answer = body.text("answer");
+    body.finish();
+    auto work = [&](db::transaction& tx) {
+        return json_response(201, site::json_of(add_faq_entry(tx, c.by, c.staff, wish)));
+    };
+    co_return co_await write(g, c, work);
+}
+
+async::task<http::response> change_faq_route(gateway& g, call& c)
+{
+    const auto id = path_uuid(c.request, "id");
+    body_reader body(c.request);
+    const faq_change wish{body.optional_text("question"), body.optional_text("answer"),
+        body.optional_integer("position", 1, most_faq_entries)};
+    body.finish();
+    auto work = [&](db::transaction& tx) {
+        return json_response(200, site::json_of(change_faq_entry(tx, c.by, c.staff, id, wish)));
+    };
+    co_return co_await write(g, c, work);
+}
+
+async::task<http::response> remove_faq_route(gateway& g, call& c)
+{
+    const auto id = path_uuid(c.request, "id");
+    body_reader(c.request).finish();
+    auto work = [&](db::transaction& tx) {
+        remove_faq_entry(tx, c.by, c.staff, id);
+        return kept_response{204, ""};
+    };
+    co_return co_await write(g, c, work);
+}
+
+async::task<http::response> questions_route(gateway& g, call& c)
+{
+    return list_questions(g, c.request, {.courses = c.staff.rights.seen_courses()});
+}
+
+async::task<http::response> question_route(gateway& g, call& c)
+{
+    const auto id = path_uuid(c.request, "id");
+    query_reader(c.request).finish();
+    auto body = [&](db::transaction& tx) { return question_for_staff(tx, c.staff.rights, id); };
+    const auto q = co_await g.db.snapshot(body);
+    co_return http::response::json(200, question_json(q));
+}
+
+async::task<http::response> answer_route(gateway& g, call& c)
+{
+    return answer_or_close(g, c, true);
+}
+
+async::task<http::response> close_question_route(gateway& g, call& c)
+{
+    return answer_or_close(g, c, false);
+}
+
+async::task<http::response> own_questions_route(gateway& g, http::request& request, const visitor& who)
+{
+    return list_questions(g, request, {.asker = who.user_id});
+}
+
+async::task<http::response> ask_route(gateway& g, http::request& request, const visitor& who)
+{
+    body_reader body(request);
+    auto wish = question_in(body);
+    wish.user_id = who.user_id;
+    body.finish();
+    const auto by = who.acting(request);
+    auto work = [&](db::transaction& tx) { return ask_and_show(tx, wish); };
+    co_return co_await write(g, request, by, work);
+}
+
+async::task<http::response> ask_in_chat_route(gateway& g, call& c)
+{
+    body_reader body(c.request);
+    auto wish = question_in(body);
+    wish.bot = checked_line(body.text("bot"), "bot", 64, 1);
+    telegram_user person;
+    person.id = checked_id(body.integer("telegram_id"), "telegram_id");
+    person.username = checked_line(body.optional_text("username").value_or(""), "username", 64);
+    person.first_name = checked_line(body.optional_text("first_name").value_or(""), "first_name", 100);
+    person.last_name = checked_line(body.optional_text("last_name").value_or(""), "last_name", 100);
+    person.language = body.optional_text("language", checked_locale).value_or("ru");
+    body.finish();
+    auto work = [&](db::transaction& tx) {
+        const auto known = user_of_telegram(tx, person.id);
+        wish.user_id =
+            known ? *known : create_blank_account(tx, g.keys, c.by, person, mail_domain_of(g.addresses.site));
+        return ask_and_show(tx, wish);
+    };
+    co_return co_await write(g, c, work);
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,130 @@
+#include "handlers/help/question_pages.hpp"
+
+#include "handlers/boundary/staff.hpp"
+#include "handlers/help/faq_pages.hpp"
+#include "handlers/help/help_data.hpp"
+#include "storage/help/faq.hpp"
+
+#include "coursegate/site/input.hpp"
+#include "coursegate/site/list_answer.hpp"
+#include "coursegate/site/page_form.hpp"
+#include "coursegate/site/reading.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr std::string_view questions_path = "/admin/questions";
+constexpr int questions_on_page = 20;
+
+nlohmann::json question_data(const page_words& words, const visitor& who, const asked_question& q)
+{
+    auto out = conversation_data(words, q);
+    out["once"] = base::to_string(base::new_uuid());
+    out["may_answer"] = may_answer(rights_of(who), q);
+    out["may_list"] = rights_of(who, right::course).changes(q.course_id.value_or(0)) &&
+                      std::ranges::any_of(q.messages, &question_message::is_answer);
+    if (q.is_student || rights_of(who).sees_all)
+        out["student_path"] = path_of_student(q.user_id);
+    return out;
+}
+
+async::task<http::response> show_question(
+    gateway& g, const http::request& request, const visitor& who, std::string text, std::string error)
+{
+    const auto id = path_uuid(request, "id");
+    auto body = [&](db::transaction& tx) { return question_for_staff(tx, rights_of(who), id); };
+    const auto q = co_await g.db.snapshot(body);
+    auto data = question_data(page_words(g.pages, who), who, q);
+    data.update({{"text", text}, {"error", error}, {"is_first", true}});
+    co_return show_admin(g, who, questions_path, "question", std::move(data), error.empty() ? 200 : 422);
+}
+
+} // namespace
+
+async::task<http::response> questions_page(gateway& g, http::request& request, const visitor& who)
+{
+    query_reader query(request);
+    const auto answered = query.text("answered", checked_uuid);
+    const auto skipped = query.skipped();
+    const auto may = rights_of(who);
+    std::optional<asked_question> just_answered;
+    auto body = [&](db::transaction& tx) {
+        if (answered)
+            just_answered = question_for_staff(tx, may, *answered);
+        return find_questions(
+            tx, {.courses = may.seen_courses(), .limit = questions_on_page + 1, .skipped = skipped});
+    };
+    auto found = co_await g.db.snapshot(body);
+    const page_words words(g.pages, who);
+    nlohmann::json data{{"writes_faq", rights_of(who, right::course).changes_any()}};
+    if (drop_extra_row(found, questions_on_page))
+        data["next"] = skipped + questions_on_page;
+    for (const auto& q : found) {
+        auto& list = data[q.waits_since ? "waiting" : "earlier"];
+        list.push_back(question_data(words, who, q));
+        list.back()["is_first"] = list.size() == 1;
+    }
+    data["none_waits"] = skipped == 0 && (found.empty() || !found.front().waits_since);
+    data["has_earlier"] = !found.empty() && !found.back().waits_since;
+    if (just_answered)
+        data["answered"] = question_data(words, who, *just_answered);
+    co_return show_admin(g, who, questions_path, "questions", std::move(data));
+}
+
+async::task<http::response> question_page(gateway& g, http::request& request, const visitor& who)
+{
+    return show_question(g, request, who, {}, {});
+}
+
+// A form that is sent twice is carried out once.
+async::task<http::response> answer_form(gateway& g, http::request& request, const visitor& who)
+{
+    const auto id = path_uuid(request, "id");
+    auto f = sent_form(request, form::of_known);
+    const auto typed = f.text("text");
+    const auto text = f.text_if_sent("close") ? std::nullopt : std::optional(typed);
+    const auto seen = static_cast<int>(checked_number(f.text("seen"), "seen", 1, 1000));
+    const auto once_only = once_per_form(who, request, f);
+    f.finish();
+    const auto by = who.acting(request);
+    auto body = [&](db::transaction& tx) {
+        once(tx, g.keys, once_only, [&] {
+            answer_question(tx, by, member_of(who), id, text, seen);
+            return kept_response{204, ""};
+        });
+    };
+    const auto error = co_await fault_in(g.pages, who, g.db.transact(body));
+    if (!error.empty())
+        co_return co_await show_question(g, request, who, typed, error);
+    co_return http::response::redirect(
+        std::string(questions_path) + (text ? "?answered=" + base::to_string(id) : ""));
+}
+
+// One transaction. A second click finds the entry that the first has made.
+async::task<http::response> question_to_faq_form(gateway& g, http::request& request, const visitor& who)
+{
+    const auto id = path_uuid(request, "id");
+    sent_form(request).finish();
+    const auto by = who.acting(request);
+    auto editor = member_of(who);
+    editor.rights = rights_of(who, right::course);
+    faq_entry entry;
+    auto body = [&](db::transaction& tx) {
+        const auto q = question_for_staff(tx, rights_of(who), id);
+        const auto answer = std::ranges::find_if(q.messages, &question_message::is_answer);
+        entry.list = faq_list_of(q.course_id);
+        entry.question = beginning_of(q.messages.front().text, longest_faq_question);
+        entry.answer = answer == q.messages.end() ? "" : answer->text;
+        entry = add_faq_entry(tx, by, editor, entry);
+    };
+    const auto error = co_await fault_in(g.pages, who, g.db.transact(body));
+    if (!error.empty())
+        co_return co_await show_question(g, request, who, "", error);
+    co_return http::response::redirect(path_of_faq(entry.list) + "&open=" + base::to_string(entry.entry_id));
+}
+
+} // namespace coursegate::web_gateway

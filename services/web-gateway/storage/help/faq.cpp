@@ -1,0 +1,188 @@
+#include "storage/help/faq.hpp"
+
+#include "storage/audit_log.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/input/cleaned.hpp"
+#include "coursegate/site/limit_reached.hpp"
+#include "coursegate/site/typed_text.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(faq_list, (), (list, title))
+BOOST_DESCRIBE_STRUCT(shown_faq_entry, (), (question, answer, course))
+
+namespace {
+
+constexpr std::size_t longest_faq_answer = 2000;
+
+// $1: the caller; $2: the courses that the caller may change, or null for an admin. An author's list is offered
+// from the second course on, and stays while it has entries.
+constexpr db::statement select_faq_lists{"accounts.faq_lists_of", R"(
+    with authors as (select user_id, count(*) as courses from accounts.user_roles where role = 'author' group by 1)
+    select list, title from (
+      select 'author/' || u.id as list, case when u.id = $1 then 0 else 4 end as rank,
+        case when u.id = $1 then '' else coalesce(nullif(trim(u.first_name || ' ' || u.last_name), ''), u.email) end as title
+      from authors a join accounts.users u on u.id = a.user_id
+      where (u.id = $1 and a.courses > 1) or ((u.id = $1 or $2::bigint[] is null)
+        and exists (select from accounts.faq_entries where list = 'author/' || u.id))
+      union all
+      select 'course/' || c.course_id,
+        case when exists (select from accounts.user_roles r where r.user_id = $1 and r.course_id = c.course_id) then 1 else 3 end,
+        coalesce(nullif(c.title, ''), c.course_id::text)
+      from catalog.courses c where $2 is null or c.course_id = any ($2)
+      union all select 'school', 2, '' where $2 is null) l
+    order by rank, title, list)"};
+
+constexpr db::statement lock_faq_list{
+    "accounts.lock_faq_list", "select pg_advisory_xact_lock(hashtextextended('faq/' || $1::text, 0))"};
+
+constexpr db::statement select_faq_entries{"accounts.faq_entries_of", R"(
+    select entry_id, list, (row_number() over (order by position))::int as position, question, answer
+    from accounts.faq_entries where list = $1 order by 3)"};
+
+constexpr db::statement select_list_of_entry{
+    "accounts.list_of_faq_entry", "select list from accounts.faq_entries where entry_id = $1"};
+
+constexpr db::statement select_shown_faq{"accounts.faq_for", R"(
+    select question, answer, course from (
+      select distinct on (f.entry_id) f.*,
+        case when f.breadth = 0 and cardinality($1::bigint[]) > 1 then c.title else '' end as course
+      from accounts.v_faq f left join catalog.courses c using (course_id)
+      where f.course_id is null or f.course_id = any ($1)) shown
+    order by breadth desc, course, list, position limit $2)"};
+
+constexpr db::statement insert_faq_entry{"accounts.add_faq_entry", R"(
+    insert into accounts.faq_entries (entry_id, list, position, question, answer)
+    select $1, $2, coalesce(max(position), 0) + 1, $3, $4 from accounts.faq_entries where list = $2)"};
+
+constexpr db::statement update_faq_entry{"accounts.change_faq_entry",
+    "update accounts.faq_entries set question = $2, answer = $3 where entry_id = $1"};
+
+constexpr db::statement update_faq_order{"accounts.order_faq_entries",
+    "update accounts.faq_entries set position = array_position($1::uuid[], entry_id) where entry_id = any ($1)"};
+
+constexpr db::statement delete_faq_entry{
+    "accounts.remove_faq_entry", "delete from accounts.faq_entries where entry_id = $1"};
+
+// Changes of one list wait for each other, so that its limit and its order hold.
+std::vector<faq_entry> locked_faq_entries(
+    db::transaction& tx, const staff_member& who, const std::string& list)
+{
+    tx.exec(lock_faq_list, list);
+    return faq_entries_of(tx, who, list);
+}
+
+// Empty if there is no such entry.
+std::vector<faq_entry> faq_entries_around(
+    db::transaction& tx, const staff_member& who, const base::uuid& entry_id)
+{
+    const auto found = tx.exec(select_list_of_entry, entry_id);
+    return found.empty() ? std::vector<faq_entry>()
+                         : locked_faq_entries(tx, who, db::get<std::string>(found[0], "list"));
+}
+
+void check_faq_texts(faq_entry& e)
+{
+    e.question = checked_typed_text(input::cleaned(e.question), "question", longest_faq_question);
+    e.answer = checked_typed_text(e.answer, "answer", longest_faq_answer);
+}
+
+refused faq_question_twice()
+{
+    return invalid(
+        "question", input::sentence{std::string(texts::say("The list has this question already.")), {}});
+}
+
+// The audit log names a person "user/<id>".
+void audit_faq(db::transaction& tx, const actor& by, std::string_view what, const faq_entry& e)
+{
+    const auto target = e.list.starts_with("author/") ? "user" + e.list.substr(e.list.find('/')) : e.list;
+    write_audit(tx, by, what, target, nullptr, {{"entry_id", base::to_string(e.entry_id)}});
+}
+
+} // namespace
+
+std::string faq_list_of(const std::optional<std::int64_t>& course_id)
+{
+    return course_id ? "course/" + std::to_string(*course_id) : "school";
+}
+
+std::vector<faq_list> faq_lists_of(db::transaction& tx, const staff_member& who)
+{
+    return db::read_all<faq_list>(tx.exec(select_faq_lists, who.user_id, who.rights.changed_courses()));
+}
+
+std::vector<faq_entry> faq_entries_of(db::transaction& tx, const staff_member& who, const std::string& list)
+{
+    if (std::ranges::count(faq_lists_of(tx, who), list, &faq_list::list) == 0)
+        throw not_found("There is no such list.", "list");
+    return db::read_all<faq_entry>(tx.exec(select_faq_entries, list));
+}
+
+std::vector<shown_faq_entry> faq_for(db::transaction& tx, const std::vector<std::int64_t>& courses, int most)
+{
+    return db::read_all<shown_faq_entry>(tx.exec(select_shown_faq, courses, most));
+}
+
+faq_entry add_faq_entry(db::transaction& tx, const actor& by, const staff_member& who, faq_entry wish)
+{
+    const auto all = locked_faq_entries(tx, who, wish.list);
+    check_faq_texts(wish);
+    if (const auto same = std::ranges::find(all, wish.question, &faq_entry::question); same != all.end()) {
+        if (same->answer != wish.answer)
+            throw faq_question_twice();
+        return *same;
+    }
+    if (std::ssize(all) >= most_faq_entries)
+        throw limit_reached(
+            "question", {std::string(texts::say("A list holds {most} questions at most. Remove one first.")),
+                            {{"most", std::to_string(most_faq_entries)}}});
+    wish.entry_id = base::new_uuid();
+    wish.position = static_cast<int>(all.size()) + 1;
+    tx.exec(insert_faq_entry, wish.entry_id, wish.list, wish.question, wish.answer);
+    audit_faq(tx, by, "faq.add", wish);
+    return wish;
+}
+
+faq_entry change_faq_entry(db::transaction& tx, const actor& by, const staff_member& who,
+    const base::uuid& entry_id, const faq_change& wish)
+{
+    auto others = faq_entries_around(tx, who, entry_id);
+    const auto found = std::ranges::find(others, entry_id, &faq_entry::entry_id);
+    if (found == others.end())
+        throw not_found("There is no such entry.", "id");
+    auto out = *found;
+    others.erase(found);
+    out.question = wish.question.value_or(out.question);
+    out.answer = wish.answer.value_or(out.answer);
+    out.position = std::clamp(wish.position.value_or(out.position), 1, static_cast<int>(others.size()) + 1);
+    check_faq_texts(out);
+    if (std::ranges::count(others, out.question, &faq_entry::question) > 0)
+        throw faq_question_twice();
+    std::vector<base::uuid> order;
+    for (const auto& e : others)
+        order.push_back(e.entry_id);
+    order.insert(order.begin() + out.position - 1, entry_id);
+    tx.exec(update_faq_entry, entry_id, out.question, out.answer);
+    tx.exec(update_faq_order, order);
+    audit_faq(tx, by, "faq.change", out);
+    return out;
+}
+
+void remove_faq_entry(
+    db::transaction& tx, const actor& by, const staff_member& who, const base::uuid& entry_id)
+{
+    for (const auto& e : faq_entries_around(tx, who, entry_id))
+        if (e.entry_id == entry_id) {
+            tx.exec(delete_faq_entry, entry_id);
+            audit_faq(tx, by, "faq.remove", e);
+        }
+}
+
+} // namespace coursegate::web_gateway

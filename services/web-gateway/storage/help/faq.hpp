@@ -1,0 +1,74 @@
+// What is asked most: lists of questions with their answers, for a course, for all courses of an author, or for
+// the school. Every change writes its audit row in the caller's transaction.
+#pragma once
+
+#include "domain/staff.hpp"
+
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+#include "coursegate/site/principal.hpp"
+
+#include <boost/describe/class.hpp>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::web_gateway {
+
+inline constexpr std::size_t longest_faq_question = 200; // characters
+inline constexpr int most_faq_entries = 30;              // in one list
+
+struct faq_entry
+{
+    base::uuid entry_id{};
+    std::string list; // "school", "course/5", "author/<user id>"
+    int position = 0; // from 1
+    std::string question;
+    std::string answer;
+};
+BOOST_DESCRIBE_STRUCT(faq_entry, (), (entry_id, list, position, question, answer))
+
+struct faq_list
+{
+    std::string list;
+    std::string
+        title; // of the course, or the author's name; empty for the school's list and the caller's own
+};
+
+// The list for a course; the school's for nullopt.
+std::string faq_list_of(const std::optional<std::int64_t>& course_id);
+// The lists that `who` may change, the likeliest first.
+std::vector<faq_list> faq_lists_of(db::transaction& tx, const staff_member& who);
+// Throws `refused` (not_found) for a list that `who` may not change.
+std::vector<faq_entry> faq_entries_of(db::transaction& tx, const staff_member& who, const std::string& list);
+
+struct shown_faq_entry
+{
+    std::string question;
+    std::string answer;
+    std::string course; // the title, if the entry is about one of several courses
+};
+// The school's entries, then those for these courses, each once.
+std::vector<shown_faq_entry> faq_for(db::transaction& tx, const std::vector<std::int64_t>& courses, int most);
+
+// These throw `refused`: not_found as above, or naming "question" or "answer".
+
+// Appends `wish` (list, question, answer). Returns the entry that is there if the list has the same one.
+faq_entry add_faq_entry(db::transaction& tx, const actor& by, const staff_member& who, faq_entry wish);
+
+struct faq_change
+{
+    std::optional<std::string> question{};
+    std::optional<std::string> answer{};
+    std::optional<int> position{}; // beyond the end: the last
+};
+faq_entry change_faq_entry(db::transaction& tx, const actor& by, const staff_member& who,
+    const base::uuid& entry_id, const faq_change& wish);
+
+// Changes nothing if there is no such entry.
+void remove_faq_entry(
+    db::transaction& tx, const actor& by, const staff_member& who, const base::uuid& entry_id);
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,251 @@
+#include "storage/help/questions.hpp"
+
+#include "domain/refused.hpp"
+#include "storage/audit_log.hpp"
+
+#include "coursegate/courses/view.hpp"
+#include "coursegate/db/rows.hpp"
+#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/outbox/outbox.hpp"
+#include "coursegate/site/limit_reached.hpp"
+#include "coursegate/site/typed_text.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(course_to_ask, (), (course_id, title))
+
+namespace {
+
+using texts::say;
+
+constexpr std::size_t longest_question_message = 2000; // with its heading it fits a message of Telegram
+constexpr int questions_a_day = 5;
+constexpr int question_messages_a_day = 20;
+constexpr int messages_of_question = 40; // the staff may add ten more
+
+constexpr db::statement select_questions{"accounts.find_questions", R"(
+    with found as (select * from accounts.questions
+      where ($1::uuid is null or question_id = $1) and ($2::uuid is null or user_id = $2)
+        and ($3::bigint[] is null or course_id = any ($3)) and ($4::boolean is null or (waits_since is not null) = $4)
+      order by waits_since, last_at desc, question_id limit $5 offset $6)
+    select q.*, q.bot <> '' as in_bot, coalesce(nullif(c.title, ''), c.course_id::text, '') as course,
+      coalesce(nullif(trim(u.first_name || ' ' || u.last_name), ''), '@' || nullif(u.telegram_username, ''),
+        case when u.email like '%.invalid' then split_part(u.email, '@', 1) else u.email end) as asker,
+      exists (select from accounts.students_in_scope(false, array[q.course_id], '') s where s.id = u.id) as is_student,
+      (select count(*)::int from learning.v_lesson_state l join learning.v_structure s using (course_id, lesson_id)
+        where l.course_id = q.course_id and l.stepik_user_id = u.stepik_user_id and l.passed and not s.vanished
+          and (u.stepik_courses is null or q.course_id = any (u.stepik_courses))) as passed,
+      (select count(*)::int from learning.v_structure s
+        where s.course_id = q.course_id and not s.vanished and s.gradable_steps > 0) as lessons
+    from found q join accounts.users u on u.id = q.user_id left join catalog.courses c using (course_id)
+    order by q.waits_since, q.last_at desc, q.question_id)"};
+
+constexpr db::statement select_question_messages{"accounts.question_messages", R"(
+    select m.*, coalesce(trim(u.first_name || ' ' || u.last_name), '') as writer
+    from accounts.question_messages m left join accounts.users u on u.id = m.written_by
+    where m.question_id = any ($1::uuid[]) order by m.nth)"};
+
+// $1: the named course; $2: the person's own.
+constexpr db::statement select_courses_to_ask{"accounts.courses_to_ask", R"(
+    select course_id, coalesce(nullif(title, ''), course_id::text) as title from catalog.courses
+    where case when exists (select from catalog.courses where course_id = $1) then course_id = $1
+      when cardinality($2::bigint[]) > 0 then course_id = any ($2) else state = 'connected' end
+    order by 2, 1)"};
+
+// One person's messages wait for each other, and for the end of the account, so that the limits hold.
+constexpr db::statement lock_asker{"accounts.lock_asker",
+    "select from accounts.users where id = $1 and deleted_at is null for no key update"};
+
+constexpr db::statement lock_question{
+    "accounts.lock_question", "select from accounts.questions where question_id = $1 for update"};
+
+constexpr db::statement count_asked_today{"accounts.count_asked_today", R"(
+    select count(*)::int as messages, (count(*) filter (where m.nth = 1))::int as questions
+    from accounts.questions q join accounts.question_messages m using (question_id)
+    where q.user_id = $1 and not m.is_answer and m.written_at > now() - interval '1 day')"};
+
+constexpr db::statement insert_question{"accounts.insert_question", R"(
+    insert into accounts.questions (question_id, user_id, course_id, bot)
+    select $1, $2, $3, '' where $3::bigint is null or exists (select from catalog.courses where course_id = $3))"};
+
+constexpr db::statement insert_question_message{"accounts.insert_question_message", R"(
+    insert into accounts.question_messages (message_id, question_id, nth, is_answer, written_by, text)
+    values ($1, $2, $3, $4, $5, $6))"};
+
+constexpr db::statement update_question_asked{"accounts.note_question_asked", R"(
+    update accounts.questions set bot = $2, waits_since = coalesce(waits_since, now()), last_at = now()
+    where question_id = $1)"};
+
+constexpr db::statement update_question_answered{"accounts.note_question_answered", R"(
+    update accounts.questions set last_at = now(), waits_since = case when exists (
+        select from accounts.question_messages where question_id = $1 and nth > $2 and not is_answer) then waits_since end
+    where question_id = $1)"};
+
+// The school's admins answer for the school, and for a course that has nobody.
+constexpr db::statement select_answerers{"accounts.who_answers", R"(
+    with own as (select user_id from accounts.user_roles where role = 'author' and course_id = $1
+      union select user_id from accounts.v_team_members where course_id = $1 and 'students' = any (rights))
+    select user_id from own
+    union select user_id from accounts.user_roles where role = 'admin' and not exists (select from own))"};
+
+constexpr db::statement update_asker{
+    "accounts.move_questions", "update accounts.questions set user_id = $1 where user_id = $2"};
+
+constexpr db::statement delete_questions_of{"accounts.forget_questions", R"(
+    with asked as (delete from accounts.questions where user_id = $1),
+      listed as (delete from accounts.faq_entries where list = 'author/' || $1)
+    update accounts.question_messages set written_by = null where written_by = $1)"};
+
+constexpr db::statement delete_old_questions{"accounts.purge_questions", R"(
+    delete from accounts.questions where question_id in (select question_id from accounts.questions
+      where last_at < now() - interval '180 days' limit $1))"};
+
+asked_question the_question(db::transaction& tx, const question_search& s)
+{
+    auto found = find_questions(tx, s);
+    if (found.empty())
+        throw not_found("There is no such question.", "question_id");
+    return std::move(found.front());
+}
+
+// Returns the fact of the notices about the message. telegram-bot finds the message's words by it.
+std::string add_question_message(db::transaction& tx, const asked_question& q, bool is_answer,
+    const std::optional<base::uuid>& written_by, const std::string& typed)
+{
+    const auto text = checked_typed_text(typed, "text", longest_question_message);
+    const auto nth = static_cast<int>(q.messages.size()) + 1;
+    if (nth > messages_of_question + (is_answer ? 10 : 0))
+        throw limit_reached(
+            "text", {std::string(say("This conversation is full. It can go on in a new question.")), {}});
+    const auto message_id = base::new_uuid();
+    tx.exec(insert_question_message, message_id, q.question_id, nth, is_answer, written_by, text);
+    return "question/" + base::to_string(message_id);
+}
+
+void tell_of_question(db::transaction& tx, const asked_question& q, const std::string& fact)
+{
+    for (const auto& row : tx.exec(select_answerers, q.course_id)) {
+        events::notice_wanted n(db::get<base::uuid>(row, "user_id"), fact,
+            say("A question waits for your answer"),
+            q.course_id ? say("It is about “{course}”.") : say("It is addressed to the school."));
+        if (q.course_id)
+            n.values["course"] = q.course;
+        n.course_id = q.course_id;
+        n.leads_to("/admin/questions/" + base::to_string(q.question_id), say("Answer on the site"));
+        outbox::add(tx, service_name, n);
+    }
+}
+
+void tell_of_answer(db::transaction& tx, const asked_question& q, const std::string& fact)
+{
+    events::notice_wanted n(q.user_id, fact, say("Your question has an answer"),
+        say("If something is still unclear, ask on in the same conversation."));
+    n.course_id = q.course_id;
+    n.urgent = q.in_bot; // a reply in a chat comes to people who want no notices, too
+    n.leads_to("/help/questions/" + base::to_string(q.question_id), say("The whole conversation"));
+    outbox::add(tx, service_name, n);
+}
+
+} // namespace
+
+std::vector<asked_question> find_questions(db::transaction& tx, const question_search& s)
+{
+    auto out = db::read_all<asked_question>(
+        tx.exec(select_questions, s.question_id, s.asker, s.courses, s.waits, s.limit, s.skipped));
+    std::vector<base::uuid> ids;
+    for (const auto& q : out)
+        ids.push_back(q.question_id);
+    if (!ids.empty())
+        for (const auto& row : tx.exec(select_question_messages, ids))
+            std::ranges::find(out, db::get<base::uuid>(row, "question_id"), &asked_question::question_id)
+                ->messages.push_back(db::read<question_message>(row));
+    return out;
+}
+
+asked_question own_question(db::transaction& tx, const base::uuid& user_id, const base::uuid& question_id)
+{
+    return the_question(tx, {.question_id = question_id, .asker = user_id});
+}
+
+asked_question question_for_staff(db::transaction& tx, const staff_rights& may, const base::uuid& question_id)
+{
+    return the_question(tx, {.question_id = question_id, .courses = may.seen_courses()});
+}
+
+std::vector<course_to_ask> courses_to_ask(
+    db::transaction& tx, const base::uuid& user_id, const std::optional<std::int64_t>& named)
+{
+    std::vector<std::int64_t> own;
+    if (!user_id.is_nil())
+        for (const auto& c : courses::read_view(tx, user_id).courses)
+            own.push_back(c.course.id);
+    return db::read_all<course_to_ask>(tx.exec(select_courses_to_ask, named, own));
+}
+
+base::uuid ask_question(db::transaction& tx, const new_question& wish)
+{
+    if (tx.exec(lock_asker, wish.user_id).empty())
+        throw refused(refusal::not_found, slug::user_not_found, "There is no such user.");
+    const auto today = tx.exec(count_asked_today, wish.user_id)[0];
+    if (db::get<int>(today, "messages") >= question_messages_a_day ||
+        (!wish.follows && db::get<int>(today, "questions") >= questions_a_day))
+        throw limit_reached("text",
+            {std::string(
+                 say("You have written a lot today. Please wait for the answer, or write again tomorrow.")),
+                {}});
+    const auto id = wish.follows.value_or(base::new_uuid());
+    if (!wish.follows && tx.exec(insert_question, id, wish.user_id, wish.course_id).affected_rows() == 0)
+        throw refused(refusal::not_found, slug::course_not_found, "There is no such course.", "course_id");
+    tx.exec(lock_question, id);
+    const auto q = own_question(tx, wish.user_id, id);
+    const auto fact = add_question_message(tx, q, false, std::nullopt, wish.text);
+    tx.exec(update_question_asked, id, wish.bot);
+    if (!q.waits_since)
+        tell_of_question(tx, q, fact);
+    return id;
+}
+
+bool may_answer(const staff_rights& may, const asked_question& q)
+{
+    return may.changes(q.course_id.value_or(0));
+}
+
+void answer_question(db::transaction& tx, const actor& by, const staff_member& who,
+    const base::uuid& question_id, const std::optional<std::string>& text, const std::optional<int>& seen)
+{
+    tx.exec(lock_question, question_id);
+    const auto q = question_for_staff(tx, who.rights, question_id);
+    if (!may_answer(who.rights, q))
+        throw refused(refusal::forbidden, slug::forbidden, "You may read this question, but not answer it.");
+    if (!text && !q.waits_since)
+        return;
+    if (text)
+        tell_of_answer(tx, q, add_question_message(tx, q, true, who.user_id, *text));
+    tx.exec(update_question_answered, question_id, seen.value_or(static_cast<int>(q.messages.size())));
+    write_audit(tx, by, text ? "question.answer" : "question.close",
+        q.course_id ? "course/" + std::to_string(*q.course_id) : "school", nullptr,
+        {{"question_id", base::to_string(question_id)}});
+}
+
+void move_questions(db::transaction& tx, const base::uuid& stays, const base::uuid& leaves)
+{
+    tx.exec(lock_asker, leaves);
+    tx.exec(update_asker, stays, leaves);
+}
+
+void forget_questions(db::transaction& tx, const base::uuid& user_id)
+{
+    tx.exec(delete_questions_of, user_id);
+}
+
+int purge_questions(db::transaction& tx, int most)
+{
+    return static_cast<int>(tx.exec(delete_old_questions, most).affected_rows());
+}
+
+} // namespace coursegate::web_gateway

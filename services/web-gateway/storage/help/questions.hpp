@@ -1,0 +1,106 @@
+// Questions to a person: a conversation between one asker and the staff of a course, or of the school.
+//
+// A message and the notices about it are one transaction: a crash before COMMIT leaves neither, and after COMMIT
+// the outbox sends the notices. Callers make a repeated request harmless with site::once.
+#pragma once
+
+#include "domain/staff.hpp"
+
+#include "coursegate/base/clock.hpp"
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+#include "coursegate/site/principal.hpp"
+
+#include <boost/describe/class.hpp>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::web_gateway {
+
+struct question_message
+{
+    bool is_answer = false;
+    std::string writer; // the name below an answer; may be empty
+    std::string text;
+    base::time_point written_at{};
+};
+BOOST_DESCRIBE_STRUCT(question_message, (), (is_answer, writer, text, written_at))
+
+struct asked_question
+{
+    base::uuid question_id{};
+    base::uuid user_id{};
+    std::string asker;                       // name, else Telegram name, else e-mail
+    std::optional<std::int64_t> course_id{}; // nullopt: a question to the school
+    std::string course;                      // the title
+    bool in_bot = false;                     // the answer goes to the bot's chat
+    std::optional<base::time_point> waits_since{};
+    bool is_student = false; // the course lists the asker, or has opened a video for the asker
+    int passed = 0;          // lessons of the course
+    int lessons = 0;         // that can be passed
+    std::vector<question_message> messages{};
+};
+BOOST_DESCRIBE_STRUCT(asked_question, (),
+    (question_id, user_id, asker, course_id, course, in_bot, waits_since, is_student, passed, lessons))
+
+// Each member that is set narrows the search.
+struct question_search
+{
+    std::optional<base::uuid> question_id{};
+    std::optional<base::uuid> asker{};
+    std::optional<std::vector<std::int64_t>> courses{};
+    std::optional<bool> waits{};
+    int limit = 50;
+    int skipped = 0;
+};
+// Those that wait come first, the oldest on top; then the others, the newest on top.
+std::vector<asked_question> find_questions(db::transaction& tx, const question_search& s);
+
+// These throw `refused` (not_found) for a question that the caller may not see.
+asked_question own_question(db::transaction& tx, const base::uuid& user_id, const base::uuid& question_id);
+asked_question question_for_staff(
+    db::transaction& tx, const staff_rights& may, const base::uuid& question_id);
+
+struct course_to_ask
+{
+    std::int64_t course_id = 0;
+    std::string title;
+};
+// What a question of this person can be about: `named` if that course exists, else the person's own courses,
+// else all connected ones. `user_id` is nil for a stranger.
+std::vector<course_to_ask> courses_to_ask(
+    db::transaction& tx, const base::uuid& user_id, const std::optional<std::int64_t>& named = {});
+
+struct new_question
+{
+    base::uuid user_id{};
+    std::optional<base::uuid> follows{};     // the asker's question that this message continues
+    std::optional<std::int64_t> course_id{}; // of a new question
+    std::string bot{};                       // where the message was written; empty: not in a chat
+    std::string text{};
+};
+// Stores the message and, unless the question waits already, has the staff told. Returns the question's id.
+// Throws `refused`: naming "text" (also limit_reached), or not_found.
+base::uuid ask_question(db::transaction& tx, const new_question& wish);
+
+// Support and ops read questions, and answer none.
+bool may_answer(const staff_rights& may, const asked_question& q);
+
+// Stores the answer and has the asker told; without `text` the question only stops waiting. `seen`: how many
+// messages the writer has read. If the asker has written more since, the question goes on waiting. Throws
+// `refused`: naming "text", not_found or forbidden.
+void answer_question(db::transaction& tx, const actor& by, const staff_member& who,
+    const base::uuid& question_id, const std::optional<std::string>& text, const std::optional<int>& seen);
+
+// For two accounts that become one.
+void move_questions(db::transaction& tx, const base::uuid& stays, const base::uuid& leaves);
+// For an account that ends: deletes its questions, and its list for all own courses. Its answers stay, unsigned.
+void forget_questions(db::transaction& tx, const base::uuid& user_id);
+
+// Deletes up to `most` questions without a message for 180 days; returns how many.
+int purge_questions(db::transaction& tx, int most);
+
+} // namespace coursegate::web_gateway
