@@ -72,7 +72,7 @@ db::settings intake_database(db::settings s)
 
 std::vector<std::string> pages_in_app()
 {
-    std::vector<std::string> out;
+    std::vector<std::string> out{"/help/questions/{id}"}; // web-gateway's own
     for (const auto& s : slices::all())
         for (const auto& r : s.routes)
             if (r.app && r.method == "GET")

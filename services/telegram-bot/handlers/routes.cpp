@@ -36,7 +36,7 @@ constexpr std::array<entry, 16> commands{{
 }};
 
 // Keyed by the part of a button's data before the first _.
-constexpr std::array<entry, 15> buttons{{
+constexpr std::array<entry, 18> buttons{{
     {"courses", show_courses},
     {"back", show_modules},
     {"sec", show_module},
@@ -44,6 +44,9 @@ constexpr std::array<entry, 15> buttons{{
     {"my", my_videos},
     {"check", check_now},
     {"buy", buy},
+    {"faq", show_faq_entry},
+    {"ask", begin_question},
+    {"reply", begin_answer},
     {"lang", choose_language},
     {"notify", choose_notices},
     {"site", open_site},
@@ -55,8 +58,10 @@ constexpr std::array<entry, 15> buttons{{
 }};
 
 // Keyed by the part of an open question's step before the first dot.
-constexpr std::array<entry, 3> questions{{
+constexpr std::array<entry, 5> questions{{
     {"link", answer_linking},
+    {"ask", send_question},
+    {"reply", send_answer},
     {"staff", answer_staff},
     {"cast", answer_broadcast},
 }};

@@ -356,3 +356,39 @@ TEST_CASE("/help names every command", "[telegram]")
     s.sql("insert into accounts.user_roles (user_id, role) select id, 'support' from accounts.users");
     CHECK_THAT(seen(s.command(help)), Contains("/admin"));
 }
+
+TEST_CASE("/help has what is asked most, and passes a stranger's question on", "[telegram][help]")
+{
+    school s;
+    s.sql(R"(insert into accounts.faq_entries values
+      (gen_random_uuid(), 'school', 1, 'Who?', 'We'), (gen_random_uuid(), 'course/6', 1, 'Six?', 'No'),
+      (gen_random_uuid(), 'course/5', 1, 'How <long>?', '<b> https://a.test/x https://a.test@evil.test'))");
+    const auto rows = s.command(help).replies.at(0).what.rows;
+    REQUIRE(rows.size() == 4);
+    CHECK(rows[0][0].text + rows[1][0].text + rows[2][0].value == "How <long>?Who?ask");
+    CHECK_THAT(seen(s.press(rows[0][0].value)),
+        Contains("<b>How &lt;long&gt;?</b>\n\n&lt;b&gt; https://a.test/x " +
+                 escaped("https://a.test@evil.test") + "\n[✉️ Write to a person](ask_5)"));
+
+    s.add_course(6, "Python");
+    CHECK_THAT(seen(s.press("ask")), Contains("Write your question.")); // Anna has one course
+    s.add_module(6, 60, "Basics", 601, {"Hello"});
+    auto t = s.turn_of(stranger);
+    CHECK_THAT(
+        seen(s.press("ask", t)), Contains("[Python](ask_6)") && Contains("[Something else](ask_school)"));
+    s.finish(t, s.press("ask_6", t));
+    ++t.update.id;
+    t.update.what = happened::message;
+    t.update.text = "How much?";
+    t.question =
+        dialogue{"main", stranger, stranger, "ask.text", s.one("select data from telegram.dialogues")};
+    const auto id = base::to_string(base::new_uuid());
+    s.answers.push_back(http::response::json(201, {{"question_id", id}}));
+    const auto sent = s.ask(handler_for(t), t);
+    CHECK_THAT(seen(sent), Contains("The answer will come to this chat"));
+    CHECK(s.calls.back().what + s.calls.back().key == "POST /v1/chat-questions" + t.key());
+    CHECK_THAT(s.calls.back().body, Contains(R"("course_id":6)") && Contains(R"("telegram_id":701)"));
+    s.finish(t, sent);
+    CHECK_THAT(s.one("select data from telegram.dialogues"), Contains(id)); // the next message continues it
+    CHECK_THAT(seen(s.press("reply_x")), Contains("for people who run a course"));
+}

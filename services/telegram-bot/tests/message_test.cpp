@@ -1,5 +1,8 @@
 #include "domain/message.hpp"
 #include "domain/pace.hpp"
+#include "handlers/conversation/help_wording.hpp"
+
+#include "coursegate/testkit/lying_links.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -65,4 +68,11 @@ TEST_CASE("an allowance gives what is left, and answers a little more")
     l = {0, 0, 0};
     CHECK(room(pace_of_bot(l), 5s, taken_ahead, 100) == 100);
     CHECK(pace_of_group(l).interval == 0ms);
+}
+
+TEST_CASE("a link that lies can't be tapped in an answer")
+{
+    for (const std::string link : coursegate::testkit::lying_links)
+        if (link.find(' ') == link.npos)
+            CHECK(answer_html("See " + link) == "See " + escaped(link));
 }

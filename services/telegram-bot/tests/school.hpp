@@ -231,7 +231,7 @@ private:
     {
         std::vector<http::route> routes;
         for (const auto* method : {"GET", "PATCH", "POST"})
-            for (const auto* pattern : {"/v1/me", "/v1/{a}/{b}"}) {
+            for (const auto* pattern : {"/v1/{a}", "/v1/{a}/{b}", "/v1/questions/{a}/answers"}) {
                 http::route r;
                 r.method = method;
                 r.pattern = pattern;

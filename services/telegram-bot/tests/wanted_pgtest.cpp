@@ -376,3 +376,24 @@ TEST_CASE("an author's students hear of gifts beyond the daily limit")
     CHECK(offer("gift/2") == 1);
     CHECK(offer("gift/3") == 2);
 }
+
+TEST_CASE("an answer comes to the chat that asked, whatever the settings, and silently at night", "[help]")
+{
+    desk d;
+    d.sql(R"(
+    update accounts.users set notice_telegram = false, notice_email = true;
+    insert into accounts.questions (question_id, user_id, bot) select id, id, 'main' from accounts.users;
+    insert into accounts.question_messages (message_id, question_id, nth, is_answer, text)
+    select gen_random_uuid(), question_id, n, n = 2, (array['Why a.test?', '<See> https://a.test'])[n]
+    from accounts.questions, generate_series(1, 2) n)");
+    d.has_quiet_hours();
+    events::notice_wanted n(d.anna,
+        "question/" + d.one("select message_id from accounts.question_messages where is_answer"),
+        "Your question has an answer", "If something is still unclear, ask on in the same conversation.");
+    n.urgent = true;
+    d.want(n);
+    CHECK_THAT(d.last_message(),
+        Catch::Contains("</b>\n\n<i>" + escaped("Why a.test?") + "</i>\n\n&lt;See&gt; https://a.test\n\nIf"));
+    CHECK_THAT(d.one("select body from telegram.messages"),
+        Catch::Contains("ask_more_") && Catch::Contains("disable_notification"));
+}

@@ -1,7 +1,11 @@
 #include "handlers/notices/wanted.hpp"
 
+#include "domain/callback.hpp"
+#include "handlers/conversation/help_wording.hpp"
 #include "handlers/conversation/play_button.hpp"
+#include "handlers/conversation/wording.hpp"
 #include "handlers/notices/ways.hpp"
+#include "storage/help.hpp"
 #include "storage/unasked_notices.hpp"
 #include "storage/wanted_notices.hpp"
 
@@ -40,11 +44,15 @@ std::string fault_of(const texts::catalogue& texts, const events::notice_wanted&
     return fault;
 }
 
-// Telegram first, as for all notices. If no enabled channel reaches the person, an urgent notice also uses
+// An answer goes to the chat in which the question was asked. Otherwise Telegram comes first, as for all notices. If no enabled channel reaches the person, an urgent notice also uses
 // the channels that they have switched off.
 std::optional<std::string> channel_of(
     db::transaction& tx, const tools& with, listener who, bool has_mail, const wanted_notice& n)
 {
+    if (const auto m = find_question_message(tx, n.what.fact);
+        m && m->is_answer && !n.tried_telegram && who.telegram_id != 0 &&
+        std::ranges::count(with.bots, m->bot, &bot::name) > 0)
+        return m->bot;
     auto found = channels(tx, with, who, has_mail).channel_for(n.what.course_id, n.tried_telegram);
     if (found || !n.what.urgent)
         return found;
@@ -62,8 +70,27 @@ std::string paid_order_in(std::string_view fact)
     return std::string(fact.substr(before.size(), fact.size() - before.size() - after.size()));
 }
 
+// Puts the words of a question or an answer below the notice's heading, with a button to write back in the chat.
+void quote_message(
+    const texts::voice& voice, const question_message& m, message& by_telegram, letter_text& by_mail)
+{
+    const auto asked = shortened(m.first_text, 200);
+    auto words = m.is_answer ? "<i>" + escaped(asked) + "</i>\n\n" : std::string();
+    words += (m.writer.empty() ? "" : bold(m.writer) + "\n") +
+             (m.is_answer ? answer_html(m.text) : escaped(m.text));
+    by_telegram.html.insert(by_telegram.html.find("\n\n"), "\n\n" + words);
+    const auto reply =
+        m.is_answer ? press(voice.text(texts::say("Write more")), "ask_more_" + in_button(m.question_id))
+                    : press(voice.text(texts::say("Answer here")), "reply_" + in_button(m.question_id));
+    by_telegram.rows.insert(by_telegram.rows.begin(), std::vector<button>{reply});
+    const auto signed_text = (m.writer.empty() ? "" : without_links(m.writer) + ":\n") +
+                             (m.is_answer ? m.text : without_links(m.text));
+    by_mail.text =
+        (m.is_answer ? "> " + without_links(asked) + "\n\n" : "") + signed_text + "\n\n" + by_mail.text;
+}
+
 void tell(db::transaction& tx, const tools& with, const listener& who, const wanted_notice& n,
-    const std::string& bot)
+    const std::string& bot, bool is_quiet)
 {
     admission admitted;
     if (n.what.sender_course_id)
@@ -75,6 +102,10 @@ void tell(db::transaction& tx, const tools& with, const listener& who, const wan
     const texts::voice voice(with.texts, who.speaks, who.now);
     auto by_telegram = wanted_message(with, voice, n.what);
     auto by_mail = wanted_letter(with, voice, n.what);
+    if (const auto m = find_question_message(tx, n.what.fact)) {
+        quote_message(voice, *m, by_telegram, by_mail);
+        by_telegram.is_silent = is_quiet;
+    }
     if (admitted.token)
         offer_refusal(with, voice, *admitted.token, by_telegram, by_mail);
     new_notice notice;
@@ -113,7 +144,7 @@ bool tell_wanted(db::transaction& tx, const tools& with, const listener& who, bo
         else if (is_quiet && !n.what.urgent)
             some_wait = true;
         else if (const auto bot = channel_of(tx, with, who, has_mail, n))
-            tell(tx, with, who, n, *bot);
+            tell(tx, with, who, n, *bot, is_quiet);
         else
             drop_wanted(tx, n.what, "no channel reaches the person");
     }

@@ -42,6 +42,10 @@ async::task<response> make_request(tools& with, const turn& t); // handles the r
 async::task<response> leave_neutral(tools& with, const turn& t, const callback_words& pressed);
 async::task<response> show_request(tools& with, const turn& t, const callback_words& pressed);
 
+// answers.cpp: the answer to a student's question
+async::task<response> begin_answer(tools& with, const turn& t); // button "reply_<question>"
+async::task<response> send_answer(tools& with, const turn& t);  // questions "reply.…"
+
 // --- Pieces ---
 
 // The admin area is for staff, in a private chat. Returns the refusal for other people, for staff who must

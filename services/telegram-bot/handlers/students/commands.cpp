@@ -19,7 +19,7 @@ const std::vector<command>& student_commands()
         {"lang", say("Language")},
         {"stop", say("No more notices here")},
         {"paysupport", say("Help with a payment")},
-        {"help", say("What this bot can do")},
+        {"help", say("Help, and a question to a person")},
         {"start", say("Start over")},
     };
     return all;

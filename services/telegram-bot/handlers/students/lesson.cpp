@@ -34,8 +34,11 @@ public:
                 rows.push_back({watch(part)});
         // Telegram's buttons can't open a mail program, so an e-mail address is in the text, where it can be
         // tapped.
-        if (c_.to_author && !c_.link.starts_with("mailto:"))
-            rows.push_back({link_to("✉️ " + v_.text(say("Write to the author")), c_.link)});
+        if (c_.to_author && !c_.link.starts_with("mailto:")) {
+            const auto label = "✉️ " + v_.text(say("Write to the author"));
+            rows.push_back({c_.link.starts_with('/') ? press(label, callback("ask", {c_.course_id}))
+                                                     : link_to(label, c_.link)});
+        }
         if (c_.leads_to_site() && !site_.empty())
             rows.push_back({leading_to(with_, c_.link, "🛒 " + c_.action, is_group_)});
         std::vector<button> row;

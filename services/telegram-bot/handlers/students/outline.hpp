@@ -59,7 +59,7 @@ struct lesson_card
     bool to_author = false; // the action is to write to the author, at `link`
     std::vector<courses::media_part> parts;
 
-    bool leads_to_site() const { return link.starts_with('/'); } // to a page of ours: the shop
+    bool leads_to_site() const { return !to_author && link.starts_with('/'); } // to a page of ours: the shop
 };
 
 struct outline

@@ -1,4 +1,5 @@
 // /paysupport, which Telegram's terms demand of a bot that takes Stars: the person's orders, and whom to write to.
+#include "handlers/conversation/help_wording.hpp"
 #include "handlers/conversation/site_links.hpp"
 #include "handlers/conversation/wording.hpp"
 #include "handlers/students/menu.hpp"
@@ -74,6 +75,7 @@ async::task<response> pay_support(tools& with, const turn& t)
         return orders.empty() ? sellers_message(t, read_shop_window(tx)) : orders_message(with, t, orders);
     };
     auto out = co_await with.db.snapshot(look);
+    out.rows.push_back({to_person(t.voice)});
     co_return response(std::move(out));
 }
 

@@ -12,6 +12,13 @@ async::task<response> start(tools& with, const turn& t);
 async::task<response> help(tools& with, const turn& t);
 async::task<response> only_text(tools& with, const turn& t); // to a photo, a voice message, …
 
+// asking.cpp: what is asked most, and a question to a person
+async::task<void> add_help_buttons(tools& with, const turn& t, message& help_message);
+async::task<response> show_faq_entry(tools& with, const turn& t); // button "faq_<entry>"
+// buttons "ask", "ask_<course>", "ask_school", "ask_more_<question>"
+async::task<response> begin_question(tools& with, const turn& t);
+async::task<response> send_question(tools& with, const turn& t); // questions "ask.…"
+
 // menu.cpp: courses → modules → lessons, in one message that changes
 async::task<response> show_courses(tools& with, const turn& t); // button "courses"
 async::task<response> show_modules(tools& with, const turn& t); // button "back_<course>"

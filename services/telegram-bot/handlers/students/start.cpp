@@ -81,6 +81,7 @@ async::task<response> help(tools& with, const turn& t)
         out.html += "\n/" + std::string(c.name) + " · " + html(t.voice, c.about);
     if (t.known && t.known->is_staff())
         out.html += "\n\n/admin · " + html(t.voice, say("For authors and staff"));
+    co_await add_help_buttons(with, t, out);
     out.rows.push_back({to_courses(t)});
     co_return response::in_place(t, std::move(out));
 }

@@ -1,0 +1,38 @@
+// What is asked most, and the messages of questions to a person, as web-gateway publishes them.
+#pragma once
+
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::telegram_bot {
+
+struct faq_entry
+{
+    base::uuid entry_id{};
+    std::string question;
+    std::string answer;
+    std::int64_t course_id = 0; // 0: the entry is not about one course
+};
+// The entries for these courses, then the school's, each once.
+std::vector<faq_entry> faq_for(db::transaction& tx, const std::vector<std::int64_t>& courses, int most);
+std::optional<faq_entry> find_faq_entry(db::transaction& tx, const base::uuid& entry_id);
+
+struct question_message
+{
+    base::uuid question_id{};
+    bool is_answer = false;
+    std::string writer; // may be empty
+    std::string text;
+    std::string first_text; // with which the question began
+    std::string bot;        // in whose chat the asker wrote last; empty: elsewhere
+};
+// The message that a notice's fact, "question/<message id>", names. nullopt for another fact, and for a message
+// that is erased.
+std::optional<question_message> find_question_message(db::transaction& tx, const std::string& fact);
+
+} // namespace coursegate::telegram_bot
