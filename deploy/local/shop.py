@@ -67,9 +67,10 @@ def tell_story(author, product):
     """Fills in the page of a product, whose path is `product`: pictures, teacher and questions."""
     page = f"/admin/sales/products/{product.split('/')[-1]}/page"
     author.send(page, page, cover=_png(800, 450, _editor), face=_png(176, 176, _bust), teacher="Вера Иванова",
-                teacher_about="Десять лет пишет на Python и шесть лет учит тех, кто начинает с нуля.",
-                questions="Я никогда не программировал. Получится?\nДа: курс начинается с первой строки кода.\n\n"
-                          "Можно смотреть с телефона?\nДа, на сайте и в **Telegram**.")
+                teacher_about="Десять лет пишет на Python и шесть лет учит тех, кто начинает с нуля.")
+    for question, answer in (("Я никогда не программировал. Получится?", "Да: курс начинается с первой строки кода."),
+                             ("Можно смотреть с телефона?", "Да, на сайте и в Telegram.")):
+        author.send("/admin/faq", "/admin/faq", entry=None, question=question, answer=answer)
 
 
 def sell_work(author, course, title, prices, about="", a_day=3):

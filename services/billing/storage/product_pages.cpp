@@ -12,8 +12,9 @@ namespace coursegate::billing {
 
 BOOST_DESCRIBE_STRUCT(page_texts, (), (trailer, teacher, teacher_about, questions))
 BOOST_DESCRIBE_STRUCT(allowance, (), (title, units_a_day, due_hours))
-BOOST_DESCRIBE_STRUCT(
-    product_story, (), (cover, face, free_lesson, free_title, has_poster, students, rating_tenths, reviews))
+BOOST_DESCRIBE_STRUCT(product_story, (),
+    (cover, face, free_lesson, free_title, has_poster, students, rating_tenths, reviews, course_id))
+BOOST_DESCRIBE_STRUCT(faq_entry, (), (question, answer))
 BOOST_DESCRIBE_STRUCT(first_video, (), (course_id, lesson_id, title))
 
 namespace {
@@ -34,6 +35,7 @@ constexpr db::statement select_story{"billing.story_of", R"(
       coalesce('/free/' || f.course_id || '/' || f.lesson_id, '') as free_lesson, coalesce(f.lesson_title, '') as free_title,
       coalesce((select v.poster_id is not null from catalog.v_lesson_media m join access.v_media v using (course_id, boom_media)
         where m.course_id = f.course_id and m.lesson_id = f.lesson_id order by m.part limit 1), false) as has_poster,
+      (select coalesce(min(course_id), 0) from billing.product_contents where product_id = $1) as course_id,
       (select coalesce(sum(students), 0)::bigint from learning.v_course_health join sold using (course_id)) as students,
       coalesce(r.tenths, 0) as rating_tenths, coalesce(r.reviews, 0) as reviews
     from (select round(10 * sum(rating * reviews) / sum(reviews))::bigint as tenths, sum(reviews)::bigint as reviews
@@ -47,6 +49,11 @@ constexpr db::statement select_allowances{"billing.allowances_of", R"(
     select g.title, a.units_a_day::int, ceil(a.due_seconds / 3600.0)::int as due_hours
     from billing.product_contents c join billing.v_goods g using (item_id) join fulfilment.v_allowances a using (item_id)
     where c.product_id = $1 order by g.title)"};
+
+constexpr db::statement select_faq{"billing.faq_of", R"(
+    select question, answer from (select distinct on (entry_id) * from accounts.v_faq
+      where course_id is null or course_id in (select course_id from billing.product_contents where product_id = $1)) shown
+    order by breadth, list, position limit 30)"};
 
 constexpr db::statement upsert_texts{"billing.save_page_texts", R"(
     insert into billing.product_pages (product_id, trailer, teacher, teacher_about, questions) values ($1, $2, $3, $4, $5)
@@ -94,6 +101,7 @@ product_story story_of(db::transaction& tx, const base::uuid& product_id)
     auto out = db::read<product_story>(rows[0]);
     out.texts = db::read<page_texts>(rows[0]);
     out.allowances = db::read_all<allowance>(tx.exec(select_allowances, product_id));
+    out.faq = db::read_all<faq_entry>(tx.exec(select_faq, product_id));
     return out;
 }
 

@@ -18,7 +18,7 @@ struct page_texts
     std::string trailer; // a web address
     std::string teacher;
     std::string teacher_about; // Markdown
-    std::string questions;     // as questions_in() reads them
+    std::string questions; // as questions_in() reads them; only pages from before the shared lists have any
 };
 
 // How much a package gives.
@@ -27,6 +27,13 @@ struct allowance
     std::string title;
     int units_a_day = 0;
     std::optional<int> due_hours{};
+};
+
+// An entry of what is asked most, from web-gateway's lists.
+struct faq_entry
+{
+    std::string question;
+    std::string answer; // plain text
 };
 
 struct product_story
@@ -42,6 +49,8 @@ struct product_story
     std::int64_t rating_tenths = 0; // the average of their reviews there: 48 for 4.8
     std::int64_t reviews = 0;
     std::vector<allowance> allowances;
+    std::int64_t course_id = 0; // the first of the product's courses
+    std::vector<faq_entry> faq;
 };
 product_story story_of(db::transaction& tx, const base::uuid& product_id);
 

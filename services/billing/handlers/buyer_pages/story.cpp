@@ -6,6 +6,7 @@
 #include "coursegate/site/part.hpp"
 #include "coursegate/site/reading.hpp"
 #include "coursegate/site/refused.hpp"
+#include "coursegate/site/typed_text.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -88,6 +89,10 @@ nlohmann::json story_data(
     out["has_standing"] = out.contains("students") || out.contains("rating");
     for (const auto& q : questions_in(s.texts.questions))
         out["questions"].push_back({{"asked", q.asked}, {"answer", html_of_markdown(q.answer, 3)}});
+    for (const auto& e : s.faq)
+        out["questions"].push_back({{"asked", e.question},
+            {"answer", "<p class=\"typed\">" + site::html_of_typed_text(e.answer) + "</p>"}});
+    out["course_id"] = s.course_id;
     out["has_questions"] = out.contains("questions");
     for (const auto& a : s.allowances) {
         auto gives = words.plural(say("Send up to {n} piece of work a day"),
