@@ -1,7 +1,6 @@
 #include "coursegate/courses/contact.hpp"
 
 #include "coursegate/base/encoding.hpp"
-#include "coursegate/courses/trail.hpp"
 
 namespace coursegate::courses {
 
@@ -9,7 +8,7 @@ author_contact contact_of(const course& c)
 {
     const auto& to = c.contact;
     if (to.empty())
-        return {{}, stepik_course_link(c.id)};
+        return {{}, "/help/ask?course=" + std::to_string(c.id)};
     if (to.starts_with('@'))
         return {to, "https://t.me/" + to.substr(1)};
     if (const auto scheme = to.find("://"); scheme != to.npos)

@@ -183,7 +183,7 @@ student_answer tell_student(
         out.to_author = true;
         if (author.shown.empty())
             action = action == ask_for_code ? say("Ask the author of the course for a code.")
-                                            : say("Write to the author of the course on Stepik.");
+                                            : say("Write to the author of the course.");
         with.emplace_back("contact", author.shown);
     }
     if (s == stage::waits_for_previous)

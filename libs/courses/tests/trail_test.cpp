@@ -470,7 +470,7 @@ TEST_CASE("whoever is told to write to the author is told where")
         {way{"anna+py@example.org", ": anna+py@example.org", "mailto:anna%2Bpy@example.org"},
             way{"@anna_ivanova", ": @anna_ivanova", "https://t.me/anna_ivanova"},
             way{"https://vk.me/anna", ": vk.me/anna", "https://vk.me/anna"},
-            way{"", " on Stepik.", "https://stepik.org/course/247644"}})
+            way{"", ".", "/help/ask?course=247644"}})
     {
         t.course.contact = contact;
         for (const auto s :

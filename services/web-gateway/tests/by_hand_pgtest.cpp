@@ -195,7 +195,7 @@ TEST_CASE("students are told where to write to the author")
     c.g.sql(
         "insert into catalog.access_rules (course_id, scope, scope_id, rule) values (5, 'lesson', 504, 'manual')");
     c.sign_in();
-    CHECK(has(about(c.dashboard(), 504), "href=\"https://stepik.org/course/5\">Write to the author</a>"));
+    CHECK(has(about(c.dashboard(), 504), "href=\"/help/ask?course=5\">Write to the author</a>"));
     const auto save = [&](const std::string& contact) {
         return c.clara.post("/admin/courses/5/contact", {{"csrf", c.clara.csrf()}, {"contact", contact}});
     };

@@ -31,7 +31,7 @@ const says = { // state, its word, the reason, what to do
   confirmed: ['open', text('open'), text('The video of “{lesson}” is open.'), nothing],
   asked: ['moving', text('on its way'), text('The video of “{lesson}” is being opened right now.'), text('Reload the page in a minute.')],
   failed: ['locked', text('locked'), text('The video of “{lesson}” could not be opened, and the author has to put it right.'),
-    text('Write to the author of the course on Stepik.')],
+    text('Write to the author of the course.')],
   no_video: ['locked', text('locked'), text('“{lesson}” has no video yet.'),
     text('Go on with the course: the video opens by itself as soon as the author adds it.')],
   not_passed: ['locked', text('locked'), text('The video opens when all tasks of “{lesson}” are solved: {passed} of {total} so far.'),

@@ -10,8 +10,7 @@ namespace coursegate::courses {
 struct author_contact
 {
     std::string shown; // "anna@example.org", "@anna", "vk.me/anna"; empty: the author has named none
-    std::string
-        link; // mailto:…, https://…; without a contact, the course's Stepik page, which names the author
+    std::string link;  // mailto:…, https://…; without a contact, the path of our own form
 };
 
 author_contact contact_of(const course& c);
