@@ -205,6 +205,29 @@ tests:
       - {eval_time: 25m, expr: *ringing, exp_samples: [{labels: '{alertname="BackupOld"}', value: 1}]}
       - {eval_time: 45m, expr: *ringing, exp_samples: [{labels: '{alertname="BackupOld"}', value: 2}]}
 
+  - name: nobody has ever made a backup; then there are backups, and nobody proves them; then somebody does
+    interval: 1m
+    input_series:
+      - {series: 'up{job="coursegate",daemon="web-gateway"}', values: '1x3600'}
+      - {series: 'coursegate_backup_age_seconds{what="backup"}', values: '_x1800 60x1800'}
+      - {series: 'coursegate_backup_age_seconds{what="proof"}', values: '_x3500 60x100'}
+    promql_expr_test:
+      - {eval_time: 25h, expr: *ringing}
+      - {eval_time: 27h, expr: &never 'count by (alertname, what) (ALERTS{alertstate="firing"})', exp_samples: [{labels: '{alertname="BackupNever",what="backup"}', value: 1}]}
+      - {eval_time: 31h, expr: *never}
+      - {eval_time: 57h, expr: *never, exp_samples: [{labels: '{alertname="BackupNever",what="proof"}', value: 1}]}
+      - {eval_time: 59h, expr: *never}
+
+  - name: Prometheus was never told of the daemons
+    interval: 1m
+    input_series:
+      - {series: 'up{job="postgres"}', values: '1x60'}
+      - {series: 'up{job="coursegate",daemon="billing"}', values: '_x40 1x20'}
+    promql_expr_test:
+      - {eval_time: 29m, expr: *ringing}
+      - {eval_time: 31m, expr: *ringing, exp_samples: [{labels: '{alertname="DaemonsNever"}', value: 1}]}
+      - {eval_time: 41m, expr: *ringing}
+
   - name: somebody forgot a switch
     interval: 1m
     input_series: [{series: 'coursegate_boomstream_writes_paused', values: '0x30 1x300'}]
@@ -263,6 +286,7 @@ tests:
       - {series: 'node_timex_maxerror_seconds', values: '16x200'}
       - {series: 'coursegate_api_keys_ending', values: '0x99 1x100'}
       - {series: 'up{job="machine",instance="a"}', values: '1x99 0x100'}
+      - {series: 'up{job="coursegate",daemon="billing"}', values: '1x200'}
     promql_expr_test:
       - {eval_time: 9m, expr: *ringing}
       - {eval_time: 30m, expr: *ringing, exp_samples: [{labels: '{alertname="DiskFills"}', value: 1}]}

@@ -112,6 +112,13 @@ groups:
         annotations:
           summary: "{{ $labels.daemon }} does not run"
           runbook: docs/runbook.md#daemonaway
+      - alert: DaemonsNever # Prometheus watches the servers, and knows of no daemon: every alert about them is silent
+        expr: absent(up{job="coursegate"}) and on () count(up) > 0
+        for: 30m
+        labels: {severity: page}
+        annotations:
+          summary: Prometheus knows of no daemon
+          runbook: docs/runbook.md#daemonsnever
       - alert: DaemonNotReady
         expr: max by (daemon) (coursegate_ready) == 0
         for: 2m
@@ -235,6 +242,13 @@ groups:
         annotations:
           summary: "{{ if eq $labels.what \"proof\" }}Nobody knows whether the last backup can be restored{{ else }}There is no young backup{{ end }}"
           runbook: docs/runbook.md#backupold
+      - alert: BackupNever # the age appears with the first try; a new installation has one night for it
+        expr: absent(coursegate_backup_age_seconds{what="backup"}) or on () absent(coursegate_backup_age_seconds{what="proof"})
+        for: 26h
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ if eq $labels.what \"proof\" }}No backup has ever been restored to prove it{{ else }}There has never been a backup{{ end }}"
+          runbook: docs/runbook.md#backupnever
       - alert: KeyEnds
         expr: max(coursegate_api_keys_ending) > 0
         for: 1h
