@@ -20,7 +20,7 @@ from care import Care  # noqa: E402
 from door import open_door  # noqa: E402
 from drill import Drill  # noqa: E402
 import losses  # noqa: E402
-from processes import Trouble, call, say, take_port  # noqa: E402
+from processes import Trouble, call, say, step, take_port  # noqa: E402
 from system import System  # noqa: E402
 import services  # noqa: E402
 from shop import open_shop, sell_work, show_work, tell_story  # noqa: E402
@@ -71,8 +71,8 @@ def lock_folder():
         with contextlib.suppress(OSError):
             if "deploy/local/demo" in pathlib.Path(f"/proc/{pid}/cmdline").read_text():
                 raise Trouble(f"another deploy/demo runs from this folder; `kill {pid}` ends it") from None
-        say("the last demo of this folder is still stopping its servers")
-        fcntl.flock(lock, fcntl.LOCK_EX)
+        with step("the last demo of this folder is still stopping its servers"):
+            fcntl.flock(lock, fcntl.LOCK_EX)
     lock.truncate(0)
     lock.write(str(os.getpid()))
     lock.flush()
@@ -111,7 +111,8 @@ def show_ways_in(system):
     def make_link(who):
         return (call("POST", f"{site}/v1/sign-in-links", {"user": who}, token)[1] or {}).get("url")
 
-    fill_shop(system, make_link(PEOPLE["author"]), make_link(PEOPLE["student"]))
+    with step("opening the sample shop"):
+        fill_shop(system, make_link(PEOPLE["author"]), make_link(PEOPLE["student"]))
     open_door(port, PEOPLE, make_link)
     with open(os.open(CTL, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "w", encoding="ascii") as file:
         json.dump({"pid": os.getpid(), "program": str(system.ctl_program), "environment": system.ctl_settings()}, file)
@@ -132,11 +133,16 @@ def run(once, counts, started):
     started.callback(start_guard(lock, system).communicate)  # closes the pipe and waits
     started.callback(system.stop_daemons)
     started.callback(CTL.unlink, missing_ok=True)
-    system.start_servers()
-    system.start_daemons()
+    with step(f"starting PostgreSQL and RabbitMQ under {system.servers_folder}"):
+        system.start_servers()
+    with step("making the database: schemas, logins, queues"):
+        system.make_database()
+    with step("starting the daemons and the sandbox", system.awaited):
+        system.start_daemons()
     say(f"everything is up after {time.monotonic() - began:.1f} s")
-    if system.ctl("demo"):
-        raise Trouble(f"the first grants were not confirmed; logs are in {LOGS}")
+    with step("connecting the sample course, whose students pass their first lessons"):
+        if system.ctl("demo"):
+            raise Trouble(f"the first grants were not confirmed; logs are in {LOGS}")
     if not once:
         show_ways_in(system)
         care = Care(system)

@@ -1,4 +1,5 @@
 """Processes and ports of a demo that nobody else can have, and that don't outlive it."""
+import contextlib
 import http.client
 import json
 import os
@@ -6,6 +7,7 @@ import signal
 import socket
 import subprocess
 import sys
+import threading
 import time
 import urllib.parse
 
@@ -20,6 +22,22 @@ def say(text, where=None):
     except OSError:  # the terminal was closed, or the reader of a pipe has enough
         sys.stdout = sys.stderr = open(os.devnull, "w", encoding="ascii")
         os.kill(os.getpid(), signal.SIGTERM)
+
+
+@contextlib.contextmanager
+def step(what, progress=lambda: ""):
+    """Says what begins, and every few seconds that it goes on. `progress()` is a short text of how far it is."""
+    began, ended = time.monotonic(), threading.Event()
+
+    def repeat():
+        while not ended.wait(8):
+            say(f"  … {time.monotonic() - began:.0f} s{': ' + far if (far := progress()) else ''}")
+    say(what)
+    threading.Thread(target=repeat, daemon=True).start()
+    try:
+        yield
+    finally:
+        ended.set()
 
 
 def child(words, **how):

@@ -102,7 +102,6 @@ class System:
             raise Trouble("PostgreSQL or RabbitMQ did not start; the reason is above")
 
     def start_servers(self):
-        say(f"starting PostgreSQL and RabbitMQ under {self.servers_folder}")
         definitions = self.folder / "definitions.json"
         with open(os.open(definitions, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "wb") as out:
             if self.ctl("definitions", stdout=out):
@@ -111,6 +110,8 @@ class System:
         shutil.rmtree(self.servers_folder / "rabbit" / "mnesia", ignore_errors=True)  # its messages are about a database that goes now
         self.run_servers("up", "--definitions", definitions)
         self.servers = dict(w.split("=", 1) for w in shlex.split((self.servers_folder / "env").read_text()) if "=" in w)
+
+    def make_database(self):
         made = subprocess.run(["psql", "-Xqd", "postgres", "-c", "drop database if exists coursegate with (force)", "-c",
                                "create database coursegate"], env={**os.environ, **self.servers}, capture_output=True, text=True)
         if made.returncode:
@@ -151,6 +152,11 @@ class System:
                     how = daemon.how_it_ended() if daemon.has_ended() else "is not ready after 60 s"
                     raise Trouble(f"{daemon.name} {how}. {daemon.last_words()}")
                 time.sleep(0.05)
+
+    def awaited(self):
+        """The daemons that are not ready yet, in words."""
+        names = [daemon.name for daemon in self.daemons if not daemon.is_ready()]
+        return f"waiting for {', '.join(names)}" if names else ""
 
     def stop_daemons(self):
         for daemon in self.daemons:
