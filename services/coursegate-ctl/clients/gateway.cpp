@@ -33,11 +33,21 @@ http::client_settings for_one_caller()
     return out;
 }
 
-std::string sentence_of(const std::string& body)
+// The client's detail is "GET host:port: reason". The reason is enough: addresses tell an operator nothing, and
+// Telegram's holds the bot's token.
+std::string sentence_of_silence(const base::error& why)
+{
+    const auto colon = why.detail.find(": ");
+    return "the server does not answer (" + why.detail.substr(colon == std::string::npos ? 0 : colon + 2) +
+           ")";
+}
+
+std::string sentence_of(int status, const std::string& body)
 {
     const auto parsed = nlohmann::json::parse(body, nullptr, false);
     if (!parsed.is_object() || !parsed.contains("message"))
-        return body.substr(0, 300);
+        return fmt::format(
+            "the server answers with status {}{}{}", status, body.empty() ? "" : ": ", body.substr(0, 300));
     auto out = parsed["message"].get<std::string>();
     if (parsed.contains("field"))
         out += " (field: " + parsed["field"].get<std::string>() + ")";
@@ -96,16 +106,14 @@ std::string json_api::impl::answer_to(
     run_to_end(loop, work());
     if (!answer->has_value())
         throw call_failed(
-            fmt::format("{} {}{}: {}{}", method, base_url, path, answer->error().detail,
+            fmt::format("{}{}", sentence_of_silence(answer->error()),
                 method == "GET"
                     ? ""
                     : ". It may have been done all the same, or may still be: look before you repeat it"),
             0);
     const auto& response = **answer;
     if (response.status >= 400)
-        throw call_failed(fmt::format("{} {}{}: {} {}", method, base_url, path, response.status,
-                              sentence_of(response.body)),
-            response.status);
+        throw call_failed(sentence_of(response.status, response.body), response.status);
     return response.body;
 }
 
@@ -168,11 +176,11 @@ void json_api::follow(const std::string& path, std::chrono::milliseconds longest
         };
         run_to_end(impl_->loop, work());
         if (status->has_value() && **status >= 400 && **status < 500)
-            throw call_failed(fmt::format("GET {}{}: {}", impl_->base_url, path, **status), **status);
+            throw call_failed(sentence_of(**status, ""), **status);
         // not reached, or 503: the gateway or its database may be restarting
         if ((!status->has_value() || **status >= 500) && ++failures >= 10)
-            throw call_failed(fmt::format("GET {}{}: {}", impl_->base_url, path,
-                                  status->has_value() ? std::to_string(**status) : status->error().detail),
+            throw call_failed(
+                status->has_value() ? sentence_of(**status, "") : sentence_of_silence(status->error()),
                 status->has_value() ? **status : 0);
         if (goes_on && std::chrono::steady_clock::now() < ends_at)
             // The gateway restarts: try again soon.

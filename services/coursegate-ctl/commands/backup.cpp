@@ -16,6 +16,9 @@ namespace {
 int become_script(std::vector<std::string> words)
 {
     words.insert(words.begin(), path_of("backup"));
+    if (::access(words.front().c_str(), F_OK) != 0)
+        throw std::runtime_error(
+            "Backups come with the Debian package and with Compose: see docs/running.md, \"Backups\"");
     std::vector<char*> arguments;
     for (auto& word : words)
         arguments.push_back(word.data());

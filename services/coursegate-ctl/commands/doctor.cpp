@@ -202,15 +202,6 @@ std::vector<std::string> losing_queues(const std::string& metrics)
     return out;
 }
 
-// The server's answer from the exception's message, without the request.
-std::string reason_in(const call_failed& e)
-{
-    const std::string all = e.what();
-    const auto status = fmt::format(": {} ", e.status);
-    const auto at = all.find(status);
-    return at == all.npos ? all : all.substr(at + status.size());
-}
-
 // Adds the daemon to `waiting` if it only waits for the database or the broker.
 void look_at_daemon(examination& x, const std::string& daemon, std::vector<std::string>& waiting)
 {
@@ -238,8 +229,8 @@ void look_at_daemon(examination& x, const std::string& daemon, std::vector<std::
         else if (!x.is_database_there || !x.is_broker_there)
             waiting.push_back(daemon);
         else
-            x.wrong(fmt::format("{} can't work: {}", daemon, reason_in(e)),
-                "journalctl -u " + unit + " -n 30", "daemonnotready");
+            x.wrong(fmt::format("{} can't work: {}", daemon, e.what()), "journalctl -u " + unit + " -n 30",
+                "daemonnotready");
     }
 }
 
@@ -257,7 +248,7 @@ void look_at_daemons(examination& x)
 void look_at_backups(examination& x, db::session& owner)
 {
     if (!has_backups(owner) && !x.is_tried_out())
-        x.wrong("there is none", "coursegate-ctl backup setup /var/lib/pgbackrest", "backupold");
+        x.wrong("there is none", "coursegate-ctl backup setup /var/lib/pgbackrest", "backupnever");
 }
 
 void look_at_work(examination& x, db::session& owner)

@@ -265,13 +265,20 @@ bool are_daemons_started()
     return has_units() && run_program({"systemctl", "is-active", "coursegate.target"}).code == 0;
 }
 
-bool restart_daemons()
+bool restart_daemons(gateway_turn turn)
 {
+    const bool is_first = turn == gateway_turn::first;
     if (!has_units()) {
-        fmt::print("now restart every daemon\n");
+        fmt::print("now restart every daemon, web-gateway {}\n", is_first ? "first" : "last");
         return false;
     }
-    run_program({"systemctl", "try-restart", "coursegate@*.service"});
+    const std::vector<std::string> gateway{"systemctl", "try-restart", "coursegate@web-gateway.service"};
+    std::vector<std::string> others{"systemctl", "try-restart", "coursegate@keep-queues.service"};
+    for (const auto& daemon : daemon_names())
+        if (daemon != "web-gateway")
+            others.push_back("coursegate@" + daemon + ".service");
+    run_program(is_first ? gateway : others);
+    run_program(is_first ? others : gateway);
     if (are_daemons_started())
         run_program({"systemctl", "start", "coursegate.target"}); // starts daemons that are new in the target
     return true;

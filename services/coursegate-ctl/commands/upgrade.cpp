@@ -1,6 +1,6 @@
 // upgrade: takes an installation to the version of these programs, or back by one version. The old daemons
-// keep running meanwhile. Every migration works with the previous code, so the daemons may be restarted in
-// any order.
+// keep running meanwhile. Every migration works with the previous code, so nothing has to stop. web-gateway
+// restarts first, and last on the way back, because the other daemons' pages rely on what their gateway sends.
 //
 // After an interruption it is safe to run again.
 #include "commands/command.hpp"
@@ -49,9 +49,7 @@ void say_who_runs()
     for (const auto& daemon : daemon_names())
         by_version[running_version(daemon)].push_back(daemon);
     for (const auto& [version, daemons] : by_version)
-        fmt::print("{}: {}\n",
-            version.empty() ? "these do not run"
-                            : "these run in version " + version + ", and restart at last, in any order",
+        fmt::print("{}: {}\n", version.empty() ? "these do not run" : "these run in version " + version + "",
             fmt::join(daemons, ", "));
 }
 
@@ -74,6 +72,7 @@ int run_upgrade(runtime::environment& env, const std::vector<std::string>& words
     auto all = read_settings_file();
     const bool has_file = !all.empty(); // in containers the settings come from the environment
     const auto made = has_file ? add_missing(all, asked_settings()) : std::vector<std::string>{};
+    const bool goes_back = !migrations.unknown.empty();
 
     fmt::print("to version {}\n", COURSEGATE_VERSION);
     say("new settings, made by themselves", made);
@@ -84,6 +83,7 @@ int run_upgrade(runtime::environment& env, const std::vector<std::string>& words
         fmt::print("database, broker and settings are ready for it\n");
     if (args.has("--check")) {
         say_who_runs();
+        fmt::print("they restart at the end, web-gateway {}\n", goes_back ? "last" : "first");
         return 0;
     }
     if (has_file) {
@@ -92,7 +92,7 @@ int run_upgrade(runtime::environment& env, const std::vector<std::string>& words
     }
     else
         run_migrate(env, {});
-    restart_daemons();
+    restart_daemons(goes_back ? gateway_turn::last : gateway_turn::first);
     fmt::print("this is version {}\n", COURSEGATE_VERSION);
     return 0;
 }

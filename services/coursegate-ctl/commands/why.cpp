@@ -1,4 +1,4 @@
-// why: the trail of one student and one lesson, as the gateway tells it.
+// why: why a lesson is open or locked for a student, on one screen. --json prints the gateway's whole answer.
 #include "commands/api_command.hpp"
 
 #include "coursegate/base/encoding.hpp"
@@ -6,41 +6,64 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
+
 namespace coursegate::ctl {
 namespace {
 
-std::string text(const nlohmann::json& value)
+constexpr std::size_t most_moments = 10;
+
+// Empty if there is no text at `pointer`.
+std::string text_at(const nlohmann::json& from, const char* pointer)
 {
-    if (value.is_null())
-        return "–";
-    return value.is_string() ? value.get<std::string>() : value.dump();
+    const nlohmann::json::json_pointer at(pointer);
+    return from.contains(at) && from[at].is_string() ? from[at].get<std::string>() : std::string();
+}
+
+// Pairs of a time in ISO 8601 and what happened then, the earliest first.
+std::vector<std::pair<std::string, std::string>> moments_of(const nlohmann::json& trail)
+{
+    std::vector<std::pair<std::string, std::string>> out;
+    const auto add = [&](const nlohmann::json& from, const char* pointer, std::string what) {
+        if (auto when = text_at(from, pointer); !when.empty())
+            out.emplace_back(std::move(when), std::move(what));
+    };
+    add(trail, "/progress/date_joined", "joined the course on Stepik");
+    add(trail, "/progress/left_at", "left the course on Stepik");
+    add(trail, "/entitlement/since", "got the lesson: " + text_at(trail, "/entitlement/cause"));
+    add(trail, "/progress/passed_before", "had passed the lesson");
+    add(trail, "/stepik/last_read_at", "Stepik was read last");
+    add(trail, "/decision/decided_at", "decided: " + text_at(trail, "/decision/detail"));
+    for (const auto& grant : trail["grants"]) {
+        const auto of = " (" + text_at(grant, "/subscription_code") + ")";
+        add(grant, "/asked_at", "Boomstream was asked" + of);
+        add(grant, "/confirmed_at", "the video was opened" + of);
+        add(grant, "/revoked_at", "the video was closed" + of);
+        add(grant, "/next_try_at", "the next try" + of);
+    }
+    std::ranges::stable_sort(out, {}, [](const auto& moment) { return moment.first; });
+    return out;
 }
 
 void print(const nlohmann::json& why)
 {
-    fmt::print("{}\n", why.value("open", false) ? "OPEN" : "LOCKED");
-    if (const auto& student = why["student"]; student.is_object())
-        fmt::print("  {}\n  {}\n", text(student["sentence"]), text(student["action"]));
+    fmt::print("{}\n  {}\n  {}\n", why.value("open", false) ? "OPEN" : "LOCKED",
+        text_at(why, "/student/sentence"), text_at(why, "/student/action"));
+    for (const auto* problems : {"course_problems", "provider_problems"})
+        for (const auto& problem : why["ops"][problems])
+            fmt::print("  ! {}\n", problem.get<std::string>());
     const auto& trail = why["trail"];
-    if (trail.is_object())
-        for (const auto& [name, value] : trail.items()) {
-            if (value.is_object()) {
-                fmt::print("{}\n", name);
-                for (const auto& [key, inner] : value.items())
-                    fmt::print("    {:<16} {}\n", key, text(inner));
-            }
-            else if (value.is_array()) {
-                fmt::print("{}\n", name);
-                for (const auto& entry : value)
-                    fmt::print("    {}\n", text(entry));
-            }
-            else {
-                fmt::print("{:<20} {}\n", name, text(value));
-            }
-        }
-    if (const auto& ops = why["ops"]; ops.is_object())
-        for (const auto& [name, value] : ops.items())
-            fmt::print("{:<20} {}\n", name, text(value));
+    for (const auto& grant : trail["grants"])
+        if (const auto reason = text_at(grant, "/provider_reason"); !reason.empty())
+            fmt::print("  ! Boomstream: {}\n", reason);
+    fmt::print("\n{} of {} steps solved\n", trail["progress"].value("steps_passed", 0),
+        trail["progress"].value("steps_total", 0));
+    const auto moments = moments_of(trail);
+    for (auto i = moments.size() - std::min(moments.size(), most_moments); i < moments.size(); ++i) {
+        const auto& [when, what] = moments[i];
+        fmt::print("{} {} UTC  {}\n", when.substr(0, 10), when.substr(11, 8), what);
+    }
+    fmt::print("\n--json has the rest: rule, steps, videos, events\n");
 }
 
 } // namespace
