@@ -70,6 +70,52 @@ TEST_CASE("whom a course lists gets an account by Stepik's word, and no e-mail i
     CHECK(s.g.last_event("sync_requested").at("/data/stepik_user_id") == "901");
 }
 
+TEST_CASE("\"Is it you?\" offers only what opens this account, says why a way has failed, and keeps the form")
+{
+    school_by_stepik s;
+    s.enrol(901);
+    auto b = s.visitor();
+    s.sign_in("stepik", b, "900");
+    const auto id = s.whose(b);
+    const auto grow_old = [&] {
+        s.g.sql("update accounts.sessions set created_at = now() - interval '1 hour'");
+    };
+    const auto make_key = [&] {
+        return b.post("/profile/api-keys", {{"csrf", b.csrf()}, {"name", "marks"}}).header("Location");
+    };
+    grow_old();
+    REQUIRE(make_key() == "/login/again");
+    const auto offer = b.get("/login/again");
+    CHECK(offer.says("Sign in with Stepik"));
+    for (const auto* other : {"Google", "Telegram", "name=\"password\"", "again=1"})
+        CHECK_FALSE(offer.says(other));
+
+    // Stepik has another student signed in, who would get an account anywhere else.
+    const auto other = s.sign_in("stepik", b, "901", "/login/back").header("Location");
+    CHECK(b.get(other).says("That Stepik account is not the one that is linked here"));
+    CHECK(s.whose(b) == id);
+    CHECK(s.g.count("accounts.users") == 1);
+    const auto away = b.get("/login/stepik?next=/login/back");
+    const auto refused = s.come_back("stepik", away, b, "&error=access_denied").header("Location");
+    CHECK(b.get(refused).says("You did not agree at Stepik"));
+    for (const auto& dead : {s.last_callback, "/login/link?token=" + std::string(64, 'a')}) {
+        REQUIRE(b.get(dead).header("Location") == "/login/back");
+        CHECK(b.get(b.get("/login/back").header("Location")).says("The sign-in did not go through"));
+    }
+    CHECK(s.sign_in("stepik", b, "900", "/login/back").header("Location") == "/login/back");
+    CHECK(b.get("/login/back").says("value=\"marks\""));
+
+    // A Stepik id that staff wrote down opens nothing.
+    s.g.sql("update accounts.users set stepik_proved_at = null");
+    grow_old();
+    const auto none = b.get("/login/again");
+    CHECK_FALSE(none.says("Sign in with"));
+    CHECK(none.says("Ask the author of your course for a one-time link"));
+    s.g.sql("insert into accounts.user_roles (user_id, role, course_id) values ('" + id +
+            "', 'author', 5), ('" + s.create("boss@example.org") + "', 'admin', null)");
+    CHECK(b.get("/login/again").says("mailto:boss@example.org"));
+}
+
 TEST_CASE("who is in no course here is told as whom Stepik knows them, and what to do")
 {
     school_by_stepik s;

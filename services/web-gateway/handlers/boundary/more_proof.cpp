@@ -16,6 +16,7 @@ namespace {
 constexpr std::string_view back_cookie = "__Host-back";
 constexpr std::chrono::minutes back_lasts{15};
 constexpr std::string_view offer_for_staff = "/profile/second-factor?for=staff";
+constexpr char awaits_sign_in = '!'; // stands before a wish that needs a new sign-in, not a second factor
 constexpr std::size_t longest_wish = 2600; // encrypted and in base64, it still fits a cookie
 
 // The box is bound to the user id, so the next person who signs in with this browser can't open it.
@@ -49,6 +50,11 @@ std::string wish_in(const http::request& request, const std::string& begins_anew
     return is_kept ? request.target + "\n" + request.body : std::string(home);
 }
 
+bool is_sign_in(lacking what)
+{
+    return what == lacking::sign_in || what == lacking::another_way;
+}
+
 std::string_view address_of(lacking what)
 {
     if (what == lacking::factor)
@@ -67,6 +73,11 @@ void require_fresh_sign_in(const visitor& who, std::string begins_anew_at)
         throw more_proof_needed(what, std::move(begins_anew_at));
 }
 
+bool must_sign_in_again(const visitor& who)
+{
+    return is_sign_in(for_ways_in(who.shown, rights_of(who, right::member).is_staff()));
+}
+
 void require_fresh_factor(const visitor& who)
 {
     const auto& p = who.shown;
@@ -80,10 +91,12 @@ http::response lead_to_proof(
     const gateway& g, const http::request& request, const visitor& who, const more_proof_needed& no)
 {
     auto out = http::response::redirect(std::string(address_of(no.what)));
-    const auto wish = wish_in(request, no.begins_anew_at);
+    auto wish = wish_in(request, no.begins_anew_at);
+    if (is_sign_in(no.what))
+        wish.insert(wish.begin(), awaits_sign_in);
     // If the person was redirected to that page and is now redirected again, keep the first destination.
     const bool is_on_the_way = request.target == offer_for_staff && !way_back_of(request).empty();
-    if (wish.size() < longest_wish && !is_on_the_way)
+    if (wish.size() <= longest_wish && !is_on_the_way)
         out.headers.add("Set-Cookie", set_cookie(back_cookie, sealed(g, who, wish), back_lasts));
     return out;
 }
@@ -96,7 +109,12 @@ std::string way_back_of(const http::request& request)
 
 async::task<http::response> way_back_page(gateway& g, http::request& request, const visitor& who)
 {
-    const auto wish = opened(g, request, who);
+    auto wish = opened(g, request, who);
+    if (wish.starts_with(awaits_sign_in)) {
+        if (must_sign_in_again(who)) // the wish stays in its cookie for the next try
+            co_return http::response::redirect("/login/again?failed=late");
+        wish.erase(0, 1);
+    }
     const auto end = wish.find('\n');
     const auto target = safe_next(wish.substr(0, end));
     auto out = http::response::redirect(target);

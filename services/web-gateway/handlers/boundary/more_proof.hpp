@@ -15,7 +15,10 @@ namespace coursegate::web_gateway {
 // that holds a secret is not kept: pass the address of its page as `begins_anew_at`.
 void require_fresh_sign_in(const visitor& who, std::string begins_anew_at = {});
 
-// The same for actions that require a second-factor code entered within the last ten minutes.
+// True while require_fresh_sign_in() would ask for a new sign-in.
+bool must_sign_in_again(const visitor& who);
+
+// As require_fresh_sign_in(), for actions that require a second-factor code entered within the last ten minutes.
 void require_fresh_factor(const visitor& who);
 
 class more_proof_needed : public refused
@@ -41,7 +44,8 @@ inline constexpr const char* way_back = "/login/back";
 // redirected for proof.
 std::string way_back_of(const http::request& request);
 
-// GET /login/back: redirects to the page that the person wanted, or shows a button that sends their form.
+// GET /login/back: redirects to the page that the person wanted, or shows a button that sends their form. If the
+// new sign-in has not happened, leads to the page that says so.
 async::task<http::response> way_back_page(gateway& g, http::request& request, const visitor& who);
 
 } // namespace coursegate::web_gateway

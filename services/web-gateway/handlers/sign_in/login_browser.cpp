@@ -84,7 +84,10 @@ http::response show_to_browser(const gateway& g, const http::request& request, s
     const auto browser = browser_for(request);
     auto who = reader_of(request);
     who.csrf = csrf_for(g, purpose, browser.number);
-    auto out = g.pages.show(page, data, who, status);
+    auto shown = data;
+    if (data.contains("token") && request.method == "GET")
+        shown["here"] = request.target; // a change of language comes back to the one-time link
+    auto out = g.pages.show(page, shown, who, status);
     keep_browser(out, browser);
     out.headers.set("Cache-Control", "no-store");
     return out;

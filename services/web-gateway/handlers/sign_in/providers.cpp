@@ -10,6 +10,7 @@
 #include "handlers/sign_in/newcomers.hpp"
 #include "handlers/sign_in/own_passwords.hpp"
 #include "handlers/sign_in/session_start.hpp"
+#include "handlers/sign_in/sign_in_again.hpp"
 #include "handlers/sign_in/sign_in_links.hpp"
 #include "handlers/sign_in/stepik_sign_in.hpp"
 #include "handlers/sign_in/telegram_links.hpp"
@@ -111,10 +112,20 @@ async::task<http::response> too_late(gateway& g, http::request& request, identit
     co_return back_to_sign_in(g, request, 403, too_old, title_of(w), next);
 }
 
+// True if the attempt has begun at "Is it you?".
+bool is_again(const sign_in_attempt& a)
+{
+    return !a.session_id && a.next == way_back;
+}
+
 // Says why the attempt has failed, and leads back to where it began.
 http::response attempt_failed(const gateway& g, const http::request& request, const sign_in_attempt& a,
     int status, std::string_view sentence)
 {
+    if (is_again(a))
+        return sign_in_again_failed(a.provider, sentence == no_answer    ? failed_again::no_answer
+                                                : sentence == not_agreed ? failed_again::not_agreed
+                                                                         : failed_again::late);
     if (!a.session_id)
         return back_to_sign_in(g, request, status, sentence, title_of(a.provider), a.next);
     return say_why(g, reader_of(request), status, not_linked, sentence,
@@ -316,7 +327,10 @@ async::task<http::response> came_back(gateway& g, http::request& request, identi
             return attempt_failed(g, request, *attempt, 403, too_old);
         return attempt_failed(g, request, *attempt, 502, no_answer);
     };
-    if (w == identity_provider::stepik && !attempt->session_id) {
+    std::optional<visitor> again;
+    if (is_again(*attempt))
+        again = co_await find_visitor(g, request);
+    if (w == identity_provider::stepik && !attempt->session_id && !again) {
         auto came = co_await prove_by_stepik(g, request);
         if (!came.has_value())
             co_return not_proved(came.error());
@@ -325,6 +339,8 @@ async::task<http::response> came_back(gateway& g, http::request& request, identi
     const auto who = co_await prove(g, request, w, *cookie);
     if (!who.has_value())
         co_return not_proved(who.error());
+    if (again)
+        co_return co_await signed_in_again(g, request, *again, *who);
     if (attempt->session_id)
         co_return co_await link_answer(g, request, *who, *attempt);
     co_return co_await sign_in_answer(g, request, *who, *attempt);

@@ -4,6 +4,7 @@
 #include "domain/sign_in/sign_in.hpp"
 #include "domain/user.hpp"
 #include "handlers/boundary/more_proof.hpp"
+#include "handlers/boundary/refusal_pages.hpp"
 #include "handlers/boundary/sign_in_log.hpp"
 #include "handlers/boundary/staff.hpp"
 #include "handlers/sign_in/login_browser.hpp"
@@ -13,12 +14,14 @@
 #include "handlers/sign_in/sign_in.hpp"
 #include "handlers/sign_in/telegram_links.hpp"
 #include "storage/accounts/emails.hpp"
+#include "storage/accounts/first_codes.hpp"
 #include "storage/accounts/identities.hpp"
 #include "storage/accounts/passwords.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/pages.hpp"
+#include "coursegate/site/role.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -30,12 +33,34 @@ struct own_ways
     bool has_password = false;
     std::map<identity_provider, std::string> linked;
     bool by_letter = false;
+    bool by_code = false; // the first code, where it opens the account alone
+    nlohmann::json to_ask{};
 };
+
+// The value of `failed` in the page's address and its sentence, in the order of failed_again.
+constexpr auto failures_of_again = std::to_array<std::pair<std::string_view, std::string_view>>({
+    {"late",
+        say("The sign-in did not go through: it took too long, or the link was used already. Please try again.")},
+    {"not_agreed", say("You did not agree at {way}. Try again, or choose another way.")},
+    {"no_answer", say("{way} does not answer as it should. Please try again in a minute.")},
+    {"other_account",
+        say("That {way} account is not the one that is linked here. Change the account at {way}, or choose another way.")},
+});
+
+// Empty if the address names no failure.
+std::string failure_in(const gateway& g, const http::request& request, const visitor& who)
+{
+    const auto w = provider_named(request.query.get("way").value_or(""));
+    for (const auto& [name, sentence] : failures_of_again)
+        if (request.query.get("failed") == name)
+            return g.pages.text(who.language, sentence, {{"way", std::string(w ? title_of(*w) : "")}});
+    return {};
+}
 
 // Telegram alone is not enough for staff without a second factor.
 bool is_telegram_enough(const visitor& who)
 {
-    return !rights_of(who).is_staff() || who.shown.has_factor;
+    return !rights_of(who, right::member).is_staff() || who.shown.has_factor;
 }
 
 async::task<http::response> show(
@@ -44,7 +69,10 @@ async::task<http::response> show(
     auto body = [&](db::transaction& tx) {
         own_ways out;
         out.has_password = password_hash_of(tx, who.user_id).has_value();
-        out.linked = identities_of(tx, who.user_id);
+        out.linked = proved_identities_of(tx, who.user_id);
+        out.by_code = has_first_code(tx, who.user_id) && !needs_more_than_code(tx, who.user_id);
+        if (rights_of(who, right::member).is_staff() && !who.has_role(role::admin))
+            out.to_ask = people_to_ask_json(tx, {});
         out.by_letter = addressee_of(tx, who.email, who.user_id).opens;
         return out;
     };
@@ -69,7 +97,13 @@ async::task<http::response> show(
     data["not_by_telegram"] = !is_telegram_enough(who) && is_telegrams_word(who.shown.signed_in_by);
     data["error"] = std::move(error);
     data["is_mailed"] = is_mailed;
-    data["other_way"] = std::string("/login?again=1&next=") + way_back;
+    if (own.by_code && is_way_on(g, "code"))
+        data["by_code"] = std::string("/login?again=1&next=") + way_back;
+    data["has_way"] = own.has_password || !data["ways"].empty() || by_bot || data["mails"].get<bool>() ||
+                      data.contains("by_code");
+    data["runs_site"] = who.has_role(role::admin);
+    data["account"] = base::to_string(who.user_id);
+    data["to_ask"] = own.to_ask;
     co_return g.pages.show("sign_in_again", data, reader_of(who), status);
 }
 
@@ -77,7 +111,45 @@ async::task<http::response> show(
 
 async::task<http::response> sign_in_again_page(gateway& g, http::request& request, const visitor& who)
 {
-    co_return co_await show(g, who, "", request.query.get("sent").has_value());
+    auto failure = failure_in(g, request, who);
+    if (!failure.empty() &&
+        !must_sign_in_again(who)) // a reload, or a second press, after the first has worked
+        co_return http::response::redirect(way_back);
+    co_return co_await show(g, who, std::move(failure), request.query.get("sent").has_value());
+}
+
+http::response sign_in_again_failed(identity_provider w, failed_again why)
+{
+    const auto failure = failures_of_again.at(static_cast<std::size_t>(why)).first;
+    auto out = http::response::redirect(
+        "/login/again?way=" + std::string(name_of(w)) + "&failed=" + std::string(failure));
+    out.headers.set("Cache-Control", "no-store");
+    return out;
+}
+
+// A crash before COMMIT keeps the old session. After a crash between COMMIT and the response, the browser is signed
+// out, and the person signs in.
+async::task<http::response> signed_in_again(
+    gateway& g, http::request& request, const visitor& who, const identity& proved)
+{
+    const auto way = name_of(proved.provider);
+    const auto token = new_token();
+    auto session = session_for(request, token, way);
+    session.user_id = who.user_id;
+    auto body = [&](db::transaction& tx) {
+        const bool is_own = owner_of(tx, proved) == who.user_id &&
+                            proved_identities_of(tx, who.user_id).contains(proved.provider);
+        if (is_own)
+            start_session(tx, who.acting(request), session);
+        return is_own;
+    };
+    const bool is_in = co_await g.db.transact(body);
+    if (!is_in) {
+        sign_in_failed(g, request, way, "unknown", std::string(way) + "/" + proved.subject);
+        co_return sign_in_again_failed(proved.provider, failed_again::other_account);
+    }
+    count_sign_in("signed_in");
+    co_return signed_in_answer(token, way_back, way);
 }
 
 // Guesses count by account, so no stranger can use them up. A crash before COMMIT keeps the old session. After a crash

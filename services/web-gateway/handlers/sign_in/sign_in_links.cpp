@@ -90,7 +90,7 @@ async::task<http::response> gone(gateway& g, http::request& request, std::string
 {
     const auto here = co_await find_visitor(g, request);
     if (here)
-        co_return http::response::redirect(safe_next(next));
+        co_return http::response::redirect(safe_next(next.empty() ? way_back_of(request) : next));
     sign_in_failed(g, request, "link", "refused");
     co_return say_why(g, reader_of(request), 404, heading, is_gone, with_next("/login", next));
 }

@@ -11,6 +11,10 @@ namespace {
 constexpr db::statement hold_code{"accounts.hold_first_code",
     "select 1 from accounts.users where id = $1 and first_code_hmac = $2 for share"};
 
+constexpr db::statement select_has_code{"accounts.has_first_code",
+    "select 1 from accounts.users where id = $1 and first_code_hmac is not null"
+    " and coalesce(first_code_until > now(), true)"};
+
 // The newest first: a code that its maker chose opens that account, and is no guess at an older one.
 constexpr db::statement select_codes{"accounts.first_codes_of_email", R"(
     select u.id, coalesce(u.first_code_hmac, '') as kept from (select) one left join accounts.users u
@@ -63,6 +67,11 @@ std::optional<base::uuid> owner_of_first_code(
             return id;
     }
     return std::nullopt;
+}
+
+bool has_first_code(db::transaction& tx, const base::uuid& user_id)
+{
+    return !tx.exec(select_has_code, user_id).empty();
 }
 
 bool still_has_first_code(db::transaction& tx, const base::uuid& user_id, const std::string& kept)

@@ -29,6 +29,9 @@ bool fits_first_code(
 std::optional<base::uuid> owner_of_first_code(
     db::transaction& tx, const base::keyring& keys, const std::string& email, const base::secret& typed);
 
+// True if the user has a code that has not ended.
+bool has_first_code(db::transaction& tx, const base::uuid& user_id);
+
 // True if `kept` is still the user's code. Locks the row until the transaction ends: a concurrent end of the
 // code either is visible here, or finds and ends the session that this transaction starts.
 bool still_has_first_code(db::transaction& tx, const base::uuid& user_id, const std::string& kept);
