@@ -4,6 +4,7 @@
 #include "domain/boundary/rate_limiter.hpp"
 #include "handlers/boundary/menu.hpp"
 #include "handlers/boundary/person_limits.hpp"
+#include "handlers/boundary/refusal_pages.hpp"
 #include "handlers/boundary/site.hpp"
 #include "handlers/boundary/student_state.hpp"
 #include "handlers/catalog/course_checks.hpp"
@@ -36,6 +37,33 @@
 #include "coursegate/runtime/slice_daemon.hpp"
 #include "coursegate/site/pages.hpp"
 #include "coursegate/slices/slices.hpp"
+
+namespace coursegate::web_gateway {
+namespace {
+
+http::server_settings settings_of_server(gateway& g, const config& cfg, const std::string& host)
+{
+    http::server_settings out;
+    out.host = host;
+    out.port = cfg.port;
+    out.metrics_name = "api";
+    out.trusted_proxies = cfg.trusted_proxies;
+    out.connections_per_address = 2'000; // enough for a school behind one address
+    out.query_fields = 100;
+    // Each of ten thousand open pages holds a stream, and for a while also the connection that loaded the
+    // page.
+    out.max_connections = 18'000;
+    out.word_refusal = [&g](const http::request& request, http::response& answer) {
+        word_refusal(g.pages, request, answer);
+    };
+    out.word_unknown_path = [&g](http::request& request, http::response& answer) {
+        return word_missing_page(g, request, answer);
+    };
+    return out;
+}
+
+} // namespace
+} // namespace coursegate::web_gateway
 
 int main(int argc, char** argv)
 try {
@@ -85,19 +113,7 @@ try {
     g.pages_in_app = pages_in_app(behind);
     inner_daemons inner{daemon.executor(), behind};
     mail::queue post{daemon.executor(), db, cfg.mail, letters_of(g)};
-    http::server_settings listening;
-    listening.host = common.admin_host;
-    listening.port = cfg.port;
-    listening.metrics_name = "api";
-    listening.trusted_proxies = cfg.trusted_proxies;
-    listening.connections_per_address = 2'000; // enough for a school behind one address
-    listening.query_fields = 100;
-    // Each of ten thousand open pages holds a stream, and for a while also the connection that loaded the
-    // page.
-    listening.max_connections = 18'000;
-    listening.word_refusal = [&site](const http::request& request, http::response& answer) {
-        word_refusal(site, request, answer);
-    };
+    const auto listening = settings_of_server(g, cfg, common.admin_host);
     http::server server{daemon.executor(), listening, with_inner_routes(g, inner, routes(g))};
 
     daemon.every(std::chrono::hours(1), "purge", [&db] { return purge(db); });

@@ -7,6 +7,7 @@
 #include "handlers/boundary/body_admission.hpp"
 #include "handlers/boundary/more_proof.hpp"
 #include "handlers/boundary/own_answers.hpp"
+#include "handlers/boundary/refusal_pages.hpp"
 #include "handlers/boundary/site.hpp"
 #include "handlers/boundary/staff.hpp"
 #include "handlers/catalog/connecting.hpp"
@@ -126,6 +127,16 @@ struct line
     std::size_t body_limit = 0; // 0: the limit of `leads_to`
 };
 
+using page_for_anybody = async::task<http::response> (*)(gateway&, http::request&);
+
+async::task<http::response> open_page(gateway& g, http::request& request, page_for_anybody page)
+{
+    auto out = co_await page(g, request);
+    if (out.status == 404)
+        co_await word_missing_page(g, request, out);
+    co_return out;
+}
+
 async::task<http::response> healthz(http::request&)
 {
     co_return http::response::json(200, nlohmann::json{{"status", "ok"}});
@@ -143,9 +154,9 @@ std::vector<http::route> routes(gateway& g)
     };
     const auto admin = [&g](use u) { return for_tools(g, {}, u); };
     const auto daemons = [&g](use u) { return for_tools(g, {me, reach::daemons}, u); };
-    using page_for_anybody = async::task<http::response> (*)(gateway&, http::request&);
     const auto open = [&g](page_for_anybody page) {
-        return way_in([&g, page](http::request& request) { return page(g, request); }, by_strangers);
+        return way_in(
+            [&g, page](http::request& request) { return open_page(g, request, page); }, by_strangers);
     };
     const auto guessed = [&g](page_for_anybody page) {
         return way_in(

@@ -4,10 +4,11 @@ import { mkdir } from 'node:fs/promises';
 import { chromium } from 'playwright-core';
 import { assertAccessible, assertAccessibleOn } from './axe.mjs';
 import { flags, screens } from './browser.mjs';
+import { walkForms, walkRefusals } from './dead_ends.mjs';
 import { signIn } from './sign_in.mjs';
 
 const [site, pictures, what] = process.argv.slice(2);
-const { email, code, course, lesson, student, other, redrive, routes, notices } = JSON.parse(what);
+const { email, code, course, lesson, student, other, redrive, routes, notices, others } = JSON.parse(what);
 await mkdir(pictures, { recursive: true });
 
 // What answers with something else than a page of its own.
@@ -34,7 +35,7 @@ const queries = {
   '/profile/identities/telegram/confirm': 'token=unknown',
 };
 // Told so on purpose: a link that nobody made, and a form of somebody who is signed out.
-const refused = { '/profile/identities/telegram/confirm': 404, 'a large form': 413 };
+const refused = { '/profile/identities/telegram/confirm': 404, 'a large form': 413, 'dead ends': 404 };
 const leadsOn = ['/login', '/login/password', '/login/link', '/login/email', '/login/email/link', '/login/add']; // who is signed in
 // Pictures of the main pages, in docs/pictures when asked for.
 const shown = { '/': 'home', '/dashboard': 'dashboard', '/lessons/{id}': 'lesson', '/admin/grants': 'grants',
@@ -139,6 +140,30 @@ async function firstVisit(browser, cookies, address) {
   return bytes;
 }
 
+// `page` is the admin's. It comes last, because forms that are wrongly accepted would change what the other pages show.
+async function findDeadEnds(browser, page) {
+  const isOfStaff = (route) => route.startsWith('/admin');
+  const unknown = (route) => route.replace(/\{(course_id|lesson_id)\}|(?<=lessons\/)\{id\}/g, '987654').replace(/\{[a-z_]+\}/g, '01900000-0000-7000-8000-000000000000');
+  const missing = [...routes.filter((r) => r.includes('{') && !/^\/(app|play)\//.test(r)).map(unknown), '/admin/no/such/page', '/no/such/page'];
+  const ofStaff = pages.filter(isOfStaff).map(addressOf);
+  const out = await walkRefusals(page, 'admin', missing.filter(isOfStaff), { frame: 'admin', says: { 404: /mistyped/ }, least: 15 });
+  for (const [who, paths, expected] of [
+    ['student', [...missing, ...ofStaff], { frame: 'student', says: { 403: /ask its author/, 404: /mistyped/ }, least: 60 }],
+    ['member', [...missing.filter(isOfStaff), ...ofStaff], { frame: 'admin', least: 40,
+      says: { 403: /(need the right “\w[^”]*”|Ask the author)[^]*Author of “[^]*Boris/, 404: /Author of “[^]*Boris/ } }],
+    ['support', ofStaff, { frame: 'admin', says: { 403: /Administrator of the site: Anna/, 404: /Administrator of the site: Anna/ }, least: 10 }],
+  ]) {
+    const theirs = await (await browser.newContext({ locale: 'en-GB' })).newPage();
+    await signIn(theirs, site, '/profile', others[who]);
+    out.push(...await walkRefusals(theirs, who, paths, expected));
+    await theirs.goto(`${site}${who === 'member' ? '/admin/students' : '/admin/school'}`);
+    if (who === 'member') await theirs.getByText('You need the right “Students”').waitFor();
+    await assertAccessible(theirs, `a page that is forbidden to a ${who}`);
+    await theirs.context().close();
+  }
+  return [...out, ...await walkForms(page, [...ofStaff, '/profile/api-keys'].map((path) => site + path))];
+}
+
 const pages = routes.filter((r) => !notPages.some((n) => n.test(r)));
 assert.ok(pages.length >= 20, `only ${pages.length} pages among ${routes.length} routes`);
 
@@ -224,6 +249,8 @@ try {
       console.log(`a first visit to ${route}: ${kilobytes.toFixed(1)} KB`);
       if (kilobytes < 5 || kilobytes > 60) faults.push(`a first visit to ${route} takes ${kilobytes.toFixed(1)} KB, not 5 to 60`);
     }
+    route = 'dead ends';
+    if (screen === Object.keys(screens).at(-1)) faults.push(...await findDeadEnds(browser, page));
     route = 'a large form';
     await sendTooLate(page, screen);
     await context.close();

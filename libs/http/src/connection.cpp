@@ -137,6 +137,8 @@ async::task<void> connection::serve()
         if (x->refusal && !x->is_refusal_worded && (x->parser->is_done() || refused_as == 413) &&
             core_->settings.word_refusal)
             core_->settings.word_refusal(x->request, *x->refusal);
+        if (refused_as == 404 && !x->where.found && x->parser->is_done() && core_->settings.word_unknown_path)
+            co_await core_->settings.word_unknown_path(x->request, *x->refusal);
         if (x->refusal)
             kept = co_await answer(*x, *x->refusal);
         else if (is_stream)

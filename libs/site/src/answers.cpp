@@ -5,6 +5,7 @@
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/entity_tag.hpp"
 #include "coursegate/site/page_form.hpp"
+#include "coursegate/site/refill.hpp"
 
 namespace coursegate::site {
 namespace {
@@ -72,6 +73,49 @@ async::task<http::response> made_or_refused(http::request& request, const answer
         slug::unavailable, "What this needs can't be reached right now. Try again in a few seconds.");
 }
 
+// The name of an unknown field is the sender's own text, and must not become a header.
+http::response with_refused_field(http::response answer, const visitor& who)
+{
+    const auto& field = who.refused_field;
+    if (!field.empty() && field.size() <= 100 &&
+        field.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_-") == field.npos)
+        answer.headers.set(refused_field_header, field);
+    return answer;
+}
+
+// No page holds a file or a secret.
+bool can_be_carried(const sent_fields& sent)
+{
+    const auto is_secret = [](const auto& field) {
+        return field.first.ends_with("secret") || field.first.ends_with("key");
+    };
+    return !sent.has_file && std::ranges::none_of(sent.texts, is_secret);
+}
+
+// A form with one visible field. refill_form() fills that field and marks it.
+page_part form_for_field(const refused& no, const pages& p, const visitor& who, const sent_fields& sent)
+{
+    page_part out;
+    out.title = p.text(who.language, say("Nothing was changed yet"));
+    const auto add = [&](std::string_view before, std::string_view words) {
+        out.body += before;
+        append_html(out.body, words);
+    };
+    add("<section class=\"narrow\">\n<h1>", out.title);
+    add("</h1>\n<p class=\"error\" role=\"alert\">", note_fault(p, who, no).sentence);
+    add("</p>\n<form class=\"fields\" method=\"post\" action=\"", sent.path);
+    for (const auto& [name, text] : sent.texts)
+        if (name != no.field()) {
+            add("\">\n<input type=\"hidden\" name=\"", name);
+            add("\" value=\"", text);
+        }
+    add("\">\n<label for=\"again\">", field_label(p, who.language, no.field()));
+    add("</label>\n<input id=\"again\" name=\"", no.field());
+    add("\">\n<button>", p.text(who.language, say("Go on")));
+    out.body += "</button>\n</form>\n</section>\n";
+    return out;
+}
+
 } // namespace
 
 async::task<http::response> answer_in_json(http::request& request, answer_maker make)
@@ -88,14 +132,14 @@ async::task<http::response> answer_in_json(http::request& request, answer_maker 
 }
 
 async::task<http::response> answer_in_parts(
-    http::request& request, const pages& p, const reader& seen_by, answer_maker make)
+    http::request& request, const pages& p, const visitor& who, answer_maker make)
 {
     try {
-        co_return co_await make();
+        co_return with_refused_field(co_await make(), who);
     }
     catch (const refused& no) {
-        const auto why = tell(no, p, seen_by);
-        co_return answer_of(why.page, why.status);
+        const auto why = tell(no, p, who, request);
+        co_return with_refused_field(answer_of(why.page, why.status), who);
     }
     catch (const base::dependency_down& e) {
         request.log.warning("a page needs what is not available", {{"detail", e.what()}});
@@ -103,7 +147,7 @@ async::task<http::response> answer_in_parts(
     catch (const async::busy& e) {
         request.log.warning("a page needs what has too much to do", {{"detail", e.what()}});
     }
-    auto away = answer_of(p.problem_part(503, seen_by), 503);
+    auto away = answer_of(p.problem_part(503, reader_of(who)), 503);
     away.headers.set("Retry-After", "5");
     co_return away;
 }
@@ -122,6 +166,17 @@ told_refusal tell(const refused& no, const pages& p, const reader& who)
         return {400, p.problem_part(400, who)};
     return {400, p.short_page(p.text(who.language, say("This could not be understood")),
                      fault_sentence(p, who.language, no), home_of(who), who)};
+}
+
+told_refusal tell(const refused& no, const pages& p, const visitor& who, const http::request& request)
+{
+    // Only a field with a label is one that people type.
+    const bool has_label = field_label(p, who.language, no.field()) != no.field();
+    if (no.kind() == refusal::invalid && has_label && request.path.starts_with("/admin/"))
+        if (const auto sent = sent_fields_of(request);
+            sent.texts.contains(no.field()) && can_be_carried(sent))
+            return {400, form_for_field(no, p, who, sent)};
+    return tell(no, p, reader_of(who));
 }
 
 } // namespace coursegate::site

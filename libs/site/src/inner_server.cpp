@@ -100,8 +100,7 @@ async::task<http::response> served(const served_route& r, http::request& request
     const answer_maker make = [&] { return r.use(request, by->who); };
     if (r.is_for_programs)
         co_return co_await answer_in_json(request, make);
-    const auto seen_by = reader_of(by->who);
-    co_return co_await answer_in_parts(request, r.words, seen_by, make);
+    co_return co_await answer_in_parts(request, r.words, by->who, make);
 }
 
 std::vector<http::route> routes_of(

@@ -113,6 +113,14 @@ multipart multipart::parse(std::string_view content_type, std::string_view body)
     return out;
 }
 
+std::vector<std::string> multipart::names() const
+{
+    std::vector<std::string> out;
+    for (const auto& one : parts_)
+        out.push_back(one.first);
+    return out;
+}
+
 std::string_view multipart::content(const std::string& name) const
 {
     const auto found = parts_.find(name);

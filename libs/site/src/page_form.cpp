@@ -69,6 +69,12 @@ idempotent_call once_per_form(const visitor& who, const http::request& request, 
     return out;
 }
 
+fault note_fault(const pages& p, const visitor& who, const refused& no)
+{
+    who.refused_field = no.field();
+    return {fault_sentence(p, who.language, no), no.field()};
+}
+
 async::task<fault> find_fault(const pages& p, const visitor& who, async::task<void> work)
 {
     fault out;
@@ -78,8 +84,7 @@ async::task<fault> find_fault(const pages& p, const visitor& who, async::task<vo
     catch (const refused& no) {
         if (no.kind() == refusal::not_found || no.kind() == refusal::forbidden)
             throw;
-        out.sentence = fault_sentence(p, who.language, no);
-        out.field = no.field();
+        out = note_fault(p, who, no);
     }
     co_return out;
 }

@@ -65,10 +65,11 @@ problem_words words_of(int status)
         return {say("This could not be understood"), say("Something in what was sent is missing or not as it "
                                                          "should be. Go back, check it and try again.")};
     case 403:
-        return {say("This is not allowed"), say("The page you came from is too old, or this is not yours to "
-                                                "do. Go back, reload the page and try again.")};
+        return {say("This is not allowed"),
+            say("Go back, reload the page and try again. If that does not help, write to the author of your course.")};
     case 404:
-        return {say("There is nothing here"), say("The address may be mistyped, or what was here is gone.")};
+        return {say("There is nothing here"),
+            say("The address may be mistyped, or the page is gone. If a link in your course has led you here, tell the course's author.")};
     case 405:
         return {say("This can't be done here"), say("Go back to the start page and try from there.")};
     case 413:
@@ -322,7 +323,10 @@ http::response pages::problem(int status, const reader& who) const
 page_part pages::problem_part(int status, const reader& who) const
 {
     const auto words = words_of(status);
-    return short_page(text(who.language, words.title), text(who.language, words.sentence), home_of(who), who);
+    auto out =
+        short_page(text(who.language, words.title), text(who.language, words.sentence), home_of(who), who);
+    out.body.insert(out.body.find('>'), std::string(problem_mark) + std::to_string(status) + "\"");
+    return out;
 }
 
 page_part pages::short_page(const std::string& heading, const std::string& sentence,

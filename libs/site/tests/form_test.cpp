@@ -1,4 +1,5 @@
 #include "coursegate/site/form.hpp"
+#include "coursegate/site/refill.hpp"
 
 #include "coursegate/site/refused.hpp"
 
@@ -68,4 +69,25 @@ TEST_CASE("only one content type is a form")
     for (const auto* type : {"", "text/plain", "application/json", "multipart/form-data; boundary=x",
              "application/x-www-form-urlencoded2", "application/x-www-form-urlencoded; charset=koi8-r"})
         CHECK_FALSE(is_form_type(type));
+}
+
+TEST_CASE("a refused form comes back as it was sent, alone unfolded, with the error at its field")
+{
+    const std::string page = R"(<div data-from="/x"><p class="error" role="alert">Too <b>much</b></p>
+<details open><form method="post" action="/pay"><input type="hidden" name="id" value="1"><input name="sum" value="5"></form></details>
+<details><form method="post" action="/pay#a"><input type="hidden" name="id" value="2"><input type="hidden" name="once" value="new">
+<label>Sum <input name="sum" value="a checked > b" aria-describedby="help"></label><input type="password" name="pin">
+<input type="checkbox" name="a" checked><input type="checkbox" name="b"><textarea name="note">old</textarea>
+<select name="in"><option value="r" selected>R</option><option value="e">E</option></select></form></details></div>)";
+    const sent_fields sent{"/pay", {{"id", "2"}, {"once", "old"}, {"sum", "\"><9"}, {"pin", "1234"},
+                                       {"b", "on"}, {"note", "</textarea>"}, {"in", "e"}}};
+    CHECK(refill_form(page, sent, "sum") == R"(<div>
+<details><form method="post" action="/pay"><input type="hidden" name="id" value="1"><input name="sum" value="5"></form></details>
+<details open><form method="post" action="/pay#a"><input type="hidden" name="id" value="2"><input type="hidden" name="once" value="new">
+<p class="error" role="alert" id="form-error">Too <b>much</b></p><label>Sum <input name="sum" value="&quot;&gt;&lt;9" aria-describedby="help form-error" aria-invalid="true" autofocus></label><input type="password" name="pin">
+<input type="checkbox" name="a"><input type="checkbox" name="b" checked><textarea name="note">&lt;/textarea&gt;</textarea>
+<select name="in"><option value="r">R</option><option value="e" selected>E</option></select></form></details></div>)");
+    CHECK(refill_form(page, sent, "").find(R"(action="/pay#a"><p class="error")") != std::string::npos);
+    // The row that was meant is gone: no other row gets its sum.
+    CHECK(refill_form(page, {"/pay", {{"id", "3"}, {"sum", "9"}}}, "sum") == page);
 }

@@ -6,6 +6,7 @@
 #include "handlers/boundary/arrival.hpp"
 #include "handlers/boundary/more_proof.hpp"
 #include "handlers/boundary/person_limits.hpp"
+#include "handlers/boundary/refusal_pages.hpp"
 #include "handlers/boundary/sign_in_log.hpp"
 #include "storage/accounts/sessions.hpp"
 #include "storage/audit_log.hpp"
@@ -80,10 +81,21 @@ async::task<http::response> page_or_refusal(
     auto look = [&] { return has_csrf(request, came.who.csrf); };
     const bool is_ours = co_await g.person_limits.read(request, look);
     if (!is_ours)
-        co_return g.pages.problem(403, reader_of(came.who));
+        co_return g.pages.frame(g.pages.problem_part(403, reader_of(came.who)),
+            frame_of_error(g, request, came.who), reader_of(came.who), 403);
     if (const auto what = of.lacks(came.who); what != lacking::nothing)
         co_return lead_to_proof(g, request, came.who, more_proof_needed(what));
-    co_return co_await page_for(g, request, u, came);
+    http::response out;
+    try {
+        out = co_await page_for(g, request, u, came);
+    }
+    catch (const more_proof_needed& no) {
+        out = lead_to_proof(g, request, came.who, no);
+    }
+    catch (const refused& no) {
+        out = page_of_refusal(g, request, came.who, no);
+    }
+    co_return co_await finish_refusal(g, request, came.who, std::move(out));
 }
 
 // Throws base::dependency_down.
@@ -134,13 +146,10 @@ async::task<http::response> answered(
         seen_by = reader_of(came->who);
         name_caller(request, name_in_log(came->who.user_id));
         if (!of.has(came->who))
-            co_return g.pages.problem(403, seen_by);
+            co_return co_await finish_refusal(g, request, came->who, g.pages.problem(403, seen_by));
         const person_limits::work page = [&] { return page_or_refusal(g, request, u, *came, of); };
         co_return co_await g.person_limits.serve(
             u.place_of(base::to_string(came->who.user_id)), request, page);
-    }
-    catch (const more_proof_needed& no) {
-        co_return lead_to_proof(g, request, came->who, no);
     }
     catch (const refused& no) {
         const auto why = tell(no, g.pages, seen_by);

@@ -185,6 +185,7 @@ async::task<http::response> connect_form(gateway& g, http::request& request, con
         source = source_of(wish, g.environment_course);
     }
     catch (const refused& no) {
+        who.refused_field = no.field();
         wrong.push_back(words.text(no.slug() == slug::given_by_environment
                                        ? say("This course's keys are given by the server's settings: they "
                                              "are changed there.")

@@ -29,6 +29,7 @@ async::task<http::response> contact_form(gateway& g, http::request& request, con
         wish.contact = checked_contact(typed, "contact");
     }
     catch (const refused&) {
+        who.refused_field = "contact";
         is_wrong = true;
     }
     const auto by = who.acting(request);

@@ -313,6 +313,7 @@ async::task<http::response> rule_form(gateway& g, http::request& request, const 
     if (!wrong)
         co_return http::response::redirect(address_of(id) + "?done=saved");
     const auto v = co_await g.db.snapshot(look);
+    who.refused_field = wrong->field();
     const auto sentence = page_words(g.pages, who).text(sentence_of(*wrong));
     const std::string none;
     co_return show_rules(g, who, v, typed, sentence, none, 422);

@@ -7,6 +7,7 @@
 #include "handlers/boundary/more_proof.hpp"
 #include "handlers/boundary/older_refusals.hpp"
 #include "handlers/boundary/person_limits.hpp"
+#include "handlers/boundary/refusal_pages.hpp"
 #include "handlers/boundary/site_addresses.hpp"
 #include "handlers/boundary/staff.hpp"
 #include "handlers/boundary/visitor.hpp"
@@ -109,6 +110,8 @@ async::task<http::response> page(
     if (!answer.part)
         co_return std::move(answer.rest);
     auto around = answer.part->is_wide ? admin_frame(g, who, request.path) : nlohmann::json::object();
+    if (!answer.part->is_wide && answer.rest.status >= 400)
+        around = frame_of_error(g, request, who);
     around["here"] = request.path; // where to return after a change of language
     around["follows"] =
         answer.part->body.find(" data-from=\"") != std::string::npos; // moves.js keeps it up to date

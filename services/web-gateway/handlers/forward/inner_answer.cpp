@@ -6,6 +6,8 @@
 #include "handlers/boundary/student_state.hpp"
 #include "handlers/forward/inner_daemons.hpp"
 
+#include "coursegate/site/refill.hpp"
+
 #include <array>
 #include <charconv>
 #include <chrono>
@@ -103,6 +105,7 @@ async::task<inner_answer> take_answer(gateway& g, http::open_response from, cons
 {
     inner_answer out;
     out.rest = head_of(from);
+    who.refused_field = from.headers.get(site::refused_field_header).value_or("");
     const auto type = out.rest.headers.get("Content-Type").value_or("");
     if (type.starts_with("text/event-stream")) {
         std::shared_ptr<live_pages::page> page;

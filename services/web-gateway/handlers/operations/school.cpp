@@ -154,7 +154,7 @@ async::task<http::response> school_form(gateway& g, http::request& request, cons
     catch (const refused& no) {
         if (no.field().empty())
             throw;
-        error = fault_sentence(g.pages, who.language, no);
+        error = note_fault(g.pages, who, no).sentence;
     }
     if (!error.empty()) {
         const auto now = co_await g.db.read_once(school_of);

@@ -192,7 +192,7 @@ async::task<http::response> upload_form(gateway& g, http::request& request, cons
     catch (const refused& no) {
         if (no.field().empty())
             throw;
-        error = fault_sentence(g.pages, who.language, no);
+        error = note_fault(g.pages, who, no).sentence;
     }
     if (!error.empty())
         co_return co_await show_upload(g, who, error);

@@ -142,7 +142,7 @@ async::task<http::response> own_email_form(gateway& g, http::request& request, c
         email = checked_email(above.typed, "email");
     }
     catch (const refused& no) {
-        above.error = fault_sentence(g.pages, who.language, no);
+        above.error = note_fault(g.pages, who, no).sentence;
     }
     const auto own = co_await own_address(g, who);
     if (above.error.empty() && email == who.email && own.is_proved)

@@ -129,6 +129,9 @@ struct server_settings
     // 500, 503 and so on, as JSON), so that the caller can rewrite it; a site shows a page instead. Must not
     // throw or change the status.
     std::function<void(const request&, response&)> word_refusal;
+    // Called after word_refusal for a path that no route has. It may wait, for example to look up who asks, and must
+    // bound that wait itself. Must not throw or change the status.
+    std::function<async::task<void>(request&, response&)> word_unknown_path;
     // Reverse proxies whose X-Forwarded-For is believed: addresses and networks, as proxies.hpp reads them
     // (and throws).
     std::vector<std::string> trusted_proxies;

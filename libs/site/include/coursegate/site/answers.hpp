@@ -4,6 +4,7 @@
 #include "coursegate/http/server.hpp"
 #include "coursegate/site/pages.hpp"
 #include "coursegate/site/refused.hpp"
+#include "coursegate/site/visitor.hpp"
 
 #include <functional>
 
@@ -18,9 +19,9 @@ using answer_maker = std::function<async::task<http::response>()>;
 async::task<http::response> answer_in_json(http::request& request, answer_maker make);
 
 // For people, in a daemon whose pages web-gateway frames: the same outcomes as page parts, in the reader's
-// language.
+// language. The answer names the field of a refused form in refused_field_header.
 async::task<http::response> answer_in_parts(
-    http::request& request, const pages& p, const reader& seen_by, answer_maker make);
+    http::request& request, const pages& p, const visitor& who, answer_maker make);
 
 // The status and the page for a refusal.
 struct told_refusal
@@ -29,5 +30,8 @@ struct told_refusal
     page_part page{};
 };
 told_refusal tell(const refused& no, const pages& p, const reader& who);
+// The same. If a form of the admin area was refused for one field, the page asks for that field again and carries
+// the form's other fields along.
+told_refusal tell(const refused& no, const pages& p, const visitor& who, const http::request& request);
 
 } // namespace coursegate::site

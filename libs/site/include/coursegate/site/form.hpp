@@ -46,6 +46,9 @@ public:
     // of the name.
     std::vector<std::string> ticked(const std::string& prefix);
 
+    // Every field by its name. None of them counts as read.
+    const std::map<std::string, std::string>& all() const { return fields_; }
+
     // Throws `refused` (unknown_field) when the form has a field that the handler did not read.
     void finish() const;
 

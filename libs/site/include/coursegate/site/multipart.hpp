@@ -4,6 +4,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace coursegate::site {
 
@@ -19,6 +20,7 @@ public:
     // `body` must outlive the result.
     static multipart parse(std::string_view content_type, std::string_view body);
 
+    std::vector<std::string> names() const;
     // The part's raw bytes; empty if there is no such part.
     std::string_view content(const std::string& name) const;
     // The part as text. Throws `refused` (missing_field, invalid_value) naming the field if it is missing, is

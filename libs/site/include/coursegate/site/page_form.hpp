@@ -43,6 +43,9 @@ struct fault
     bool empty() const { return sentence.empty(); }
 };
 
+// Words a refusal that the handler has caught, and notes its field in `who`.
+fault note_fault(const pages& p, const visitor& who, const refused& no);
+
 // Runs `work` and returns its refusal; empty on success. Refusals that other input can't fix (forbidden,
 // not_found) are rethrown: the boundary has pages for them.
 async::task<fault> find_fault(const pages& p, const visitor& who, async::task<void> work);

@@ -42,6 +42,9 @@ reader reader_of(const http::request& request);
 // Where a page that went wrong sends this reader: "/dashboard" or "/".
 std::string home_of(const reader& who);
 
+// The attribute by which web-gateway knows a problem_part(), also when a daemon has drawn it.
+inline constexpr std::string_view problem_mark = " data-problem=\"";
+
 // A navigation entry, in addition to the site's own pages.
 struct place
 {

@@ -54,6 +54,8 @@ struct visitor
     proof shown{};                             // how strongly the user is authenticated in this session
     team_rights teams{};
     right route_needs = right::owner; // set by the boundary, from the route's line
+    // The field for which this request's form was refused. note_fault() sets it, and the boundary shows the error there.
+    mutable std::string refused_field{};
 
     bool is_known() const { return !user_id.is_nil() || !program.empty(); }
     bool has_role(std::string_view role) const { return roles.count(std::string(role)) > 0; }

@@ -1,0 +1,31 @@
+// What a signed-in person sees when a request is refused: the page keeps its frame, a form comes back as it was
+// sent, and a missing or forbidden page says who can help.
+#pragma once
+
+#include "domain/refused.hpp"
+#include "handlers/boundary/visitor.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+namespace coursegate::web_gateway {
+
+// The data for pages::frame() around an error: the admin area's frame for staff below /admin, else none.
+nlohmann::json frame_of_error(const gateway& g, const http::request& request, const visitor& who);
+
+// The page for a refusal that the handler has not shown itself.
+http::response page_of_refusal(
+    const gateway& g, const http::request& request, const visitor& who, const refused& no);
+
+// Takes a handler's `answer`. Below /admin, pages::problem() for 403 and 404 becomes a page that names who can help.
+// Any other 4xx page in answer to a form gets the form refilled (site/refill.hpp). Other answers pass unchanged.
+async::task<http::response> finish_refusal(
+    gateway& g, const http::request& request, const visitor& who, http::response answer);
+
+// For a 404 that was made before anybody looked at the session: an unknown path, or a page that is open to all.
+// Replaces `answer` for a signed-in browser. Throws nothing.
+async::task<void> word_missing_page(gateway& g, http::request& request, http::response& answer);
+
+// The data of people_to_ask.part.html: the authors of `courses`, or the admins if `courses` is empty.
+nlohmann::json people_to_ask_json(db::transaction& tx, const std::vector<std::int64_t>& courses);
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,22 @@
+// Who can give a right or a role, for pages that say whom to ask.
+#pragma once
+
+#include "coursegate/db/pool.hpp"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace coursegate::web_gateway {
+
+struct person_to_ask
+{
+    std::string name; // may be empty
+    std::string email;
+    std::int64_t course_id = 0; // 0: an admin
+};
+
+// The authors of `courses`, or the admins if `courses` is empty. At most five, those who have had the role longest.
+std::vector<person_to_ask> people_to_ask(db::transaction& tx, const std::vector<std::int64_t>& courses);
+
+} // namespace coursegate::web_gateway
