@@ -39,7 +39,7 @@ async function connectFromNothing(page, look) {
   await press('button', 'Accept');
   await page.getByText('51 videos will be added').waitFor();
   await look('media-choice-difference');
-  await press('button', 'Save the map');
+  await press('button', /^Save$/);
   await page.getByText('The videos are saved.').waitFor();
   console.log(`51 videos connected from nothing by ${taken} clicks and fields`);
   assert.ok(taken <= 10, `${taken} clicks and fields`);
@@ -114,17 +114,17 @@ await onEachScreen(site, async (page, screen) => {
   await look('course');
 
   // a table with one bad row, its difference, put right, saved
-  await page.getByRole('link', { name: 'Media map' }).click();
+  await page.getByRole('link', { name: 'Videos', exact: true }).click();
   await page.getByText('Paste a table of all videos').click();
   const wanted = videos.slice(0, isFirst ? 4 : 3);
   const field = page.getByLabel('A lesson and its video in each line');
   await field.fill(`${table(wanted)}\n${wanted[0][3]}\t2\tbad`);
-  await page.getByRole('button', { name: 'Show the difference' }).click();
+  await page.getByRole('button', { name: 'Show what changes' }).click();
   await page.getByText(`Line ${wanted.length + 1}: A video has a code of 8 Latin letters and digits`).waitFor();
   assert.equal(await page.getByRole('button', { name: 'Save' }).count(), 0);
   await look('media-bad');
   await field.fill(table(wanted));
-  await page.getByRole('button', { name: 'Show the difference' }).click();
+  await page.getByRole('button', { name: 'Show what changes' }).click();
   await page.getByRole('cell', { name: 'taken away' }).first().waitFor();
   await look('media-difference');
   await page.getByRole('button', { name: 'Save, and take them away' }).click();

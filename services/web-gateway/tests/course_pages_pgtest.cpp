@@ -267,7 +267,7 @@ TEST_CASE("a pasted table is shown as a difference and saved as it was shown")
     o.media(502, "KKKKKKKK");
     const auto moved = o.media_step("save", good, mark);
     CHECK(moved.status == 422);
-    CHECK(moved.says("Somebody changed the media map meanwhile."));
+    CHECK(moved.says("videos meanwhile."));
     o.media(502, "BBBBBBBB");
 
     const auto saved = o.media_step("save", good, o.media_step("look", good).hidden("mark"));
@@ -286,7 +286,7 @@ TEST_CASE("a pasted table is shown as a difference and saved as it was shown")
     CHECK(o.at.get("/admin/courses/5/media").says("Videos without a lesson"));
     const auto same = o.media_step("look", "501,1,AAAAAAAA\n501,2,MMMMMMMM,,A second <part>\n"
                                            "502,1,BBBBBBBB\n503,1,CCCCCCCC,SCCCCCCCC\n");
-    CHECK(same.says("The table is what the map says already.")); // a lesson that is gone keeps its row
+    CHECK(same.says("The table changes nothing.")); // a lesson that is gone keeps its row
 
     const auto codes = o.at.post("/admin/courses/5/media/codes", {{"csrf", o.csrf}});
     CHECK(codes.says("found"));
@@ -348,7 +348,7 @@ TEST_CASE("videos are matched to lessons by title, and no paste takes away what 
 
     // A few lines may stand for the whole map, or for themselves.
     const auto one = o.media_step("look", "Тема; часть 7\tNEWVIDEO\n");
-    CHECK(one.says("The table does not name 50 videos that the map has."));
+    CHECK(one.says("The table does not name 50 videos that the course has."));
     CHECK(o.g.everything() == before);
     CHECK(o.media_step("add", one.hidden("table"), one.hidden("mark")).status == 303);
     CHECK(o.g.one("select boom_media from catalog.lesson_media where lesson_id = 507") == "NEWVIDEO");
@@ -364,7 +364,7 @@ TEST_CASE("videos are matched to lessons by title, and no paste takes away what 
     const auto uploaded = o.at.send("POST", "/admin/courses/5/media",
         part("csrf", o.csrf) + part("table", "") + part("file", file.text) + "--edge--\r\n",
         {{"Content-Type", type}});
-    CHECK(uploaded.says("The table is what the map says already."));
+    CHECK(uploaded.says("The table changes nothing."));
 }
 
 TEST_CASE("videos are chosen from the project, those with a lesson's title at once")

@@ -153,7 +153,8 @@ TEST_CASE("the files that we write name their columns so that we know them again
         CHECK(column_of("First name") == student_column::first_name);
         CHECK(column_of("Last name") == student_column::last_name);
         CHECK(column_of("Name") == student_column::first_name);
-        CHECK(column_of("Stepik id") == student_column::stepik_user_id);
+        for (const auto* heading : {"Stepik id", "Номер на Stepik", "Number on Stepik"})
+            CHECK(column_of(heading) == student_column::stepik_user_id);
         CHECK(column_of("Boomstream code, 9 digits") == student_column::boom_code);
         CHECK(column_of("Код, 9 цифр") == student_column::boom_code);
         CHECK(column_of("Phone") == student_column::phone);

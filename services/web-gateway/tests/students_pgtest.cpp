@@ -327,7 +327,7 @@ TEST_CASE("an admin gives roles and takes them away with a reason, but never the
     CHECK(c.g.last_audit().at("/what") == "role.give");
     CHECK(c.g.last_audit().at("/target") == "user/" + c.anna);
     CHECK(c.g.last_audit().at("/why") == "she teaches now");
-    CHECK(c.emil.get(c.annas()).says("Take away the role author (5)"));
+    CHECK(c.emil.get(c.annas()).says("Take away the role: Author of “"));
     const auto given = c.g.everything();
     CHECK(set_role(c.emil, hers, "give", "author", "5").status == 303); // once more, by a double click
     CHECK(set_role(c.emil, hers, "give", "author").says("Course: this is needed."));

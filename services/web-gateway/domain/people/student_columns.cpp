@@ -37,7 +37,8 @@ constexpr std::array<known_as, 9> all{{
     {student_column::stepik_user_id,
         "stepik_user_id|stepik user id|stepik id|stepik_id|stepik|user_id|id stepik|id на stepik|id в stepik|"
         "id на степике|степик|степик id|ссылка на stepik|профиль stepik|профиль на stepik|ссылка на профиль stepik|"
-        "ссылка на профиль на stepik|stepik profile|профіль stepik|профіль на stepik|посилання на профіль stepik"},
+        "ссылка на профиль на stepik|stepik profile|профіль stepik|профіль на stepik|посилання на профіль stepik|"
+        "number on stepik|stepik number|номер на stepik|номер в stepik|номер у stepik|номер stepik|номер на степике"},
     {student_column::boom_code,
         "boom_code|boom code|code|hash|код|boomstream code|код boomstream|boomstream code, 9 digits|"
         "код boomstream, 9 цифр|code, 9 digits|код, 9 цифр"},

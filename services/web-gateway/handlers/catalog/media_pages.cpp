@@ -213,8 +213,8 @@ http::response show_difference(gateway& g, const visitor& who, const media_view&
         }
     arrange_changes(data, words, v.world, gone > 0);
     data["takes_away"] = gone > 0;
-    data["gone"] = words.plural(say("The table does not name {n} video that the map has."),
-        say("The table does not name {n} videos that the map has."), gone);
+    data["gone"] = words.plural(say("The table does not name {n} video that the course has."),
+        say("The table does not name {n} videos that the course has."), gone);
     data["may_add"] = p.may_add && gone > 0;
     data["not_added"] = p.not_added.empty() ? std::string() : said_in(g.pages, who.language, p.not_added);
     data["exposing"] = warnings_of_exposure(words, v, p);
@@ -223,8 +223,9 @@ http::response show_difference(gateway& g, const visitor& who, const media_view&
     data["bad_count"] = words.plural(say("{n} row can't be saved."), say("{n} rows can't be saved."),
         static_cast<int>(data["bad"].size()));
     data["has_changes"] = !data["changes"].empty();
-    data["unchanged"] =
-        words.plural(say("{n} row stays as it is."), say("{n} rows stay as they are."), unchanged);
+    if (unchanged > 0)
+        data["unchanged"] =
+            words.plural(say("{n} row stays as it is."), say("{n} rows stay as they are."), unchanged);
     data["may_save"] = p.may_save && !p.plan.changed_lessons.empty();
     data["nothing_to_do"] = p.may_save && p.plan.changed_lessons.empty();
     return show_admin(g, who, section, "media_change", std::move(data), p.may_save ? 200 : 422);
@@ -340,7 +341,7 @@ async::task<http::response> media_form(gateway& g, http::request& request, const
             co_return http::response::redirect(path_of_media(id) + "?done=saved");
         if (outcome == saving::map_moved)
             wrong = words.text(
-                say("Somebody changed the media map meanwhile. Look at the difference once more."));
+                say("Somebody has changed the course's videos meanwhile. Look again at what changes."));
     }
     if (wrong.empty())
         co_return co_await show_changes(g, who, id, sent.text);

@@ -99,6 +99,7 @@ struct everything_about
     found_student student;
     student_view view;
     std::vector<given_role> roles;
+    std::vector<course> all_courses; // that the reader sees; only for a person with a role
     std::vector<timeline_item> timeline;
     decisions_of_people decisions;
     std::optional<explained_lesson> explained{};
@@ -119,6 +120,8 @@ everything_about read_about(
             tx, out.explained->course_id, *out.view.student.stepik_user_id, out.explained->lesson_id);
     if (out.student.is_own)
         out.roles = roles_of(tx, id);
+    if (!out.roles.empty())
+        out.all_courses = courses_seen_by(tx, rights_of(who));
     out.may_let_in_again = may_let_in_again(tx, member_of(who), id);
     out.timeline = timeline_of(tx, scope_of(member_of(who)), out.student, {}, timeline_length);
     out.decisions = decisions_by_hand(tx, id);
@@ -160,6 +163,18 @@ std::string followed_page(const base::uuid& id, const std::optional<explained_le
     return path_of_student(id) + (explained ? "?course=" + std::to_string(explained->course_id) +
                                                   "&lesson=" + std::to_string(explained->lesson_id)
                                             : std::string());
+}
+
+// A course that is not among `known` goes by its number.
+std::string title_of_role(const page_words& words, const given_role& r, const std::vector<course>& known)
+{
+    if (!r.course_id)
+        return words.text(r.role == role::admin ? say("Administrator of the site")
+                          : r.role == role::ops ? say("Operator")
+                                                : say("Support"));
+    const auto of = std::ranges::find(known, *r.course_id, &course::id);
+    return words.text(say("Author of “{course_title}”"),
+        {{"course_title", of == known.end() ? std::to_string(*r.course_id) : of->name()}});
 }
 
 // What stands above the student's page; all empty: nothing.
@@ -204,7 +219,7 @@ async::task<http::response> show_student(
     data["held_roles"] = nlohmann::json::array();
     for (const auto& r : about.roles) {
         const auto course = r.course_id ? std::to_string(*r.course_id) : std::string();
-        const auto shown = r.role + (course.empty() ? "" : " (" + course + ")");
+        const auto shown = title_of_role(words, r, about.all_courses);
         roles += (roles.empty() ? "" : ", ") + shown;
         data["held_roles"].push_back({{"role", r.role}, {"role_course", course}, {"held_role", shown}});
     }
@@ -243,13 +258,14 @@ async::task<http::response> show_student(
 }
 
 // The response to a form of this page: the page again, with the error or a success message.
-async::task<http::response> after_form(
-    gateway& g, const visitor& who, const base::uuid& id, const std::string& fault)
+async::task<http::response> after_form(gateway& g, const visitor& who, const base::uuid& id,
+    const std::string& fault, looked_at_lesson lesson = {})
 {
     if (fault.empty())
         co_return http::response::redirect(path_of_student(id) + "?done=1");
     page_notice above;
     above.error = fault;
+    above.lesson = lesson;
     co_return co_await show_student(g, who, id, above);
 }
 
@@ -299,7 +315,7 @@ async::task<http::response> student_lessons_form(gateway& g, http::request& requ
 {
     const auto id = path_uuid(request, "id");
     std::optional<http::response> question;
-    std::string back_to; // the lesson, if there is only one
+    looked_at_lesson only; // the lesson, if there is only one
     auto work = [&]() -> async::task<void> {
         auto f = sent_form(request, form::of_known);
         const auto call = once_per_form(who, request, f);
@@ -309,14 +325,13 @@ async::task<http::response> student_lessons_form(gateway& g, http::request& requ
         wish.all = f.text_or("all", "") == "on";
         for (const auto& one : f.ticked("lesson-"))
             wish.lessons.insert(checked_number(one, "lesson", 1, INT64_MAX));
+        if (wish.lessons.size() == 1 && !wish.all)
+            only = {wish.course_id, *wish.lessons.begin()};
         auto by = explained_actor(who, request, f);
         by.for_student = words_for_student(f);
         const bool is_sure = f.text_or("sure", "") == "on";
         f.finish();
         must_change(who, wish.course_id);
-        if (wish.lessons.size() == 1 && !wish.all)
-            back_to = "&course=" + std::to_string(wish.course_id) +
-                      "&lesson=" + std::to_string(*wish.lessons.begin());
         if (wish.lessons.empty() && !wish.all)
             throw refused(refusal::invalid, slug::missing_field, "Tick a lesson.", "lesson");
         if (!is_sure && (wish.all || wish.lessons.size() > 1)) {
@@ -335,9 +350,11 @@ async::task<http::response> student_lessons_form(gateway& g, http::request& requ
     const auto fault = co_await fault_in(g.pages, who, work());
     if (question)
         co_return std::move(*question);
-    if (fault.empty())
-        co_return http::response::redirect(path_of_student(id) + "?done=1" + back_to);
-    co_return co_await after_form(g, who, id, fault);
+    if (fault.empty() && only.lesson_id)
+        co_return http::response::redirect(path_of_student(id) +
+                                           "?done=1&course=" + std::to_string(*only.course_id) +
+                                           "&lesson=" + std::to_string(*only.lesson_id));
+    co_return co_await after_form(g, who, id, fault, only);
 }
 
 // The code, its audit row and its event are one transaction. If a crash follows COMMIT, sending the form

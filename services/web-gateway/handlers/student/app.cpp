@@ -258,7 +258,8 @@ http::response app_problem(const gateway& g, int status, const reader& seen_by)
     notice n{say("This is not allowed"), sign_in_again, ways_in(g)};
     const std::vector<way_on> back{{say("Go to my courses"), "/dashboard"}};
     if (status == 404)
-        n = {say("There is nothing here"), say("The address may be mistyped, or what was here is gone."),
+        n = {say("There is nothing here"),
+            say("The address may be mistyped, or the page is gone. If a link in your course has led you here, tell the course's author."),
             back};
     if (status == 503)
         n = {say("Not available right now"), say("We are working on it. Please try again in a few seconds."),
