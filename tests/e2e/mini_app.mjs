@@ -6,6 +6,7 @@ import { mkdir } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { assertAccessible, ofColours } from './axe.mjs';
 import { onEachScreen, unfold } from './browser.mjs';
+import { signIn } from './sign_in.mjs';
 
 const [site, sandbox, telegram, pictures, given] = process.argv.slice(2);
 const { bot, students } = JSON.parse(given);
@@ -131,6 +132,65 @@ async function strangerBuys(page, user, watchesFirst, look) {
   assert.ok(await frame.locator('#been-here').isHidden());
   await look(frame, 'bought');
   return taps;
+}
+
+// Questions from the site, the Mini App and the chat are answered on one page, and each answer comes back to its place.
+async function questionsAreAnswered(page, { guest }, look) {
+  const author = await (await page.context().browser().newContext({ locale: 'en-GB' })).newPage();
+  await signIn(author, site, '/admin/faq', { email: 'author@example.org', code: '223456789' });
+  const ask = async (where, text) => {
+    await where.getByLabel('Your question').fill(text);
+    await where.getByRole('button', { name: 'Send' }).click();
+    await heading(where, 'Your question');
+  };
+  const answer = async (asked, text) => {
+    await author.goto(`${site}/admin`);
+    await author.getByRole('link', { name: 'Answer the questions' }).click();
+    const card = author.locator('.card', { hasText: asked });
+    await card.getByLabel('Your answer').fill(text);
+    await card.getByRole('button', { name: 'Send the answer' }).click();
+    await author.getByText(`Your answer to “${asked}” is sent.`).waitFor();
+  };
+
+  await signIn(page, site, '/help/ask', { email: 'asker@example.org', code: '323456789' });
+  await ask(page, 'Is there a certificate?');
+  await answer('Is there a certificate?', 'Yes, from Stepik.');
+  await page.reload();
+  await page.getByText('Yes, from Stepik.').waitFor();
+  await author.getByRole('button', { name: 'Add to what people ask most' }).click();
+  await heading(author, 'What people ask most');
+  await page.context().clearCookies();
+  await page.goto(site);
+  await page.getByText('Is there a certificate?').waitFor();
+  await page.getByRole('link', { name: 'The whole course' }).first().click();
+  await heading(page, 'The whole course');
+  await page.getByText('Is there a certificate?').click();
+  await page.getByText('Yes, from Stepik.').waitFor();
+
+  const frame = await open(page, '/app', initData(guest));
+  await frame.getByRole('link', { name: 'Get help' }).click();
+  await frame.getByText('Is there a certificate?').waitFor();
+  await look(frame, 'help');
+  await frame.getByRole('link', { name: 'Write to a person' }).click();
+  await ask(frame, 'May I skip lesson 2?');
+  await answer('May I skip lesson 2?', 'You may.');
+  const again = await open(page, new URL(frame.url()).pathname, initData(guest));
+  await again.getByText('You may.').waitFor();
+  await look(again, 'question');
+
+  const { user } = await control('users', { first_name: 'Bob', language_code: 'en' });
+  const botSays = (words) => found(words, async () => (await control(`chat?user=${user}`)).messages
+    .find((m) => m.from.is_bot && m.text.includes(words)));
+  await control('send', { user, text: '/help' });
+  const help = await botSays('/paysupport');
+  assert.equal(help.reply_markup.inline_keyboard[0][0].text, 'Is there a certificate?');
+  await control('press', { user, message: help.message_id, data: 'ask' });
+  await botSays('Write your question');
+  await control('send', { user, text: 'Can I pay later?' });
+  await botSays('The answer will come to this chat');
+  await answer('Can I pay later?', 'The first lesson is free.');
+  await botSays('The first lesson is free.');
+  await author.context().close();
 }
 
 try {
@@ -259,6 +319,7 @@ try {
 
     // The menu button shows a newcomer the shop.
     await (await open(page, '/app', initData(99))).getByText('The whole course').first().waitFor();
+    if (screen === 'phone') await questionsAreAnswered(page, student, look);
     console.log(`${screen}: the Mini App in Telegram's frame, its buttons and its colours`);
   }, [/the server responded with a status of (403|410)/], // what is refused on purpose
   [site, sandbox]);
