@@ -167,8 +167,18 @@ std::string to_message(const letter& l, const std::string& from)
     must_be_word(from, "the sender of a letter");
     must_be_word(l.id, "the id of a letter");
     const auto host = from.substr(from.find('@') + 1);
-    return "From: " + name_before_address(l.from_name) + "<" + from + ">\r\nTo: <" + l.to +
-           ">\r\nSubject: " + subject_of(l.subject) + "\r\nDate: " + date_of(l.at) + "\r\nMessage-ID: <" +
+    std::string answers;
+    if (!l.reply_to.empty()) {
+        must_be_word(l.reply_to, "the address for replies");
+        answers = "\r\nReply-To: <" + l.reply_to + ">";
+    }
+    if (!l.unsubscribe_url.empty()) {
+        must_be_word(l.unsubscribe_url, "the link that unsubscribes");
+        answers += "\r\nList-Unsubscribe: <" + l.unsubscribe_url +
+                   ">\r\nList-Unsubscribe-Post: List-Unsubscribe=One-Click";
+    }
+    return "From: " + name_before_address(l.from_name) + "<" + from + ">\r\nTo: <" + l.to + ">" + answers +
+           "\r\nSubject: " + subject_of(l.subject) + "\r\nDate: " + date_of(l.at) + "\r\nMessage-ID: <" +
            l.id + "@" + host +
            ">\r\nMIME-Version: 1.0\r\nContent-Type: text/plain; charset=utf-8\r\n"
            "Content-Transfer-Encoding: quoted-printable\r\nAuto-Submitted: auto-generated\r\n\r\n" +

@@ -16,9 +16,10 @@ namespace {
 
 constexpr const char* topic = "mail_queue";
 
+// A delayed letter counts as written when it becomes due: its date and its twelve hours of attempts begin then.
 constexpr db::statement insert_letter{"mail.put_letter", R"(
-    insert into mail_queue (letter_id, kind, user_id, email, language, subject, body, secret_box, until)
-    values ($1, $2, $3, $4, $5, $6, $7, $8, $9) on conflict do nothing)"};
+    insert into mail_queue (letter_id, kind, user_id, email, language, subject, body, secret_box, until, due_at, created_at)
+    values ($1, $2, $3, $4, $5, $6, $7, $8, $9, greatest($10, now()), greatest($10, now())) on conflict do nothing)"};
 
 constexpr db::statement take_due{"mail.take_letter", R"(
     update mail_queue set tries = tries + 1, due_at = now() + interval '2 minutes', state = 'sending',
@@ -81,7 +82,8 @@ metrics::counter& tries_counter(outcome how)
 void put(db::transaction& tx, const queued_letter& l)
 {
     const auto box = l.secret_box.empty() ? db::param(nullptr) : db::bytes(l.secret_box);
-    tx.exec(insert_letter, l.id, l.kind, l.user_id, l.to, l.language, l.subject, l.text, box, l.until);
+    tx.exec(insert_letter, l.id, l.kind, l.user_id, l.to, l.language, l.subject, l.text, box, l.until,
+        l.not_before);
     tx.wake_after_commit(topic);
 }
 

@@ -72,6 +72,9 @@ TEST_CASE("a long line is broken softly")
 
 TEST_CASE("nothing that people typed becomes a header")
 {
+    auto answered = hello("x", "y");
+    answered.reply_to = "a@example.org>\r\nBcc: <b@example.org";
+    CHECK_THROWS_AS(mail::to_message(answered, "site@example.org"), std::invalid_argument);
     CHECK_THROWS_AS(of("Hello\r\nBcc: all@example.org", "x"), std::invalid_argument);
     CHECK_THROWS_AS(of("x", "\xff"), std::invalid_argument);
     CHECK_THROWS_AS(of("\xc3", "x"), std::invalid_argument);

@@ -28,7 +28,9 @@ struct letter
     std::string text;    // UTF-8
     std::string id;      // Message-ID before its @: the same for each try of one letter
     base::time_point at{};
-    std::string from_name{}; // UTF-8, one line: the sender's display name; may be empty
+    std::string from_name{};       // UTF-8, one line: the sender's display name; may be empty
+    std::string reply_to{};        // an address; empty: none
+    std::string unsubscribe_url{}; // takes the one-click POST of RFC 8058; empty: none
 };
 
 // The letter as it goes out (RFC 5322; the text in quoted-printable, a subject that is not ASCII in encoded

@@ -31,9 +31,10 @@ struct queued_letter
     std::string subject{};
     std::string text{};
     std::string secret_box{}; // data that must not be readable in the table, sealed by the slice
-    std::optional<base::time_point> until{}; // the expiry: after this time the letter is not sent
-    base::time_point written_at{};           // by the database's clock
-    int tries = 0;                           // including the current attempt
+    std::optional<base::time_point> until{};      // the expiry: after this time the letter is not sent
+    std::optional<base::time_point> not_before{}; // the first attempt; nullopt: at once
+    base::time_point written_at{};                // by the database's clock
+    int tries = 0;                                // including the current attempt
 };
 
 // Queues a letter, which is sent soon after the commit. Idempotent by the letter's id.
