@@ -80,6 +80,9 @@ constexpr db::statement select_picture{"billing.find_picture",
 constexpr db::statement update_came_from{
     "billing.note_lesson_came_from", "update billing.orders set came_from_lesson = $2 where order_id = $1"};
 
+constexpr db::statement update_offers_consent{
+    "billing.note_offers_consent", "update billing.orders set offers_consent = $2 where order_id = $1"};
+
 // An order replaces the unpaid one before it, in a second tab for example, and inherits its lesson.
 constexpr db::statement select_first_video{"billing.first_video_of", R"(
     select s.course_id, s.lesson_id, coalesce(s.lesson_title, '') as title
@@ -147,6 +150,11 @@ std::optional<std::string> find_picture(
 void note_lesson_came_from(db::transaction& tx, const base::uuid& order_id, std::int64_t lesson_id)
 {
     tx.exec(update_came_from, order_id, lesson_id);
+}
+
+void note_offers_consent(db::transaction& tx, const base::uuid& order_id, const std::string& words)
+{
+    tx.exec(update_offers_consent, order_id, words);
 }
 
 std::optional<first_video> first_video_of(db::transaction& tx, const base::uuid& order_id)

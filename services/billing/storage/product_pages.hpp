@@ -65,6 +65,8 @@ std::optional<std::string> find_picture(
     db::transaction& tx, const base::uuid& product_id, const base::uuid& picture_id);
 
 void note_lesson_came_from(db::transaction& tx, const base::uuid& order_id, std::int64_t lesson_id);
+// The buyer has ticked the box for offers by e-mail; `words` stood beside it.
+void note_offers_consent(db::transaction& tx, const base::uuid& order_id, const std::string& words);
 
 struct first_video
 {

@@ -102,6 +102,7 @@ async::task<http::response> order_form(const context& d, http::request& request,
     typed_order typed;
     typed.email = f.text_or("email", "");
     typed.code = f.text_or("code", "");
+    typed.wants_offers = f.text_or("wants_offers", "") == "on";
     typed.lesson_id =
         site::checked_number(f.text_or("lesson", "0"), "lesson", 0, std::numeric_limits<std::int64_t>::max());
     f.finish();
@@ -143,6 +144,11 @@ async::task<http::response> order_form(const context& d, http::request& request,
                 texts::say("The seller has changed how the videos open. Please read it before you buy."));
         if (typed.lesson_id != 0)
             note_lesson_came_from(tx, wish.order_id, typed.lesson_id);
+        if (typed.wants_offers)
+            note_offers_consent(tx, wish.order_id,
+                d.pages.text(who.language,
+                    texts::say(
+                        "I agree to get offers and discounts from the authors of my courses by e-mail")));
     };
     typed.error = co_await site::fault_in(d.pages, who, d.db.transact(place));
     co_await end_try(d, who, typed.code, placed.refusal);

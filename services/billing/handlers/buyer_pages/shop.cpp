@@ -310,6 +310,7 @@ nlohmann::json product_data(const context& d, const site::page_words& words, con
         (email.empty() && std::ranges::any_of(v.ways, mails_receipt)) || !typed.error.empty();
     data["code"] = v.has_code ? code_of(typed.code) : typed.code;
     data["error"] = typed.error;
+    data["wants_offers"] = typed.wants_offers;
     if (v.refusal && !v.is_had) // else the page says so anyway
         data[is_about_code(*v.refusal) ? "code_error" : "error"] = said_refusal(words, *v.refusal);
     data["path"] = path_of_product(v.what.product_id);

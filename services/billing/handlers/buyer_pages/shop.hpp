@@ -34,6 +34,7 @@ struct typed_order
     std::string error{};                    // any other error
     std::int64_t lesson_id = 0;             // that the buyer came from; 0: none
     std::string way{};                      // an offered_way's key, chosen before signing in
+    bool wants_offers = false;
 };
 // The product's address, with the code, the lesson and the way of `typed`.
 std::string path_with(const base::uuid& product_id, const typed_order& typed);

@@ -95,6 +95,7 @@ nlohmann::json page_data(const gateway& g, const visitor& who, const page_words&
     for (const auto& zone : time_zones())
         zones.push_back(option(zone, zone, zone == own_zone && !is_city));
     out["by_email"] = f.notices.by_email;
+    out["wants_offers"] = f.notices.wants_offers;
     out["by_telegram"] = f.notices.by_telegram;
     out["quiet_from"] = f.notices.quiet_from.value_or("");
     out["quiet_to"] = f.notices.quiet_to.value_or("");
@@ -200,6 +201,7 @@ notice_settings read_notices(const http::request& request)
     notice_settings out;
     out.by_email = f.text_or("by_email", "") == "on";
     out.by_telegram = f.text_or("by_telegram", "") == "on";
+    out.wants_offers = f.text_or("wants_offers", "") == "on";
     const auto from = f.text("quiet_from");
     const auto to = f.text("quiet_to");
     f.finish();
@@ -221,7 +223,9 @@ async::task<outcome> save_notices(gateway& g, http::request& request, const visi
         const auto zone = time_zone_of(request); // the zone in which the person means these hours
         auto body = [&](db::transaction& tx) {
             take_time_zone(tx, who.session_id, zone);
-            change_notices(tx, by, who.user_id, wish);
+            change_notices(tx, by, who.user_id, wish,
+                g.pages.text(who.language,
+                    say("I agree to get offers and discounts from the authors of my courses by e-mail")));
         };
         co_await g.db.transact(body);
     };

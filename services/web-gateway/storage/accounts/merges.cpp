@@ -96,6 +96,12 @@ constexpr db::statement move_watching{"accounts.move_watching", R"(
       ended_at = least(w.ended_at, excluded.ended_at), first_at = least(w.first_at, excluded.first_at),
       last_at = greatest(w.last_at, excluded.last_at))"};
 
+// The later choice counts, so a consent that was withdrawn does not come back with the orders of the other account.
+constexpr db::statement move_offers_choice{"accounts.move_offers_choice", R"(
+    update accounts.users s set offers_consent = l.offers_consent, offers_decided_at = l.offers_decided_at
+    from accounts.users l where s.id = $1 and l.id = $2
+      and l.offers_decided_at > coalesce(s.offers_decided_at, '-infinity'))"};
+
 constexpr db::statement move_refusals{"accounts.move_refused_senders", R"(
     insert into accounts.refused_senders (user_id, sender, refused_at)
     select $1, sender, refused_at from accounts.refused_senders where user_id = $2 on conflict do nothing)"};
@@ -277,6 +283,7 @@ merge_plan merge_accounts(
     tx.exec(move_refusals, stays, leaves);
     tx.exec(move_student_ends, stays, leaves);
     move_questions(tx, stays, leaves);
+    tx.exec(move_offers_choice, stays, leaves);
     auto emptying = by;
     emptying.why = "The account was joined to another.";
     empty_account(tx, emptying, leaves); // first, to free its ids for the staying account

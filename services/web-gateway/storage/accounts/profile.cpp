@@ -35,9 +35,14 @@ constexpr db::statement select_language{
 constexpr db::statement update_language{"accounts.change_own_language",
     "update accounts.users set locale = $2, locale_known = true, changed_at = now() where id = $1"};
 
-constexpr db::statement select_notices{"accounts.notices_of",
-    "select notice_telegram, notice_email, to_char(quiet_from, 'HH24:MI') as quiet_from,"
-    " to_char(quiet_to, 'HH24:MI') as quiet_to from accounts.users where id = $1"};
+constexpr db::statement select_notices{"accounts.notices_of", R"(
+    select notice_telegram, notice_email, to_char(quiet_from, 'HH24:MI') as quiet_from,
+      to_char(quiet_to, 'HH24:MI') as quiet_to, offers_consent is not null or exists (select from billing.v_offer_consents o
+        where o.user_id = $1 and o.given_at > coalesce(offers_decided_at, '-infinity')) as wants_offers
+    from accounts.users where id = $1)"};
+
+constexpr db::statement update_offers{"accounts.decide_on_offers",
+    "update accounts.users set offers_consent = $2, offers_decided_at = now() where id = $1"};
 
 constexpr db::statement lock_user{
     "accounts.lock_own_user", "select 1 from accounts.users where id = $1 for update"};
@@ -65,7 +70,9 @@ constexpr db::statement select_all{"accounts.all_about", R"(
               'created_at', created_at,
               'changed_at', changed_at) from me),
           'notices', (select jsonb_build_object('by_telegram', notice_telegram, 'by_email', notice_email,
-              'quiet_from', quiet_from, 'quiet_to', quiet_to) from me),
+              'quiet_from', quiet_from, 'quiet_to', quiet_to, 'offers_consent', offers_consent,
+              'offers_decided_at', offers_decided_at, 'offers_consents_in_orders', (select
+                coalesce(jsonb_agg(to_jsonb(o) - 'user_id'), '[]') from billing.v_offer_consents o where o.user_id = $1)) from me),
           'roles', (select coalesce(jsonb_agg(jsonb_build_object('role', role, 'course_id', course_id,
                   'given_at', given_at)), '[]') from accounts.user_roles where user_id = $1),
           'sessions', (select coalesce(jsonb_agg(jsonb_build_object('signed_in_by', signed_in_by,
@@ -125,7 +132,7 @@ constexpr db::statement empty_user{"accounts.empty_user", R"(
       stepik_proved_at = null, buyer_email = null, telegram_id = null, google_sub = null, phone = null, telegram_username = '', google_email = '',
       role = 'student', email_proved_at = null, email_closed_at = null, shares_email = false, waiting_stepik_id = null,
       locale = 'ru', time_zone = 'UTC',
-      notice_telegram = false, notice_email = false, quiet_from = null, quiet_to = null,
+      notice_telegram = false, notice_email = false, quiet_from = null, quiet_to = null, offers_consent = null,
       changed_at = now(), deleted_at = now() where id = $1)"};
 
 // Text that is stored permanently must not name a person who has left.
@@ -207,7 +214,8 @@ nlohmann::json audit_view(const notice_settings& n)
 {
     const auto quiet =
         n.quiet_from ? nlohmann::json(*n.quiet_from + "-" + n.quiet_to.value_or("")) : nlohmann::json();
-    return {{"by_telegram", n.by_telegram}, {"by_email", n.by_email}, {"quiet", quiet}};
+    return {{"by_telegram", n.by_telegram}, {"by_email", n.by_email}, {"quiet", quiet},
+        {"offers", n.wants_offers}};
 }
 
 } // namespace
@@ -233,6 +241,7 @@ notice_settings notices_of(db::transaction& tx, const base::uuid& user_id)
     for (const auto& r : tx.exec(select_notices, user_id)) {
         out.by_telegram = db::get<bool>(r, "notice_telegram");
         out.by_email = db::get<bool>(r, "notice_email");
+        out.wants_offers = db::get<bool>(r, "wants_offers");
         out.quiet_from = db::get_optional<std::string>(r, "quiet_from");
         out.quiet_to = db::get_optional<std::string>(r, "quiet_to");
     }
@@ -262,15 +271,21 @@ void change_language(
     write_audit(tx, by, "user.change", name_in_log(user_id), {{"locale", before}}, {{"locale", language}});
 }
 
-void change_notices(
-    db::transaction& tx, const actor& by, const base::uuid& user_id, const notice_settings& wish)
+void change_notices(db::transaction& tx, const actor& by, const base::uuid& user_id,
+    const notice_settings& wish, const std::string& offers_consent)
 {
     lock_person(tx, user_id);
     const auto before = notices_of(tx, user_id);
     if (before == wish)
         return;
     tx.exec(update_notices, user_id, wish.by_telegram, wish.by_email, wish.quiet_from, wish.quiet_to);
-    write_audit(tx, by, "user.notices", name_in_log(user_id), audit_view(before), audit_view(wish));
+    auto after = audit_view(wish);
+    if (before.wants_offers != wish.wants_offers) {
+        tx.exec(update_offers, user_id, wish.wants_offers ? std::optional(offers_consent) : std::nullopt);
+        if (wish.wants_offers) // the log keeps the words after the consent is withdrawn
+            after["offers_consent"] = offers_consent;
+    }
+    write_audit(tx, by, "user.notices", name_in_log(user_id), audit_view(before), after);
 }
 
 std::string all_about(db::transaction& tx, const base::uuid& user_id)

@@ -27,6 +27,7 @@ struct notice_settings
     bool by_email = true;
     std::optional<std::string> quiet_from{}; // "22:00", in the person's time zone; both or neither
     std::optional<std::string> quiet_to{};
+    bool wants_offers = false; // by e-mail; the later of the choices in the profile and in an order
 
     bool operator==(const notice_settings&) const = default;
 };
@@ -42,8 +43,9 @@ notice_settings notices_of(db::transaction& tx, const base::uuid& user_id);
 void change_profile(db::transaction& tx, const actor& by, const base::uuid& user_id, const own_profile& wish);
 void change_language(
     db::transaction& tx, const actor& by, const base::uuid& user_id, const std::string& language);
-void change_notices(
-    db::transaction& tx, const actor& by, const base::uuid& user_id, const notice_settings& wish);
+// `offers_consent`: the words beside the box for offers, as the person read them; kept if the box is newly ticked.
+void change_notices(db::transaction& tx, const actor& by, const base::uuid& user_id,
+    const notice_settings& wish, const std::string& offers_consent = {});
 
 // All data about the person, as JSON text. It holds no secrets, neither the person's nor ours.
 std::string all_about(db::transaction& tx, const base::uuid& user_id);
