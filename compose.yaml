@@ -142,6 +142,7 @@ services:
       INNER_PORT: "8096"
       GATEWAY_TOKEN: "${GATEWAY_TOKEN_GUEST_LIST:-development-gateway-token-guest-list}"
       APP_URL: "${APP_URL-http://127.0.0.1:8080}"
+      MAIL_FROM: "${MAIL_FROM-}"
       STEPIK_URL: "${STEPIK_URL-http://sandbox.localhost:8090}"
     depends_on: {migrate: {condition: service_completed_successfully}}
 
@@ -194,6 +195,7 @@ services:
       AMQP_URL: "amqp://coursegate_telegram_bot:${AMQP_PASSWORD:-development}@rabbitmq"
       AMQP_PREFIX: "${AMQP_PREFIX:-coursegate}"
       LOG_LEVEL: "${LOG_LEVEL:-info}"
+      INNER_PORT: "8094"
       TELEGRAM_API_URL: "${TELEGRAM_API_URL-http://sandbox.localhost:8090}"
       TELEGRAM_BOT_TOKEN: "${TELEGRAM_BOT_TOKEN-8090000001:sandbox-bot-token-known-to-everyone}"
       GATEWAY_URL: "http://web-gateway:8080"
@@ -217,7 +219,7 @@ services:
       PORT: "8080"
       ADMIN_API_TOKEN: "${ADMIN_API_TOKEN:-development-token-0123456789}"
       DAEMON_TOKENS: "billing:${GATEWAY_TOKEN_BILLING:-development-gateway-token-billing},fulfilment:${GATEWAY_TOKEN_FULFILMENT:-development-gateway-token-fulfilment},guest-list:${GATEWAY_TOKEN_GUEST_LIST:-development-gateway-token-guest-list},monitor:${GATEWAY_TOKEN_MONITOR:-development-gateway-token-monitor},telegram-bot:${GATEWAY_TOKEN_TELEGRAM_BOT:-development-gateway-token-telegram-bot},webhook-sender:${GATEWAY_TOKEN_WEBHOOK_SENDER:-development-gateway-token-webhook-sender}"
-      DAEMON_URLS: "billing=http://billing:8097,fulfilment=http://fulfilment:8098,guest-list=http://guest-list:8096,monitor=http://monitor:8099,webhook-sender=http://webhook-sender:8095"
+      DAEMON_URLS: "billing=http://billing:8097,fulfilment=http://fulfilment:8098,guest-list=http://guest-list:8096,monitor=http://monitor:8099,telegram-bot=http://telegram-bot:8094,webhook-sender=http://webhook-sender:8095"
       STEPIK_URL: "${STEPIK_URL-http://sandbox.localhost:8090}"
       BOOMSTREAM_URL: "${BOOMSTREAM_URL-http://sandbox.localhost:8090}"
       BOOMSTREAM_PLAY_URL: "${BOOMSTREAM_PLAY_URL-http://127.0.0.1:8090}"

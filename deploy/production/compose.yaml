@@ -263,7 +263,7 @@ services:
       TRUSTED_PROXIES: "${TRUSTED_PROXIES-}"
       ADMIN_API_TOKEN: "${ADMIN_API_TOKEN:?.env}"
       DAEMON_TOKENS: "billing:${GATEWAY_TOKEN_BILLING:?.env},fulfilment:${GATEWAY_TOKEN_FULFILMENT:?.env},guest-list:${GATEWAY_TOKEN_GUEST_LIST:?.env},monitor:${GATEWAY_TOKEN_MONITOR:?.env},telegram-bot:${GATEWAY_TOKEN_TELEGRAM_BOT:?.env},webhook-sender:${GATEWAY_TOKEN_WEBHOOK_SENDER:?.env}"
-      DAEMON_URLS: "billing=http://billing:8097,fulfilment=http://fulfilment:8098,guest-list=http://guest-list:8096,monitor=http://monitor:8099,webhook-sender=http://webhook-sender:8095"
+      DAEMON_URLS: "billing=http://billing:8097,fulfilment=http://fulfilment:8098,guest-list=http://guest-list:8096,monitor=http://monitor:8099,telegram-bot=http://telegram-bot:8094,webhook-sender=http://webhook-sender:8095"
       API_REQUESTS_PER_MINUTE: "${API_REQUESTS_PER_MINUTE-}"
       CHANGES_MB_PER_DAY: "${CHANGES_MB_PER_DAY-}"
       STEPIK_COURSE_ID: "${STEPIK_COURSE_ID-}"

@@ -124,9 +124,8 @@ config read_config(runtime::environment& env)
         out.site.starts_with("https://") || (!out.site.empty() && out.telegram_url.starts_with("http://"));
     out.stepik_url = env.url("STEPIK_URL", "address of Stepik, for links to lessons", "https://stepik.org");
     out.gateway.url = env.url("GATEWAY_URL", "where web-gateway's API is", "http://127.0.0.1:8080");
-    out.gateway.token = env.secret("GATEWAY_TOKEN", "this daemon's own token there; needed by bots", false);
-    if (!out.bots.empty() && out.gateway.token.empty())
-        env.fault("GATEWAY_TOKEN is missing: a bot could change nothing for anybody");
+    out.inner = site::read_inner_settings(env);
+    out.gateway.token = out.inner.token;
     out.mail = runtime::read_mail(env, out.site, "notices to people without Telegram");
     env.refuse_known_secrets({out.telegram_url});
     return out;

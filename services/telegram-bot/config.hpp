@@ -8,6 +8,7 @@
 #include "coursegate/base/secret.hpp"
 #include "coursegate/mail/mail.hpp"
 #include "coursegate/runtime/environment.hpp"
+#include "coursegate/site/inner_server.hpp"
 
 #include <map>
 #include <optional>
@@ -29,6 +30,7 @@ struct config
     bool has_mini_app = false;
     gateway_settings gateway;
     std::optional<coursegate::mail::settings> mail;
+    coursegate::site::inner_settings inner; // the pages and the API of letters to students
 };
 
 // Faults are collected in `env`; the caller ends with env.finish(), which throws one base::bad_configuration

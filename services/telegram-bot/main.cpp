@@ -3,6 +3,8 @@
 #include "clients/telegram_client.hpp"
 #include "config.hpp"
 #include "handlers/broadcasts/broadcaster.hpp"
+#include "handlers/broadcasts/sending.hpp"
+#include "handlers/broadcasts/site_routes.hpp"
 #include "handlers/delivery/bot_profile.hpp"
 #include "handlers/delivery/dispatcher.hpp"
 #include "handlers/delivery/poller.hpp"
@@ -93,6 +95,37 @@ std::vector<place> places_in_app()
     return out;
 }
 
+// How each bot gets its updates, and what Telegram is told of it.
+struct bot_intake
+{
+    profile_settings profiles;
+    std::vector<std::string> polled;
+    std::map<std::string, std::string> secrets; // of the bots with a webhook
+};
+
+bot_intake intake_of(const config& cfg, const base::keyring& keys)
+{
+    bot_intake out;
+    for (const auto& c : student_commands())
+        out.profiles.commands.emplace_back(c.name, c.about);
+    for (const auto& b : cfg.bots)
+        if (const auto hook = cfg.webhooks.find(b.name); hook != cfg.webhooks.end()) {
+            out.secrets[b.name] = webhook_secret(keys, b.name);
+            out.profiles.webhooks[b.name] = {hook->second, out.secrets[b.name]};
+        }
+        else
+            out.polled.push_back(b.name);
+    return out;
+}
+
+std::vector<site::inner_route> site_routes(const letter_context& d)
+{
+    auto out = write_page(d);
+    for (const auto& more : {history_pages(d), automatic_page(d), broadcasts_api(d)})
+        out.insert(out.end(), more.begin(), more.end());
+    return out;
+}
+
 // `with` and `paying_telegram` live as long as the daemon runs.
 void subscribe_and_schedule(runtime::slice_daemon& daemon, tools& with, telegram_client& paying_telegram)
 {
@@ -101,7 +134,11 @@ void subscribe_and_schedule(runtime::slice_daemon& daemon, tools& with, telegram
     const auto greet = [&with](db::transaction& tx, const base::uuid& user_id) {
         greet_linked(tx, with, user_id);
     };
-    runtime::follow_accounts(daemon, {.forget = forget_who_left, .changed = greet});
+    const auto forget = [](db::transaction& tx, const base::uuid& user_id) {
+        forget_reader(tx, user_id);
+        forget_who_left(tx, user_id);
+    };
+    runtime::follow_accounts(daemon, {.join = join_readers, .forget = forget, .changed = greet});
     daemon.subscriptions().on<events::stars_invoice_wanted>("telegram-bot.stars",
         "telegram_bot.on_stars_invoice_wanted", on_stars_invoice_wanted{with, paying_telegram});
     daemon.subscriptions().on<events::stars_refund_wanted>("telegram-bot.stars",
@@ -112,6 +149,7 @@ void subscribe_and_schedule(runtime::slice_daemon& daemon, tools& with, telegram
     daemon.every(1min, "read_star_lists", [&] { return read_star_lists(with, paying_telegram); });
     daemon.every(15s, "watch_incidents", [&with] { return watch_incidents(with); });
     daemon.every(15s, "count_what_waits", [&with] { return count_what_waits(with); });
+    daemon.every(1min, "send_automatic_letters", [&with] { return send_automatic_letters(with); });
     daemon.every(10min, "look_after_bots", [&with] { return look_after_bots(with); });
     daemon.every(1h, "put_away", [&with] { return put_away(with); });
 }
@@ -145,19 +183,9 @@ try {
         database, gateway, catalogue, cfg.site, cfg.bots, cfg.has_mini_app, pages_in_app(), &view_batch};
     with.places = places_in_app();
     with.keys = &keys;
+    with.has_mail = cfg.mail.has_value();
 
-    profile_settings profiles;
-    for (const auto& c : student_commands())
-        profiles.commands.emplace_back(c.name, c.about);
-    std::vector<std::string> polled;
-    std::map<std::string, std::string> secrets;
-    for (const auto& b : cfg.bots)
-        if (const auto hook = cfg.webhooks.find(b.name); hook != cfg.webhooks.end()) {
-            secrets[b.name] = webhook_secret(keys, b.name);
-            profiles.webhooks[b.name] = {hook->second, secrets[b.name]};
-        }
-        else
-            polled.push_back(b.name);
+    const auto [profiles, polled, secrets] = intake_of(cfg, keys);
 
     sender_settings sending;
     sending.instance = instance;
@@ -183,10 +211,14 @@ try {
     broadcaster broadcasts{daemon.executor(), with};
     notice_sender notices{daemon.executor(), with, cfg.mail};
     subscribe_and_schedule(daemon, with, paying_telegram);
+    const site::pages pages;
+    const letter_context letters{with, pages};
+    site::inner_server behind_gateway{daemon, cfg.inner, pages, site_routes(letters)};
 
     // The sender stops last, so that the last answers still go out. The webhook listener opens once its bots
     // are known here, and before the webhook is registered with Telegram.
-    return daemon.run({quick_database, messages, turns, intake, polls, server, profile, broadcasts, notices});
+    return daemon.run({quick_database, messages, turns, intake, polls, server, profile, broadcasts, notices},
+        {behind_gateway});
 }
 catch (const std::exception& e) {
     return runtime::report_fatal(e);

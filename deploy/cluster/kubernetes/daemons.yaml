@@ -277,7 +277,7 @@ spec:
             - {name: GATEWAY_TOKEN_TELEGRAM_BOT, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_TELEGRAM_BOT}}}
             - {name: GATEWAY_TOKEN_WEBHOOK_SENDER, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_WEBHOOK_SENDER}}}
             - {name: DAEMON_TOKENS, value: "billing:$(GATEWAY_TOKEN_BILLING),fulfilment:$(GATEWAY_TOKEN_FULFILMENT),guest-list:$(GATEWAY_TOKEN_GUEST_LIST),monitor:$(GATEWAY_TOKEN_MONITOR),telegram-bot:$(GATEWAY_TOKEN_TELEGRAM_BOT),webhook-sender:$(GATEWAY_TOKEN_WEBHOOK_SENDER)"}
-            - {name: DAEMON_URLS, value: "billing=http://billing:8097,fulfilment=http://fulfilment:8098,guest-list=http://guest-list:8096,monitor=http://monitor:8099,webhook-sender=http://webhook-sender:8095"}
+            - {name: DAEMON_URLS, value: "billing=http://billing:8097,fulfilment=http://fulfilment:8098,guest-list=http://guest-list:8096,monitor=http://monitor:8099,telegram-bot=http://telegram-bot:8094,webhook-sender=http://webhook-sender:8095"}
             - {name: API_REQUESTS_PER_MINUTE, valueFrom: {secretKeyRef: {name: coursegate, key: API_REQUESTS_PER_MINUTE, optional: true}}}
             - {name: CHANGES_MB_PER_DAY, valueFrom: {secretKeyRef: {name: coursegate, key: CHANGES_MB_PER_DAY, optional: true}}}
             - {name: STEPIK_COURSE_ID, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_COURSE_ID, optional: true}}}

@@ -10,11 +10,15 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::array<std::pair<audience::kind, std::string_view>, 4> names{{
+constexpr std::array<std::pair<audience::kind, std::string_view>, 8> names{{
     {audience::kind::everybody, "everybody"},
     {audience::kind::quiet, "quiet"},
     {audience::kind::passed, "passed"},
     {audience::kind::unpassed, "unpassed"},
+    {audience::kind::stuck, "stuck"},
+    {audience::kind::away, "away"},
+    {audience::kind::finishing, "finishing"},
+    {audience::kind::one, "one"},
 }};
 
 constexpr int least_ahead = 60;       // two seconds at Telegram's ordinary 30 a second
@@ -25,16 +29,21 @@ constexpr std::chrono::milliseconds soonest{50};
 constexpr std::chrono::milliseconds while_closed{200}; // nothing goes out: Telegram wants a pause
 constexpr std::chrono::milliseconds latest{500};
 
+bool has_number(audience::kind who)
+{
+    return who == audience::kind::quiet || who == audience::kind::passed || who == audience::kind::unpassed;
+}
+
 } // namespace
+
+std::string name_of(audience::kind who)
+{
+    return std::string(std::ranges::find_if(names, [&](const auto& n) { return n.first == who; })->second);
+}
 
 std::string to_string(const audience& a)
 {
-    const auto* const found =
-        std::find_if(names.begin(), names.end(), [&](const auto& n) { return n.first == a.who; });
-    std::string out(found->second);
-    if (a.who != audience::kind::everybody)
-        out += "_" + std::to_string(a.number);
-    return out;
+    return name_of(a.who) + (has_number(a.who) ? "_" + std::to_string(a.number) : "");
 }
 
 std::optional<audience> audience_named(std::string_view name)
@@ -45,7 +54,7 @@ std::optional<audience> audience_named(std::string_view name)
     if (found == names.end())
         return std::nullopt;
     audience out{found->first, 0};
-    if (out.who == audience::kind::everybody)
+    if (!has_number(out.who))
         return name == word ? std::optional(out) : std::nullopt;
     const auto digits = name.substr(std::min(word.size() + 1, name.size()));
     const auto* const end = digits.data() + digits.size();

@@ -16,9 +16,13 @@ struct audience
     enum class kind
     {
         everybody,
-        quiet,    // not seen on Stepik for `number` days
-        passed,   // passed lesson `number`
-        unpassed, // has not passed lesson `number` yet
+        quiet,     // not seen on Stepik for `number` days
+        passed,    // passed lesson `number`
+        unpassed,  // has not passed lesson `number` yet
+        stuck,     // comes to Stepik, has begun a lesson, and has passed none for a week
+        away,      // not seen on Stepik for two weeks, with the course unfinished
+        finishing, // has passed all lessons but one
+        one,       // a single student, whom the broadcast names
     };
     kind who = kind::everybody;
     std::int64_t number = 0;
@@ -26,7 +30,8 @@ struct audience
     bool operator==(const audience&) const = default;
 };
 
-// "everybody", "quiet_7", "passed_501", "unpassed_501": in buttons and in the database.
+std::string name_of(audience::kind who); // "quiet"
+// "everybody", "stuck", "quiet_7", "passed_501", "unpassed_501": in buttons and in the database.
 std::string to_string(const audience& a);
 std::optional<audience> audience_named(std::string_view name);
 

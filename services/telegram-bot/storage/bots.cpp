@@ -33,10 +33,6 @@ constexpr db::statement drop_updates{"telegram.drop_updates_of_gone_bots", R"(
     update updates set handled_at = now(), body = '', failure = 'the bot is gone'
     where handled_at is null and not exists (select from bots where name = bot))"};
 
-constexpr db::statement stop_broadcasts{"telegram.stop_broadcasts_of_gone_bots", R"(
-    update broadcasts set state = 'stopped', finished_at = now()
-    where state in ('confirmed', 'running', 'stopping') and not exists (select from bots where name = bot))"};
-
 constexpr db::statement update_courses{
     "telegram.keep_courses", "update bots set courses = $2 where name = $1 and courses <> $2"};
 
@@ -72,7 +68,7 @@ void forget_gone_bots(db::transaction& tx, const std::vector<bot>& bots)
     }
     tx.exec(name_bots, names, ids, usernames);
     keep_courses(tx, bots);
-    for (const auto* const gone : {&delete_unnamed, &drop_messages, &drop_updates, &stop_broadcasts})
+    for (const auto* const gone : {&delete_unnamed, &drop_messages, &drop_updates})
         tx.exec(*gone);
 }
 

@@ -1,5 +1,6 @@
 #include "domain/broadcast.hpp"
 #include "domain/callback.hpp"
+#include "domain/letter.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -72,4 +73,14 @@ TEST_CASE("a made-up button says nothing")
     CHECK(odd.number(3) == 0);
     CHECK(odd.number(4) == 0);
     CHECK(odd.word(9).empty());
+}
+
+TEST_CASE("a letter's places are filled in once, and code in curly brackets stays")
+{
+    CHECK(filled_in("Hi, {name}! {lesson} of {course}: {x}", "{course}", "Loops", "C") ==
+          "Hi, {course}! Loops of C: {x}");
+    CHECK(filled_in("Hi, {name}! Dear {name}.", "", "", "") == "Hi! Dear.");
+    CHECK(checked_letter({" A ", "\r\n for (;;) {i}\r\nb \n"}) == letter_words{"A", "for (;;) {i}\nb"});
+    for (const std::string& text : {std::string(" \n"), std::string("Hi, {Nmae}"), std::string(3001, 'x')})
+        CHECK_THROWS(checked_letter({"", text}));
 }

@@ -3,6 +3,7 @@
 #include "staff_world.hpp"
 
 #include "handlers/broadcasts/broadcaster.hpp"
+#include "handlers/broadcasts/sending.hpp"
 
 using namespace coursegate;
 using namespace coursegate::telegram_bot;
@@ -16,7 +17,7 @@ constexpr std::int64_t author = 11;
 async::task<response> write_to_everybody(staff_world& w, std::string text)
 {
     const auto courses = co_await w.press(author, "cast_new");
-    const auto text_wanted = co_await w.press(author, staff_world::button_of(courses, "everybody"));
+    const auto text_wanted = co_await w.press(author, staff_world::button_of(courses, "All students"));
     CHECK(staff_world::text_of(text_wanted).find("plain text") != std::string::npos);
     co_return co_await w.write(author, std::move(text));
 }
@@ -53,9 +54,11 @@ TEST_CASE("an author sees the message as it will look, and each student gets it 
     w.play([&]() -> async::task<void> {
         const auto ask = co_await write_to_everybody(w, "A <b>new</b> lesson & more");
         REQUIRE(ask.replies.size() == 2);
-        const std::string seen = "<b>Python &lt;3</b>\n\nA &lt;b&gt;new&lt;/b&gt; lesson &amp; more";
+        const std::string seen =
+            "<b>Python &lt;3</b>\n\nA &lt;b&gt;new&lt;/b&gt; lesson &amp; more\n\nYou can answer here: author11@example.org";
         CHECK(ask.replies[0].what.html == seen);
-        CHECK(ask.replies[1].what.html.find("196 people get it") != std::string::npos);
+        CHECK(ask.replies[1].what.html.find("200 students: 196 by Telegram, 4 can't be reached") !=
+              std::string::npos);
         CHECK(w.number("select count(*) from telegram.messages") == 0);
 
         broadcaster b(w.loop.get_executor(), *w.with);
@@ -85,7 +88,7 @@ TEST_CASE("an author sees the message as it will look, and each student gets it 
         co_await b.stop();
 
         CHECK(w.one("select concat_ws(' ', recipients, sent, gone, failed) from telegram.broadcasts") ==
-              "196 194 1 1");
+              "200 194 1 1");
         CHECK(w.number("select count(*) from telegram.messages where lane = 2") == 196);
         CHECK(w.number("select count(distinct chat_id) from telegram.messages where lane = 2") == 196);
         CHECK(w.number("select count(*) from telegram.messages where lane = 2 and twice_if_unsure") == 0);
@@ -97,9 +100,9 @@ TEST_CASE("an author sees the message as it will look, and each student gets it 
         CHECK(
             w.one("select body from telegram.messages where lane = 0 and key like '%/progress/%' order by id "
                   "desc limit 1")
-                .find("Sent to 194 people") != std::string::npos);
+                .find("Sent: 194 by Telegram, 5 can't be reached, 1 not delivered") != std::string::npos);
         const auto last = co_await w.press(author, "cast_list");
-        CHECK(staff_world::text_of(last).find("194 of 196") != std::string::npos);
+        CHECK(staff_world::text_of(last).find("194 of 200") != std::string::npos);
         CHECK(staff_world::text_of(last).find(escaped("author11@example.org")) != std::string::npos);
     });
 }
@@ -202,13 +205,13 @@ TEST_CASE("a photo is not sent to anybody: its author is asked for words, and th
     w.add_students(1000, 1010);
     w.play([&]() -> async::task<void> {
         const auto courses = co_await w.press(author, "cast_new");
-        co_await w.press(author, staff_world::button_of(courses, "everybody"));
+        co_await w.press(author, staff_world::button_of(courses, "All students"));
         update photo;
         photo.what = happened::message;
         const auto no = co_await w.take(author, std::move(photo));
         CHECK(staff_world::text_of(no) == "I understand text only: write it in words, please.\n");
         const auto ask = co_await w.write(author, "Hello");
-        CHECK(staff_world::text_of(ask).find("10 people get it") != std::string::npos);
+        CHECK(staff_world::text_of(ask).find("10 students: 10 by Telegram") != std::string::npos);
     });
 }
 
@@ -229,14 +232,13 @@ TEST_CASE("a broadcast can be for those who have not passed a lesson, or were no
     update learning.enrolments set last_viewed = now() - interval '8 days' where stepik_user_id < 1002)");
     w.play([&]() -> async::task<void> {
         const auto whom = co_await w.press(author, "cast_new_5");
-        CHECK(staff_world::has_button(whom, "everybody: 10"));
+        CHECK(staff_world::has_button(whom, "All students: 10"));
         CHECK(staff_world::has_button(whom, "7 days: 2"));
-        CHECK(staff_world::has_button(whom, "30 days: 0"));
         const auto lessons = co_await w.press(author, staff_world::button_of(whom, "have not passed"));
         co_await w.press(author, staff_world::button_of(lessons, "Loops & more"));
         const auto ask = co_await w.write(author, "You can do it");
-        CHECK(staff_world::text_of(ask).find("have not passed “Loops &amp; more” yet") != std::string::npos);
-        CHECK(staff_world::text_of(ask).find("7 people get it") != std::string::npos);
+        CHECK(staff_world::text_of(ask).find("Have not passed “Loops &amp; more” yet") != std::string::npos);
+        CHECK(staff_world::text_of(ask).find("7 students: 7 by Telegram") != std::string::npos);
         // Telegram's apps cut what is too long: neither the beginning nor the rest is taken for the message.
         co_await w.press(author, staff_world::button_of(ask, "Write it anew"));
         const auto beginning = co_await w.write(author, std::string(3001, 'x'));
@@ -250,10 +252,10 @@ TEST_CASE("a broadcast can be for those who have not passed a lesson, or were no
         w.sql("update learning.enrolments set left_at = now() where stepik_user_id = 1008;"
               "update learning.enrolments set is_teacher = true where stepik_user_id = 1009");
         const auto fewer = co_await w.press(author, "cast_new_5");
-        CHECK(staff_world::has_button(fewer, "everybody: 8"));
+        CHECK(staff_world::has_button(fewer, "All students: 8"));
         w.sql("update catalog.courses set access_until = now()");
         const auto nobody = co_await w.press(author, "cast_new_5");
-        CHECK(staff_world::has_button(nobody, "everybody: 0"));
+        CHECK(staff_world::has_button(nobody, "All students: 0"));
     });
 }
 
@@ -283,4 +285,153 @@ TEST_CASE("a broadcast leaves out the students who have blocked its course or it
     });
     CHECK(w.one("select string_agg(chat_id::text, ' ' order by chat_id) from telegram.broadcast_recipients"
                 " where outcome = 'declined'") == "1001 1003");
+}
+
+namespace {
+
+// Students 1000 to 1009 are stuck at the lesson "Loops", the last of two. The readers of odd numbers have no bot.
+void add_stuck_students(staff_world& w)
+{
+    w.add_students(1000, 1010);
+    w.sql(R"(
+    insert into learning.stepik_modules (course_id, module_id, position, title) values (5, 1, 1, 'm');
+    insert into learning.stepik_lessons (course_id, lesson_id, module_id, position, title, steps_amount, gradable_steps,
+        first_seen_at) values (5, 500, 1, 1, 'Start', 3, 2, now()), (5, 501, 1, 2, 'Loops', 3, 2, now());
+    insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed, steps_total,
+        missing_steps, backfill) select 5, n, 501, false, 1, 2, '{}', false from generate_series(1000, 1009) n;
+    insert into accounts.people_in_need select 'stuck', 5, n, now() from generate_series(1000, 1009) n;
+    delete from telegram.chats where chat_id >= 1000 and chat_id % 2 = 1)");
+}
+
+async::task<void> deliver_all(staff_world& w)
+{
+    broadcaster b(w.loop.get_executor(), *w.with);
+    co_await b.start();
+    auto is_done = [&] {
+        let_out(w, 100);
+        w.sql("update telegram.mail_queue set state = 'sent'");
+        return of_state(w, "accepted") + of_state(w, "sending") == 0;
+    };
+    const bool done = co_await testkit::eventually_async(30s, is_done);
+    CHECK(done);
+    co_await b.stop();
+}
+
+} // namespace
+
+TEST_CASE(
+    "the ready letter reaches each stuck student by bot or e-mail, in their language and after their quiet hours")
+{
+    staff_world w;
+    w.add_staff(author, "author", 5);
+    add_stuck_students(w);
+    w.sql(R"(
+    update accounts.users set first_name = 'Ann', locale = 'en' where telegram_id in (1000, 1001);
+    update accounts.users set offers_consent = 'yes', offers_decided_at = now() where telegram_id = 1001;
+    update accounts.users set notice_email = false where telegram_id = 1003;
+    update accounts.users set time_zone = 'UTC', quiet_from = (now() at time zone 'UTC' - interval '2 hours')::time,
+      quiet_to = (now() at time zone 'UTC' + interval '2 hours')::time where telegram_id = 1005)");
+    const auto mail_to = [&](const std::string& number, const std::string& what) {
+        return w.one("select " + what +
+                     " from telegram.mail_queue q join accounts.users u on u.id = user_id"
+                     " where telegram_id = " +
+                     number);
+    };
+    w.play([&]() -> async::task<void> {
+        w.with->has_mail = true;
+        const auto whom = co_await w.press(author, "cast_new_5");
+        const auto how = co_await w.press(author, staff_world::button_of(whom, "Stuck for a week: 10"));
+        const auto ask = co_await w.press(author, staff_world::button_of(how, "ready letter"));
+        CHECK_THAT(staff_world::text_of(ask),
+            Catch::Contains("10 students: 5 by Telegram, 4 by e-mail, 1 can't be reached"));
+        const auto offer = co_await w.press(author, staff_world::button_of(ask, "offers something"));
+        CHECK_THAT(
+            staff_world::text_of(offer), Catch::Contains("5 by Telegram, 1 by e-mail, 4 can't be reached"));
+        co_await w.press(author, staff_world::button_of(offer, "offers something"));
+        co_await w.press(author, staff_world::button_of(ask, "Send"));
+
+        // 1002 turns out to have blocked the bot.
+        broadcaster first(w.loop.get_executor(), *w.with);
+        co_await first.start();
+        auto is_queued = [&] { return w.number("select count(*) from telegram.mail_queue") == 4; };
+        const bool queued = co_await testkit::eventually_async(10s, is_queued);
+        CHECK(queued);
+        co_await first.stop();
+        w.sql("update telegram.chats set gone_at = now() where chat_id = 1002;"
+              "update telegram.messages set state = 'refused', done_at = now() where chat_id = 1002");
+        co_await deliver_all(w);
+    });
+    CHECK(
+        w.one("select concat_ws(' ', recipients, sent, by_mail, declined, gone) from telegram.broadcasts") ==
+        "10 9 5 1 0");
+    CHECK_THAT(w.one("select body from telegram.messages where chat_id = 1000"),
+        Catch::Contains("Hello, Ann!") && Catch::Contains("/app/lessons/501") &&
+            Catch::Contains("/block-sender?token="));
+    CHECK_THAT(mail_to("1001", "subject || body"),
+        Catch::StartsWith("Python <3: Can I help?Hello, Ann!\n\nThe lesson “Loops”") &&
+            Catch::Contains("https://school.example/lessons/501"));
+    CHECK_THAT(
+        mail_to("1002", "subject || body"), Catch::StartsWith("Python <3: Нужна помощь?Здравствуйте!\n"));
+    CHECK(mail_to("1005", "(due_at > now() + interval '1 hour')::text") == "true");
+    CHECK(mail_to("1007", "(due_at > now())::text") == "false");
+}
+
+TEST_CASE(
+    "an automatic letter goes out once for each occasion, within the daily limit for people who have not come in")
+{
+    staff_world w;
+    const auto writer = w.add_staff(author, "author", 5);
+    add_stuck_students(w);
+    // An author made the accounts 2000 to 2059, and nobody has entered them. 2059 was last seen a year ago.
+    w.add_students(2000, 2060);
+    w.sql(R"(
+    update accounts.users set telegram_id = null, telegram_proved_at = null, stepik_courses = '{5}' where stepik_user_id >= 2000;
+    update learning.enrolments set last_viewed = now() - interval '15 days' where stepik_user_id >= 2000;
+    update learning.enrolments set last_viewed = now() - interval '1 year' where stepik_user_id = 2059;
+    insert into accounts.people_in_need select 'away', 5, n, now() from generate_series(2000, 2059) n)");
+    const auto sent_to = [&](const std::string& audience) {
+        return w.number("select coalesce(sum(recipients), 0) from telegram.broadcasts where audience = '" +
+                        audience + "'");
+    };
+    w.play([&]() -> async::task<void> {
+        w.with->has_mail = true;
+        bool is_on = false;
+        auto switch_all = [&](db::transaction& tx) {
+            site::actor by;
+            by.who = "user/" + base::to_string(writer);
+            for (const auto who : occasions)
+                set_automatic_letter(tx, *w.with, by, {5, who, is_on, {}, {}, false, writer},
+                    ready_letter(w.catalogue, who, "uk"));
+        };
+        auto look_again = [&](std::string change) -> async::task<void> {
+            w.sql(change + "; update telegram.automatic_letters set checked_at = '-infinity'");
+            co_await send_automatic_letters(*w.with);
+        };
+        co_await w.pool.transact(switch_all);
+        co_await look_again("select 1");
+        CHECK(w.number("select count(*) from telegram.broadcasts") == 0);
+        is_on = true;
+        co_await w.pool.transact(switch_all);
+        co_await look_again("select 1");
+        CHECK(w.number(
+                  "select count(*) from telegram.automatic_letters where body is null and subject is null") ==
+              3);
+        CHECK(std::vector{sent_to("stuck"), sent_to("away"), sent_to("finishing")} ==
+              std::vector<std::int64_t>{10, 50, 0});
+        co_await look_again("update telegram.broadcasts set started_at = now() - interval '25 hours'");
+        CHECK(std::vector{sent_to("stuck"), sent_to("away")} == std::vector<std::int64_t>{10, 59});
+        // 1000 has passed "Loops", and is stuck at the only other lesson.
+        co_await look_again("update learning.lesson_progress set passed = true where stepik_user_id = 1000");
+        CHECK(std::vector{sent_to("stuck"), sent_to("finishing")} == std::vector<std::int64_t>{11, 1});
+        co_await deliver_all(w);
+        CHECK(w.number("select sum(sent) from telegram.broadcasts") == 71);
+
+        const auto leaver =
+            base::parse_uuid(w.one("select id from accounts.users where stepik_user_id = 1001")).value();
+        auto leave = [&](db::transaction& tx) { forget_reader(tx, leaver); };
+        co_await w.pool.transact(leave);
+        for (const std::string table : {"v_personal_data", "told_occasions", "unasked_notices", "mail_queue"})
+            CHECK(w.number("select count(*) from telegram." + table + " where user_id = '" +
+                           base::to_string(leaver) + "'") == 0);
+    });
 }

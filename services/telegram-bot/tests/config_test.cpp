@@ -48,9 +48,9 @@ TEST_CASE("bots are named by their settings, each with courses and way in of its
 
 TEST_CASE("it runs without a bot, for letters alone")
 {
-    CHECK(faults({}).empty());
-    CHECK(faults({{"SMTP_URL", "smtps://u:p@mail.example.org"}, {"MAIL_FROM", "a@example.org"},
-                     {"APP_URL", "https://course.example.org"}})
+    CHECK(faults({{"GATEWAY_TOKEN", "long-enough-token"}}).empty());
+    CHECK(faults({{"GATEWAY_TOKEN", "long-enough-token"}, {"SMTP_URL", "smtps://u:p@mail.example.org"},
+                     {"MAIL_FROM", "a@example.org"}, {"APP_URL", "https://course.example.org"}})
               .empty());
 }
 
@@ -59,6 +59,6 @@ TEST_CASE("all faults are named at once")
     const auto told = faults({{"TELEGRAM_BOT_TOKEN", "1:aaaa"}, {"TELEGRAM_BOT_VIDEO_TOKEN", "1:aaaa"},
         {"TELEGRAM_BOT_COURSES", "x"}, {"TELEGRAM_BOTS", "main,Dev"}, {"MAIL_FROM", "a@example.org"}});
     for (const auto* part : {"same token", "'x' is not the id", "'main' is not a new name", "'Dev'",
-             "GATEWAY_TOKEN is missing", "SMTP_URL is missing"})
+             "GATEWAY_TOKEN", "SMTP_URL is missing"})
         CHECK(told.find(part) != std::string::npos);
 }

@@ -144,7 +144,7 @@ public:
             mail::settings settings;
             settings.url = base::secret(to.url());
             settings.from = "site@example.org";
-            mail::queue letters(loop.get_executor(), pool, settings, letters_of_notices());
+            mail::queue letters(loop.get_executor(), pool, settings, letters_of_notices(with));
             co_await letters.send_next();
             co_await letters.stop();
         });

@@ -253,6 +253,8 @@ async::task<http::response> show_order(
             std::string(sales_path) + "/entries" + seller + "&order=" + base::to_string(order_id)},
         {"student_path", w.sees_buyer ? "/admin/students/" + base::to_string(o.user_id) : std::string()},
         {"may_refund", w.may_refund}, {"may_give", w.may_give}, {"once", base::to_string(base::new_uuid())}};
+    if (!w.has_buyer_left && !o.is_given && rights_of(who, site::right::students).changes_any())
+        data["write_path"] = "/admin/write?student=" + base::to_string(o.user_id);
     data["total"] = o.is_given ? std::string() : words.sum(o.total);
     if (o.full_price.parts != o.total.parts && !o.is_given)
         data["full_price"] = words.sum(o.full_price);

@@ -1,20 +1,18 @@
 #include "handlers/broadcasts/audience.hpp"
 
+#include "domain/letter.hpp"
 #include "domain/pages.hpp"
-#include "storage/broadcasts.hpp"
+#include "storage/broadcast_readers.hpp"
 
 #include "coursegate/courses/syllabus.hpp"
 #include "coursegate/site/course_titles.hpp"
 
 #include <algorithm>
-#include <array>
 
 namespace coursegate::telegram_bot {
 namespace {
 
 using texts::say;
-
-constexpr std::array<std::int64_t, 2> quiet_days{7, 30};
 
 struct choice
 {
@@ -30,22 +28,22 @@ async::task<response> choose_audience(tools& with, const turn& t, std::int64_t c
         choice out;
         out.course_title = site::title_in(site::course_titles(tx, std::vector{course_id}), course_id);
         std::vector<audience> all(1);
-        for (const auto days : quiet_days)
-            all.push_back({audience::kind::quiet, days});
+        for (const auto who : occasions)
+            all.push_back({who, 0});
+        all.push_back({audience::kind::quiet, 7});
         for (const auto& a : all)
-            out.sizes.emplace_back(a, count_audience(tx, t.bot.name, course_id, a));
+            out.sizes.emplace_back(a, count_audience(tx, course_id, a));
         return out;
     };
     const auto found = co_await with.db.snapshot(read);
     const auto& v = t.voice;
     const auto course = std::to_string(course_id);
     message m;
-    m.html =
-        "<b>" + shown(found.course_title, 120) + "</b>\n" +
-        v.text(say("To whom? Only those count who talk with this bot and have not switched notices off."));
+    m.html = "<b>" + shown(found.course_title, 120) + "</b>\n" +
+             v.text(say("To whom? Each student gets the letter here or by e-mail."));
     for (const auto& [a, size] : found.sizes)
         m.rows.push_back(
-            {press(audience_words(v, a) + ": " + v.number(size), "cast_to_" + course + "_" + to_string(a))});
+            {press(audience_title(v, a) + ": " + v.number(size), "cast_to_" + course + "_" + to_string(a))});
     m.rows.push_back({press(v.text(say("Who have passed a lesson…")), "cast_passed_" + course + "_0")});
     m.rows.push_back(
         {press(v.text(say("Who have not passed a lesson yet…")), "cast_unpassed_" + course + "_0")});
@@ -65,19 +63,27 @@ response no_right(const turn& t)
     return response::in_place(t, refused(t.voice, "forbidden"));
 }
 
-std::string audience_words(const texts::voice& v, const audience& a, const std::string& lesson)
+std::string audience_title(const texts::voice& v, const audience& a, const std::string& lesson)
 {
-    const auto name = lesson.empty() ? std::to_string(a.number) : shown(lesson, 80);
+    const auto name = lesson.empty() ? std::to_string(a.number) : shortened(lesson, 80);
     switch (a.who) {
     case audience::kind::everybody:
-        return v.text(say("everybody"));
+        return v.text(say("All students"));
+    case audience::kind::stuck:
+        return v.text(say("Stuck for a week"));
+    case audience::kind::away:
+        return v.text(say("Not seen for two weeks"));
+    case audience::kind::finishing:
+        return v.text(say("One lesson before the end"));
+    case audience::kind::one:
+        return v.text(say("One student"));
     case audience::kind::quiet:
         return v.plural(
-            say("not seen on Stepik for {n} day"), say("not seen on Stepik for {n} days"), a.number);
+            say("Not seen on Stepik for {n} day"), say("Not seen on Stepik for {n} days"), a.number);
     case audience::kind::passed:
-        return v.text(say("have passed “{lesson}”"), {{"lesson", name}});
+        return v.text(say("Have passed “{lesson}”"), {{"lesson", name}});
     case audience::kind::unpassed:
-        return v.text(say("have not passed “{lesson}” yet"), {{"lesson", name}});
+        return v.text(say("Have not passed “{lesson}” yet"), {{"lesson", name}});
     }
     return {};
 }

@@ -18,8 +18,8 @@ async::task<response> choose_course(tools& with, const turn& t, const callback_w
 // "cast_passed_<course>_<page>", "cast_unpassed_…"
 async::task<response> choose_lesson(tools& with, const turn& t, const callback_words& pressed);
 
-// "have passed “Loops”"; `lesson` is the lesson's title, if the audience names a lesson and the title is
+// "Have passed “Loops”", as plain text; `lesson` is the lesson's title, if the audience names a lesson and the title is
 // known.
-std::string audience_words(const texts::voice& say_it, const audience& a, const std::string& lesson = {});
+std::string audience_title(const texts::voice& say_it, const audience& a, const std::string& lesson = {});
 
 } // namespace coursegate::telegram_bot

@@ -1,12 +1,14 @@
 #include "handlers/broadcasts/broadcaster.hpp"
 
 #include "handlers/broadcasts/messages.hpp"
+#include "handlers/broadcasts/sending.hpp"
 #include "handlers/notices/quiet_hours.hpp"
 #include "storage/messages.hpp"
 
 #include "coursegate/async/loop.hpp"
 #include "coursegate/db/lease.hpp"
 #include "coursegate/log/log.hpp"
+#include "coursegate/mail/queue.hpp"
 
 #include <algorithm>
 #include <map>
@@ -33,23 +35,38 @@ std::optional<base::time_point> when_awake(const recipient& r)
         {std::chrono::minutes(*r.quiet_from), std::chrono::minutes(*r.quiet_to), r.time_zone}, base::now());
 }
 
-std::vector<new_message> messages_to(const broadcast& b, const std::vector<recipient>& all)
+// Adds the letters to the ledger and to the mail queue. Returns how many may go out now.
+int queue_letters(
+    db::transaction& tx, const tools& with, const broadcast& b, const std::vector<recipient>& all)
 {
-    std::vector<new_message> out;
-    out.reserve(all.size());
-    const auto what = as_sent(b.course_title, b.text);
+    int ready = 0;
+    std::vector<new_message> messages;
     for (const auto& r : all) {
-        new_message m;
-        m.bot = b.bot;
+        const auto not_before = when_awake(r);
+        ready += not_before ? 0 : 1;
+        if (r.letter_id) {
+            auto words = as_mail(with, b, r);
+            mail::queued_letter l;
+            l.id = *r.letter_id;
+            l.kind = broadcast_kind;
+            l.user_id = r.user_id;
+            l.subject = std::move(words.subject);
+            l.text = std::move(words.text);
+            l.not_before = not_before;
+            mail::put(tx, l);
+            continue;
+        }
+        auto& m = messages.emplace_back();
+        m.bot = r.bot;
         m.chat_id = r.chat_id;
         m.key = broadcast_key(b.id, r.chat_id);
-        m.not_before = when_awake(r);
+        m.not_before = not_before;
         m.lane = lane::broadcast;
-        m.what = what;
+        m.what = as_message(with, b, r);
         m.twice_if_unsure = false;
-        out.push_back(std::move(m));
     }
-    return out;
+    say(tx, messages);
+    return ready;
 }
 
 } // namespace
@@ -85,23 +102,24 @@ struct broadcaster::impl
             return out;
         }
         const auto before = std::pair(b->state, b->settled());
-        if (b->state == "confirmed")
-            fix_recipients(tx, *b);
+        const auto by = means_of(with, b->bot);
+        if (b->state == "accepted")
+            fix_recipients(tx, *b, by);
         if (b->state == "stopping")
             withdraw_messages(tx, *b);
         const auto there = settle_broadcast(tx, *b);
-        out.settled = b->settled();
-        out.ready = there.ready;
-        if (b->state == "running" && b->queued < b->recipients)
-            if (const auto room = pace.portion(steady::now(), out.settled, there.ready); room > 0) {
-                const auto messages = messages_to(*b, next_recipients(tx, *b, room));
-                say(tx, messages);
-                out.ready += static_cast<int>(
-                    std::ranges::count_if(messages, [](const new_message& m) { return !m.not_before; }));
-            }
+        out.ready =
+            there.ready + queue_letters(tx, with, *b, route_recipients(tx, *b, there.blocked, by, "gone"));
+        out.settled = b->sent + b->gone + b->failed; // people who were left out say nothing of the pace
+        std::vector<std::int64_t> next;
+        if (b->state == "sending")
+            for (auto room = pace.portion(steady::now(), out.settled, out.ready);
+                 room > 0 && b->queued < b->recipients; --room)
+                next.push_back(++b->queued);
+        out.ready += queue_letters(tx, with, *b, route_recipients(tx, *b, next, by, "declined"));
         if (b->state == "stopping" && there.waiting == 0)
             b->state = "stopped";
-        else if (b->state == "running" && b->settled() >= b->recipients)
+        else if (b->state == "sending" && b->settled() >= b->recipients)
             b->state = "done";
         out.is_over = !b->is_under_way();
         keep_broadcast(tx, *b);
@@ -117,11 +135,11 @@ struct broadcaster::impl
     // once at the end. False: the last report was too recent.
     bool tell_author(db::transaction& tx, const broadcast& b) const
     {
+        if (b.message_id == 0)
+            return true;
         const auto nth = tell_again(tx, b.id, !b.is_under_way());
         if (!nth)
             return false;
-        if (b.message_id == 0)
-            return true;
         const auto author = student_with_id(tx, b.written_by);
         const texts::voice voice(with.texts, author ? author->speaks : texts::listener{});
         new_message m;

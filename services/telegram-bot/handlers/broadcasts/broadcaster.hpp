@@ -1,5 +1,5 @@
-// Runs broadcasts: adds their messages to the ledger in portions, a little ahead of the sender, counts the
-// outcomes, and reports progress to the authors. Authors compose broadcasts in dialogue.cpp.
+// Runs broadcasts: adds their letters to the ledger and the mail queue in portions, a little ahead of the
+// senders, counts the outcomes, and reports progress to writers in the bot.
 #pragma once
 
 #include "handlers/conversation/turn.hpp"
@@ -15,7 +15,8 @@ namespace coursegate::telegram_bot {
 //
 // One step is one transaction: it settles the last portion, adds the next portion to the ledger, and stores
 // the progress. A crash before the commit undoes the step; after the commit, any instance can continue. No
-// person gets a message twice, because the ledger holds one message per (broadcast, chat).
+// person gets a message twice, because the step that queues a letter also moves past its recipient. A reader who has
+// blocked the bot gets the letter by e-mail.
 class broadcaster final : public async::component
 {
 public:

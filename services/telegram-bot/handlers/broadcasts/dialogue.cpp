@@ -3,10 +3,11 @@
 #include "handlers/broadcasts/audience.hpp"
 #include "handlers/broadcasts/messages.hpp"
 #include "handlers/broadcasts/screens.hpp"
+#include "handlers/broadcasts/sending.hpp"
 #include "handlers/staff/screens.hpp"
 
 #include "coursegate/courses/syllabus.hpp"
-#include "coursegate/site/course_titles.hpp"
+#include "coursegate/site/refused.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -19,9 +20,6 @@ namespace {
 using texts::say;
 
 constexpr int last_ones = 8;
-// Telegram's apps cut what is longer than 4096 characters into several messages, mostly between paragraphs.
-// So a text of about that length may be only the first part of a longer text.
-constexpr std::size_t longest_text = 3000;
 
 std::string lesson_title(const std::vector<courses::lesson>& all, std::int64_t id)
 {
@@ -35,6 +33,9 @@ response ask_text(const turn& t, std::int64_t course_id, const audience& to)
     message m;
     m.html = t.voice.text(
         say("Now write the message, as plain text. You see how it looks before anybody gets it."));
+    if (is_occasion(to.who))
+        m.rows.push_back({press("📝 " + t.voice.text(say("Take the ready letter")),
+            "cast_ready_" + std::to_string(course_id) + "_" + to_string(to))});
     m.rows.push_back({press(t.voice.text(say("Never mind")), "staff_never")});
     auto out = response::in_place(t, std::move(m));
     nlohmann::json known;
@@ -50,7 +51,7 @@ async::task<response> ask_for_text(tools&, const turn& t, const callback_words& 
     const auto course_id = pressed.number(2);
     const auto number = pressed.word(4);
     const auto to = audience_named(pressed.word(3) + (number.empty() ? "" : "_" + number));
-    if (!to || !may_write(t, course_id))
+    if (!to || to->who == audience::kind::one || !may_write(t, course_id))
         co_return no_right(t);
     co_return ask_text(t, course_id, *to);
 }
@@ -62,32 +63,116 @@ async::task<std::optional<broadcast>> broadcast_of(tools& with, const turn& t, c
         co_return std::nullopt;
     auto read = [&](db::transaction& tx) { return find_broadcast(tx, *id); };
     auto found = co_await with.db.read_once(read);
-    if (found && !rights_in(t).sees(found->course_id))
+    if (found && !std::ranges::all_of(found->courses, [&](auto c) { return rights_in(t).sees(c); }))
         found.reset();
     co_return found;
+}
+
+// The broadcast was drafted by this person in this bot; it may have been sent since.
+bool is_own_draft(const turn& t, const std::optional<broadcast>& b)
+{
+    return b && b->bot == t.bot.name && b->written_by == t.known->user_id && may_write(t, b->courses.front());
+}
+
+site::actor writer_of(const turn& t)
+{
+    site::actor out;
+    out.who = "user/" + base::to_string(t.known->user_id);
+    out.through = "telegram-bot";
+    return out;
+}
+
+broadcast new_draft(const turn& t, std::int64_t course_id, const audience& to, letter_words words)
+{
+    broadcast out;
+    out.id = base::new_uuid();
+    out.courses = {course_id};
+    out.to = to;
+    out.subject = std::move(words.subject);
+    out.text = std::move(words.text);
+    out.written_by = t.known->user_id;
+    out.bot = t.bot.name;
+    out.chat_id = t.update.chat_id;
+    return out;
+}
+
+// Stores the draft, and answers with two messages: the letter as a reader gets it, and the count with the buttons.
+async::task<response> show_draft(tools& with, const turn& t, broadcast b)
+{
+    std::string lesson;
+    auto read = [&](db::transaction& tx) {
+        if (b.to.who == audience::kind::passed || b.to.who == audience::kind::unpassed)
+            lesson = lesson_title(courses::structure_of(tx, b.courses.front()), b.to.number);
+        return preview_broadcast(tx, b, means_of(with, b.bot));
+    };
+    auto found = co_await with.db.snapshot(read);
+    const auto& v = t.voice;
+    found.example.locale = v.language();
+    message ask;
+    ask.html = v.text(say("So it will look.")) + "\n" + shown(found.example.course_title, 120) + ". " +
+               escaped(audience_title(v, b.to, lesson)) + ".\n" + reach_words(v, found.reach);
+    if (found.reach.by_email > 0 && !found.example.reply_to.empty())
+        ask.html += "\n" + v.text(say("Answers to an e-mail come to {reply_to}."),
+                               {{"reply_to", escaped(found.example.reply_to)}});
+    if (found.reach.reached() > 0)
+        ask.rows.push_back({press("📣 " + v.text(say("Send")), "cast_send_" + in_button(b.id))});
+    ask.rows.push_back({press((b.is_offer ? "☑️ " : "⬜ ") + v.text(say("The letter offers something")),
+        "cast_offer_" + in_button(b.id))});
+    ask.rows.push_back({press("✏️ " + v.text(say("Write it anew")), "cast_edit_" + in_button(b.id)),
+        press(v.text(say("Never mind")), "staff_never")});
+    response out(as_message(with, b, found.example));
+    out.replies.push_back({std::move(ask)});
+    out.writes.push_back([b](db::transaction& tx) { draft_broadcast(tx, b); });
+    end_question(out, t);
+    co_return out;
+}
+
+// "cast_ready_<course>_<audience>"
+async::task<response> take_ready_letter(tools& with, const turn& t, const callback_words& pressed)
+{
+    const auto to = audience_named(pressed.word(3));
+    if (!to || !is_occasion(to->who) || !may_write(t, pressed.number(2)))
+        co_return no_right(t);
+    auto b = new_draft(t, pressed.number(2), *to, ready_letter(with.texts, to->who, t.voice.language()));
+    co_return co_await show_draft(with, t, std::move(b));
+}
+
+// "cast_offer_<broadcast>": the count changes in place.
+async::task<response> switch_offer(tools& with, const turn& t, const callback_words& pressed)
+{
+    auto b = co_await broadcast_of(with, t, pressed);
+    if (!is_own_draft(t, b))
+        co_return no_right(t);
+    if (b->state != "draft")
+        co_return response::in_place(t, progress_of(t.voice, *b));
+    b->is_offer = !b->is_offer;
+    auto out = co_await show_draft(with, t, *b);
+    out.replies.erase(out.replies.begin());
+    out.replies.front().edits = t.update.message_id;
+    co_return out;
 }
 
 // "cast_edit_<broadcast>": the old draft is abandoned unchanged.
 async::task<response> ask_anew(tools& with, const turn& t, const callback_words& pressed)
 {
     const auto b = co_await broadcast_of(with, t, pressed);
-    if (!b || !may_write(t, b->course_id))
+    if (!is_own_draft(t, b))
         co_return no_right(t);
-    co_return ask_text(t, b->course_id, b->to);
+    co_return ask_text(t, b->courses.front(), b->to);
 }
 
 // "cast_send_<broadcast>". A second press finds the broadcast under way and shows its progress.
 async::task<response> send(tools& with, const turn& t, const callback_words& pressed)
 {
     auto b = co_await broadcast_of(with, t, pressed);
-    if (!b || !may_write(t, b->course_id) || b->written_by != t.known->user_id)
+    if (!is_own_draft(t, b))
         co_return no_right(t);
     if (b->state != "draft")
         co_return response::in_place(t, progress_of(t.voice, *b));
-    b->state = "confirmed";
+    b->state = "accepted";
+    b->message_id = t.update.message_id;
     auto out = response::in_place(t, progress_of(t.voice, *b));
-    out.writes.push_back(
-        [b = *b, at = t.update.message_id](db::transaction& tx) { start_broadcast(tx, b, at); });
+    out.writes.push_back([b = *b, by = writer_of(t)](db::transaction& tx) { start_broadcast(tx, by, b); });
     co_return out;
 }
 
@@ -95,12 +180,12 @@ async::task<response> send(tools& with, const turn& t, const callback_words& pre
 async::task<response> stop_sending(tools& with, const turn& t, const callback_words& pressed)
 {
     auto b = co_await broadcast_of(with, t, pressed);
-    if (!b || !rights_in(t).changes(b->course_id)) // allowed in any bot: stopping is urgent
+    if (!b || !may_stop(rights_in(t), *b)) // allowed in any bot: stopping is urgent
         co_return no_right(t);
     if (b->is_under_way())
         b->state = "stopping";
     auto out = response::in_place(t, progress_of(t.voice, *b));
-    out.writes.push_back([b = *b, by = t.known->user_id](db::transaction& tx) { stop_broadcast(tx, b, by); });
+    out.writes.push_back([b = *b, by = writer_of(t)](db::transaction& tx) { stop_broadcast(tx, by, b); });
     co_return out;
 }
 
@@ -110,7 +195,7 @@ async::task<response> show_one(tools& with, const turn& t, const callback_words&
     if (!b)
         co_return response::in_place(t, refused(t.voice, "not_found"));
     auto out = progress_of(t.voice, *b);
-    if (b->is_under_way() && !rights_in(t).changes(b->course_id))
+    if (b->is_under_way() && !may_stop(rights_in(t), *b))
         out.rows = {{press(t.voice.text(say("Back")), "cast_list")}}; // instead of "stop"
     co_return response::in_place(t, std::move(out));
 }
@@ -128,7 +213,7 @@ async::task<response> show_last(tools& with, const turn& t, const callback_words
     for (const auto& b : all) {
         m.html +=
             "\n\n" + v.moment(b.created_at) + ", " + shown(b.author, 80) + "\n" + shown(b.course_title, 80) +
-            ", " + audience_words(v, b.to) + ": " +
+            ", " + audience_title(v, b.to) + ": " +
             v.text(say("{sent} of {all}"), {{"sent", v.number(b.sent)}, {"all", v.number(b.recipients)}}) +
             "\n<i>" + shown(b.text, 100) + "</i>";
         if (b.is_under_way())
@@ -139,12 +224,14 @@ async::task<response> show_last(tools& with, const turn& t, const callback_words
 }
 
 // Keyed by the word after "cast_".
-constexpr std::array<std::pair<std::string_view, staff_screen>, 9> steps{{
+constexpr std::array<std::pair<std::string_view, staff_screen>, 11> steps{{
     {"new", choose_course},
     {"passed", choose_lesson},
     {"unpassed", choose_lesson},
     {"to", ask_for_text},
+    {"ready", take_ready_letter},
     {"edit", ask_anew},
+    {"offer", switch_offer},
     {"send", send},
     {"stop", stop_sending},
     {"show", show_one},
@@ -166,67 +253,30 @@ async::task<response> steer_broadcast(tools& with, const turn& t)
     co_return co_await step(with, t, pressed);
 }
 
-// The same function builds the preview and the real message. The buttons come in a second message.
 async::task<response> answer_broadcast(tools& with, const turn& t)
 {
     if (auto no = not_for_staff(with, t, site::right::students))
         co_return response(std::move(*no));
     const auto known = nlohmann::json::parse(t.question->data);
-    broadcast b;
-    b.id = base::new_uuid();
-    b.bot = t.bot.name;
-    b.course_id = known.at("course").get<std::int64_t>();
-    b.to = audience_named(known.at("to").get<std::string>()).value_or(audience{});
-    b.text = t.update.text;
-    b.written_by = t.known->user_id;
-    b.chat_id = t.update.chat_id;
-    if (!may_write(t, b.course_id)) {
-        auto out = response(refused(t.voice, "forbidden"));
-        end_question(out, t);
-        co_return out;
-    }
-    struct facts
-    {
-        std::string course_title, lesson;
-        int people = 0;
-    };
-    auto read = [&](db::transaction& tx) {
-        facts out;
-        out.course_title = site::title_in(site::course_titles(tx, std::vector{b.course_id}), b.course_id);
-        out.people = count_audience(tx, b.bot, b.course_id, b.to);
-        if (b.to.who == audience::kind::passed || b.to.who == audience::kind::unpassed)
-            out.lesson = lesson_title(courses::structure_of(tx, b.course_id), b.to.number);
-        return out;
-    };
-    const auto there = co_await with.db.snapshot(read);
-    b.course_title = there.course_title;
-
+    const auto course_id = known.at("course").get<std::int64_t>();
+    const auto to = audience_named(known.at("to").get<std::string>()).value_or(audience{});
     const auto& v = t.voice;
-    if (shortened(b.text, longest_text) != b.text) {
-        message m;
-        m.html = v.plural(say("This is too long: {n} character is the most."),
-            say("This is too long: {n} characters are the most."), longest_text);
-        m.rows.push_back({press("✏️ " + v.text(say("Write it anew")),
-                              "cast_to_" + std::to_string(b.course_id) + "_" + to_string(b.to)),
-            press(v.text(say("Never mind")), "staff_never")});
-        response out(std::move(m));
-        end_question(out, t); // or the rest of a split text would be taken for the message
-        co_return out;
+    auto no = refused(v, "forbidden");
+    std::optional<letter_words> words;
+    try {
+        if (may_write(t, course_id))
+            words = checked_letter({"", t.update.text});
     }
-    message ask;
-    ask.html =
-        v.text(say("So it will look.")) + "\n" + shown(b.course_title, 120) + ", " +
-        audience_words(v, b.to, there.lesson) + ".\n" +
-        (there.people == 0 ? v.text(say("At the moment nobody would get it."))
-                           : v.plural(say("{n} person gets it."), say("{n} people get it."), there.people));
-    if (there.people > 0)
-        ask.rows.push_back({press("📣 " + v.text(say("Send")), "cast_send_" + in_button(b.id))});
-    ask.rows.push_back({press("✏️ " + v.text(say("Write it anew")), "cast_edit_" + in_button(b.id)),
-        press(v.text(say("Never mind")), "staff_never")});
-    response out(as_sent(b.course_title, b.text));
-    out.replies.push_back({std::move(ask)});
-    out.writes.push_back([b](db::transaction& tx) { draft_broadcast(tx, b); });
-    end_question(out, t);
+    catch (const site::refused& wrong) {
+        no.html = v.text(wrong.said().text);
+        no.rows = {{press("✏️ " + v.text(say("Write it anew")),
+                        "cast_to_" + std::to_string(course_id) + "_" + to_string(to)),
+            press(v.text(say("Never mind")), "staff_never")}};
+    }
+    if (words)
+        co_return co_await show_draft(with, t, new_draft(t, course_id, to, *words));
+    response out(std::move(no));
+    end_question(out, t); // or the rest of a split text would be taken for the message
     co_return out;
 }
 

@@ -1,42 +1,117 @@
 #include "handlers/broadcasts/messages.hpp"
 
+#include "handlers/conversation/site_links.hpp"
 #include "handlers/staff/screens.hpp"
+
+#include "coursegate/courses/contact.hpp"
 
 namespace coursegate::telegram_bot {
 
 using texts::say;
 
-message as_sent(const std::string& course_title, const std::string& text)
+namespace {
+
+void add_count(std::string& to, const texts::voice& v, std::string_view msgid, int count)
 {
-    message out;
-    out.html = "<b>" + escaped(course_title) + "</b>\n\n" + escaped_with_links(text);
+    if (count > 0)
+        to += (to.empty() ? "" : ", ") + v.text(msgid, {{"count", v.number(count)}});
+}
+
+std::string counts_of(const texts::voice& v, const reach& n)
+{
+    std::string out;
+    add_count(out, v, say("{count} by Telegram"), n.by_telegram);
+    add_count(out, v, say("{count} by e-mail"), n.by_email);
+    add_count(out, v, say("{count} can't be reached"), n.unreachable);
+    add_count(out, v, say("{count} over the daily limit"), n.limited);
     return out;
+}
+
+} // namespace
+
+personal_letter letter_for(const tools& with, const broadcast& b, const recipient& r)
+{
+    const auto words = translated(with.texts, {b.subject, b.text}, r.locale);
+    personal_letter out;
+    out.heading = r.course_title + (words.subject.empty() ? "" : ": ") + words.subject;
+    out.text =
+        filled_in(words.text, r.first_name, r.lesson_id ? r.lesson_title : r.course_title, r.course_title);
+    if (r.lesson_id && !with.site.empty()) {
+        out.button = with.texts.text(r.locale, say("Go to the lesson"));
+        out.lesson_path = "/lessons/" + std::to_string(*r.lesson_id);
+    }
+    courses::course written_in;
+    written_in.contact = r.contact;
+    if (const auto to = courses::contact_of(written_in); !to.shown.empty())
+        out.answer = with.texts.text(r.locale, say("You can answer here: {contact}"),
+            {{"contact", to.link.starts_with("mailto:") ? to.shown : to.link}});
+    return out;
+}
+
+message as_message(const tools& with, const broadcast& b, const recipient& r)
+{
+    const auto letter = letter_for(with, b, r);
+    message out;
+    out.html = "<b>" + escaped(letter.heading) + "</b>\n\n" + escaped_with_links(letter.text);
+    if (!letter.answer.empty())
+        out.html += "\n\n" + escaped_with_links(letter.answer);
+    if (!letter.button.empty())
+        out.rows.push_back({in_app(with, letter.lesson_path, letter.button)});
+    if (r.token && !with.site.empty())
+        out.rows.push_back({{with.texts.text(r.locale, say("No more such letters")), button::kind::link,
+            refusal_url(with, *r.token)}});
+    return out;
+}
+
+letter_words as_mail(const tools& with, const broadcast& b, const recipient& r)
+{
+    const auto letter = letter_for(with, b, r);
+    letter_words out{letter.heading, letter.text + "\n"};
+    if (!letter.button.empty())
+        out.text += "\n" + letter.button + ":\n" + with.site + letter.lesson_path + "\n";
+    if (!letter.answer.empty())
+        out.text += "\n" + letter.answer + "\n";
+    if (r.token && !with.site.empty())
+        out.text += "\n-- \n" + with.texts.text(r.locale, say("No more such letters")) + ":\n" +
+                    refusal_url(with, *r.token) + "\n";
+    return out;
+}
+
+std::string reach_words(const texts::voice& v, const reach& n)
+{
+    if (n.all() == 0)
+        return v.text(say("At the moment nobody would get it."));
+    return v.plural(say("{n} student"), say("{n} students"), n.all()) + ": " + counts_of(v, n);
+}
+
+reach reach_so_far(const broadcast& b)
+{
+    return {b.sent - b.by_mail, b.by_mail, b.gone + b.declined, b.limited};
+}
+
+std::string result_words(const texts::voice& v, const broadcast& b)
+{
+    if (b.state == "accepted")
+        return v.text(say("It is on its way. Here you see how far it is."));
+    auto counts = counts_of(v, reach_so_far(b));
+    add_count(counts, v, say("{count} not delivered, or nobody knows"), b.failed);
+    if (b.state == "sending")
+        add_count(counts, v, say("{count} on the way"), b.recipients - b.settled());
+    const auto state = b.state == "done"      ? say("Sent")
+                       : b.state == "sending" ? say("Being sent")
+                                              : say("Stopped");
+    return v.text(state) + (counts.empty() ? "" : ": ") + counts + ".";
 }
 
 message progress_of(const texts::voice& v, const broadcast& b)
 {
+    const bool goes_on = b.state == "accepted" || b.state == "sending";
     message out;
-    if (b.state == "done")
-        out.html = "✅ " + v.plural(say("Sent to {n} person."), say("Sent to {n} people."), b.sent);
-    else if (b.state == "confirmed")
-        out.html = "📤 " + v.text(say("It is on its way. Here you see how far it is."));
-    else if (b.state == "running")
-        out.html = "📤 " + v.text(say("Being sent: {done} of {all}."),
-                              {{"done", v.number(b.settled())}, {"all", v.number(b.recipients)}});
-    else
-        out.html = "🛑 " + v.plural(say("Stopped. {n} person has it already."),
-                                 say("Stopped. {n} people have it already."), b.sent);
-    out.html += "\n" + shown(b.course_title, 80) + ": " + shown(b.text, 100);
-    if (b.gone > 0)
-        out.html += "\n" + v.plural(say("{n} person has blocked the bot."),
-                               say("{n} people have blocked the bot."), b.gone);
-    if (b.declined > 0)
-        out.html += "\n" + v.plural(say("{n} person wants no more notices."),
-                               say("{n} people want no more notices."), b.declined);
-    if (b.failed > 0)
-        out.html += "\n" + v.plural(say("To {n} person it did not get, or nobody knows."),
-                               say("To {n} people it did not get, or nobody knows."), b.failed);
-    if (b.state == "confirmed" || b.state == "running")
+    out.html = (b.state == "done" ? "✅ "
+                   : goes_on      ? "📤 "
+                                  : "🛑 ") +
+               result_words(v, b) + "\n" + shown(b.course_title, 80) + ": " + shown(b.text, 100);
+    if (goes_on)
         out.rows.push_back({press("🛑 " + v.text(say("Stop")), "cast_stop_" + in_button(b.id))});
     else if (!b.is_under_way())
         out.rows.push_back({press(v.text(say("Back")), std::string(back_to_admin))});

@@ -31,4 +31,10 @@ inline button leading_to(const tools& with, const std::string& path, std::string
         with.site + (is_in_app ? "/app" : "") + path};
 }
 
+// Where the reader of a notice or a letter refuses its senders (storage/unasked_notices.hpp).
+inline std::string refusal_url(const tools& with, const base::uuid& token)
+{
+    return with.site + "/block-sender?token=" + base::to_string(token);
+}
+
 } // namespace coursegate::telegram_bot

@@ -66,6 +66,7 @@ struct tools
         [](const turn&, const std::string&) {};
 
     const base::keyring* keys = nullptr; // seal sign-in links while they wait to be sent
+    bool has_mail = false;               // a mail server is set up
 };
 
 struct turn

@@ -1,12 +1,15 @@
-// The mail queue's hooks for notices that go by mail.
+// The mail queue's hooks for notices and broadcasts that go by mail.
 #pragma once
+
+#include "handlers/conversation/turn.hpp"
 
 #include "coursegate/mail/queue.hpp"
 
 namespace coursegate::telegram_bot {
 
 // A letter goes to the address that its reader has at sending time, and is dropped if the reader has switched
-// mail off. Its outcome is stored with its notice and published.
-mail::queue_hooks letters_of_notices();
+// mail off. Its outcome is stored with its notice and published. The broadcaster reads the outcomes of
+// its letters from the queue. `with` outlives the hooks.
+mail::queue_hooks letters_of_notices(const tools& with);
 
 } // namespace coursegate::telegram_bot

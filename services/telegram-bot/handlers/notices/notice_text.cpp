@@ -216,7 +216,7 @@ void offer_refusal(const tools& with, const texts::voice& voice, const base::uui
     if (with.site.empty())
         return;
     const auto label = voice.text(say("Block this sender"));
-    const auto url = with.site + "/block-sender?token=" + base::to_string(token);
+    const auto url = refusal_url(with, token);
     by_telegram.rows.push_back({{label, button::kind::link, url}});
     by_mail.text += "\n" + label + ":\n" + url + "\n";
 }

@@ -84,7 +84,7 @@ void subscribe_notices(events::subscriptions& subs, tools& with)
 struct notice_sender::impl
 {
     impl(async::executor ex, tools& t, std::optional<mail::settings> m)
-        : with(t), has_mail(m.has_value()), letters(ex, t.db, std::move(m), letters_of_notices()), loops(ex)
+        : with(t), has_mail(m.has_value()), letters(ex, t.db, std::move(m), letters_of_notices(t)), loops(ex)
     {
         const auto& telling = loops.add("telling", [this] { return tell(); });
         with.db.on_commit(openings_topic, telling.waker());

@@ -87,6 +87,7 @@ constexpr auto audit_words = std::to_array<std::pair<std::string_view, std::stri
     {"question.close", say("A question was closed without an answer")},
     {"school.change", say("The look of the school was changed")},
     {"broadcast.send", say("A message to students was sent")},
+    {"broadcast.automate", say("An automatic letter was changed")},
     {"broadcast.stop", say("A message to students was stopped")},
     {"guest.invite", say("A guest was invited")},
     {"guest.make_link", say("An invitation link was made")},

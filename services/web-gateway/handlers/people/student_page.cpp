@@ -224,6 +224,7 @@ async::task<http::response> show_student(
         data["held_roles"].push_back({{"role", r.role}, {"role_course", course}, {"held_role", shown}});
     }
     data["roles"] = roles;
+    data["may_write"] = rights_of(who, right::students).changes_any();
     data["may_give_roles"] = rights_of(who).changes_all;
     data["may_let_in_again"] = about.may_let_in_again;
     data["ends_ways_in"] = about.roles.empty() && about.student.created_by.starts_with("user/");

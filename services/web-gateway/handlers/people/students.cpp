@@ -5,7 +5,6 @@
 #include "handlers/boundary/staff.hpp"
 #include "handlers/catalog/course_pages.hpp"
 #include "handlers/people/student_page.hpp"
-#include "handlers/sign_in/telegram_links.hpp"
 #include "storage/accounts/stepik_notes.hpp"
 #include "storage/accounts/users.hpp"
 #include "storage/catalog/catalog.hpp"
@@ -197,6 +196,7 @@ async::task<http::response> show_list(gateway& g, const visitor& who, const aske
     auto found = co_await g.db.snapshot(body);
     const page_words words(g.pages, who);
     const bool are_strangers = filter.shown == people_shown::without_account;
+    const auto& chosen = *std::ranges::find(chips, filter.shown, &chip::shown);
     nlohmann::json data;
     data["error"] = asked.error;
     data["words"] = filter.words;
@@ -220,7 +220,8 @@ async::task<http::response> show_list(gateway& g, const visitor& who, const aske
             {"sentence", sentence_of_leavers(words, people)}});
     if (are_strangers && !found.people.empty() && g.addresses.has_stepik_sign_in && !g.addresses.site.empty())
         data["invitation"]["letter"] = invitation(g, words);
-    data["bot"] = has_bot(g) && rights_of(who).changes_any() ? g.addresses.bot_link() : std::string();
+    if (rights_of(who).changes_any() && !are_strangers && filter.words.empty() && !found.people.empty())
+        data["write"] = "/admin/write?show=" + std::string(chosen.name);
     data["may_create"] = member_of(who).may_create_people();
     data["is_creating"] = !asked.error.empty() || !asked.newcomer.empty();
     data["newcomer"] = asked.newcomer;

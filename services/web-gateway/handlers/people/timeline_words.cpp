@@ -7,11 +7,27 @@
 
 #include <nlohmann/json.hpp>
 
+#include <array>
+
 namespace coursegate::web_gateway {
 namespace {
 
+// The outcomes of telegram.v_broadcast_recipients.
+constexpr auto letter_outcomes = std::to_array<std::pair<std::string_view, std::string_view>>({
+    {"letter.waiting", say("A letter is on its way")},
+    {"letter.by_telegram", say("A letter was sent by Telegram")},
+    {"letter.by_email", say("A letter was sent by e-mail")},
+    {"letter.unreachable", say("A letter could not reach the student")},
+    {"letter.limited", say("A letter was over the daily limit")},
+    {"letter.failed", say("A letter was not delivered, or nobody knows")},
+    {"letter.withdrawn", say("A letter was stopped")},
+});
+
 std::string in_words(const page_words& words, const std::string& what)
 {
+    for (const auto& [outcome, said] : letter_outcomes)
+        if (outcome == what)
+            return words.text(said);
     if (const auto title = events::title_of(what); !title.empty())
         return words.text(title);
     return deed_in_words(words, what);

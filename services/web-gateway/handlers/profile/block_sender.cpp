@@ -52,7 +52,10 @@ async::task<http::response> block_sender_page(gateway& g, http::request& request
 // A crash before COMMIT changes nothing. After COMMIT, a resent form finds the sender refused.
 async::task<http::response> block_sender_form(gateway& g, http::request& request)
 {
-    const auto token = token_in(http::query::parse(request.body).get("token").value_or(""));
+    // A mail program's one-click request (RFC 8058) has the token in the address.
+    const auto in_address = request.query.get("token");
+    const auto token =
+        token_in(in_address ? *in_address : http::query::parse(request.body).get("token").value_or(""));
     co_return co_await answer(g, request, token, true);
 }
 

@@ -75,6 +75,11 @@ constexpr db::statement select_timeline{"accounts.timeline_of", R"(
             target ~<~ ('user/' || $3::text || '0')))
         and ($6::timestamptz is null or (at, true, id) < ($6, $7::boolean, $8::bigint))
       order by at desc, id desc limit $5)
+    union all
+      (select started_at, true, -place, 'letter.' || outcome, '', '', course_id, null, subject, 1, null
+      from telegram.v_broadcast_recipients where user_id = $3 and ($1::boolean or course_id = any ($2::bigint[]))
+        and ($6::timestamptz is null or (started_at, true, -place) < ($6, $7::boolean, $8::bigint))
+      order by started_at desc limit $5)
     order by at desc, by_somebody desc, id desc limit $5)"};
 
 found_student read_student(const pqxx::row& r)

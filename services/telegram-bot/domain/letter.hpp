@@ -1,0 +1,44 @@
+// The words of an author's letter to students: the ready letters, and how a letter is filled in for one reader.
+#pragma once
+
+#include "domain/broadcast.hpp"
+
+#include "coursegate/texts/catalogue.hpp"
+
+#include <array>
+#include <string>
+#include <string_view>
+
+namespace coursegate::telegram_bot {
+
+struct letter_words
+{
+    std::string subject; // one line; may be empty
+    std::string text;    // plain, with the places {name}, {lesson} and {course}
+
+    bool operator==(const letter_words&) const = default;
+};
+
+// The audiences that have a ready letter, and can get it automatically.
+inline constexpr std::array occasions{audience::kind::stuck, audience::kind::away, audience::kind::finishing};
+bool is_occasion(audience::kind who);
+
+// For an audience that is no occasion: no subject, and only the greeting.
+letter_words ready_letter(const texts::catalogue& all, audience::kind who, std::string_view language);
+// Translates the subject and the text into `language`, each only if it is an unchanged ready one.
+letter_words translated(const texts::catalogue& all, letter_words written, std::string_view language);
+
+// Fills in the places. Without a name, the comma or blank before {name} goes too: "Hello, {name}!" → "Hello!".
+std::string filled_in(
+    std::string_view text, const std::string& name, const std::string& lesson, const std::string& course);
+
+// In characters. Telegram's apps cut a text of more than 4096 into several messages, mostly between paragraphs, so a
+// text of about that length may be only the first part of a longer one.
+inline constexpr std::size_t longest_letter = 3000;
+inline constexpr std::size_t longest_subject = 100;
+
+// Returns the words trimmed, with "\n" as line break. Throws site::refused naming "subject" or "text" if either is too
+// long, or the text is empty or has an unknown place.
+letter_words checked_letter(const letter_words& typed);
+
+} // namespace coursegate::telegram_bot

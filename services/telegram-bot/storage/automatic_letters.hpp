@@ -1,0 +1,34 @@
+// telegram.automatic_letters: for each course and occasion, whether a letter goes out by itself, and its words.
+#pragma once
+
+#include "domain/broadcast.hpp"
+
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+#include "coursegate/site/principal.hpp"
+
+#include <optional>
+#include <string>
+
+namespace coursegate::telegram_bot {
+
+struct automatic_letter
+{
+    std::int64_t course_id = 0;
+    audience::kind who = audience::kind::stuck;
+    bool is_on = false;
+    std::optional<std::string> subject{}, text{}; // nullopt: the ready one, in each reader's language
+    bool is_offer = false;
+    base::uuid changed_by{}; // counts as the writer
+};
+
+// A letter that nobody has set is off, and has the ready words.
+automatic_letter automatic_letter_of(db::transaction& tx, std::int64_t course_id, audience::kind who);
+// Also writes to the audit log. A letter that is on becomes due at once.
+void keep_automatic_letter(db::transaction& tx, const site::actor& by, const automatic_letter& a);
+
+// A letter that is on and was last checked ten minutes ago; nullopt if there is none. Marks it as checked, and locks it
+// against other instances until the transaction ends.
+std::optional<automatic_letter> take_due_automatic_letter(db::transaction& tx);
+
+} // namespace coursegate::telegram_bot
