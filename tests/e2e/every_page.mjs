@@ -8,7 +8,7 @@ import { walkForms, walkRefusals } from './dead_ends.mjs';
 import { signIn } from './sign_in.mjs';
 
 const [site, pictures, what] = process.argv.slice(2);
-const { email, code, course, lesson, student, other, redrive, routes, notices, others } = JSON.parse(what);
+const { email, code, course, lesson, student, other, redrive, routes, notices, letter, others } = JSON.parse(what);
 await mkdir(pictures, { recursive: true });
 
 // What answers with something else than a page of its own.
@@ -22,13 +22,14 @@ const notPages = [
   /^\/login\/(google|telegram|stepik)/, // off without their settings; tests/e2e/identities
   /^\/(assets\/|openapi\.yaml|healthz|me$|profile\/data$|dashboard\/courses$)/,
 ];
-const filled = { '{course_id}': course, '{lesson_id}': lesson, '{id}': { lessons: lesson, students: student }, '{redrive_id}': redrive, '{provider}': 'transfer' };
+const filled = { '{course_id}': course, '{lesson_id}': lesson, '{id}': { lessons: lesson, students: student, letters: letter }, '{redrive_id}': redrive, '{provider}': 'transfer' };
 const queries = {
   '/admin/trouble/failures': `course=${course}&for=itself&reason=`,
   '/admin/trouble/buyers': `course=${course}`,
   '/admin/numbers/students': `course=${course}&show=enrolled`,
   '/admin/courses/connect': `course=${course}`,
   '/admin/students/{id}/merge': `from=${other}`,
+  '/admin/write': 'show=stuck',
   '/block-sender': `token=${notices[1]}`,
   '/login/password/set': 'token=unknown',
   '/profile/email/confirm': 'token=unknown',

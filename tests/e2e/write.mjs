@@ -1,0 +1,127 @@
+// Letters to students, a part of tests/e2e/staff with a mail server of its own: node write.mjs SITE PICTURES WHAT
+// Of the four students who are stuck, Olga has the bot, Petro and Rita have only e-mail, and Sam wants no letters.
+import assert from 'node:assert/strict';
+import { SMTPServer } from 'smtp-server';
+import { assertAccessibleOn } from './axe.mjs';
+import { onEachScreen } from './browser.mjs';
+import { signIn } from './sign_in.mjs';
+
+const [site, pictures, what] = process.argv.slice(2);
+const { port, chat, lesson, author, rita } = JSON.parse(what);
+
+const mails = [];
+const decoded = (text) => Buffer.from(text.replace(/=\r\n/g, '').replace(/=([0-9A-F]{2})/g, (_, hex) =>
+  String.fromCharCode(Number.parseInt(hex, 16))), 'latin1').toString('utf8');
+const server = new SMTPServer({
+  authOptional: true,
+  disabledCommands: ['STARTTLS'],
+  async onData(stream, session, done) {
+    const [head, ...body] = Buffer.concat(await stream.toArray()).toString().split('\r\n\r\n');
+    mails.push({ to: session.envelope.rcptTo[0].address.split('@')[0], head, text: decoded(body.join('\r\n\r\n')) });
+    done();
+  },
+});
+await new Promise((listening) => { server.listen(port, '127.0.0.1', listening); });
+const inTelegram = async () => (await (await fetch(chat)).json()).messages.filter((m) => m.text?.includes('Hello, Olga!') && m.text.includes('hard one'));
+
+async function waitUntilSent(page, result) {
+  for (let tries = 0; !await page.getByRole('status').getByText(result).isVisible(); ++tries) {
+    assert.ok(tries < 200, `the page says: ${await page.getByRole('status').textContent()}`);
+    await page.waitForTimeout(300);
+    await page.reload();
+  }
+}
+
+async function writeToTheStuck(page, look) {
+  let clicks = 0;
+  page.on('framenavigated', () => { clicks += 1; });
+  await page.getByRole('link', { name: 'Write to them' }).click();
+  await page.getByText("4 students: 1 by Telegram, 2 by e-mail, 1 can't be reached").waitFor();
+  await look('ready');
+  const [sent] = await Promise.all([page.waitForRequest((r) => r.method() === 'POST'), page.getByRole('button', { name: 'Send to 3 students' }).click()]);
+  await page.getByRole('heading', { name: 'Can I help?', level: 1 }).waitFor();
+  assert.equal(clicks, 2);
+  console.log(`from Today to the letter for all who are stuck: ${clicks} clicks`);
+  const again = await page.evaluate((body) => Promise.all([1, 2].map(async () =>
+    (await fetch('/admin/write', { method: 'POST', body: new URLSearchParams(body) })).url)), sent.postData());
+  assert.deepEqual(again, [page.url(), page.url()]);
+  await waitUntilSent(page, "Sent: 1 by Telegram, 2 by e-mail, 1 can't be reached.");
+  await look('sent');
+
+  const [message, ...more] = await inTelegram();
+  assert.equal(more.length, 0);
+  assert.match(JSON.stringify(message.reply_markup), new RegExp(`/lessons/${lesson}".*block-sender`));
+  assert.deepEqual(mails.map((m) => m.to).sort(), ['petro', 'rita']);
+  const petro = mails.find((m) => m.to === 'petro');
+  assert.match(petro.text, new RegExp(`^Вітаю, Petro![^]*Перейти до уроку:\\s+${site}/lessons/${lesson}`));
+  assert.ok(petro.head.includes(`Reply-To: <${author.email}>`) && petro.head.includes('List-Unsubscribe-Post: List-Unsubscribe=One-Click'));
+
+  // Petro's mail program unsubscribes.
+  const refused = await fetch(petro.head.match(/List-Unsubscribe: <(.*)>/)[1], { method: 'POST', body: new URLSearchParams('List-Unsubscribe=One-Click') });
+  assert.equal(refused.status, 200);
+  await page.goto(`${site}/admin/students?show=stuck`);
+  await page.getByRole('link', { name: 'Write to them' }).click();
+  await page.getByText("4 students: 1 by Telegram, 1 by e-mail, 2 can't be reached").waitFor();
+  await page.getByText('2 of them have had a letter about this already.').waitFor();
+}
+
+async function offerToRita(page, look) {
+  await page.goto(`${site}/admin/students/${rita.id}`);
+  await page.getByText('Timeline', { exact: true }).click();
+  await page.getByText('A letter was sent by e-mail: Can I help?').waitFor();
+  await page.getByRole('link', { name: 'Write a letter' }).click();
+  await page.getByText('Change the letter').click();
+  await page.getByLabel('Text of the letter').fill('Hello, {nmae}! Half price until Friday.');
+  await page.getByLabel('The letter offers something').check();
+  await page.getByRole('button', { name: 'Preview' }).click();
+  await page.getByRole('alert').getByText('misspelt').waitFor();
+  await look('refused');
+  await page.getByLabel('Text of the letter').fill('Hello, {name}! Half price until Friday.');
+  await page.getByRole('button', { name: 'Preview' }).click();
+  await page.getByText("1 student: 1 can't be reached").waitFor();
+  assert.equal(await page.getByRole('button', { name: /^Send/ }).count(), 0);
+
+  const hers = await (await page.context().browser().newContext({ locale: 'en-GB' })).newPage();
+  await signIn(hers, site, '/profile', rita);
+  const box = hers.getByLabel('I agree to get offers');
+  assert.equal(await box.isChecked(), false);
+  await box.check();
+  await hers.locator('#notices').getByRole('button', { name: 'Save' }).click();
+  await hers.getByText('Saved.').waitFor();
+  await hers.context().close();
+
+  await page.reload();
+  await page.getByText('Change the letter').click();
+  await page.getByLabel('Subject').fill('Until Friday');
+  await page.getByRole('button', { name: 'Send to 1 student' }).click();
+  await page.getByText('You have changed the letter, so it is not sent yet.').waitFor();
+  await page.getByRole('button', { name: 'Send to 1 student' }).click();
+  await waitUntilSent(page, 'Sent: 1 by e-mail.');
+  assert.deepEqual(mails.slice(2).map((m) => `${m.to} ${m.text.split('\r\n')[0]}`), ['rita Hello, Rita! Half price until Friday.']);
+}
+
+// Tom has not been seen for 20 days, Ulla for two years.
+async function switchOn(page, look) {
+  await page.goto(`${site}/admin/letters`);
+  await look('history');
+  await page.getByRole('link', { name: 'Automatic letters' }).click();
+  await page.locator('#stuck').getByText('it would go to 0 students now').waitFor();
+  await page.locator('#away').getByText('it would go to 1 student now').waitFor();
+  await look('automatic');
+  await page.locator('#away').getByRole('button', { name: 'Switch on' }).click();
+  await page.locator('#away').getByText('This letter is on.').waitFor();
+  await page.goto(`${site}/admin/letters`);
+  await page.getByRole('link', { name: 'Shall we go on?' }).click();
+  await waitUntilSent(page, 'Sent: 1 by e-mail.');
+  assert.deepEqual(mails.slice(3).map((m) => m.to), ['tom']);
+}
+
+await onEachScreen(site, async (page, screen) => {
+  const look = async (name) => {
+    await assertAccessibleOn(screen, page, name);
+    await page.screenshot({ path: `${pictures}/write-${screen}-${name}.png`, fullPage: true, scale: 'css' });
+  };
+  await signIn(page, site, '/admin', author);
+  for (const step of screen === 'desk' ? [writeToTheStuck] : [offerToRita, switchOn]) await step(page, look);
+}, [/400 \(Bad Request\)/, /422/]); // and a code alone opens no account with a role
+server.close();
