@@ -161,6 +161,12 @@ TEST_CASE("Today and the menu show money, waiting work and faults, each to who h
     CHECK_FALSE(
         s.clara.get("/admin").says("Sales:")); // a seller's money needs the right in all of its courses
 
+    s.g.sql("insert into accounts.student_ends (user_id, course_id, access_until) values ('" + s.anna +
+            "', 5, now() + interval '8 days')");
+    CHECK_FALSE(s.boris.get("/admin").says("Access ends"));
+    s.g.sql("update accounts.student_ends set access_until = now() + interval '6 days'");
+    CHECK(s.boris.get("/admin").says("Access ends for 1 student within a week"));
+
     const auto told = s.g.call("GET", "/v1/today?lang=ru");
     CHECK(told.at("/lines/0/sentence") ==
           "Продажи: 3 заказа на 5\u00a0970\u00a0₽ + 250\u00a0★");

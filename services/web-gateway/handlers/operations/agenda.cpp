@@ -5,6 +5,7 @@
 #include "handlers/boundary/menu.hpp"
 #include "handlers/boundary/staff.hpp"
 #include "handlers/operations/fault_words.hpp"
+#include "storage/operations/calendar.hpp"
 #include "storage/operations/slice_lines.hpp"
 #include "storage/people/people_list.hpp"
 
@@ -25,6 +26,7 @@ namespace {
 constexpr int stuck_named = 3;
 constexpr int faults_named = 3;
 constexpr std::chrono::hours ends_within{7 * 24};
+constexpr int most_ends = 1000; // entries of the calendar
 
 // "Today 14 students studied, 9 passed a lesson, 1 is stuck"
 std::string headline_of(const page_words& words, const day_so_far& today, int stuck)
@@ -155,14 +157,23 @@ struct agenda_writer
                                   say("{n} students have not come for two weeks"), people));
     }
 
-    void add_ends(const near_ends& ends) const
+    void add_ends(db::transaction& tx, const std::vector<std::int64_t>& courses) const
     {
-        if (!ends.first)
+        student_scope scope;
+        scope.everybody = false;
+        scope.courses = courses;
+        const auto near = endings(
+            tx, scope, {words.now(), words.seen_by.time_zone, most_ends, 0, words.now() + ends_within});
+        std::int64_t n = 0;
+        for (const auto& e : near)
+            n += e.people;
+        if (n == 0)
             return;
+        const auto first = std::ranges::min_element(near, {}, &ending::at)->at;
         lines.push_back({"ends",
             words.plural(say("Access ends for {n} student within a week"),
-                say("Access ends for {n} students within a week"), ends.students),
-            words.text(say("The first end: {when}"), {{"when", words.last_day_or_moment(*ends.first)}}),
+                say("Access ends for {n} students within a week"), n),
+            words.text(say("The first end: {when}"), {{"when", words.last_day_or_moment(first)}}),
             {{words.text(say("See who")), "/admin/calendar"}}});
     }
 };
@@ -186,7 +197,7 @@ agenda read_agenda(db::transaction& tx, const visitor& who, const page_words& wo
     writer.add_slice_lines(tx, days.at(days.size() - 2));
     writer.add_stuck(stuck);
     writer.add_away(count_people(tx, out.courses).away);
-    writer.add_ends(find_near_ends(tx, out.courses, words.now() + ends_within));
+    writer.add_ends(tx, out.courses);
     std::ranges::stable_partition(out.lines, &agenda_line::is_news);
     return out;
 }

@@ -24,7 +24,7 @@ constexpr db::statement select_endings{"accounts.endings", R"(
       select 'course' as kind, '' as cause, g.user_id, c.course_id, c.access_until as until from courses c
       left join lateral (select distinct user_id from access.v_grants
         where course_id = c.course_id and state = 'confirmed') g on true
-      where c.access_until > $4
+      where c.access_until > $4 and ($8::timestamptz is null or c.access_until <= $8)
       union all select e.kind, e.cause, e.user_id, e.course_id, e.until from of_videos e join courses c using (course_id)
       where e.until > $4 and coalesce(e.until <= c.access_until, true) and not exists (
         select from access.v_entitlements n where n.user_id = e.user_id and n.course_id = e.course_id
@@ -36,7 +36,8 @@ constexpr db::statement select_endings{"accounts.endings", R"(
     days as (
       select to_char((until - interval '1 second') at time zone $5, 'YYYY-MM-DD') as day, min(until) as at, course_id, kind,
         cause, count(distinct user_id)::int as people, array_agg(user_id) filter (where kind <> 'course') as user_ids
-      from ends where until < '2200-01-01' group by 1, course_id, kind, cause order by 1, course_id, kind, cause limit $6)
+      from ends where until <= coalesce($8, '2200-01-01')
+      group by 1, course_id, kind, cause order by 1, course_id, kind, cause limit $6)
     select day, at, course_id, course_title, kind, cause, people,
       (select coalesce(json_agg(json_build_array(id, name, email)), '[]') from (
         select id, concat_ws(' ', nullif(first_name, ''), nullif(last_name, '')) as name, email
@@ -50,7 +51,7 @@ std::vector<ending> endings(db::transaction& tx, const student_scope& scope, con
 {
     std::vector<ending> out;
     for (const auto& r : tx.exec(select_endings, scope.everybody, scope.courses, scope.creator, filter.from,
-             filter.time_zone, filter.limit, filter.names))
+             filter.time_zone, filter.limit, filter.names, filter.to))
     {
         auto& e = out.emplace_back(db::read<ending>(r));
         for (const auto& p : nlohmann::json::parse(db::get<std::string>(r, "named")))

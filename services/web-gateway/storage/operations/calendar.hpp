@@ -9,6 +9,7 @@
 #include "coursegate/db/pool.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -38,8 +39,9 @@ struct ending_filter
 {
     base::time_point from{}; // ends after this time
     std::string time_zone;
-    int limit = 0; // of the result
-    int names = 0; // of each entry
+    int limit = 0;                        // of the result
+    int names = 0;                        // of each entry
+    std::optional<base::time_point> to{}; // no ends after this time
 };
 
 // By day. Leaves out an end that closes nothing: the course ends before it, or an entitlement goes on after it.

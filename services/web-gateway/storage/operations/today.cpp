@@ -6,7 +6,6 @@ namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(
     latest_pass, (), (event_id, stepik_user_id, user_id, email, name, lesson_title, lessons))
-BOOST_DESCRIBE_STRUCT(near_ends, (), (students, first))
 
 namespace {
 
@@ -21,12 +20,6 @@ constexpr db::statement count_passed{"accounts.passed_since", R"(
 constexpr db::statement select_days{"accounts.passes_per_day", R"(
     select width_bucket(recorded_at, $2::timestamptz[]) as nth, count(*)::int as passes from accounts.fresh_passes
     where recorded_at >= ($2::timestamptz[])[1] and course_id = any ($1::bigint[]) group by nth)"};
-
-constexpr db::statement select_near_ends{"access.near_ends", R"(
-    select count(distinct user_id)::int as students, min(until) as first
-    from (select user_id, max(coalesce(until, 'infinity')) as until from access.v_entitlements
-      where course_id = any ($1::bigint[]) group by user_id, course_id) last
-    where until > now() and until <= $2)"};
 
 // Looks at the last 500 passes, so the cost does not grow with the log.
 constexpr db::statement select_latest{"accounts.latest_passes", R"(
@@ -66,12 +59,6 @@ day_so_far read_today(
             out.passes[nth - 1] = db::get<int>(r, "passes");
     }
     return out;
-}
-
-near_ends find_near_ends(
-    db::transaction& tx, const std::vector<std::int64_t>& courses, base::time_point until)
-{
-    return db::read<near_ends>(tx.exec(select_near_ends, courses, until)[0]);
 }
 
 std::vector<latest_pass> latest_passes(

@@ -24,15 +24,6 @@ struct day_so_far
 day_so_far read_today(
     db::transaction& tx, const std::vector<std::int64_t>& courses, const std::vector<base::time_point>& days);
 
-struct near_ends
-{
-    int students = 0; // whose purchase or invitation ends, and who have no later one
-    std::optional<base::time_point> first{};
-};
-// The ends of access between now and `until`.
-near_ends find_near_ends(
-    db::transaction& tx, const std::vector<std::int64_t>& courses, base::time_point until);
-
 struct latest_pass
 {
     base::uuid event_id{};
