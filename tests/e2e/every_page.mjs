@@ -95,6 +95,8 @@ async function sellSomething(page) {
   await page.goto(`${site}/admin/sales/orders/${filled['{order}']}`);
   await page.getByRole('button', { name: 'It has arrived' }).click();
   await page.getByRole('heading', { name: /: paid$/ }).waitFor();
+  await page.getByRole('link', { name: 'Write a letter' }).click();
+  await page.getByRole('heading', { name: 'Letter: Anna' }).waitFor();
   await page.goto(`${site}/work`);
   const file = page.getByLabel('File', { exact: true });
   await file.setInputFiles({ name: 'large.zip', mimeType: 'application/zip', buffer: Buffer.alloc(5 * 1024 * 1024 + 1) });

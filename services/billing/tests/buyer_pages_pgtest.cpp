@@ -275,11 +275,16 @@ TEST_CASE("no address orders anything, and a buyer's choice survives sign-in and
     CHECK(s.one("select count(*) from billing.orders") == "0");
 
     s.gateway.post(s.anna, path + "/order",
-        {{"once", "x"}, {"way", "crypto_pay USDT 20000000"}, {"lesson", s.value_of(page, "lesson")}});
+        {{"once", "x"}, {"way", "crypto_pay USDT 20000000"}, {"lesson", s.value_of(page, "lesson")},
+            {"wants_offers", "on"}});
     const auto to = s.buys(s.shown(path)); // in a tab that knows no lesson
     s.there.pay(s.object());
     s.look();
     CHECK(says(s.shown(to), "href=\"/lessons/502?course=5\" data-plays=\"lesson\" data-starts"));
+    // The box for offers is empty at first, and only the order in which it was ticked keeps its words.
+    CHECK(says(page, "name=\"wants_offers\">"));
+    CHECK(s.one("select string_agg(left(words, 21), '') from billing.v_offer_consents") ==
+          "I agree to get offers");
 }
 
 TEST_CASE("a program's order says how its videos open, and is refused if that has changed", "[buyer]")

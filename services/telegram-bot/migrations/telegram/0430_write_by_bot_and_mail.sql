@@ -86,7 +86,7 @@ returns table (user_id uuid, course_id bigint, last_viewed timestamptz) language
         join accounts.v_students s on s.stepik_user_id = e.stepik_user_id and not exists (
             select from accounts.v_stepik_notes n where n.user_id = s.user_id and e.course_id <> all (n.courses))
         where kind <> 'one' and e.course_id = any (readers.courses) and e.left_at is null and not e.is_teacher
-            and not exists (select from catalog.v_access_ends a where a.course_id = e.course_id and a.access_until <= now())
+            and e.course_id <> all (array(select a.course_id from catalog.v_access_ends a where a.access_until <= now()))
             and not exists (select from accounts.v_student_ends a
                 where a.user_id = s.user_id and a.course_id = e.course_id and a.access_until <= now())
             and case when kind = 'quiet'
