@@ -88,7 +88,7 @@ constexpr db::statement claim_lock{"access.claim_lock", R"(
       where l.due_at <= now() and l.course_id = any($1::bigint[]) and not (untried.is_first and l.is_wanted and exists
         (select from locks o where o.course_id = l.course_id and o.purpose = 'students' and o.is_wanted
           and o.position < l.position))
-        and not (l.purpose = 'students' and l.is_wanted and l.subscription_code is null and exists
+        and not (l.purpose = 'students' and l.is_wanted and l.ready_at is null and exists
           (select from locks o where o.course_id = l.course_id and o.left_former and o.is_wanted and (
             exists (select from dirty d join grants g using (user_id) where g.course_id = o.course_id
               and g.lesson_id = o.lesson_id and g.subscription_code = o.former_code and g.state = 'confirmed')
