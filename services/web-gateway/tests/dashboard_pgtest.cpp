@@ -541,6 +541,7 @@ TEST_CASE("what is kept of a course is never older than the database, whoever ch
     CHECK(has(about(c.dashboard(), 504), "Solve all tasks, and the video opens"));
     c.g.sql("delete from catalog.lesson_media where lesson_id = 504");
     CHECK(has(about(c.dashboard(), 504), "“Exercises” has no video yet."));
+    CHECK(c.b.get("/lessons/504").says("aria-label=\"no video yet\"><use href=\"#icon-no_video\"/>"));
 }
 
 TEST_CASE("a lesson that a person closed before it was open says so, and what was written for the student")

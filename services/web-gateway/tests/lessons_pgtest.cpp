@@ -107,6 +107,17 @@ TEST_CASE("a lesson is a place: the lessons beside it, the next video at its end
     CHECK_FALSE(sent.says("Of another student"));
     CHECK_FALSE(c.b.get("/lessons/502").says("loops.py"));
 
+    c.g.sql(
+        "insert into fulfilment.packages (package_id, course_id, title, units_a_day, lease_seconds, most_tries, retry_seconds)"
+        " select item_id, 5, title, 1, 60, 1, 0 from fixture.v_goods;"
+        "insert into fulfilment.buyer_days select user_id, item_id, current_date, now() + interval '1 hour' from fixture.v_bought_goods;"
+        "insert into fulfilment.tasks (task_id, package_id, order_id, user_id, day)"
+        " select gen_random_uuid(), item_id, order_id, user_id, current_date from fixture.v_bought_goods");
+    CHECK(c.b.get("/lessons/501").says("That is all for today."));
+    CHECK_FALSE(c.b.get("/lessons/501").says("href=\"/work?package=p"));
+    c.g.sql("update fulfilment.buyer_days set ends_at = now()");
+    CHECK(c.b.get("/lessons/501").says("Send your work"));
+
     c.g.sql("update fixture.v_bought_goods set until = now()"); // the answer stays
     const auto later = c.b.get("/lessons/501");
     CHECK(later.says("loops.py"));
