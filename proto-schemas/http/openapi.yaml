@@ -13,7 +13,7 @@ info:
     * **Keys.** People make keys for their own programs on the site (`/profile/api-keys`): `Authorization: Bearer cgk_…`. A
       key needs the scope that an operation names in `x-scope` (`none`: no key will do), and reaches as far as its
       owner's roles: authors see and change their courses and the people in them, support sees everything, ops repairs,
-      an admin does all. What a caller does not see is not found (404), what it may not do is forbidden (403).
+      an admin does all, and a member of a course's team what the author has ticked. What a caller does not see is not found (404), what it may not do is forbidden (403).
     * **Daemons.** A daemon of Coursegate has a token of its own (`DAEMON_TOKENS`). The token opens the operations
       that the daemon's `slice.json` lists under `calls`; all others are forbidden (403). The daemon names in `X-Actor` the person
       it speaks for, by user id: the bot somebody who has linked Telegram, monitor its canary student. Your own programs use keys.
@@ -2406,6 +2406,185 @@ paths:
                     videos:
                       - {boom_media: HOP3CJoH, title: Loops}
         '304': {$ref: '#/components/responses/NotModified'}
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/CourseNotFound'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
+  /v1/courses/{course_id}/team:
+    parameters:
+      - $ref: '#/components/parameters/CourseId'
+    get:
+      tags: [courses]
+      operationId: getTeam
+      x-scope: read
+      summary: Who works in the course with its author, and who is invited
+      responses:
+        '200':
+          description: As it is now.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Team'}
+              example: &team
+                members:
+                  - {user_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e8f, name: Olga Petrova, email: olga@example.org, rights: [students, homework], has_joined: true}
+                invitations: []
+        '304': {$ref: '#/components/responses/NotModified'}
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/CourseNotFound'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
+  /v1/courses/{course_id}/team/invitations:
+    parameters:
+      - $ref: '#/components/parameters/CourseId'
+    post:
+      tags: [courses]
+      operationId: inviteToTeam
+      x-scope: courses
+      summary: Make a link that invites one person
+      description: |
+        The link is good for two days. The person signs in and accepts; then the author confirms on the site. No key confirms.
+      parameters:
+        - $ref: '#/components/parameters/Actor'
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [rights]
+              properties:
+                rights: {$ref: '#/components/schemas/TeamRights'}
+                reason: {$ref: '#/components/schemas/Reason'}
+            example: {rights: [students, homework]}
+      responses:
+        '201':
+          description: Only this answer has the link.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/TeamInvitation'}
+              example:
+                id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e90
+                rights: [students, homework]
+                expires_at: '2026-03-04T10:00:00Z'
+                accepted_by: null
+                link: https://school.example/invitation-to-team/3f2a
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/CourseNotFound'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
+  /v1/courses/{course_id}/team/invitations/{id}:
+    parameters:
+      - $ref: '#/components/parameters/CourseId'
+      - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+    delete:
+      tags: [courses]
+      operationId: withdrawTeamInvitation
+      x-scope: courses
+      summary: Withdraw an invitation, accepted or not
+      parameters:
+        - $ref: '#/components/parameters/Actor'
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                reason: {$ref: '#/components/schemas/Reason'}
+            example: {reason: The term is over}
+      responses:
+        '200':
+          description: The team afterwards.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Team'}
+              example: *team
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/CourseNotFound'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
+  /v1/courses/{course_id}/team/members/{id}:
+    parameters:
+      - $ref: '#/components/parameters/CourseId'
+      - $ref: '#/components/parameters/UserId'
+    put:
+      tags: [courses]
+      operationId: putTeamMember
+      x-scope: none
+      summary: Put a person into the team, or replace the person's rights
+      description: |
+        `sales`, `refunds` and `large_codes` are given in the name of the course's first author. An unknown person is 404
+        `user_not_found`.
+      parameters:
+        - $ref: '#/components/parameters/Actor'
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [rights]
+              properties:
+                rights: {$ref: '#/components/schemas/TeamRights'}
+                reason: {$ref: '#/components/schemas/Reason'}
+            example: {rights: [students, homework]}
+      responses:
+        '200':
+          description: The team afterwards.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Team'}
+              example: *team
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/CourseNotFound'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+    delete:
+      tags: [courses]
+      operationId: removeTeamMember
+      x-scope: courses
+      summary: Remove a person from the team
+      description: Revokes the person's keys with a scope that no right of theirs needs any more.
+      parameters:
+        - $ref: '#/components/parameters/Actor'
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                reason: {$ref: '#/components/schemas/Reason'}
+            example: {reason: The term is over}
+      responses:
+        '200':
+          description: The team afterwards.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Team'}
+              example: *team
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
@@ -5317,6 +5496,40 @@ components:
         path: {type: string, description: On this site.}
         url: {type: string, nullable: true, description: 'The whole address; null where APP_URL is not set.'}
         expires_at: {$ref: '#/components/schemas/Time'}
+    TeamRights:
+      type: array
+      description: |
+        `sales`, `refunds` and `large_codes` hold in all courses of the author who gave them. `sign_in_links` needs `students`;
+        `refunds` and `large_codes` need `sales`; `exports` needs one of the two.
+      items: {type: string, enum: [students, homework, course, sales, sign_in_links, exports, refunds, large_codes, free_access]}
+    TeamInvitation:
+      type: object
+      additionalProperties: false
+      required: [id, rights, expires_at, accepted_by]
+      properties:
+        id: {type: string, format: uuid}
+        rights: {$ref: '#/components/schemas/TeamRights'}
+        expires_at: {type: string, format: date-time}
+        accepted_by: {type: string, nullable: true, description: The name of the person who waits to be confirmed.}
+        link: {type: string}
+    Team:
+      type: object
+      additionalProperties: false
+      required: [members, invitations]
+      properties:
+        members:
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [user_id, name, email, rights, has_joined]
+            properties:
+              user_id: {type: string, format: uuid}
+              name: {type: string}
+              email: {type: string, description: Empty for an account without one.}
+              rights: {$ref: '#/components/schemas/TeamRights'}
+              has_joined: {type: boolean, description: False for a person who has only `sales` from the team of another course.}
+        invitations: {type: array, items: {$ref: '#/components/schemas/TeamInvitation'}}
     RoleName: {type: string, enum: [author, support, ops, admin]}
     UserRoles:
       type: object

@@ -12,6 +12,7 @@
 #include "storage/help/questions.hpp"
 #include "storage/people/imports.hpp"
 #include "storage/people/invitation_letters.hpp"
+#include "storage/people/team_invitations.hpp"
 #include "storage/requests.hpp"
 #include "storage/sign_in/email_sign_ins.hpp"
 #include "storage/sign_in/mini_app.hpp"
@@ -62,6 +63,7 @@ async::task<void> purge(db::pool& db)
     co_await purge_one(db, "stepik_proofs", purge_stepik_proofs);
     co_await purge_one(db, "left_chats", purge_left_chats);
     co_await purge_one(db, "questions", purge_questions);
+    co_await purge_one(db, "team_invitations", purge_team_invitations);
     co_await purge_one(db, "imports", purge_imports);
     co_await purge_one(db, "invitation_letters", purge_invitation_letters);
     co_await purge_one(db, "way_in_notices", purge_way_in_notices);

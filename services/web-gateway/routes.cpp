@@ -54,6 +54,9 @@
 #include "handlers/people/student_page.hpp"
 #include "handlers/people/students.hpp"
 #include "handlers/people/students_csv.hpp"
+#include "handlers/people/team_api.hpp"
+#include "handlers/people/team_invitation_page.hpp"
+#include "handlers/people/team_pages.hpp"
 #include "handlers/people/undo_form.hpp"
 #include "handlers/people/users_api.hpp"
 #include "handlers/profile/api_key_pages.hpp"
@@ -229,6 +232,16 @@ std::vector<http::route> routes(gateway& g)
             tools(grants, reach::a_course, right::students, close_leavers_route), a_table},
         {"GET", "/v1/courses/{course_id}/gains",
             tools(read, reach::a_course, right::course, rule_gains_route)},
+
+        // A course's team
+        {"GET", "/v1/courses/{course_id}/team", tools(read, reach::a_course, right::owner, team_route)},
+        {"POST", "/v1/courses/{course_id}/team/invitations",
+            tools(courses, reach::a_course, right::owner, team_invite_route)},
+        {"DELETE", "/v1/courses/{course_id}/team/invitations/{id}",
+            tools(courses, reach::a_course, right::owner, team_withdraw_route)},
+        {"PUT", "/v1/courses/{course_id}/team/members/{id}", admin(put_member_route)},
+        {"DELETE", "/v1/courses/{course_id}/team/members/{id}",
+            tools(courses, reach::a_course, right::owner, remove_member_route)},
 
         // What other daemons are asked to do
         {"POST", "/v1/grants", tools(grants, reach::own, right::students, grant_route)},
@@ -477,7 +490,16 @@ std::vector<http::route> routes(gateway& g)
         {"GET", "/admin/courses/{course_id}/rules", for_staff(g, right::course, rules_page)},
         {"POST", "/admin/courses/{course_id}/rules", for_staff(g, right::course, rule_form)},
 
-        // The admin area: where events go to
+        // The admin area: a course's team
+        {"GET", "/admin/courses/{course_id}/team", for_staff(g, right::member, team_page)},
+        {"POST", "/admin/courses/{course_id}/team/invitations", for_staff(g, right::owner, team_invite_form)},
+        {"POST", "/admin/courses/{course_id}/team/invitations/{id}",
+            for_staff(g, right::owner, team_decision_form)},
+        {"POST", "/admin/courses/{course_id}/team/members/{id}",
+            for_staff(g, right::owner, team_member_form)},
+        {"POST", "/admin/courses/{course_id}/team/leave", for_staff(g, right::member, leave_team_form)},
+        {"GET", "/invitation-to-team/{secret_code}", for_visitor(g, team_invitation_page)},
+        {"POST", "/invitation-to-team/{secret_code}", for_visitor(g, accept_team_form)},
 
         // Signing in
         {"GET", "/login", open(login_page)},

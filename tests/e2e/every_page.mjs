@@ -201,6 +201,11 @@ try {
     await page.getByRole('button', { name: 'Send again' }).waitFor();
     filled['{id}'].webhooks = new URL(page.url()).pathname.split('/').pop();
 
+    await page.goto(`${site}/admin/courses/${course}/team`);
+    if (!await page.getByRole('button', { name: 'Make the link' }).isVisible()) await page.getByText('Invite to the team').click();
+    await page.getByRole('button', { name: 'Make the link' }).click();
+    filled['{secret_code}'] = (await page.locator('#team-link').inputValue()).split('/').pop();
+
     await page.goto(`${site}/admin/guests/new-link`);
     await page.getByRole('button', { name: 'Make the link' }).click();
     filled['{secret_token}'] = (await page.getByLabel('The link alone').inputValue()).split('/').pop();

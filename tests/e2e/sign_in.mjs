@@ -4,7 +4,7 @@ import { passSecondFactor } from './second_factor.mjs';
 
 const operator = 'integration-token-0123456789abcdef'; // tests/integration/world.py
 
-async function signInByLink(page, site, email) {
+export async function signInByLink(page, site, email) {
   const made = await fetch(`${site}/v1/sign-in-links`, { method: 'POST', body: JSON.stringify({ user: email }),
     headers: { Authorization: `Bearer ${operator}`, 'Content-Type': 'application/json' } });
   await page.goto(site + (await made.json()).path);

@@ -1,11 +1,5 @@
 // A daemon's token does what its slice.json declares and nothing else: every token on every route.
-#include "classroom.hpp"
-#include "played_daemon.hpp"
-
-#include "handlers/forward/forward.hpp"
-#include "routes.hpp"
-
-#include "coursegate/slices/slices.hpp"
+#include "whole_site.hpp"
 
 #include <algorithm>
 #include <regex>
@@ -21,29 +15,14 @@ std::string token_of_daemon(const std::string& service)
     return "test-token-of-" + service;
 }
 
-// The real routes of all daemons, which all lead to `one`.
-std::vector<inner_daemon> all_played_by(const played_daemon& one)
-{
-    std::vector<inner_daemon> out;
-    for (const auto& slice : slices::all()) {
-        out.push_back(one.declared());
-        out.back().name = slice.service;
-        out.back().routes = slice.routes;
-        out.back().navigation.clear();
-    }
-    return out;
-}
-
 // Emil is an admin, has linked Telegram, has opened the bot's commands, and is the canary: if a token is refused
 // for this person, the reason is the route.
-struct whole_site : classroom
+struct site_of_daemons : whole_site
 {
-    played_daemon behind{g.executor()};
-    second_gateway site{g, played{nullptr, {}, nullptr, all_played_by(behind)}};
     browser program{g, site.port()};
     std::string emil = member("emil@example.net", "555555555", R"({"role": "admin"})");
 
-    whole_site()
+    site_of_daemons()
     {
         link_telegram(emil);
         site.wiring().canary_student = "Emil@example.net";
@@ -51,16 +30,6 @@ struct whole_site : classroom
         site.wiring().daemons.clear();
         for (const auto& slice : slices::all())
             site.wiring().daemons.push_back({slice.service, base::secret(token_of_daemon(slice.service))});
-    }
-
-    // Method and pattern.
-    std::vector<std::pair<std::string, std::string>> every_route()
-    {
-        std::vector<std::pair<std::string, std::string>> out;
-        inner_daemons daemons(g.executor(), all_played_by(behind));
-        for (const auto& r : with_inner_routes(site.wiring(), daemons, routes(site.wiring())))
-            out.emplace_back(r.method, r.pattern);
-        return out;
     }
 
     seen_page ask(const std::string& bearer, const std::string& method, const std::string& path,
@@ -91,7 +60,7 @@ bool is_of_the_api(const std::string& pattern)
 
 TEST_CASE("a daemon's token opens the routes that its slice declares, and no other")
 {
-    whole_site s;
+    site_of_daemons s;
     const auto all = s.every_route();
     const auto before = s.g.everything();
     for (const auto& slice : slices::all()) {
@@ -129,7 +98,7 @@ TEST_CASE("a daemon's token opens the routes that its slice declares, and no oth
 // others in turn.
 TEST_CASE("outside the API a daemon's token is a stranger's word")
 {
-    whole_site s;
+    site_of_daemons s;
     std::size_t turn = 0;
     for (const auto& route : s.every_route()) {
         if (is_of_the_api(route.second))
@@ -152,7 +121,7 @@ TEST_CASE("outside the API a daemon's token is a stranger's word")
 
 TEST_CASE("a daemon speaks for the people that its slice declares, and for nobody else")
 {
-    whole_site s;
+    site_of_daemons s;
     const auto bot = token_of_daemon("telegram-bot");
     const auto monitor = token_of_daemon("monitor");
     const std::string lesson = "/v1/me/lessons/501?course=5";

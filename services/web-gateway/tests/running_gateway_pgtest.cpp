@@ -418,7 +418,8 @@ std::string running_gateway::everything()
              "accounts.kept_answers", "accounts.user_roles", "accounts.sessions", "accounts.sign_in_failures",
              "accounts.play_links", "accounts.sign_in_links", "accounts.email_links",
              "accounts.telegram_links", "accounts.telegram_codes", "catalog.courses", "catalog.subscriptions",
-             "catalog.lesson_media", "catalog.access_rules"})
+             "catalog.lesson_media", "catalog.access_rules", "accounts.team_members",
+             "accounts.seller_rights", "accounts.team_invitations"})
         out += one(std::string("select coalesce(string_agg(t::text, E'\\n' order by t::text), '') from ") +
                    table + " t");
     return out;

@@ -197,22 +197,29 @@ std::string sentence_of_leavers(const page_words& words, int people)
         say("{n} students left the course on Stepik and still have its videos open."), people);
 }
 
-nlohmann::json course_head(const course& c, std::string_view here, bool may_change)
+nlohmann::json course_head(const course& c, std::string_view here, const visitor& who)
 {
     nlohmann::json out;
     out["course_id"] = c.id;
     out["course_title"] = c.name();
     out["course_path"] = path_of_course(c.id);
     out["is_paused"] = c.state == "paused";
-    out["may_change"] = may_change;
+    // On a page for the whole team, what can be changed is the course itself.
+    const auto needed = who.route_needs == right::member ? right::course : who.route_needs;
+    out["may_change"] = rights_of(who, needed).changes(c.id);
+    out["sees_course"] = rights_of(who, right::course).sees(c.id);
+    out["is_owner"] = rights_of(who, right::owner).changes(c.id);
     out["here_" + std::string(here)] = true;
     return out;
 }
 
 async::task<http::response> admin_courses_page(gateway& g, http::request& request, const visitor& who)
 {
-    query_reader(request).finish();
+    query_reader query(request);
+    const bool is_connecting = query.text("connect").has_value();
+    query.finish();
     const auto may = rights_of(who);
+    const auto as_owner = rights_of(who, right::owner);
     std::vector<course> courses;
     std::map<std::int64_t, course_health> reading;
     std::map<std::int64_t, provider_health> provider;
@@ -225,7 +232,7 @@ async::task<http::response> admin_courses_page(gateway& g, http::request& reques
     const page_words words(g.pages, who);
     nlohmann::json data;
     data["courses"] = nlohmann::json::array();
-    std::set<std::int64_t> waiting = may.own; // the author's courses that are not connected yet
+    std::set<std::int64_t> waiting = as_owner.own; // the author's courses that are not connected yet
     for (const auto& c : courses) {
         waiting.erase(c.id);
         if (!may.sees(c.id))
@@ -243,7 +250,8 @@ async::task<http::response> admin_courses_page(gateway& g, http::request& reques
         one["course_id"] = id;
         data["waiting"].push_back(std::move(one));
     }
-    data["connects_any"] = may.changes_all;
+    data["connects_any"] = as_owner.changes_any();
+    data["is_connecting"] = is_connecting || (data["courses"].empty() && waiting.empty());
     co_return show_admin(g, who, section, "admin_courses", std::move(data));
 }
 
@@ -265,20 +273,21 @@ async::task<http::response> admin_course_page(gateway& g, http::request& request
     };
     const auto v = co_await g.db.snapshot(body);
     const page_words words(g.pages, who);
-    auto data = course_head(v.course, "course", rights_of(who).changes(id));
+    auto data = course_head(v.course, "course", who);
     if (const auto done = request.query.get("done")) {
         data["done"] = words.text(*done == "settings" ? say("Saved.") : say("The keys work and are saved."));
         if (*done == "connected_noted")
             data["note"] = words.text(sentence_of(course_fault::learners_not_visible));
     }
-    if (v.leavers > 0)
+    if (v.leavers > 0 && rights_of(who, right::students).sees(id))
         data["left"] = {{"sentence", sentence_of_leavers(words, v.leavers)}, {"path", path_of_leavers(id)}};
     data["problems"] = problems(words, v);
     data["fresh"] = freshness(words, g.pages, v);
     add_structure(data, words, v);
-    if (!v.steps.empty() && rights_of(who).changes(id))
+    if (!v.steps.empty() && rights_of(who, right::owner).changes(id))
         data["first_steps"] = first_steps_json(words, g, v.course, v.steps.front(), v.reading);
-    else if (v.locks.exposed > 0) // hiding the checklist does not hide this
+    else if (v.locks.exposed > 0 &&
+             rights_of(who, right::course).sees(id)) // hiding the checklist does not hide this
         data["exposed"] = sentence_of_locks(words, v.locks);
     data["own_title"] = v.course.title;
     data["contact"] = v.course.contact;
@@ -328,7 +337,7 @@ async::task<http::response> course_settings_form(gateway& g, http::request& requ
         co_return http::response::redirect(path_of_course(wish.id) + "?done=settings");
 
     const page_words words(g.pages, who);
-    auto data = course_head(there, "course", true);
+    auto data = course_head(there, "course", who);
     data["people"] =
         words.plural(say("{n} person has open videos in this course. They close on {day}, earlier than now."),
             say("{n} people have open videos in this course. They close on {day}, earlier than now."),

@@ -248,6 +248,10 @@ async::task<http::response> put_course_route(gateway& g, call& c)
     body_reader body(c.request);
     const bool dry_run = body.optional_flag("dry_run").value_or(false);
     const auto wish = read_settings(std::move(body), c.request);
+    const bool has_keys = wish.stepik_client_id || wish.stepik_client_secret || wish.boomstream_api_key ||
+                          wish.default_subscription;
+    if (has_keys && !rights_of(c.who, right::owner).changes(wish.id))
+        throw refused(refusal::forbidden, slug::forbidden, "Only the author changes the keys of a course.");
     const auto source = source_of(wish, g.environment_course);
     auto work = [&](db::transaction& tx) {
         const auto done = put_course(tx, g.keys, c.by, wish, source, dry_run);

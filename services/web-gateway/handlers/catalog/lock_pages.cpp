@@ -110,7 +110,7 @@ async::task<http::response> locks_page(gateway& g, http::request& request, const
     query_reader(request).finish();
     const auto v = co_await read_locks_view(g, id);
     const page_words words(g.pages, who);
-    auto data = course_head(v.course, "locks", rights_of(who).changes(id));
+    auto data = course_head(v.course, "locks", who);
     const bool is_exposed = v.locks.exposed > 0;
     const bool is_working =
         is_exposed && v.locks.is_asked_for && !v.locks.has_problem() && v.course.has_boomstream_key;
@@ -162,7 +162,7 @@ async::task<http::response> free_lessons_page(gateway& g, http::request& request
     query.finish();
     const auto v = co_await read_locks_view(g, id);
     const page_words words(g.pages, who);
-    auto data = course_head(v.course, "free", rights_of(who).changes(id));
+    auto data = course_head(v.course, "free", who);
     if (done)
         data["done"] = words.text(say("Saved."));
     data["ticked"] = nlohmann::json::array();

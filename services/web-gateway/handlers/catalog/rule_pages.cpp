@@ -151,8 +151,7 @@ http::response show_rules(gateway& g, const visitor& who, const rules_view& v, c
     const std::string& wrong, const std::string& done, int status)
 {
     const page_words words(g.pages, who);
-    const bool may_change = rights_of(who).changes(v.course.id);
-    auto data = course_head(v.course, "rules", may_change);
+    auto data = course_head(v.course, "rules", who);
     data["rules_path"] = address_of(v.course.id);
     data["wrong"] = wrong;
     data["done"] = done;
@@ -168,11 +167,17 @@ http::response show_rules(gateway& g, const visitor& who, const rules_view& v, c
     return show_admin(g, who, section, "course_rules", std::move(data), status);
 }
 
+// A member of the team who may not see students gets only their number.
+std::size_t named_to(const visitor& who, std::int64_t course_id)
+{
+    return rights_of(who, right::students).sees(course_id) ? most_named : 0;
+}
+
 http::response show_gains(
     gateway& g, const visitor& who, const rules_view& v, const typed_rule& typed, const rule_gains& gains)
 {
     const page_words words(g.pages, who);
-    auto data = course_head(v.course, "rules", true);
+    auto data = course_head(v.course, "rules", who);
     data["rules_path"] = address_of(v.course.id);
     data["place"] = typed.place;
     data["rule"] = typed.name;
@@ -196,6 +201,7 @@ http::response show_gains(
             one["people"] = words.plural(say("{n} person"), say("{n} people"), n->second);
             data["lessons"].push_back(std::move(one));
         }
+    data["names_people"] = named_to(who, v.course.id) > 0;
     data["people"] = nlohmann::json::array();
     for (const auto& p : gains.people) {
         nlohmann::json one;
@@ -287,7 +293,7 @@ async::task<http::response> rule_form(gateway& g, http::request& request, const 
         auto body = [&](db::transaction& tx) {
             v = read_view(tx, id);
             const auto after = with_rule(v.rules, typed.scope, typed.scope_id, typed.rule);
-            gains = who_would_gain(tx, v.course, v.world, v.rules, after, names_everybody, most_named);
+            gains = who_would_gain(tx, v.course, v.world, v.rules, after, names_everybody, named_to(who, id));
         };
         co_await g.db.snapshot(body);
         co_return show_gains(g, who, v, typed, gains);
@@ -336,7 +342,7 @@ async::task<http::response> rule_gains_route(gateway& g, call& c)
     auto body = [&](db::transaction& tx) {
         const auto v = read_view(tx, id);
         return who_would_gain(tx, v.course, v.world, v.rules, with_rule(v.rules, scope, of, rule),
-            c.staff.rights.sees_all, most_named);
+            c.staff.rights.sees_all, named_to(c.who, id));
     };
     const auto gains = co_await g.db.snapshot(body);
     nlohmann::json out;

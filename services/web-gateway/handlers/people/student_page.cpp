@@ -59,6 +59,18 @@ found_student named(db::transaction& tx, const visitor& who, const base::uuid& i
     return student_named(tx, scope_of(member_of(who)), id);
 }
 
+// Answers as the route would that needs this right.
+bool may_let_in_again_with(db::transaction& tx, visitor who, right needed, const base::uuid& id)
+{
+    who.route_needs = needed;
+    try {
+        return may_let_in_again(tx, member_of(who), id);
+    }
+    catch (const refused&) { // the student is in none of the courses where the visitor holds it
+        return false;
+    }
+}
+
 std::optional<std::int64_t> id_in(const std::string& text, const char* field)
 {
     return text.empty() ? std::nullopt : std::optional(checked_stepik_id(text, field));
@@ -105,6 +117,7 @@ struct everything_about
     std::optional<explained_lesson> explained{};
     std::vector<undoable_batch> undoable;
     bool may_let_in_again = false;
+    bool may_merge = false;
     std::vector<course> searched; // courses whose keys may be used to search Stepik for this student
 };
 
@@ -122,7 +135,8 @@ everything_about read_about(
         out.roles = roles_of(tx, id);
     if (!out.roles.empty())
         out.all_courses = courses_seen_by(tx, rights_of(who));
-    out.may_let_in_again = may_let_in_again(tx, member_of(who), id);
+    out.may_let_in_again = may_let_in_again_with(tx, who, right::sign_in_links, id);
+    out.may_merge = may_let_in_again_with(tx, who, right::owner, id);
     out.timeline = timeline_of(tx, scope_of(member_of(who)), out.student, {}, timeline_length);
     out.decisions = decisions_by_hand(tx, id);
     out.undoable = undoable_for(tx, id);
@@ -131,7 +145,7 @@ everything_about read_about(
     if (!out.student.user.stepik_user_id && may_change_ways_in(who, out.student)) {
         out.searched = list_courses(tx);
         std::erase_if(out.searched, [&](const course& c) {
-            return !rights_of(who).changes(c.id) || is_nobodys(out.student.user.email);
+            return !rights_of(who, right::owner).changes(c.id) || is_nobodys(out.student.user.email);
         });
     }
     return out;
@@ -227,6 +241,7 @@ async::task<http::response> show_student(
     data["may_write"] = rights_of(who, right::students).changes_any();
     data["may_give_roles"] = rights_of(who).changes_all;
     data["may_let_in_again"] = about.may_let_in_again;
+    data["may_merge"] = about.may_merge;
     data["ends_ways_in"] = about.roles.empty() && about.student.created_by.starts_with("user/");
     data["may_change"] = may_change_account(who, about.student);
     data["may_change_ways_in"] = may_change_ways_in(who, about.student);

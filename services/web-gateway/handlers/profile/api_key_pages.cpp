@@ -6,12 +6,12 @@
 #include "handlers/sign_in/permanent_method.hpp"
 #include "handlers/sign_in/session_start.hpp"
 #include "storage/accounts/api_keys.hpp"
+#include "storage/accounts/key_scopes.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_words.hpp"
-#include "coursegate/slices/slices.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -24,23 +24,9 @@ constexpr std::string_view section = "/profile/api-keys";
 constexpr std::size_t longest_name = 100;
 constexpr std::array days_on_offer{30, 90, 365};
 
-// The scopes of all services, web-gateway's own first.
-std::vector<slices::api_scope> every_scope()
-{
-    auto out = slices::find("web-gateway").scopes;
-    for (const auto& s : slices::all())
-        if (s.service != "web-gateway")
-            out.insert(out.end(), s.scopes.begin(), s.scopes.end());
-    return out;
-}
-
-// Students are not offered the scopes for staff.
 std::vector<slices::api_scope> scopes_for(const visitor& who)
 {
-    auto out = every_scope();
-    if (!rights_of(who).is_staff())
-        std::erase_if(out, [](const slices::api_scope& s) { return s.open_to == slices::audience::staff; });
-    return out;
+    return scopes_open_to(rights_of(who, right::owner).is_staff(), who.teams);
 }
 
 struct page_notice

@@ -336,14 +336,15 @@ std::optional<nlohmann::json> told_to_staff(
     for (const auto& c : read_view(tx, who.user_id).courses)
         if (is_meant(c.course.id) && c.syllabus->places.contains(lesson_id))
             return std::nullopt;
-    const auto may = rights_of(who);
+    const auto may = rights_of(who, right::member);
     for (const auto id : courses_with_lesson(tx, lesson_id)) {
         if (!is_meant(id) || !may.sees(id))
             continue;
         nlohmann::json out;
         out["course_title"] = course_named(tx, id, "course").name();
         out["course_path"] = path_of_course(id);
-        out["is_author"] = may.own.contains(id);
+        out["is_author"] = who.authors_of.contains(id);
+        out["sees_students"] = rights_of(who, right::students).sees(id);
         for (const auto& l : structure_of(tx, id))
             if (l.id == lesson_id)
                 out["lesson_title"] = l.name();
@@ -357,7 +358,7 @@ std::optional<nlohmann::json> told_to_staff(
 async::task<http::response> lesson_page(gateway& g, http::request& request, const visitor& who)
 {
     const auto seen_by = reader_of(who);
-    if (rights_of(who).is_staff()) {
+    if (rights_of(who, right::member).is_staff()) {
         const auto lesson_id = lesson_id_of(request);
         const auto course_id = course_id_of(request);
         auto look = [&](db::transaction& tx) { return told_to_staff(tx, who, lesson_id, course_id); };

@@ -71,7 +71,7 @@ async::task<http::response> poster_route(gateway& g, http::request& request)
     const auto who = co_await find_visitor(g, request);
     if (!who)
         co_return no_picture();
-    co_return co_await poster_for(g, request, who->user_id, rights_of(*who));
+    co_return co_await poster_for(g, request, who->user_id, rights_of(*who, right::member));
 }
 
 async::task<http::response> app_poster_route(gateway& g, http::request& request)

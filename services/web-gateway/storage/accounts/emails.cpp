@@ -28,7 +28,7 @@ constexpr db::statement purge_links{"accounts.purge_email_links",
 // is_vouched_for: an admin wrote the address or gave the account its role, and nobody comes in by the code.
 constexpr db::statement select_addressee{"accounts.addressee_of", R"(
     select u.id, u.email_proved_at is not null as is_proved, u.email_closed_at is not null as is_closed,
-      (not accounts.acts_as_author(u.created_by) or exists (select from accounts.user_roles r where r.user_id = u.id))
+      (not accounts.acts_as_author(u.created_by) or exists (select from accounts.v_roles r where r.user_id = u.id))
       and not (u.first_code_hmac is not null and coalesce(u.first_code_until > now(), true)
         and exists (select from accounts.audit_log a where a.target = 'user/' || u.id and a.what = 'session.start'
           and a.after->>'signed_in_by' = 'code')) as is_vouched_for
@@ -38,7 +38,7 @@ constexpr db::statement select_addressee{"accounts.addressee_of", R"(
 
 constexpr db::statement select_firm_holder{"accounts.firm_holder_of_email", R"(
     select from accounts.users u where lower(email) = lower($1) and not shares_email and id is distinct from $2
-      and (email_proved_at is not null or exists (select from accounts.user_roles r where r.user_id = u.id)
+      and (email_proved_at is not null or exists (select from accounts.v_roles r where r.user_id = u.id)
         or (email_closed_at is null and not accounts.acts_as_author(created_by))))"};
 
 constexpr db::statement update_released{"accounts.release_email",

@@ -5,6 +5,7 @@
 #include "storage/accounts/identities.hpp"
 #include "storage/accounts/profile.hpp"
 #include "storage/accounts/roles.hpp"
+#include "storage/accounts/teams.hpp"
 #include "storage/accounts/users.hpp"
 #include "storage/accounts/way_in_notices.hpp"
 #include "storage/audit_log.hpp"
@@ -240,7 +241,7 @@ merge_plan planned(
         throw invalid("from", "This is the same account.");
     if (tx.exec(lock_both, stays, leaves).size() != 2)
         throw refused(refusal::not_found, slug::user_not_found, "There is no such user.", "from");
-    if (!roles_of(tx, leaves).empty())
+    if (!roles_of(tx, leaves).empty() || is_in_a_team(tx, leaves))
         throw refused(refusal::conflict, slug::forbidden,
             "That account has a role: take it away first, or let that account be the one that stays.",
             "from");

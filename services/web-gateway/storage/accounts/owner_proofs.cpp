@@ -44,7 +44,7 @@ BOOST_DESCRIBE_STRUCT(ownership, (),
 constexpr db::statement select_ownership{"accounts.ownership", R"(
     select u.email, u.email_proved_at,
       u.google_sub is not null or coalesce(u.email_proved_at, u.stepik_proved_at, u.telegram_proved_at) is not null as has_owner,
-      exists (select from accounts.user_roles r where r.user_id = u.id) as has_role,
+      exists (select from accounts.v_roles r where r.user_id = u.id) as has_role,
       coalesce(u.created_by, '') not like 'sign-in/%' as is_by_staff, accounts.acts_as_author(u.created_by) as is_by_author,
       exists (select from catalog.courses c where not exists (select from accounts.user_roles r
         where 'user/' || r.user_id = u.created_by and r.course_id = c.course_id)) as has_rivals,

@@ -5,6 +5,7 @@
 #include "storage/accounts/passwords.hpp"
 #include "storage/accounts/second_factors.hpp"
 #include "storage/accounts/sessions.hpp"
+#include "storage/accounts/teams.hpp"
 #include "storage/audit_log.hpp"
 #include "storage/help/questions.hpp"
 #include "storage/requests.hpp"
@@ -74,7 +75,9 @@ constexpr db::statement select_all{"accounts.all_about", R"(
               'offers_decided_at', offers_decided_at, 'offers_consents_in_orders', (select
                 coalesce(jsonb_agg(to_jsonb(o) - 'user_id'), '[]') from billing.v_offer_consents o where o.user_id = $1)) from me),
           'roles', (select coalesce(jsonb_agg(jsonb_build_object('role', role, 'course_id', course_id,
-                  'given_at', given_at)), '[]') from accounts.user_roles where user_id = $1),
+                  'given_at', given_at)), '[]') from accounts.user_roles where user_id = $1 and role <> 'member'),
+          'teams', (select coalesce(jsonb_agg(jsonb_build_object('course_id', course_id, 'rights', rights)), '[]')
+            from accounts.v_team_members where user_id = $1),
           'sessions', (select coalesce(jsonb_agg(jsonb_build_object('signed_in_by', signed_in_by,
                   'created_at', created_at, 'last_seen_at', last_seen_at, 'expires_at', expires_at,
                   'user_agent', user_agent, 'address', address)), '[]') from accounts.sessions
@@ -333,6 +336,7 @@ emptied empty_account(db::transaction& tx, const actor& by, const base::uuid& us
         ++out.lessons;
     }
     out.sessions = end_all_sessions(tx, by, user_id);
+    forget_teams_of(tx, user_id);
     tx.exec(delete_roles, user_id);
     drop_api_keys(tx, user_id);
     tx.exec(delete_imports, user_id);

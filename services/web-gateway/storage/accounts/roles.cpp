@@ -24,12 +24,12 @@ constexpr db::statement delete_role{"accounts.take_role",
     " and coalesce(course_id, 0) = coalesce($3::bigint, 0)"};
 
 constexpr db::statement select_roles{"accounts.roles_of",
-    "select role, course_id from accounts.user_roles where user_id = $1 order by role, course_id"};
+    "select role, course_id from accounts.v_roles where user_id = $1 order by role, course_id"};
 
 constexpr db::statement select_everybody{"accounts.everybody_with_role", R"(
     select coalesce(jsonb_agg(jsonb_build_object('email', email, 'role', r.role, 'course_id', course_id,
       'given_at', given_at, 'user_id', user_id) order by r.role, course_id, email), '[]')::text as roles
-    from accounts.user_roles r join accounts.users u on u.id = user_id)"};
+    from accounts.user_roles r join accounts.users u on u.id = user_id where r.role <> 'member')"};
 
 constexpr db::statement select_admins{"accounts.lock_admins",
     "select user_id from accounts.user_roles where role = 'admin' order by user_id for update"};

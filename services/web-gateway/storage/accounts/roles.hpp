@@ -28,6 +28,7 @@ std::vector<given_role> take_role(
 // A list of {email, role, course_id, given_at, user_id}.
 nlohmann::json everybody_with_role(db::transaction& tx);
 
+// Without the role `member`, which no admin has given (storage/accounts/teams.hpp).
 std::vector<given_role> roles_of(db::transaction& tx, const base::uuid& user_id);
 
 // Whether the user is the only admin. Locks the admins' rows, so that two admins can't both leave at once.

@@ -1,0 +1,20 @@
+// A course's team for programs. A key reads it, invites and removes, but gives nobody a right: a stolen key must
+// not make the thief a member.
+#pragma once
+
+#include "handlers/boundary/boundary.hpp"
+
+namespace coursegate::web_gateway {
+
+// GET /v1/courses/{course_id}/team
+async::task<http::response> team_route(gateway& g, call& c);
+// POST /v1/courses/{course_id}/team/invitations
+async::task<http::response> team_invite_route(gateway& g, call& c);
+// DELETE /v1/courses/{course_id}/team/invitations/{id}
+async::task<http::response> team_withdraw_route(gateway& g, call& c);
+// PUT /v1/courses/{course_id}/team/members/{id}: for the admin token
+async::task<http::response> put_member_route(gateway& g, call& c);
+// DELETE /v1/courses/{course_id}/team/members/{id}
+async::task<http::response> remove_member_route(gateway& g, call& c);
+
+} // namespace coursegate::web_gateway

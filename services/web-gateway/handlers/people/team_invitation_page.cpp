@@ -1,0 +1,65 @@
+#include "handlers/people/team_invitation_page.hpp"
+
+#include "handlers/people/team_words.hpp"
+#include "handlers/sign_in/permanent_method.hpp"
+#include "storage/catalog/catalog.hpp"
+#include "storage/people/team_invitations.hpp"
+
+#include "coursegate/base/encoding.hpp"
+#include "coursegate/site/page_form.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::web_gateway {
+
+std::string path_of_team_invitation(const std::string& token)
+{
+    return "/invitation-to-team/" + token;
+}
+
+async::task<http::response> team_invitation_page(gateway& g, http::request& request, const visitor& who)
+{
+    const auto token_hash = base::sha256(request.path_parameters.at("secret_code"));
+    const page_words words(g.pages, who);
+    auto body = [&](db::transaction& tx) {
+        nlohmann::json data;
+        const auto found = find_team_invitation(tx, token_hash);
+        const bool is_in = found && works_in(tx, found->course_id, who.user_id);
+        const bool is_open = found && !found->accepted_by;
+        const bool waits =
+            found && !is_open && found->accepted_by->user_id == who.user_id && !found->is_confirmed;
+        data["has_ended"] = !is_in && !is_open && !waits;
+        if (data["has_ended"] == true)
+            return data;
+        data["course_title"] = course_named(tx, found->course_id, "course").name();
+        data["explained"] = rights_explained(words, found->rights);
+        data[is_in ? "is_in" : waits ? "waits" : "is_open"] = true;
+        return data;
+    };
+    auto data = co_await g.db.snapshot(body);
+    data["here"] = request.path;
+    data["account"] = *words.seen_by.name;
+    co_return g.pages.show("team_invitation", data, words.seen_by, data["has_ended"] == true ? 404 : 200);
+}
+
+// One transaction, with the owner's notice in the outbox. Sending the form again changes nothing.
+async::task<http::response> accept_team_form(gateway& g, http::request& request, const visitor& who)
+{
+    sent_form(request).finish();
+    const auto token = request.path_parameters.at("secret_code");
+    const auto here = path_of_team_invitation(base::percent_encode(token));
+    auto elsewhere = co_await lead_to_own_way(g, who, here);
+    if (elsewhere)
+        co_return std::move(*elsewhere);
+    const auto token_hash = base::sha256(token);
+    const auto by = who.acting(request);
+    auto body = [&](db::transaction& tx) {
+        const auto found = find_team_invitation(tx, token_hash);
+        if (found && !works_in(tx, found->course_id, who.user_id))
+            accept_team_invitation(tx, by, token_hash, who.user_id);
+    };
+    co_await g.db.transact(body);
+    co_return http::response::redirect(here);
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,20 @@
+// /admin/courses/{course_id}/team: the author invites people, confirms them, and changes or ends their rights.
+// A member sees only the member's own rights there, and can leave.
+#pragma once
+
+#include "handlers/boundary/visitor.hpp"
+
+namespace coursegate::web_gateway {
+
+async::task<http::response> team_page(gateway& g, http::request& request, const visitor& who);
+
+// POST …/team/invitations: shows the new link, once
+async::task<http::response> team_invite_form(gateway& g, http::request& request, const visitor& who);
+// POST …/team/invitations/{id}: `what` is confirm, which needs a fresh sign-in, or withdraw
+async::task<http::response> team_decision_form(gateway& g, http::request& request, const visitor& who);
+// POST …/team/members/{id}: `what` is save, which needs a fresh sign-in, or remove
+async::task<http::response> team_member_form(gateway& g, http::request& request, const visitor& who);
+// POST …/team/leave
+async::task<http::response> leave_team_form(gateway& g, http::request& request, const visitor& who);
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,71 @@
+#include "handlers/people/team_words.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <array>
+
+namespace coursegate::web_gateway {
+namespace {
+
+struct worded_right
+{
+    right name;
+    std::string_view title;
+    std::string_view help;
+};
+
+constexpr auto worded_rights = std::to_array<worded_right>({
+    {right::students, say("Students"), say("See students, write to them, open and close lessons.")},
+    {right::homework, say("Homework"), say("Check the work that students send.")},
+    {right::course, say("Course"), say("Change videos, rules and texts.")},
+    {right::sales, say("Sales"), say("Products, promo codes and orders, in all courses of the author.")},
+    {right::sign_in_links, say("Sign-in links"), say("Make a link that opens a student's account.")},
+    {right::exports, say("Exports"), say("Download tables of students and orders.")},
+    {right::refunds, say("Refunds"), say("Pay money back to buyers.")},
+    {right::large_codes, say("Large discounts"), say("Make promo codes above 50 %.")},
+    {right::free_access, say("Free access"), say("Invite guests, and give products away.")},
+});
+static_assert(worded_rights.size() == slices::given_rights.size());
+
+nlohmann::json right_json(const page_words& words, const worded_right& r)
+{
+    return {{"right", slices::to_string(r.name)}, {"right_title", words.text(r.title)},
+        {"right_help", words.text(r.help)}};
+}
+
+} // namespace
+
+std::string rights_in_short(const page_words& words, const std::set<right>& rights)
+{
+    std::string out;
+    for (const auto& r : worded_rights)
+        if (rights.contains(r.name))
+            out += (out.empty() ? "" : " · ") + words.text(r.title);
+    return out;
+}
+
+nlohmann::json rights_explained(const page_words& words, const std::set<right>& rights)
+{
+    auto out = nlohmann::json::array();
+    for (const auto& r : worded_rights)
+        if (rights.contains(r.name))
+            out.push_back(right_json(words, r));
+    return out;
+}
+
+nlohmann::json ticks_of_rights(const page_words& words, const std::set<right>& ticked, bool has_seller)
+{
+    const auto is_extra = [](right r) { return r > right::sales; };
+    nlohmann::json out{{"has_extras", std::ranges::any_of(ticked, is_extra)}};
+    for (const auto& r : worded_rights) {
+        if (is_given_per_seller(r.name) && !has_seller)
+            continue;
+        auto one = right_json(words, r);
+        one["is_ticked"] = ticked.contains(r.name);
+        out[is_extra(r.name) ? "extra_rights" : "main_rights"].push_back(std::move(one));
+    }
+    return out;
+}
+
+} // namespace coursegate::web_gateway

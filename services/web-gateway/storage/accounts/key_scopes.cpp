@@ -1,0 +1,47 @@
+#include "storage/accounts/key_scopes.hpp"
+
+#include "domain/boundary/api_scope.hpp"
+
+#include "coursegate/slices/slices.hpp"
+
+#include <algorithm>
+
+namespace coursegate::web_gateway {
+namespace {
+
+bool opens_something(std::string_view scope, const team_rights& teams)
+{
+    const auto holds = [&](right needed) { return rights_of({}, {}, teams, needed).is_staff(); };
+    // web-gateway's own routes are in routes.cpp, not in its slice.json.
+    if ((scope == api_scope::read && holds(right::member)) ||
+        (scope == api_scope::grants && holds(right::students)) ||
+        (scope == api_scope::courses && holds(right::course)))
+        return true;
+    return std::ranges::any_of(slices::all(), [&](const slices::slice& s) {
+        return std::ranges::any_of(
+            s.routes, [&](const slices::route& r) { return r.scope == scope && holds(r.needs); });
+    });
+}
+
+} // namespace
+
+std::vector<slices::api_scope> every_scope()
+{
+    auto out = slices::find("web-gateway").scopes;
+    for (const auto& s : slices::all())
+        if (s.service != "web-gateway")
+            out.insert(out.end(), s.scopes.begin(), s.scopes.end());
+    return out;
+}
+
+std::vector<slices::api_scope> scopes_open_to(bool has_staff_role, const team_rights& teams)
+{
+    auto out = every_scope();
+    if (!has_staff_role)
+        std::erase_if(out, [&](const slices::api_scope& s) {
+            return s.open_to == slices::audience::staff && !opens_something(s.name, teams);
+        });
+    return out;
+}
+
+} // namespace coursegate::web_gateway

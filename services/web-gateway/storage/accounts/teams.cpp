@@ -1,0 +1,199 @@
+#include "storage/accounts/teams.hpp"
+
+#include "domain/refused.hpp"
+#include "storage/accounts/api_keys.hpp"
+#include "storage/accounts/key_scopes.hpp"
+#include "storage/accounts/known_person_columns.hpp"
+#include "storage/accounts/profile.hpp"
+#include "storage/accounts/users.hpp"
+#include "storage/audit_log.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/site/input.hpp"
+#include "coursegate/site/limit_reached.hpp"
+#include "coursegate/site/person.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr db::statement select_team_seller{"accounts.seller_of_team", R"(
+    select user_id from accounts.user_roles where role = 'author' and course_id = $1
+    order by user_id is distinct from $2::uuid, given_at, user_id limit 1)"};
+
+constexpr db::statement select_team{"accounts.members_of_team", R"(
+    select u.id, btrim(u.first_name || ' ' || u.last_name) as name, u.email, v.rights, m.user_id is not null as has_joined,
+      coalesce(m.rights, '{}') || coalesce(s.rights, '{}') as ticked
+    from accounts.v_team_members v join accounts.users u on u.id = v.user_id
+    left join accounts.team_members m on m.course_id = v.course_id and m.user_id = v.user_id
+    left join accounts.seller_rights s on s.user_id = v.user_id and s.seller_id = $2::uuid
+    where v.course_id = $1 order by 2, u.email, u.id)"};
+
+constexpr db::statement select_any_team{
+    "accounts.is_in_a_team", "select from accounts.team_members where user_id = $1 limit 1"};
+
+constexpr db::statement select_works_in{"accounts.works_in_course", R"(
+    select from accounts.team_members where course_id = $1 and user_id = $2
+    union all select from accounts.user_roles where course_id = $1 and user_id = $2)"};
+
+constexpr db::statement lock_course_of_team{
+    "accounts.lock_team", "select from catalog.courses where course_id = $1 for no key update"};
+
+constexpr db::statement upsert_team_member{"accounts.put_team_member", R"(
+    insert into accounts.team_members (course_id, user_id, rights) values ($1, $2, $3)
+    on conflict (course_id, user_id) do update set rights = excluded.rights)"};
+
+constexpr db::statement replace_seller_rights{"accounts.put_seller_rights", R"(
+    with none as (delete from accounts.seller_rights where seller_id = $1 and user_id = $2 and $3::text[] = '{}')
+    insert into accounts.seller_rights (seller_id, user_id, rights) select $1, $2, $3 where $3::text[] <> '{}'
+    on conflict (user_id, seller_id) do update set rights = excluded.rights)"};
+
+// An author may have written the author's own address into the account. A letter there must not lead into a team.
+constexpr db::statement close_noted_email{"accounts.close_noted_email_of_member", R"(
+    update accounts.users set email_closed_at = now()
+    where id = $1 and email_proved_at is null and email_closed_at is null and accounts.acts_as_author(created_by)
+      and not exists (select from accounts.user_roles where user_id = $1))"};
+
+constexpr db::statement delete_team_member{"accounts.delete_team_member",
+    "delete from accounts.team_members where course_id = $1 and user_id = $2 returning rights"};
+
+constexpr db::statement delete_idle_seller_rights{"accounts.delete_idle_seller_rights", R"(
+    delete from accounts.seller_rights s where s.user_id = $1 and not exists (
+      select from accounts.team_members m join accounts.user_roles a using (course_id)
+      where m.user_id = $1 and a.user_id = s.seller_id and a.role = 'author'))"};
+
+constexpr db::statement select_former_member{
+    "accounts.find_former_member", "select * from accounts.known_people where user_id = $1"};
+
+constexpr db::statement delete_teams_of{"accounts.delete_teams_of", R"(
+    with invitations as (delete from accounts.team_invitations where invited_by = $1 or accepted_by = $1),
+      sales as (delete from accounts.seller_rights where seller_id = $1 or user_id = $1)
+    delete from accounts.team_members where user_id = $1)"};
+
+// The log shows the row to the authors of this course, and to no other author of the person's.
+std::string member_in_log(std::int64_t course_id, const base::uuid& user_id)
+{
+    return name_in_log(user_id) + "/course/" + std::to_string(course_id);
+}
+
+nlohmann::json rights_in_log(const std::set<right>& rights)
+{
+    return {{"rights", names_of_rights(rights)}};
+}
+
+void revoke_unfitting_keys(db::transaction& tx, const actor& by, const base::uuid& user_id)
+{
+    const auto person = read_person(tx.exec(select_former_member, user_id)[0]);
+    const auto allowed = scopes_open_to(person.rights(right::owner).is_staff(), person.teams);
+    const auto is_allowed = [&](const std::string& scope) {
+        return std::ranges::count(allowed, scope, &slices::api_scope::name) > 0;
+    };
+    for (const auto& key : api_keys_of(tx, user_id))
+        if (!std::ranges::all_of(key.scopes, is_allowed))
+            revoke_api_key(tx, by, user_id, key.key_id);
+}
+
+} // namespace
+
+std::set<right> rights_named(const std::vector<std::string>& names)
+{
+    std::set<right> out;
+    for (const auto& name : names)
+        if (const auto one = slices::right_named(name))
+            out.insert(*one);
+    return out;
+}
+
+std::optional<base::uuid> seller_in(
+    db::transaction& tx, std::int64_t course_id, const std::optional<base::uuid>& manager)
+{
+    const auto rows = tx.exec(select_team_seller, course_id, manager);
+    return rows.empty() ? std::nullopt : std::optional(db::get<base::uuid>(rows[0], "user_id"));
+}
+
+std::vector<team_member> members_of(
+    db::transaction& tx, std::int64_t course_id, const std::optional<base::uuid>& seller)
+{
+    std::vector<team_member> out;
+    for (const auto& r : tx.exec(select_team, course_id, seller)) {
+        const auto email = db::get<std::string>(r, "email");
+        out.push_back({db::get<base::uuid>(r, "id"), name_or_email(db::get<std::string>(r, "name"), email),
+            shown_email(email), rights_named(db::get<std::vector<std::string>>(r, "rights")),
+            rights_named(db::get<std::vector<std::string>>(r, "ticked")), db::get<bool>(r, "has_joined")});
+    }
+    return out;
+}
+
+bool is_in_a_team(db::transaction& tx, const base::uuid& user_id)
+{
+    return !tx.exec(select_any_team, user_id).empty();
+}
+
+bool works_in(db::transaction& tx, std::int64_t course_id, const base::uuid& user_id)
+{
+    return !tx.exec(select_works_in, course_id, user_id).empty();
+}
+
+void lock_team(db::transaction& tx, std::int64_t course_id)
+{
+    if (tx.exec(lock_course_of_team, course_id).empty())
+        throw refused(refusal::not_found, slug::course_not_found, "There is no such course.", "course_id");
+}
+
+void set_rights(db::transaction& tx, const actor& by, const std::optional<base::uuid>& manager,
+    std::int64_t course_id, const base::uuid& user_id, const std::set<right>& rights, newcomer stranger)
+{
+    lock_team(tx, course_id);
+    const auto seller = seller_in(tx, course_id, manager);
+    auto team = members_of(tx, course_id, seller);
+    std::erase_if(team, [](const team_member& m) { return !m.has_joined; });
+    const auto before = std::ranges::find(team, user_id, &team_member::user_id);
+    const bool is_new = before == team.end();
+    if (is_new && (stranger == newcomer::is_refused || !find_user(tx, user_id)))
+        throw refused(refusal::not_found, slug::user_not_found, "There is no such person.", "id");
+    if (is_new && std::ssize(team) >= most_team_members)
+        throw limit_reached(
+            "id", {std::string(texts::say("A team has at most {most} members. Remove somebody first.")),
+                      {{"most", std::to_string(most_team_members)}}});
+    if (!is_new && before->ticked == rights)
+        return;
+    std::set<right> of_course, of_seller;
+    for (const auto one : rights)
+        (is_given_per_seller(one) ? of_seller : of_course).insert(one);
+    if (!seller && !of_seller.empty())
+        throw invalid("rights", "The course has no author whose sales these would be.");
+    if (is_new) {
+        lock_person(tx, user_id); // an erasure is seen here, or removes the member afterwards
+        tx.exec(close_noted_email, user_id);
+    }
+    tx.exec(upsert_team_member, course_id, user_id, names_of_rights(of_course));
+    // Joining a second course without the tick does not take `sales` away.
+    if (seller && !(is_new && of_seller.empty()))
+        tx.exec(replace_seller_rights, *seller, user_id, names_of_rights(of_seller));
+    write_audit(tx, by, is_new ? "team.join" : "team.change", member_in_log(course_id, user_id),
+        is_new ? nlohmann::json() : rights_in_log(before->ticked), rights_in_log(rights));
+}
+
+bool remove_member(db::transaction& tx, const actor& by, std::int64_t course_id, const base::uuid& user_id)
+{
+    lock_team(tx, course_id);
+    const auto gone = tx.exec(delete_team_member, course_id, user_id);
+    if (gone.empty())
+        return false;
+    tx.exec(delete_idle_seller_rights, user_id);
+    write_audit(tx, by, "team.remove", member_in_log(course_id, user_id),
+        rights_in_log(rights_named(db::get<std::vector<std::string>>(gone[0], "rights"))), nullptr);
+    revoke_unfitting_keys(tx, by, user_id);
+    return true;
+}
+
+void forget_teams_of(db::transaction& tx, const base::uuid& user_id)
+{
+    tx.exec(delete_teams_of, user_id);
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,67 @@
+// accounts.team_members and accounts.seller_rights: who works in a course with its author. Every change leaves
+// its audit row in the caller's transaction, and counts from the next request on.
+#pragma once
+
+#include "domain/people/team.hpp"
+
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+#include "coursegate/site/principal.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace coursegate::web_gateway {
+
+struct team_member
+{
+    base::uuid user_id{};
+    std::string name;
+    std::string email;
+    std::set<right> rights{}; // all that hold in the course
+    std::set<right> ticked{}; // without what other authors of the course have given as sellers
+    bool has_joined = false;  // false: the person has only `sales` here, from the team of another course
+};
+
+// Whose `sales` a person who manages the team gives: the person's own, and for an admin those of the course's
+// first author. Nothing: the course has no author.
+std::optional<base::uuid> seller_in(
+    db::transaction& tx, std::int64_t course_id, const std::optional<base::uuid>& manager);
+
+// By name.
+std::vector<team_member> members_of(
+    db::transaction& tx, std::int64_t course_id, const std::optional<base::uuid>& seller);
+
+bool is_in_a_team(db::transaction& tx, const base::uuid& user_id);
+// Whether the person is an author of the course, or has joined its team.
+bool works_in(db::transaction& tx, std::int64_t course_id, const base::uuid& user_id);
+
+// Serializes the changes of one course's team until the transaction ends. Throws `refused` (not_found) if the
+// course is not connected.
+void lock_team(db::transaction& tx, std::int64_t course_id);
+
+enum class newcomer
+{
+    joins,     // a person who is not in the team yet
+    is_refused // not_found
+};
+
+// Replaces the person's rights in the course, and those that `manager` gives as a seller. Throws `refused`:
+// not_found for an unknown person, limit_reached, and invalid for `sales` in a course without an author.
+void set_rights(db::transaction& tx, const actor& by, const std::optional<base::uuid>& manager,
+    std::int64_t course_id, const base::uuid& user_id, const std::set<right>& rights, newcomer stranger);
+
+// Also ends the rights of sellers in whose teams the person is no more, and revokes the keys with a scope that
+// the person may have no more. False: the person was not in the team.
+bool remove_member(db::transaction& tx, const actor& by, std::int64_t course_id, const base::uuid& user_id);
+
+// For an account that ends: its memberships and invitations, and what it gave as a seller.
+void forget_teams_of(db::transaction& tx, const base::uuid& user_id);
+
+// A text[] of names as rights.
+std::set<right> rights_named(const std::vector<std::string>& names);
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,162 @@
+#include "storage/people/team_invitations.hpp"
+
+#include "domain/refused.hpp"
+#include "storage/audit_log.hpp"
+#include "storage/catalog/catalog.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/outbox/outbox.hpp"
+#include "coursegate/site/limit_reached.hpp"
+#include "coursegate/site/person.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr db::statement insert_team_invitation{"accounts.invite_to_team", R"(
+    insert into accounts.team_invitations (invitation_id, course_id, token_hash, rights, invited_by, expires_at)
+    values ($1, $2, $3, $4, $5, now() + interval '2 days'))"};
+
+constexpr db::statement select_team_invitations{"accounts.find_team_invitations", R"(
+    select i.*, btrim(u.first_name || ' ' || u.last_name) as name, u.email,
+      case when u.email_proved_at is not null then u.email else u.google_email end as proved_email,
+      case when u.telegram_proved_at is not null then u.telegram_username else '' end as telegram_username,
+      case when u.stepik_proved_at is not null then u.stepik_user_id end as stepik_user_id
+    from accounts.team_invitations i left join accounts.users u on u.id = i.accepted_by
+    where (i.token_hash = $1 or (i.course_id = $2 and not i.is_confirmed)) and i.expires_at > now()
+    order by i.invitation_id)"};
+
+// `reader`: the inviter, or the course's first author if the inviter may confirm no more.
+constexpr db::statement update_team_accepted{"accounts.accept_team_invitation", R"(
+    update accounts.team_invitations i set accepted_by = $2, expires_at = now() + interval '7 days'
+    where token_hash = $1 and accepted_by is null and expires_at > now()
+    returning (select r.user_id from accounts.user_roles r
+      where r.course_id = i.course_id or (r.role = 'admin' and r.user_id = i.invited_by)
+      order by r.user_id is distinct from i.invited_by, r.given_at limit 1) as reader)"};
+
+constexpr db::statement update_team_confirmed{"accounts.confirm_team_invitation", R"(
+    update accounts.team_invitations set is_confirmed = true
+    where course_id = $1 and invitation_id = $2 and accepted_by is not null and not is_confirmed and expires_at > now()
+    returning accepted_by, rights)"};
+
+constexpr db::statement delete_team_invitation{"accounts.withdraw_team_invitation",
+    "delete from accounts.team_invitations where course_id = $1 and invitation_id = $2 and not is_confirmed"};
+
+constexpr db::statement delete_ended_team_invitations{"accounts.purge_team_invitations", R"(
+    delete from accounts.team_invitations where invitation_id in
+      (select invitation_id from accounts.team_invitations where expires_at < now() limit $1))"};
+
+std::vector<team_invitation> read_team_invitations(
+    db::transaction& tx, const std::string& token_hash, std::int64_t course_id)
+{
+    std::vector<team_invitation> out;
+    for (const auto& r : tx.exec(select_team_invitations, db::bytes(token_hash), course_id)) {
+        auto& one = out.emplace_back();
+        one.id = db::get<base::uuid>(r, "invitation_id");
+        one.course_id = db::get<std::int64_t>(r, "course_id");
+        one.rights = rights_named(db::get<std::vector<std::string>>(r, "rights"));
+        one.expires_at = db::get<base::time_point>(r, "expires_at");
+        one.is_confirmed = db::get<bool>(r, "is_confirmed");
+        if (const auto user_id = db::get_optional<base::uuid>(r, "accepted_by"))
+            one.accepted_by = team_applicant{*user_id,
+                name_or_email(db::get<std::string>(r, "name"), db::get<std::string>(r, "email")),
+                db::get<std::string>(r, "proved_email"), db::get<std::string>(r, "telegram_username"),
+                db::get_optional<std::int64_t>(r, "stepik_user_id")};
+    }
+    return out;
+}
+
+void audit_team_invitation(db::transaction& tx, const actor& by, std::string_view what,
+    std::int64_t course_id, const base::uuid& id, nlohmann::json after = {})
+{
+    after["invitation_id"] = base::to_string(id);
+    write_audit(tx, by, what, "course/" + std::to_string(course_id), nullptr, after);
+}
+
+} // namespace
+
+team_invitation invite_to_team(db::transaction& tx, const actor& by, const std::optional<base::uuid>& manager,
+    std::int64_t course_id, const std::set<right>& rights, const std::string& token_hash)
+{
+    lock_team(tx, course_id);
+    if (std::ssize(open_team_invitations(tx, course_id)) >= most_team_invitations)
+        throw limit_reached("rights",
+            {std::string(texts::say("A team has at most {most} open invitations. Withdraw one first.")),
+                {{"most", std::to_string(most_team_invitations)}}});
+    const auto id = base::new_uuid();
+    tx.exec(insert_team_invitation, id, course_id, db::bytes(token_hash), names_of_rights(rights), manager);
+    audit_team_invitation(tx, by, "team.invite", course_id, id, {{"rights", names_of_rights(rights)}});
+    return find_team_invitation(tx, token_hash).value();
+}
+
+std::optional<team_invitation> find_team_invitation(db::transaction& tx, const std::string& token_hash)
+{
+    const auto found = read_team_invitations(tx, token_hash, 0);
+    return found.empty() ? std::nullopt : std::optional(found.front());
+}
+
+std::vector<team_invitation> open_team_invitations(db::transaction& tx, std::int64_t course_id)
+{
+    return read_team_invitations(tx, {}, course_id);
+}
+
+void accept_team_invitation(
+    db::transaction& tx, const actor& by, const std::string& token_hash, const base::uuid& user_id)
+{
+    using texts::say;
+    const auto taken = tx.exec(update_team_accepted, db::bytes(token_hash), user_id);
+    if (taken.empty())
+        return;
+    const auto invitation = find_team_invitation(tx, token_hash).value();
+    audit_team_invitation(tx, by, "team.accept", invitation.course_id, invitation.id);
+    const auto reader = db::get_optional<base::uuid>(taken[0], "reader");
+    if (!reader)
+        return;
+    events::notice_wanted n(*reader, "team_accepted/" + base::to_string(invitation.id),
+        say("Your invitation to the team was accepted"),
+        say("{name} wants to join the team of “{course}”. Check who it is, and confirm."),
+        {{"name", invitation.accepted_by->name},
+            {"course", course_named(tx, invitation.course_id, "course").name()}});
+    n.leads_to("/admin/courses/" + std::to_string(invitation.course_id) + "/team", say("To the team"));
+    n.course_id = invitation.course_id;
+    n.until = invitation.expires_at;
+    outbox::add(tx, service_name, n);
+}
+
+bool confirm_team_invitation(db::transaction& tx, const actor& by, const base::uuid& manager,
+    std::int64_t course_id, const base::uuid& id)
+{
+    using texts::say;
+    const auto rows = tx.exec(update_team_confirmed, course_id, id);
+    if (rows.empty())
+        return false;
+    const auto user_id = db::get<base::uuid>(rows[0], "accepted_by");
+    set_rights(tx, by, manager, course_id, user_id,
+        rights_named(db::get<std::vector<std::string>>(rows[0], "rights")), newcomer::joins);
+    events::notice_wanted n(user_id, "team_joined/" + base::to_string(id), say("You are in the team"),
+        say("The author of “{course}” has confirmed you. You can begin."),
+        {{"course", course_named(tx, course_id, "course").name()}});
+    n.leads_to("/admin", say("Manage"));
+    n.course_id = course_id;
+    outbox::add(tx, service_name, n);
+    return true;
+}
+
+bool withdraw_team_invitation(
+    db::transaction& tx, const actor& by, std::int64_t course_id, const base::uuid& id)
+{
+    if (tx.exec(delete_team_invitation, course_id, id).affected_rows() == 0)
+        return false;
+    audit_team_invitation(tx, by, "team.withdraw", course_id, id);
+    return true;
+}
+
+int purge_team_invitations(db::transaction& tx, int most)
+{
+    return static_cast<int>(tx.exec(delete_ended_team_invitations, most).affected_rows());
+}
+
+} // namespace coursegate::web_gateway

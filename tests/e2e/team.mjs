@@ -1,0 +1,66 @@
+// An author invites a curator, who accepts, helps and leaves. Part of tests/e2e/staff: node team.mjs SITE PICTURES
+import assert from 'node:assert/strict';
+import { assertAccessibleOn } from './axe.mjs';
+import { onEachScreen } from './browser.mjs';
+import { signInByLink } from './sign_in.mjs';
+
+const [site, pictures] = process.argv.slice(2);
+
+await onEachScreen(site, async (page, screen) => {
+  const clicks = { author: 0, curator: 0 };
+  let person;
+  const become = async (name, email) => {
+    person = name;
+    await page.context().clearCookies();
+    await signInByLink(page, site, email);
+  };
+  const press = (role, name) => {
+    clicks[person] += 1;
+    return page.getByRole('main').getByRole(role, { name, exact: true }).click();
+  };
+  const look = async (name) => {
+    await assertAccessibleOn(screen, page, name);
+    await page.screenshot({ path: `${pictures}/team-${screen}-${name}.png`, fullPage: true, scale: 'css' });
+  };
+
+  await become('author', 'clara@example.org');
+  await page.goto(`${site}/admin/courses`);
+  clicks.author += 2; // Courses in the menu, and the course
+  await page.locator('.rows a').first().click();
+  await press('link', 'Team');
+  await look('empty');
+  const team = page.url();
+  await press('button', 'Make the link'); // Students and Homework are ticked
+  await look('link');
+  await press('button', 'Copy the link');
+  const link = new URL(await page.locator('#team-link').inputValue(), site).pathname;
+  assert.ok(decodeURIComponent(await page.getByRole('link', { name: 'Send by e-mail' }).getAttribute('href')).endsWith(link));
+
+  await become('curator', `olga-${screen}@example.org`);
+  await page.goto(site + link);
+  await look('invitation');
+  await press('button', 'Accept the invitation');
+  await page.getByText('You have accepted.').waitFor();
+
+  await become('author', 'clara@example.org');
+  await page.goto(team);
+  clicks.author += 1; // the button of the notice
+  await look('applicant');
+  await press('button', 'Yes, add to the team');
+  await page.getByText(`Olga ${screen}`).click();
+  await look('member');
+  console.log(`${screen}: a curator joins in ${clicks.author} clicks of the author and ${clicks.curator} of the curator`);
+  assert.deepEqual(clicks, { author: 7, curator: 1 });
+
+  await become('curator', `olga-${screen}@example.org`);
+  await page.goto(`${site}/admin/students`);
+  await page.getByRole('link', { name: `Anna ${screen}` }).click();
+  await page.getByText('Open or close several lessons').waitFor();
+  assert.equal(await page.getByText('Let in again').count(), 0);
+  await page.goto(team);
+  await page.locator('summary', { hasText: 'Leave the team' }).click();
+  await look('own-rights');
+  await press('button', 'Leave the team');
+  await page.getByText('You have left the team').first().waitFor();
+  assert.equal((await page.goto(`${site}/admin/students`)).status(), 403);
+}, [/403/]);
