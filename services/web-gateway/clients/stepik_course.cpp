@@ -41,9 +41,9 @@ std::optional<std::int64_t> number_of(const nlohmann::json& j, const char* name)
     return at != j.end() && at->is_number_integer() ? std::optional(at->get<std::int64_t>()) : std::nullopt;
 }
 
-bool may_see_grades(const nlohmann::json& course)
+bool is_action_enabled(const nlohmann::json& course, const std::string& action)
 {
-    const nlohmann::json::json_pointer enabled("/actions/view_grade_book/enabled");
+    const nlohmann::json::json_pointer enabled("/actions/" + action + "/enabled");
     return course.contains(enabled) && course.at(enabled) == true;
 }
 
@@ -66,7 +66,8 @@ stepik_course_view read_course(const http::client_response& answer, std::int64_t
         return only(course_fault::stepik_away);
     stepik_course_view out;
     out.title = text_of(course, "title");
-    if (!may_see_grades(course))
+    out.is_managed = is_action_enabled(course, "manage_permissions");
+    if (!is_action_enabled(course, "view_grade_book"))
         out.faults.push_back(course_fault::grade_book_not_visible);
     out.learners_group = number_of(course, "learners_group");
     if (!out.learners_group)

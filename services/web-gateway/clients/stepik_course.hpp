@@ -27,6 +27,7 @@ struct stepik_course_view
     std::vector<course_fault> faults;
     std::string title;                            // from Stepik; empty if it was not read
     std::optional<std::int64_t> learners_group{}; // nothing: Stepik hides it from the owner
+    bool is_managed = false; // the application's owner is the owner or an admin of the course
 };
 
 struct stepik_person

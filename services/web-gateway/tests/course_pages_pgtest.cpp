@@ -32,6 +32,7 @@ public:
     std::string url;
     bool sees_grades = true;
     bool sees_learners = true;
+    bool manages = false; // the application is that of an admin of the course
     bool is_down = false;
     std::vector<std::string> videos{"AAAAAAAA", "BBBBBBBB", "ZZZZZZZZ"}; // of the subscription GROUP1
     std::map<std::string, std::string> titles;                           // where they have one of their own
@@ -71,6 +72,7 @@ private:
         course["id"] = std::stoi(r.path_parameters.at("id"));
         course["title"] = "Of <Stepik>";
         course["actions"]["view_grade_book"]["enabled"] = sees_grades;
+        course["actions"]["manage_permissions"]["enabled"] = manages;
         course["learners_group"] = sees_learners ? nlohmann::json(77) : nlohmann::json();
         nlohmann::json out;
         out["courses"] = nlohmann::json::array({course});
@@ -167,10 +169,8 @@ TEST_CASE("an author connects a course from nothing, and each thing wrong has it
     CHECK(o.at.get("/admin/courses").says("You are an author of course 7 on Stepik"));
     CHECK(o.at.get("/admin/courses/7").status == 404);
     CHECK(o.at.get("/admin/courses/connect?course=7").says("Connect course 7"));
-    CHECK(o.at.get("/admin/courses/connect?course=8").status == 404); // another author's
 
     const auto before = o.g.everything();
-    CHECK(o.connect("8", "right-id", "right-secret", "", "").status == 404);
     const auto wrong = o.connect("7", "right-id", "wrong-secret", "wrong-key", "GROUP1", true);
     CHECK(wrong.status == 422);
     CHECK(wrong.says("Stepik does not accept this client id and secret."));
@@ -226,6 +226,39 @@ TEST_CASE("an author connects a course from nothing, and each thing wrong has it
     CHECK(o.connect("7", "other-id", "", "", "").says("Type the client id and the client secret"));
     o.elsewhere.is_down = true;
     CHECK(o.connect("7", "right-id", "", "", "GROUP1", true).status == 303);
+}
+
+TEST_CASE("an author connects a further course on Stepik's word, and never another author's", "[team]")
+{
+    office o;
+    o.as(R"({"role": "author", "course_id": 7})");
+    o.member("clara@example.net", "333333333", R"({"role": "author", "course_id": 8})"); // not connected yet
+    REQUIRE(o.g.call("PUT", "/v1/courses/5",
+                   R"({"stepik_client_id": "right-id", "stepik_client_secret": "right-secret"})")
+                .status == 200);
+    CHECK(o.at.get(o.at.get("/admin/courses/connect").header("Location")).says("id=\"connect\" open"));
+    const auto of_other = o.at.get("/admin/courses/connect?course=5");
+    CHECK(of_other.says("Connect course 5"));
+    CHECK_FALSE(of_other.says("right-id"));
+
+    const auto before = o.g.everything();
+    for (const auto* course : {"5", "8", "10"}) // an assistant sees the grades, too
+        CHECK(o.connect(course, "right-id", "right-secret", "", "", true)
+                  .says("does not say that this course is yours"));
+    o.elsewhere.manages = true;
+    CHECK(o.connect("5", "right-id", "", "", "")
+              .says("Type the client id")); // the stored secret proves nothing
+    for (const auto* course : {"5", "8"})
+        CHECK(o.connect(course, "right-id", "right-secret", "", "")
+                  .says("This course has another author here."));
+    o.elsewhere.is_down = true;
+    CHECK(o.connect("10", "right-id", "right-secret", "", "", true).status == 422);
+    CHECK(o.g.everything() == before);
+
+    o.elsewhere.is_down = false;
+    CHECK(o.connect("10", "right-id", "right-secret", "", "").header("Location") ==
+          "/admin/courses/10?done=connected");
+    CHECK(o.at.get("/admin/courses/10/team").says("Invite to the team"));
 }
 
 TEST_CASE("a pasted table is shown as a difference and saved as it was shown")

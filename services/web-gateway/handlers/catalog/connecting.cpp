@@ -3,15 +3,19 @@
 #include "domain/catalog/rules.hpp"
 #include "handlers/boundary/staff.hpp"
 #include "handlers/catalog/course_pages.hpp"
+#include "storage/accounts/roles.hpp"
+#include "storage/accounts/teams.hpp"
 #include "storage/catalog/catalog.hpp"
 #include "storage/catalog/media.hpp"
 #include "storage/learning.hpp"
 
 #include "coursegate/courses/trail.hpp"
 #include "coursegate/site/input.hpp"
+#include "coursegate/site/limit_reached.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_words.hpp"
 #include "coursegate/site/reading.hpp"
+#include "coursegate/site/role.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -20,6 +24,8 @@
 
 namespace coursegate::web_gateway {
 namespace {
+
+constexpr std::size_t most_own_courses = 50; // that an author reaches without an admin
 
 // What somebody typed. Secrets never go back into a page.
 struct typed_keys
@@ -131,6 +137,44 @@ connected read_connected(db::transaction& tx, const base::keyring& keys, std::in
     return out;
 }
 
+// Whether an author names a course that is not the author's own yet. Throws `refused` for other people who may
+// not change the course.
+bool is_claim(const visitor& who, std::int64_t course_id)
+{
+    const auto may = rights_of(who);
+    if (!may.own.empty() && !may.changes(course_id))
+        return true;
+    must_change(may, course_id);
+    return false;
+}
+
+// A claim sees and uses nothing that is stored: the course may be another author's.
+async::task<connected> stored_for(gateway& g, std::int64_t course_id, bool claims)
+{
+    if (claims)
+        co_return connected{};
+    auto body = [&](db::transaction& tx) { return read_connected(tx, g.keys, course_id); };
+    co_return co_await g.db.snapshot(body);
+}
+
+// Makes the visitor the author of the course that this transaction has just stored. Throws `refused`, which
+// takes the course back, if it was here before or has an author: Stepik's word takes nothing from anybody.
+void claim_course(
+    db::transaction& tx, gateway& g, const visitor& who, const actor& by, const put_course_result& stored)
+{
+    if (!stored.created || seller_in(tx, stored.course.id, std::nullopt)) {
+        constexpr auto taken = say("This course has another author here. Ask that author for a place in the "
+                                   "team, or an admin to make you an author of it, too.");
+        refused no(refusal::conflict, slug::duplicate, std::string(taken), "course");
+        no.explain({std::string(taken), {}});
+        throw no;
+    }
+    if (who.authors_of.size() >= most_own_courses)
+        throw limit_reached("course", {std::string(say("You have {most} courses. For more, ask an admin.")),
+                                          {{"most", std::to_string(most_own_courses)}}});
+    give_role(tx, g.keys, by, who.user_id, {std::string(role::author), stored.course.id});
+}
+
 std::string_view sentence_of_field(const std::string& field)
 {
     return field == "subscription"
@@ -155,11 +199,12 @@ async::task<http::response> connect_page(gateway& g, http::request& request, con
 {
     query_reader query(request);
     typed_keys typed;
-    typed.course_id = query.required_id("course");
+    const auto course_id = query.id("course");
     query.finish();
-    must_change(who, typed.course_id);
-    auto body = [&](db::transaction& tx) { return read_connected(tx, g.keys, typed.course_id); };
-    const auto there = co_await g.db.snapshot(body);
+    if (!course_id)
+        co_return http::response::redirect("/admin/courses?connect=1");
+    typed.course_id = *course_id;
+    const auto there = co_await stored_for(g, typed.course_id, is_claim(who, typed.course_id));
     if (there.course) {
         typed.client_id = there.course->stepik_client_id;
         typed.subscription = there.course->default_subscription.value_or("");
@@ -173,9 +218,8 @@ async::task<http::response> connect_page(gateway& g, http::request& request, con
 async::task<http::response> connect_form(gateway& g, http::request& request, const visitor& who)
 {
     const auto typed = read_keys(request);
-    must_change(who, typed.course_id);
-    auto look = [&](db::transaction& tx) { return read_connected(tx, g.keys, typed.course_id); };
-    const auto there = co_await g.db.snapshot(look);
+    const bool claims = is_claim(who, typed.course_id);
+    const auto there = co_await stored_for(g, typed.course_id, claims);
     const page_words words(g.pages, who);
     std::vector<std::string> wrong;
     course_settings wish;
@@ -200,10 +244,16 @@ async::task<http::response> connect_form(gateway& g, http::request& request, con
         co_return show_connect(g, who, typed, there, wrong, false, 422);
     }
     const auto tried = co_await try_keys(g.checks, std::move(*keys));
-    if (!may_be_saved(tried.faults, typed.is_sure)) {
+    const bool lacks_proof = claims && !tried.is_managed; // being sure does not replace Stepik's word
+    if (lacks_proof || !may_be_saved(tried.faults, typed.is_sure)) {
         for (const auto f : tried.faults)
             wrong.push_back(words.text(sentence_of(f)));
-        co_return show_connect(g, who, typed, there, wrong, may_be_saved(tried.faults, true), 422);
+        if (lacks_proof && may_be_saved(tried.faults, false))
+            wrong.push_back(
+                words.text(say("Stepik does not say that this course is yours. Create the application "
+                               "as the owner or an administrator of the course on Stepik.")));
+        co_return show_connect(
+            g, who, typed, there, wrong, !lacks_proof && may_be_saved(tried.faults, true), 422);
     }
     if (!there.course || there.course->title.empty())
         if (!tried.title.empty() && tried.title.size() <= 200)
@@ -211,13 +261,17 @@ async::task<http::response> connect_form(gateway& g, http::request& request, con
     const auto by = who.acting(request);
     auto save = [&](db::transaction& tx) {
         const auto done = put_course(tx, g.keys, by, wish, source);
+        if (claims)
+            claim_course(tx, g, who, by, done);
         const auto& code = done.course.default_subscription;
         // Store the kind that Boomstream reports, if no kind is stored for this subscription yet.
         if (code && !tried.subscription_kind.empty() &&
             !read_media_world(tx, done.course).kinds.contains(*code))
             put_subscription(tx, by, done.course, *code, tried.subscription_kind);
     };
-    co_await g.db.transact(save);
+    wrong.push_back(co_await fault_in(g.pages, who, g.db.transact(save)));
+    if (!wrong.front().empty())
+        co_return show_connect(g, who, typed, there, wrong, false, 422);
     const bool is_noted = std::find(tried.faults.begin(), tried.faults.end(),
                               course_fault::learners_not_visible) != tried.faults.end();
     co_return http::response::redirect(

@@ -22,6 +22,7 @@ async::task<tried_keys> try_keys(course_checks& checks, course_keys_to_try keys)
     auto at_stepik = co_await checks.stepik.look(std::move(keys.stepik));
     out.faults = std::move(at_stepik.faults);
     out.title = std::move(at_stepik.title);
+    out.is_managed = at_stepik.is_managed;
     if (!keys.boomstream_api_key)
         co_return out;
     if (!keys.subscription) {

@@ -36,6 +36,7 @@ struct tried_keys
     std::vector<course_fault> faults;
     std::string title;             // of the course, as Stepik has it
     std::string subscription_kind; // "group", "single"; empty: unknown
+    bool is_managed = false;       // Stepik says that the application's owner manages the course
 };
 
 // Up to four calls that only read; a crash leaves nothing anywhere.
