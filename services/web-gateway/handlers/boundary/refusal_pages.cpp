@@ -5,6 +5,7 @@
 #include "handlers/boundary/menu.hpp"
 #include "handlers/boundary/person_limits.hpp"
 #include "handlers/boundary/site.hpp"
+#include "handlers/boundary/team_words.hpp"
 #include "storage/accounts/people_to_ask.hpp"
 #include "storage/catalog/catalog.hpp"
 
@@ -54,7 +55,7 @@ async::task<http::response> page_of_who_helps(
     data["is_forbidden"] = is_forbidden;
     data["in_team"] = !who.teams.empty();
     if (is_forbidden && !courses.empty() && who.route_needs != right::owner)
-        data["lacking"] = to_string(who.route_needs);
+        data["lacking"] = rights_in_short(page_words(g.pages, who), {who.route_needs});
     data["heading"] = g.pages.text(
         who.language, is_forbidden ? say("This page is not open to you") : say("There is nothing here"));
     for (const auto& entry : g.navigation)

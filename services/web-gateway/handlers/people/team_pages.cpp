@@ -2,9 +2,9 @@
 
 #include "handlers/boundary/more_proof.hpp"
 #include "handlers/boundary/staff.hpp"
+#include "handlers/boundary/team_words.hpp"
 #include "handlers/catalog/course_pages.hpp"
 #include "handlers/people/team_invitation_page.hpp"
-#include "handlers/people/team_words.hpp"
 #include "handlers/sign_in/session_start.hpp"
 #include "storage/catalog/catalog.hpp"
 #include "storage/people/team_invitations.hpp"

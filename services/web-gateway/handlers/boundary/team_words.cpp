@@ -1,4 +1,4 @@
-#include "handlers/people/team_words.hpp"
+#include "handlers/boundary/team_words.hpp"
 
 #include <nlohmann/json.hpp>
 

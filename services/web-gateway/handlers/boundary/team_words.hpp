@@ -1,4 +1,4 @@
-// The rights of a team in the reader's words, for the team's page and the invitation.
+// The rights of a team in the reader's words, for the team's page, the invitation and a forbidden page.
 #pragma once
 
 #include "domain/people/team.hpp"
