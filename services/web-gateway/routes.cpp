@@ -222,7 +222,7 @@ std::vector<http::route> routes(gateway& g)
         {"POST", "/v1/courses/{course_id}/locks",
             tools(courses, reach::a_course, right::course, ask_for_locks_route)},
         {"PUT", "/v1/courses/{course_id}/free-lessons",
-            tools(courses, reach::a_course, right::course, put_free_lessons_route)},
+            tools(courses, reach::a_course, right::free_access, put_free_lessons_route)},
         {"PUT", "/v1/courses/{course_id}/rules",
             tools(courses, reach::a_course, right::course, put_rule_route)},
         {"DELETE", "/v1/courses/{course_id}/rules",
@@ -486,7 +486,8 @@ std::vector<http::route> routes(gateway& g)
         {"GET", "/admin/courses/{course_id}/locks", for_staff(g, right::course, locks_page)},
         {"POST", "/admin/courses/{course_id}/locks", for_staff(g, right::course, locks_form)},
         {"GET", "/admin/courses/{course_id}/free-lessons", for_staff(g, right::course, free_lessons_page)},
-        {"POST", "/admin/courses/{course_id}/free-lessons", for_staff(g, right::course, free_lessons_form)},
+        {"POST", "/admin/courses/{course_id}/free-lessons",
+            for_staff(g, right::free_access, free_lessons_form)},
         {"GET", "/admin/courses/{course_id}/rules", for_staff(g, right::course, rules_page)},
         {"POST", "/admin/courses/{course_id}/rules", for_staff(g, right::course, rule_form)},
 

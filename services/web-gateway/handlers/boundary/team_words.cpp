@@ -24,7 +24,7 @@ constexpr auto worded_rights = std::to_array<worded_right>({
     {right::exports, say("Exports"), say("Download tables of students and orders.")},
     {right::refunds, say("Refunds"), say("Pay money back to buyers.")},
     {right::large_codes, say("Large discounts"), say("Make promo codes above 50 %.")},
-    {right::free_access, say("Free access"), say("Invite guests, and give products away.")},
+    {right::free_access, say("Free access"), say("Invite guests, give products away, make lessons free.")},
 });
 static_assert(worded_rights.size() == slices::given_rights.size());
 

@@ -163,6 +163,7 @@ async::task<http::response> free_lessons_page(gateway& g, http::request& request
     const auto v = co_await read_locks_view(g, id);
     const page_words words(g.pages, who);
     auto data = course_head(v.course, "free", who);
+    data["may_change"] = rights_of(who, right::free_access).changes(id);
     if (done)
         data["done"] = words.text(say("Saved."));
     data["ticked"] = nlohmann::json::array();
