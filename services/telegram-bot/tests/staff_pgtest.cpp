@@ -237,7 +237,8 @@ TEST_CASE("each staff command and button asks a member of a team for its right",
         "staff_find", "staff_student_" + lesson, "staff_lessons_" + lesson, "staff_lesson_" + lesson,
         "staff_open_" + lesson, "staff_close_" + lesson, "staff_neutral", "staff_order_" + id, "cast_new",
         "cast_passed_5", "cast_unpassed_5", "cast_to_5_everybody", "cast_edit_" + id, "cast_send_" + id,
-        "cast_stop_" + id, "cast_show_" + id, "cast_list"};
+        "cast_stop_" + id, "cast_show_" + id, "cast_list", "cast_ready_5_stuck", "cast_offer_" + id,
+        "reply_" + id};
     const auto is_refused = [](const response& r) {
         return has(staff_world::text_of(r), "do not cover this");
     };
