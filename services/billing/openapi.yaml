@@ -1,7 +1,10 @@
 # The JSON API of billing, behind web-gateway; proto-schemas/http/merge puts it beside that of the others.
 tags:
   - name: sales
-    description: What a shop sells, who bought it, and each movement of its money.
+    description: >-
+      What a shop sells, who bought it, and each movement of its money. A member of the seller's team needs the right
+      `sales`, and beside it `refunds` for refunds, `exports` for the ledger, `free_access` for gifts and prices near 0,
+      and `large_codes` to see or make codes above 50 %. Without that tick, `code` of an order with such a code is null.
 
 paths:
   /v1/me/purchases:
