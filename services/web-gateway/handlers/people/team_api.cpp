@@ -95,7 +95,7 @@ async::task<http::response> put_member_route(gateway& g, call& c)
     const auto id = path_uuid(c.request, "id");
     const auto rights = rights_in_body(c);
     auto work = [&](db::transaction& tx) {
-        set_rights(tx, c.by, std::nullopt, course_id, id, rights, newcomer::joins);
+        set_rights(tx, c.by, std::nullopt, course_id, id, rights, non_member::joins);
         return json_response(200, team_json(tx, course_id));
     };
     co_return co_await write(g, c, work);

@@ -212,7 +212,7 @@ async::task<http::response> team_member_form(gateway& g, http::request& request,
     const auto by = who.acting(request);
     auto body = [&](db::transaction& tx) {
         if (what == "save")
-            set_rights(tx, by, who.user_id, id, user_id, checked_rights(names), newcomer::is_refused);
+            set_rights(tx, by, who.user_id, id, user_id, checked_rights(names), non_member::is_refused);
         else
             remove_member(tx, by, id, user_id);
     };

@@ -145,7 +145,7 @@ void lock_team(db::transaction& tx, std::int64_t course_id)
 }
 
 void set_rights(db::transaction& tx, const actor& by, const std::optional<base::uuid>& manager,
-    std::int64_t course_id, const base::uuid& user_id, const std::set<right>& rights, newcomer stranger)
+    std::int64_t course_id, const base::uuid& user_id, const std::set<right>& rights, non_member stranger)
 {
     lock_team(tx, course_id);
     const auto seller = seller_in(tx, course_id, manager);
@@ -153,7 +153,7 @@ void set_rights(db::transaction& tx, const actor& by, const std::optional<base::
     std::erase_if(team, [](const team_member& m) { return !m.has_joined; });
     const auto before = std::ranges::find(team, user_id, &team_member::user_id);
     const bool is_new = before == team.end();
-    if (is_new && (stranger == newcomer::is_refused || !find_user(tx, user_id)))
+    if (is_new && (stranger == non_member::is_refused || !find_user(tx, user_id)))
         throw refused(refusal::not_found, slug::user_not_found, "There is no such person.", "id");
     if (is_new && std::ssize(team) >= most_team_members)
         throw limit_reached(

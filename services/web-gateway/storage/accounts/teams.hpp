@@ -43,7 +43,7 @@ bool works_in(db::transaction& tx, std::int64_t course_id, const base::uuid& use
 // course is not connected.
 void lock_team(db::transaction& tx, std::int64_t course_id);
 
-enum class newcomer
+enum class non_member
 {
     joins,     // a person who is not in the team yet
     is_refused // not_found
@@ -52,7 +52,7 @@ enum class newcomer
 // Replaces the person's rights in the course, and those that `manager` gives as a seller. Throws `refused`:
 // not_found for an unknown person, limit_reached, and invalid for `sales` in a course without an author.
 void set_rights(db::transaction& tx, const actor& by, const std::optional<base::uuid>& manager,
-    std::int64_t course_id, const base::uuid& user_id, const std::set<right>& rights, newcomer stranger);
+    std::int64_t course_id, const base::uuid& user_id, const std::set<right>& rights, non_member stranger);
 
 // Also ends the rights of sellers in whose teams the person is no more, and revokes the keys with a scope that
 // the person may have no more. False: the person was not in the team.

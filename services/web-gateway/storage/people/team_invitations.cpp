@@ -135,7 +135,7 @@ bool confirm_team_invitation(db::transaction& tx, const actor& by, const base::u
         return false;
     const auto user_id = db::get<base::uuid>(rows[0], "accepted_by");
     set_rights(tx, by, manager, course_id, user_id,
-        rights_named(db::get<std::vector<std::string>>(rows[0], "rights")), newcomer::joins);
+        rights_named(db::get<std::vector<std::string>>(rows[0], "rights")), non_member::joins);
     events::notice_wanted n(user_id, "team_joined/" + base::to_string(id), say("You are in the team"),
         say("The author of “{course}” has confirmed you. You can begin."),
         {{"course", course_named(tx, course_id, "course").name()}});
