@@ -194,7 +194,8 @@ private:
             });
             const bool closes = done_.own_end && *done_.own_end <= now_ && !is_covered;
             RC_ASSERT(with_end[i].open == (without[i].open && !closes));
-            RC_ASSERT(!course_.access_until || with_end[i].ends_at.value() <= *course_.access_until);
+            if (course_.access_until)
+                RC_ASSERT(with_end[i].ends_at.value() <= *course_.access_until);
         }
     }
 

@@ -71,9 +71,10 @@ constexpr db::statement select_ours{"access.select_our_buyers", R"(
     select buyer_id, user_id, state, hash_box, asked_until is null and settled_at < $2 as settled,
       activations_left, activations_most,
       -- Another course may use the same subscription; its buyers' ends are its own audit's business.
-      -- Nor is an end that Boomstream is yet to be told: that has its own turn. A student's own end may be earlier.
-      case when course_id = $3 and not extend then least($4::timestamptz, ends_at) else '-infinity' end as ends_at
-    from buyers where subscription_code = $1 and hash_box is not null)"};
+      -- Nor is an end that Boomstream is yet to be told: that has its own turn.
+      case when course_id <> $3 or extend then '-infinity' when own.access_until is null then $4::timestamptz
+        else least($4, ends_at) end as ends_at -- with an own end, the end that reconcile() has given the buyer
+    from buyers left join accounts.v_student_ends own using (user_id, course_id) where subscription_code = $1 and hash_box is not null)"};
 
 // Marks missing buyers as gone, so that each is added again with the student's current code. The grants stay
 // confirmed and move to the new buyer.
@@ -82,8 +83,11 @@ constexpr db::statement bury_missing{"access.bury_missing_buyers",
     " where buyer_id = any($1::uuid[]) and state = 'live' and asked_until is null returning user_id"};
 
 constexpr db::statement extend_buyers{"access.extend_buyers",
-    "update buyers set extend = true, ends_at = least(ends_at, $2), due_at = now(), lane = 'backfill', settled_at = now()"
-    " where buyer_id = any($1::uuid[]) and state = 'live' and asked_until is null"};
+    R"(
+    update buyers b set extend = true, due_at = now(), lane = 'backfill', settled_at = now(),
+      ends_at = least($2, (select b.ends_at from accounts.v_student_ends own
+        where own.user_id = b.user_id and own.course_id = b.course_id))
+    where buyer_id = any($1::uuid[]) and state = 'live' and asked_until is null)"};
 
 // Deletes again a buyer that we deleted and Boomstream still lists, unless the same student has become a
 // buyer with that code again.

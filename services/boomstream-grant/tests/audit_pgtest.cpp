@@ -136,15 +136,18 @@ TEST_CASE("a buyer that was deleted and is there again is deleted again")
 TEST_CASE("a shorter access than the course's is extended by the audit")
 {
     world w;
-    open_course(w);
+    const auto users = open_course(w);
     w.sql("update catalog.courses set access_until = '2030-06-30 20:59:59+00'");
     w.play([&]() -> async::task<void> {
         co_await all_open(w);
         CHECK(w.stub.buyers["SUB11"]["111111110"].end == "2030-06-30 23:59:59");
-        w.sql("update catalog.courses set access_until = null");
+        w.sql("update catalog.courses set access_until = null;" // the first student's end is now an own end
+              "insert into accounts.student_ends select user_id, course_id, ends_at from access.buyers"
+              " where user_id = '" +
+              base::to_string(users[0]) + "' limit 1");
         const auto id = co_await w.audit(false, 10);
         co_await w.until("done", [&] { return audit_row(w, id, "state") == "done"; });
-        CHECK(audit_row(w, id, "wrong_end || '/' || repaired") == "3/3");
+        CHECK(audit_row(w, id, "wrong_end || '/' || repaired") == "2/2");
         co_await w.until("extended",
             [&] { return w.stub.buyers["SUB11"]["111111112"].end == "2100-12-12 23:59:59" && w.quiet(); });
     });
