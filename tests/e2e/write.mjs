@@ -35,7 +35,7 @@ async function waitUntilSent(page, result) {
 async function writeToTheStuck(page, look) {
   let clicks = 0;
   page.on('framenavigated', () => { clicks += 1; });
-  await page.getByRole('link', { name: 'Write to them' }).click();
+  await page.getByRole('link', { name: 'Write to them' }).first().click();
   await page.getByText("4 students: 1 by Telegram, 2 by e-mail, 1 can't be reached").waitFor();
   await look('ready');
   const [sent] = await Promise.all([page.waitForRequest((r) => r.method() === 'POST'), page.getByRole('button', { name: 'Send to 3 students' }).click()]);

@@ -7,7 +7,8 @@ FIRST = 900_001  # the Stepik id of the first
 
 
 def add_readers(world, lesson):
-    """Four students who are stuck at `lesson` and two who are away, as stepik-sync would have written them. Returns their ids."""
+    """Four students who are stuck at `lesson` and two who are away, as stepik-sync would have written them. Returns their ids,
+    and Olga's phone."""
     ids = {}
     for number, (name, locale) in enumerate(NAMES.items(), FIRST):
         ids[name] = world.gateway("POST", "/v1/users", {"email": f"{name}@example.org", "first_name": name.title(), "locale": locale,
@@ -21,11 +22,12 @@ def add_readers(world, lesson):
             insert into accounts.people_in_need values ('%(need)s', %(course)s, %(who)s, now()) on conflict do nothing"""
                   % {"course": COURSE, "who": number, "days": days, "lesson": lesson, "need": "stuck" if days == 1 else "away"})
     world.sql("update accounts.users set notice_email = false where id = %s", ids["sam"])
-    link_account(world, FIRST, ids["olga"])
-    olga = Phone(world, FIRST + OFFSET)
+    owner = world.control("POST", "/students", {"count": 1})["students"][0]["user"]  # the sandbox gives phones to its own people
+    link_account(world, owner, ids["olga"])
+    olga = Phone(world, owner + OFFSET)
     olga.send("/help")
     olga.sees()
-    return ids
+    return ids, olga
 
 
 def expect(what, got, wanted):
