@@ -27,8 +27,8 @@ automatic_letter automatic_letter_of(db::transaction& tx, std::int64_t course_id
 // Also writes to the audit log. A letter that is on becomes due at once.
 void keep_automatic_letter(db::transaction& tx, const site::actor& by, const automatic_letter& a);
 
-// A letter that is on and was last checked ten minutes ago; nullopt if there is none. Marks it as checked, and locks it
-// against other instances until the transaction ends.
+// A letter that is on and was last checked ten minutes ago; nullopt if there is none. Marks it as checked, so that no
+// other instance takes it.
 std::optional<automatic_letter> take_due_automatic_letter(db::transaction& tx);
 
 } // namespace coursegate::telegram_bot

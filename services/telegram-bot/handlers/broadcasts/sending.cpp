@@ -137,14 +137,17 @@ void set_automatic_letter(db::transaction& tx, const tools& with, const site::ac
 
 async::task<void> send_automatic_letters(tools& with)
 {
-    auto send_one = [&with](db::transaction& tx) {
-        const auto due = take_due_automatic_letter(tx);
-        if (due)
-            send_if_anybody_is_due(tx, with, *due);
-        return due.has_value();
-    };
-    for (bool found = true; found;)
-        found = co_await with.db.transact(send_one);
+    while (true) {
+        // Taken in a transaction of its own, so that a letter that fails does not stay first in line.
+        const auto due = co_await with.db.transact(take_due_automatic_letter);
+        if (!due)
+            co_return;
+        auto send = [&](db::transaction& tx) {
+            if (const auto a = automatic_letter_of(tx, due->course_id, due->who); a.is_on)
+                send_if_anybody_is_due(tx, with, a);
+        };
+        co_await with.db.transact(send);
+    }
 }
 
 } // namespace coursegate::telegram_bot

@@ -49,8 +49,8 @@ broadcast as_broadcast(const tools& with, const automatic_letter& a, std::string
 // Stores `a` with these words; ready ones are not stored. If `a` is on, the first letters go out with this transaction.
 void set_automatic_letter(db::transaction& tx, const tools& with, const site::actor& by, automatic_letter a,
     const letter_words& words);
-// A timer. One automatic letter is one transaction, which notes each reader's occasion together with the broadcast: a
-// crash before COMMIT leaves the letter due, and after it no instance finds these readers again.
+// A timer. One transaction notes each reader's occasion together with the broadcast: after a crash before COMMIT the
+// next check finds the same readers, and after it no instance finds them again.
 async::task<void> send_automatic_letters(tools& with);
 
 } // namespace coursegate::telegram_bot

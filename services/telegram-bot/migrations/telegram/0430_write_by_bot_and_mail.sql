@@ -169,14 +169,17 @@ language sql stable as $$
     from found $$;
 
 -- What a letter says of its reader and its sender; always one row. `contact` is the course's, or else the writer's
--- e-mail. `reply_to` is the contact if that is an e-mail, or else the writer's.
+-- e-mail. `reply_to` is the contact if that is an e-mail, or else the writer's. A writer who has left the
+-- course's staff is not named: automatic letters outlast them.
 create function letter_facts(person uuid, course bigint, writer uuid)
 returns table (first_name text, course_title text, contact text, reply_to text) language sql stable as $$
     select coalesce((select r.first_name from accounts.v_readers r where r.user_id = person), ''),
         coalesce(nullif(c.title, ''), course::text), coalesce(nullif(c.contact, ''), w.email, ''),
         case when c.contact ~ '^[^@/]+@' then c.contact else coalesce(w.email, '') end
     from (select) one left join catalog.v_course_heads c on c.course_id = course
-    left join accounts.v_notice_settings w on w.user_id = writer $$;
+    left join accounts.v_notice_settings w on w.user_id = writer
+        and (exists (select from accounts.v_roles r where r.user_id = writer and (r.role = 'admin' or r.course_id = course))
+            or exists (select from accounts.v_team_members m where m.user_id = writer and m.course_id = course)) $$;
 
 -- A broadcast as the daemon reads it, with the states of the version before under their new names.
 create function broadcast_head(id uuid)
