@@ -32,6 +32,7 @@ async function sendWrongForms() {
       if ([...data].some(([name, value]) => back.elements[name]?.value !== value)) fault('a field is not carried along');
     } else if (stateOf(back) !== stateOf(form)) fault(`sent ${stateOf(form)}, back ${stateOf(back)}`.replaceAll(/x{9,}/g, 'x'));
     else if (!back.querySelector('[aria-invalid]')) fault('no field is marked');
+    else if (/^[a-z_]+:/.test(back.querySelector('[role=alert]').textContent)) fault(`the error has no label: ${back.querySelector('[role=alert]').textContent}`);
     else if (back.closest('details:not([open])')) fault('the form is folded');
     else if ([...page.querySelectorAll('main details[open]')].some((fold) => !fold.contains(back) && fold.querySelector('form[method=post]'))) fault('another form is unfolded');
     if (!page.querySelector('header [action="/logout"]')) fault('the frame is gone');

@@ -147,11 +147,11 @@ async function firstVisit(browser, cookies, address) {
 async function findDeadEnds(browser, page) {
   const isOfStaff = (route) => route.startsWith('/admin');
   const unknown = (route) => route.replace(/\{(course_id|lesson_id)\}|(?<=lessons\/)\{id\}/g, '987654').replace(/\{[a-z_]+\}/g, '01900000-0000-7000-8000-000000000000');
-  const missing = [...routes.filter((r) => r.includes('{') && !/^\/(app|play)\//.test(r)).map(unknown), '/admin/no/such/page', '/no/such/page'];
+  const missing = [...routes.filter((r) => r.includes('{') && !/^\/(app|play|posters|covers)\/|(poster|\.ics)$/.test(r)).map(unknown), '/admin/no/such/page', '/no/such/page'];
   const ofStaff = pages.filter(isOfStaff).map(addressOf);
   const out = await walkRefusals(page, 'admin', missing.filter(isOfStaff), { frame: 'admin', says: { 404: /mistyped/ }, least: 15 });
   for (const [who, paths, expected] of [
-    ['student', [...missing, ...ofStaff], { frame: 'student', says: { 403: /ask its author/, 404: /mistyped/ }, least: 60 }],
+    ['student', [...missing, ...ofStaff], { frame: 'student', says: { 403: /ask its author/, 404: /mistyped|Ask (the author|its sender)/ }, least: 60 }],
     ['member', [...missing.filter(isOfStaff), ...ofStaff], { frame: 'admin', least: 40,
       says: { 403: /(need the right “\w[^”]*”|Ask the author)[^]*Author of “[^]*Boris/, 404: /Author of “[^]*Boris/ } }],
     ['support', ofStaff, { frame: 'admin', says: { 403: /Administrator of the site: Anna/, 404: /Administrator of the site: Anna/ }, least: 10 }],

@@ -66,7 +66,7 @@ await onEachScreen(site, async (page, screen) => {
   await page.getByText('1 message is handled once more.').waitFor();
   await page.getByLabel('Why').fill('   ');
   await page.getByRole('button', { name: 'Send back' }).click();
-  await page.getByText('Why: this is not written as it should be.').waitFor();
+  await page.getByText('Why: this is needed.').waitFor();
   await page.goBack();
   await page.getByLabel('Why').fill('try it once more');
   await look('what-would-happen');

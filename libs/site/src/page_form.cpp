@@ -35,6 +35,13 @@ constexpr auto labels = std::to_array<std::pair<std::string_view, std::string_vi
     {"days", say("For how long")},
     {"url", say("Address")},
     {"types", say("Events")},
+    {"title", say("Title")},
+    {"role", say("Role")},
+    {"sweep_seconds", say("Seconds between checks")},
+    {"access_until", say("Videos stay open until")},
+    {"until", say("Last day")},
+    {"expires", say("The link's last day")},
+    {"since", say("What has failed since")},
 });
 
 } // namespace
@@ -49,7 +56,9 @@ form sent_form(const http::request& request, const form::limits& most)
 actor explained_actor(const visitor& who, const http::request& request, form& f)
 {
     auto out = who.acting(request);
-    out.why = checked_line(f.text("reason"), "reason", 500, 1);
+    out.why = checked_line(f.text("reason"), "reason", 500);
+    if (out.why->empty())
+        throw refused(refusal::invalid, slug::missing_field, "This must not be empty.", "reason");
     return out;
 }
 

@@ -562,8 +562,8 @@ TEST_CASE("a course's page shows its lessons, how fresh they are and what they c
                 {"paused", "on"}, {"closes_earlier_for", people}});
     };
     const auto before = o.g.everything();
-    CHECK(settings("5", "").status == 400);
-    CHECK(settings("", "2030-13-01").status == 400);
+    CHECK(settings("5", "").status == 422);
+    CHECK(settings("", "2030-13-01").status == 422);
     // An earlier end than "never" is shown first with the people who lose something by it.
     const auto asked = settings("30", "2030-06-30");
     CHECK(

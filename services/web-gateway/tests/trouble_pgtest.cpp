@@ -199,7 +199,7 @@ TEST_CASE("all of a cause are requested again with a reason, by those who may")
     CHECK(without.says("Why: this is needed."));
     auto of_blanks = form;
     of_blanks.emplace_back("reason", "  ");
-    CHECK(c.b.post("/admin/trouble/failures", of_blanks).says("Why: this is not written as it should be."));
+    CHECK(c.b.post("/admin/trouble/failures", of_blanks).says("Why: this is needed."));
     auto of_nobody = with_reason;
     of_nobody[1].second = "77"; // no such course
     c.b.post("/admin/trouble/failures", of_nobody);

@@ -399,8 +399,10 @@ async::task<http::response> resend_form(const context& d, http::request& request
     f.finish();
     const auto event_id = event.empty() ? base::uuid() : checked_uuid(event, "event");
     const auto day = day_named(since, reader_of(who));
-    if (event.empty() && !day)
-        throw invalid("since", "A day is written 2026-11-26.");
+    if (event.empty() && !day) {
+        auto wrong = note_fault(d.pages, who, invalid("since", "A day is written 2026-11-26."));
+        co_return co_await show_one(d, request, who, std::nullopt, std::move(wrong.sentence));
+    }
     const auto by = who.acting(request);
     auto body = [&](db::transaction& tx) {
         const auto w = webhook_named(tx, who, id);

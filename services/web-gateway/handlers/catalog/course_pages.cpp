@@ -255,7 +255,11 @@ async::task<http::response> admin_courses_page(gateway& g, http::request& reques
     co_return show_admin(g, who, section, "admin_courses", std::move(data));
 }
 
-async::task<http::response> admin_course_page(gateway& g, http::request& request, const visitor& who)
+namespace {
+
+// `wrong`: why the form of the settings was refused; may be empty.
+async::task<http::response> show_course(
+    gateway& g, http::request& request, const visitor& who, std::string wrong)
 {
     const auto id = path_id(request, "course_id");
     must_see(who, id);
@@ -293,11 +297,21 @@ async::task<http::response> admin_course_page(gateway& g, http::request& request
     data["contact"] = v.course.contact;
     data["sweep_seconds"] = v.course.sweep_seconds ? std::to_string(*v.course.sweep_seconds) : std::string();
     data["access_until"] = last_day_of(v.course, who);
-    co_return show_admin(g, who, section, "admin_course", std::move(data));
+    data["wrong"] = wrong;
+    co_return show_admin(g, who, section, "admin_course", std::move(data), wrong.empty() ? 200 : 422);
 }
 
+} // namespace
+
+async::task<http::response> admin_course_page(gateway& g, http::request& request, const visitor& who)
+{
+    return show_course(g, request, who, "");
+}
+
+namespace {
+
 // One transaction: a crash before COMMIT changes nothing. Sending the form a second time changes nothing.
-async::task<http::response> course_settings_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> change_settings(gateway& g, http::request& request, const visitor& who)
 {
     course_settings wish;
     wish.id = path_id(request, "course_id");
@@ -347,6 +361,22 @@ async::task<http::response> course_settings_form(gateway& g, http::request& requ
         {{"name", "paused"}, {"value", wish.state == "paused" ? "on" : ""}},
         {{"name", "closes_earlier_for"}, {"value", std::to_string(concerned)}}});
     co_return show_admin(g, who, section, "earlier_end", std::move(data));
+}
+
+} // namespace
+
+async::task<http::response> course_settings_form(gateway& g, http::request& request, const visitor& who)
+{
+    std::string wrong;
+    try {
+        co_return co_await change_settings(g, request, who);
+    }
+    catch (const refused& no) {
+        if (no.kind() != refusal::invalid)
+            throw;
+        wrong = note_fault(g.pages, who, no).sentence;
+    }
+    co_return co_await show_course(g, request, who, std::move(wrong));
 }
 
 } // namespace coursegate::web_gateway

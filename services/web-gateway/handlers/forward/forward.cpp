@@ -19,6 +19,7 @@
 #include "handlers/student/app_visitor.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/site/form.hpp"
 #include "coursegate/site/pages.hpp"
 #include "coursegate/site/role.hpp"
 
@@ -106,7 +107,10 @@ async::task<http::response> page(
 {
     if (to.route.fresh)
         require_fresh_sign_in(who);
+    // The body moves on to the daemon, and the boundary needs it to refill a refused form. Files are not copied.
+    auto sent = is_form_type(request.headers.get("Content-Type").value_or("")) ? request.body : std::string();
     auto answer = co_await ask_or_say(g, request, who, to, say_on_page);
+    request.body = std::move(sent);
     if (!answer.part)
         co_return std::move(answer.rest);
     auto around = answer.part->is_wide ? admin_frame(g, who, request.path) : nlohmann::json::object();
