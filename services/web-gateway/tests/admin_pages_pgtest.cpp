@@ -242,12 +242,11 @@ TEST_CASE("how long it took today is told in percentiles and by hour, to authors
     CHECK(times.at("/today/count") == "100");
     CHECK(times.at("/today/p95").starts_with("95"));
     CHECK(times.size("/hours") == 1);
-    const auto hers = s.author.get("/admin/grants");
-    CHECK(hers.says("<strong>8 min</strong>"));
-    CHECK(hers.says("<strong>1 video</strong>"));
+    CHECK_FALSE(s.author.get("/admin/grants").says("95 of 100"));
+    CHECK(s.author.get("/admin/trouble").says("1 video. Half of them opened within 8 min."));
     s.g.sql("update accounts.feed set event = jsonb_set(event, '{data,lane}', '\"backfill\"') where "
             "course_id = 6");
-    CHECK(s.author.get("/admin/grants").says("No video of a lesson that was passed today has opened yet."));
+    CHECK(s.author.get("/admin/trouble").says("No video of a lesson that was passed today has opened yet."));
 }
 
 TEST_CASE("a stream goes on where its page was read, shows what its reader may see, and resumes")
@@ -550,9 +549,11 @@ TEST_CASE("the audit log tells who, what, when, why and from where; an author of
     open_lesson("anna@example.org", 5, "solved it <on> paper");
     open_lesson("boris@example.net", 6, "was asked for");
     const auto shows = [&](browser& b, const std::string& query) {
-        const auto page = b.get("/admin/audit-log?" + query);
+        auto page = b.get("/admin/audit-log?" + query);
         INFO(query << "\n" << page.text);
         REQUIRE(page.status == 200);
+        CHECK(page.says(">Closed by hand</option>"));
+        page.text.erase(0, page.text.rfind("</select>")); // the filter names every action
         return page;
     };
     const auto all = shows(s.support, "what=grant");
@@ -611,7 +612,8 @@ TEST_CASE("the audit log tells who, what, when, why and from where; an author of
     CHECK_FALSE(first.says(">many.1050<"));
     const auto second = s.author.get(link_to(first, "Older"));
     CHECK(second.says(">many.1050<"));
-    CHECK_FALSE(second.says("was asked for"));
+    CHECK(second.says("<option value=\"many\" selected>"));
+    CHECK_FALSE(second.says("<td>was asked for"));
     const auto file = s.author.get("/admin/audit-log/csv?what=many"); // in several pieces
     CHECK(std::count(file.text.begin(), file.text.end(), '\n') == 1101);
 
