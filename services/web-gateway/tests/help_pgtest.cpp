@@ -116,7 +116,7 @@ TEST_CASE("a question reaches who helps students, once, and its answer comes bac
     const auto own = "/help/questions/" + id, staffs = "/admin/questions/" + id;
     const auto page = d.author.get("/admin/questions");
     CHECK((page.says("Why &#60;i&#62;?\n  print(1)") && page.says("lessons passed: 2 of 3")));
-    CHECK(d.author.get("/admin").says("1 question waits for an answer."));
+    CHECK(d.author.get("/admin").says("1 question waits for an answer"));
 
     // Anna adds a message while Dora writes the answer.
     CHECK(d.send(d.b, own, {{"text", "And?"}}).status == 303);

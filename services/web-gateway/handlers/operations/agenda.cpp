@@ -54,11 +54,6 @@ struct agenda_writer
     const page_words& words;
     std::vector<agenda_line>& lines;
 
-    std::string since(base::time_point t) const
-    {
-        return words.text(say("Since {when}."), {{"when", words.moment(t)}});
-    }
-
     void add_faults(const std::vector<named_fault>& all) const
     {
         for (int shown = 0; const auto& f : all) {
@@ -69,7 +64,8 @@ struct agenda_writer
             }
             auto facts = f.course_title;
             if (f.since)
-                facts += (facts.empty() ? "" : " · ") + since(*f.since);
+                facts += (facts.empty() ? "" : " · ") +
+                         words.text(say("Since {when}."), {{"when", words.moment(*f.since)}});
             lines.push_back({"fault", sentence_of(words, f), facts, {{words.text(f.kind->link), f.page()}}});
         }
     }
@@ -94,9 +90,11 @@ struct agenda_writer
         std::string total;
         for (const auto& [currency, parts] : sums)
             total += (total.empty() ? "" : " + ") + base::shown({parts, currency}, words.language());
+        auto facts = line.is_news ? std::string() : words.ago(oldest->since);
+        if (!line.is_news && n > 1)
+            facts = words.text(say("The oldest: {when}"), {{"when", facts}});
         lines.push_back({line.kind, words.plural(line.says.front(), line.says.back(), n, {{"total", total}}),
-            line.is_news ? std::string() : since(oldest->since), {{words.text(line.link), oldest->path}},
-            line.is_news});
+            facts, {{words.text(line.link), oldest->path}}, line.is_news});
     }
 
     void add_slice_lines(db::transaction& tx, base::time_point midnight) const
