@@ -587,7 +587,7 @@ TEST_CASE("a member sells in the owner's shop, and gives away only what a tick a
     };
     CHECK(arrived(member, "1500") == 403);
     CHECK(arrived(with("free_access"), "1500") == 303);
-    o.sql("update billing.orders set full_price = 10 * total, code = 'SECRET'");
+    o.sql("update billing.orders set full_price = 10 * total, code_id = '" + code_id + "'");
     lacks(order, {"/refund", "/dispute", "SECRET"});
     CHECK(has(o.shown(with("large_codes"), order), "SECRET"));
     const back_office::fields refund{{"once", o.new_id()}, {"amount", "100"}, {"reason", "asked"}};

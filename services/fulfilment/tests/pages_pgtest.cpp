@@ -211,7 +211,7 @@ TEST_CASE("a member with the right to homework hears that work waits, and does i
         o.in(tell_of_waiting);
         return o.one("select count(*) from fulfilment.outbox where body like '%Homework waits%'");
     };
-    o.add_tasks(1);
+    o.send_link("github.com/ann/loops");
     CHECK(told("9 minutes") == "0");
     CHECK(told("2 minutes") == "1");
     CHECK_THAT(o.one("select body from fulfilment.outbox order by id desc limit 1"),
@@ -228,8 +228,8 @@ TEST_CASE("a member with the right to homework hears that work waits, and does i
         o.page(seller, "/admin/work/packages"), Contains("Reviews") && !Contains("/admin/work/workers"));
     CHECK(o.gateway.get(curator, "/admin/work/packages/" + o.text(o.reviews.package_id)).status == 404);
 
-    o.add_tasks(1); // a new line
+    o.send_link("github.com/ann/lists"); // a new line
     CHECK(told("11 minutes") == "3");
     CHECK(o.gateway.call(seller, "POST", "/v1/tasks/lease", "{}").status == 403);
-    CHECK_THAT(o.gateway.call(curator, "POST", "/v1/tasks/lease", "{}").text, Contains("second exercise"));
+    CHECK_THAT(o.gateway.call(curator, "POST", "/v1/tasks/lease", "{}").text, Contains("ann/lists"));
 }
