@@ -529,6 +529,7 @@ TEST_CASE("a member sells in the owner's shop, and gives away only what a tick a
     };
 
     CHECK(has(o.shown(member, ""), "team of the shop “School”"));
+    CHECK(has(o.shown(member, "/new-product"), "team of the shop “School”"));
     lacks("", {"/money", "/terms", "/csv", "/admin/sales/shop", "seller=new"});
     CHECK(o.post(member, "",
               {{"once", o.new_id()}, {"name", "Mine"}, {"contact", "me"}, {"course-5", "on"}}) == 404);

@@ -54,7 +54,8 @@ whole_order read_whole_order(db::transaction& tx, const visitor& who, const base
 {
     whole_order out;
     out.order = order_to_run(tx, who, order_id);
-    out.may_refund = holds(who, find_seller(tx, out.order.seller_id).value(), right::refunds);
+    const auto shop = find_seller(tx, out.order.seller_id).value();
+    out.may_refund = holds(who, shop, right::refunds);
     const auto sold = find_product(tx, out.order.product_id).value();
     out.may_give = may_give(who, sold);
     const auto helps = site::rights_of(who, right::students);
@@ -68,6 +69,8 @@ whole_order read_whole_order(db::transaction& tx, const visitor& who, const base
     out.missing = lacking(tx, out.order);
     out.to_enrol = enrolment_missing_for(tx, order_id);
     out.has_buyer_left = has_buyer_left(tx, out.order.user_id);
+    if (!holds(who, shop, right::owner)) // taxes are the owner's matter
+        return out;
     const auto terms = terms_of(tx, out.order.seller_id);
     out.is_self_employed =
         (terms && terms->kind == "self_employed") || is_self_employed(accounts_of(tx, out.order.seller_id));

@@ -225,6 +225,8 @@ async::task<http::response> show_form(const context& d, const visitor& who, std:
     nlohmann::json data{{"action", path_of_offer(product_id)}, {"products_path", f.shops.path("/products")},
         {"seller", base::to_string(f.shops.now().seller_id)}};
     data.update(site::json_of(typed));
+    data["is_owner"] = f.shops.is_owner();
+    data["shop_name"] = f.shops.now().name;
     point_out(data, fault, {"title", "contents", "prices", "days", "until", "about", "opens"});
     data["can_pass"] = std::ranges::any_of(
         f.shops.now().courses, [](const sold_course& c) { return c.for_buyers_since.has_value(); });
