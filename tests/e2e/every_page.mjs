@@ -38,11 +38,8 @@ const queries = {
 // Told so on purpose: a link that nobody made, and a form of somebody who is signed out.
 const refused = { '/profile/identities/telegram/confirm': 404, 'a large form': 413, 'dead ends': 404 };
 const leadsOn = ['/login', '/login/password', '/login/link', '/login/email', '/login/email/link', '/login/add']; // who is signed in
-// Pictures of the main pages, in docs/pictures when asked for.
-const shown = { '/': 'home', '/dashboard': 'dashboard', '/lessons/{id}': 'lesson', '/admin/grants': 'grants',
-  '/admin/students/{id}': 'student', '/admin/courses/{course_id}/media': 'media-map', '/admin/numbers': 'numbers',
-  '/admin/trouble': 'trouble', '/admin': 'today', '/admin/students': 'students',
-  '/admin/sales': 'sales', '/admin/health': 'health' };
+// Pictures of the students' main pages, in docs/pictures when asked for. tests/e2e/morning takes those of the staff.
+const shown = { '/': 'home', '/dashboard': 'dashboard', '/lessons/{id}': 'lesson' };
 
 function addressOf(route) {
   const path = route.replace(/\{[a-z_]+\}/g, (name, at) => {

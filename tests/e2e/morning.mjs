@@ -1,0 +1,151 @@
+// morning.mjs SITE PICTURES ASKED: the browser's part of tests/e2e/morning.
+import assert from 'node:assert/strict';
+import { chromium } from 'playwright-core';
+import { assertAccessible } from './axe.mjs';
+import { flags, screens } from './browser.mjs';
+
+const [site, pictures, asked] = process.argv.slice(2);
+const { bot, course, docs, links } = JSON.parse(asked);
+const browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: flags });
+
+// Signs in for no particular page, and so ends at Today.
+async function comeIn(name, options) {
+  const page = await (await browser.newContext({ locale: 'en-GB', ...options })).newPage();
+  page.setDefaultTimeout(60_000);
+  await page.goto(site + links[name]);
+  await page.getByRole('main').getByRole('button', { name: 'Sign in' }).click();
+  await page.waitForURL((url) => url.pathname !== '/login/link');
+  if (page.url().includes('/profile/way-in')) await page.getByRole('link', { name: 'Not now' }).click();
+  await page.waitForURL(`${site}/admin`);
+  return page;
+}
+
+const textsOf = async (locator) => (await locator.allInnerTexts()).map((text) => text.trim());
+const menuOf = (page) => textsOf(page.locator('.bar a:visible'));
+const linesOf = (page) => textsOf(page.locator('.needs li p:first-child'));
+const kindsOf = (page) => page.locator('.needs li').evaluateAll((all) => [...new Set(all.map((li) => li.className.slice('line-'.length)))]);
+
+async function look(page, name) {
+  await assertAccessible(page, name);
+  assert.equal(await page.evaluate(() => document.scrollingElement.scrollWidth > window.innerWidth), false, `${name} is too wide`);
+  await page.screenshot({ path: `${pictures}/morning-${name}.png`, fullPage: true, scale: 'css' });
+}
+
+const owner = await comeIn('author', screens.desk);
+const curator = await comeIn('curator', screens.phone);
+const checker = await comeIn('checker', { ...screens.phone, viewport: { width: 320, height: 640 }, javaScriptEnabled: false });
+
+assert.deepEqual(await menuOf(owner), ['Today', 'Students', 'Courses', 'Sales', 'Numbers', 'Questions', 'Homework']);
+assert.deepEqual(await menuOf(curator), ['Today', 'Students', 'Courses', 'Numbers', 'Questions']);
+assert.deepEqual(await menuOf(checker), ['Today', 'Courses', 'Homework']);
+assert.deepEqual(await kindsOf(owner), ['sales', 'homework', 'questions', 'stuck', 'stuck_student', 'away', 'ends']);
+assert.deepEqual(await kindsOf(curator), ['questions', 'stuck', 'stuck_student', 'away', 'ends']);
+assert.deepEqual(await linesOf(checker), ['2 pieces of homework wait for review']);
+await checker.getByText('More', { exact: true }).click(); // the gear opens without a script
+assert.deepEqual(await textsOf(checker.locator('.more a:visible')), ['My courses', 'Checker']);
+await look(owner, 'owner');
+await look(curator, 'curator');
+
+const headline = await owner.getByRole('heading', { level: 1 }).innerText();
+assert.equal(headline, 'Today 155 students studied, 6 passed lessons, 22 are stuck');
+for (const words of [headline, ...await linesOf(owner)]) assert.ok(bot.text.includes(words), `the bot lacks “${words}”:\n${bot.text}`);
+assert.deepEqual(bot.links.slice(0, -1), await owner.locator('.needs li a:first-child').evaluateAll((all) => all.map((a) => a.href)));
+
+if (docs) {
+  const pages = { today: '/admin', students: '/admin/students', sales: '/admin/sales', numbers: '/admin/numbers', health: '/admin/trouble',
+    grants: '/admin/grants', 'media-map': `/admin/courses/${course}/media`,
+    student: await owner.locator('.latest a').first().getAttribute('href') };
+  for (const [screen, shape] of Object.entries(screens)) {
+    const page = await (await browser.newContext({ ...shape, locale: 'en-GB', storageState: await owner.context().storageState() })).newPage();
+    for (const [name, path] of Object.entries(pages)) {
+      await page.goto(site + path);
+      await page.screenshot({ path: `${docs}/${name}-${screen}.png`, scale: 'css' });
+    }
+    await page.close();
+  }
+}
+
+// Every task begins at Today. `before`: the clicks with the menu of twelve entries; null: the site could not do it.
+const counted = [];
+async function task(name, page, before, now, steps) {
+  await page.goto(`${site}/admin`);
+  let clicks = 0;
+  const click = (locator) => { clicks += 1; return locator.click(); };
+  const link = (label, line) => click((line ? page.locator(`.line-${line}`) : page).getByRole('link', { name: label, exact: typeof label === 'string' }).first());
+  const press = (label) => click(page.getByRole('button', { name: label }));
+  const sees = (text) => page.getByText(text).first().waitFor();
+  await steps({ page, click, link, press, sees });
+  assert.equal(clicks, now, name);
+  counted.push(`${name.padEnd(34)}${String(before ?? '–').padStart(6)}${String(clicks).padStart(6)}`);
+}
+
+await task('who needs me?', owner, 1, 0, async ({ sees }) => {
+  for (const line of ['22 students are stuck', '23 students have not come for two weeks', 'Access ends for 2 students']) await sees(line);
+});
+await task("today's sales", owner, 1, 0, ({ sees }) => sees('Sales: 3 orders for 5,970 ₽'));
+await task('why is one stuck?', curator, 1, 1, async ({ link, sees }) => {
+  await link('Help');
+  await sees(/3 of \d+/);
+  await sees('Open this lesson');
+});
+await task('write to one', curator, null, 2, async ({ page, link, press }) => {
+  await link('Write');
+  await press('Send to 1 student');
+  await page.waitForURL(/\/admin\/letters\//);
+});
+await task('write to all who are stuck', curator, null, 2, async ({ page, link, press }) => {
+  await link('Write to them', 'stuck');
+  await press('Send to 22 students');
+  await page.waitForURL(/\/admin\/letters\//);
+});
+await task('open a lesson by hand', curator, 2, 2, async ({ page, link, press, sees }) => {
+  await link('Help');
+  await page.getByLabel('Why, for colleagues').first().fill('solved it on paper');
+  await press('Open this lesson');
+  await sees('Done.');
+});
+await task('answer a question', curator, null, 2, async ({ page, link, press, sees }) => {
+  await link(/Answer/, 'questions');
+  await page.getByLabel('Your answer').fill('As soon as you pass this one.');
+  await press('Send the answer');
+  await sees(/Your answer to .* is sent/);
+});
+const review = async ({ page, link, press }) => {
+  await link('Review', 'homework');
+  await press('Take it');
+  await page.getByLabel('Result').fill('The loop is right.');
+  await press('Done');
+  await page.getByLabel('Result').waitFor({ state: 'detached' });
+};
+await task('check a piece of homework', checker, 3, 3, review);
+await task('refund an order', owner, 5, 4, async ({ page, click, link, press }) => {
+  await link('Orders', 'sales');
+  await link(/Homework review/);
+  await click(page.getByText('Give the money back'));
+  await page.getByLabel('Why, for colleagues').fill('bought by mistake');
+  await press('Give it back');
+});
+await task('invite a curator', owner, null, 5, async ({ page, click, link, press, sees }) => {
+  await link('Courses');
+  await link('Sample');
+  await link('Team');
+  await click(page.getByText('Invite to the team'));
+  await press('Make the link');
+  await sees('Send this link to one person');
+});
+console.log(`${'clicks from Today'.padEnd(34)}before   now\n${counted.join('\n')}`);
+
+await task('the last piece of homework', checker, 3, 3, review);
+await checker.goto(`${site}/admin`);
+await checker.getByText('All quiet. Nobody needs your help.').waitFor();
+
+await owner.getByRole('link', { name: 'Students', exact: true }).click();
+await owner.getByRole('link', { name: 'Guests and invitations' }).click();
+assert.deepEqual(await textsOf(owner.locator('[aria-current=page]')), ['Students', 'Guests and invitations']);
+await owner.getByText('More', { exact: true }).click();
+await owner.getByRole('link', { name: 'Health' }).click();
+await owner.getByRole('heading', { name: 'Everything works' }).waitFor();
+await owner.getByText(/Half of them opened within/).waitFor();
+assert.doesNotMatch(await owner.getByRole('main').innerText(), /95 of 100/);
+await look(owner, 'health');
+await browser.close();
