@@ -119,6 +119,10 @@ TEST_CASE("a student's own end closes what was not bought, on every page, until 
     CHECK(c.b.get("/lessons/501").says("have been closed since 5 January 2026."));
     CHECK(why(c, 501).at("/stage") == "access_ended");
     CHECK(why(c, 501).at("/trail/access_until") == "2026-01-05T23:59:59.000000Z");
+    c.g.sql("update accounts.users set time_zone = 'Asia/Tokyo' where first_name = 'Anna'");
+    CHECK(c.b.get("/lessons/501").says("since 6 January 2026."));
+    CHECK(has(why(c, 501).at("/student/sentence"), "since 2026-01-06."));
+    c.g.sql("update accounts.users set time_zone = 'UTC'");
     CHECK(clara.get(page).says("An end of access was set: last day 5 January 2026"));
     CHECK(clara.get(page).says("spring group"));
     const auto data = c.b.get("/profile/data");

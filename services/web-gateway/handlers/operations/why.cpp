@@ -2,6 +2,7 @@
 
 #include "domain/refused.hpp"
 #include "handlers/boundary/shapes.hpp"
+#include "storage/accounts/profile.hpp"
 #include "storage/accounts/users.hpp"
 #include "storage/catalog/catalog.hpp"
 #include "storage/catalog/media.hpp"
@@ -14,6 +15,7 @@
 #include "coursegate/courses/trail.hpp"
 #include "coursegate/courses/view.hpp"
 #include "coursegate/courses/words.hpp"
+#include "coursegate/site/days.hpp"
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/pages.hpp"
 #include "coursegate/site/reading.hpp"
@@ -170,12 +172,16 @@ nlohmann::json ops_json(const trail& t, stage s)
     return out;
 }
 
-nlohmann::json answer_json(const trail& t, const texts::voice& say_it, const std::string& link_stepik)
+nlohmann::json answer_json(
+    const trail& t, const texts::voice& say_it, const reader& student_reads, const std::string& link_stepik)
 {
     const auto s = stage_of(t);
     nlohmann::json out;
     nlohmann::json student;
-    const auto told = tell_student(say_it, t, s, {}, link_stepik);
+    const auto day = [&](base::time_point at) {
+        return date_of(at, student_reads);
+    }; // as on the student's pages
+    const auto told = tell_student(say_it, t, s, day, link_stepik);
     student["sentence"] = told.sentence;
     student["action"] = told.action;
     student["link"] = json_of(told.link);
@@ -222,6 +228,7 @@ async::task<http::response> why_route(gateway& g, call& c)
         throw refused(
             refusal::invalid, slug::missing_field, "Give user (id or e-mail) or stepik_user.", "user");
 
+    reader student_reads;
     auto body = [&](db::transaction& tx) {
         trail t;
         t.now = base::now();
@@ -237,12 +244,15 @@ async::task<http::response> why_route(gateway& g, call& c)
             t.student.stepik_user_id = stepik_user_id;
         t.course = course_of(tx, c.staff.rights, course_id, lesson_id);
         read_facts(tx, texts::voice(g.pages.words(), {wished_language.value_or("en")}), t);
+        if (const auto profile = t.student.user_id ? profile_of(tx, *t.student.user_id) : std::nullopt)
+            student_reads.time_zone = profile->time_zone;
         return t;
     };
     const auto t = co_await g.db.snapshot(body);
     const auto language = language_of_answer(c.request, wished_language, t.student.locale);
     const texts::voice say_it(g.pages.words(), {language});
-    co_return http::response::json(200, answer_json(t, say_it, g.addresses.page_to_link_stepik()));
+    co_return http::response::json(
+        200, answer_json(t, say_it, student_reads, g.addresses.page_to_link_stepik()));
 }
 
 } // namespace coursegate::web_gateway
