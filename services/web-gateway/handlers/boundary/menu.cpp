@@ -52,6 +52,7 @@ std::vector<navigation_entry> all_entries(const gateway& g)
     out.push_back(own_entry("/admin/questions", say("Questions"), students, menu, "M4 5h16v11H9l-5 4z"));
     out.back().only_with = "questions";
     out.insert(out.end(), further, others.end());
+    out.push_back(own_entry("/admin/calendar", say("What ends when"), students, menu_place::students));
     out.push_back({"/admin/faq", std::string(say("What people ask most")), audience::authors, "", course});
     out.push_back(own_entry("/profile/api-keys", say("API keys"), owner));
     out.push_back(own_entry("/admin/audit-log", say("Audit log"), owner));

@@ -94,7 +94,7 @@ async::task<http::response> show_calendar(
     data["link_since"] = link_since ? words.day(*link_since) : std::string();
     data["address"] = token.empty() ? token : g.addresses.site + "/calendar/" + token + "/ends.ics";
     data["copies"] = !token.empty();
-    co_return show_admin(g, who, "/admin/students", "calendar", std::move(data));
+    co_return show_admin(g, who, "/admin/calendar", "calendar", std::move(data));
 }
 
 std::vector<ending> endings_of_file(db::transaction& tx, const staff_member& who, const reader& seen_by)

@@ -52,6 +52,7 @@ constexpr db::statement select_timeline{"accounts.timeline_of", R"(
       where (f.user_id = $3 or f.stepik_user_id = $4::bigint)
         and ($1::boolean or (f.course_id is null and $10::boolean) or f.course_id = any ($2::bigint[]))
         and ($6::timestamptz is null or (recorded_at, false, f.seq) < ($6, $7::boolean, $8::bigint))
+        and not (type = 'entitlement_changed' and event->>'source' = '/web-gateway') -- its audit row says more
         and not (type in ('grant_requested', 'grant_revoke_requested', 'undo_requested', 'grant_issued',
             'grant_revoked') and exists (select 1 from accounts.requests r
             where r.user_id = $3 and r.batch_id is not null and r.course_id = f.course_id
