@@ -29,7 +29,7 @@ channels:
   entitlement_changed.v1:
     description: >-
       Somebody bought a course or some of its lessons, was given or won them, or that has ended.
-    x-published-by: [billing, guest-list, monitor]
+    x-published-by: [billing, guest-list, monitor, web-gateway]
     x-read-by:
       - {service: boomstream-grant, queue: boomstream-grant.changes}
       - {service: web-gateway, queue: web-gateway.feed}

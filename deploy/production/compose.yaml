@@ -174,6 +174,7 @@ services:
       INNER_PORT: "8096"
       GATEWAY_TOKEN: "${GATEWAY_TOKEN_GUEST_LIST:?.env}"
       APP_URL: "${APP_URL:?.env}"
+      MAIL_FROM: "${MAIL_FROM-}"
 
   monitor:
     <<: *daemon
@@ -224,8 +225,10 @@ services:
       AMQP_PREFIX: "${AMQP_PREFIX-}"
       AMQP_CA_FILE: "${AMQP_CA_FILE-}"
       SECRET_KEY: "${SECRET_KEY:?.env}"
-      GATEWAY_URL: "http://web-gateway:8080"
+      INNER_PORT: "8094"
+      GATEWAY_TOKEN: "${GATEWAY_TOKEN_TELEGRAM_BOT:?.env}"
       MAIL_FROM: "${MAIL_FROM-}"
+      GATEWAY_URL: "http://web-gateway:8080"
       SMTP_CA_FILE: "${SMTP_CA_FILE-}"
       TELEGRAM_API_URL: "${TELEGRAM_API_URL-}"
       TELEGRAM_BOT_TOKEN: "${TELEGRAM_BOT_TOKEN-}"
@@ -241,7 +244,6 @@ services:
       TELEGRAM_GROUP_MESSAGES_PER_MINUTE: "${TELEGRAM_GROUP_MESSAGES_PER_MINUTE-}"
       APP_URL: "${APP_URL-}"
       STEPIK_URL: "${STEPIK_URL-}"
-      GATEWAY_TOKEN: "${GATEWAY_TOKEN_TELEGRAM_BOT:?.env}"
       SMTP_URL: "${SMTP_URL-}"
 
   web-gateway:
@@ -256,8 +258,8 @@ services:
       AMQP_CA_FILE: "${AMQP_CA_FILE-}"
       SECRET_KEY: "${SECRET_KEY:?.env}"
       STEPIK_URL: "${STEPIK_URL-}"
-      CANARY_STUDENT: "${CANARY_STUDENT-}"
       MAIL_FROM: "${MAIL_FROM-}"
+      CANARY_STUDENT: "${CANARY_STUDENT-}"
       SMTP_CA_FILE: "${SMTP_CA_FILE-}"
       PORT: "8080"
       TRUSTED_PROXIES: "${TRUSTED_PROXIES-}"

@@ -126,6 +126,7 @@ spec:
             - {name: INNER_PORT, value: "8096"}
             - {name: GATEWAY_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_GUEST_LIST}}}
             - {name: APP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: APP_URL}}}
+            - {name: MAIL_FROM, valueFrom: {secretKeyRef: {name: coursegate, key: MAIL_FROM, optional: true}}}
 ---
 apiVersion: v1
 kind: Service
@@ -218,8 +219,10 @@ spec:
             - {name: AMQP_PREFIX, valueFrom: {secretKeyRef: {name: coursegate, key: AMQP_PREFIX, optional: true}}}
             - {name: AMQP_CA_FILE, valueFrom: {secretKeyRef: {name: coursegate, key: AMQP_CA_FILE, optional: true}}}
             - {name: SECRET_KEY, valueFrom: {secretKeyRef: {name: coursegate, key: SECRET_KEY}}}
-            - {name: GATEWAY_URL, value: "http://web-gateway:8080"}
+            - {name: INNER_PORT, value: "8094"}
+            - {name: GATEWAY_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_TELEGRAM_BOT}}}
             - {name: MAIL_FROM, valueFrom: {secretKeyRef: {name: coursegate, key: MAIL_FROM, optional: true}}}
+            - {name: GATEWAY_URL, value: "http://web-gateway:8080"}
             - {name: SMTP_CA_FILE, valueFrom: {secretKeyRef: {name: coursegate, key: SMTP_CA_FILE, optional: true}}}
             - {name: TELEGRAM_API_URL, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_API_URL, optional: true}}}
             - {name: TELEGRAM_BOT_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_BOT_TOKEN, optional: true}}}
@@ -235,13 +238,12 @@ spec:
             - {name: TELEGRAM_GROUP_MESSAGES_PER_MINUTE, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_GROUP_MESSAGES_PER_MINUTE, optional: true}}}
             - {name: APP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: APP_URL, optional: true}}}
             - {name: STEPIK_URL, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_URL, optional: true}}}
-            - {name: GATEWAY_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_TELEGRAM_BOT}}}
             - {name: SMTP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: SMTP_URL, optional: true}}}
 ---
 apiVersion: v1
 kind: Service
 metadata: {name: telegram-bot}
-spec: {selector: {daemon: telegram-bot}, ports: [{name: admin, port: 9080}, {name: webhook, port: 8443}]}
+spec: {selector: {daemon: telegram-bot}, ports: [{name: admin, port: 9080}, {name: inner, port: 8094}, {name: webhook, port: 8443}]}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -264,8 +266,8 @@ spec:
             - {name: AMQP_CA_FILE, valueFrom: {secretKeyRef: {name: coursegate, key: AMQP_CA_FILE, optional: true}}}
             - {name: SECRET_KEY, valueFrom: {secretKeyRef: {name: coursegate, key: SECRET_KEY}}}
             - {name: STEPIK_URL, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_URL, optional: true}}}
-            - {name: CANARY_STUDENT, valueFrom: {secretKeyRef: {name: coursegate, key: CANARY_STUDENT, optional: true}}}
             - {name: MAIL_FROM, valueFrom: {secretKeyRef: {name: coursegate, key: MAIL_FROM, optional: true}}}
+            - {name: CANARY_STUDENT, valueFrom: {secretKeyRef: {name: coursegate, key: CANARY_STUDENT, optional: true}}}
             - {name: SMTP_CA_FILE, valueFrom: {secretKeyRef: {name: coursegate, key: SMTP_CA_FILE, optional: true}}}
             - {name: PORT, value: "8080"}
             - {name: TRUSTED_PROXIES, valueFrom: {secretKeyRef: {name: coursegate, key: TRUSTED_PROXIES, optional: true}}}
