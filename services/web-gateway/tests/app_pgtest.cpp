@@ -131,7 +131,7 @@ TEST_CASE("without a bot's token there is no Mini App")
         CHECK(answer.status == 404);
         ++tried;
     }
-    CHECK(tried == 21);
+    CHECK(tried == 29);
 }
 
 TEST_CASE("the shell may stand in Telegram's frame, runs no script of others, and says what to do elsewhere")

@@ -133,6 +133,7 @@ struct school : classroom
             {"GET /profile/identities", {"/profile/identities", whose::own}},
             {"GET /profile/way-in", {"/profile/way-in", whose::own}},
             {"GET /login", {"/login"}},
+            {"GET /v1/me/questions", {"/v1/me/questions", whose::own}},
             {"GET /help", {"/help"}},
             {"GET /help/ask", {"/help/ask", whose::own}},
             {"POST /help/ask",

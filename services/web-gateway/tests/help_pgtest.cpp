@@ -172,12 +172,11 @@ TEST_CASE("a stranger asks in the bot, and the question follows to an older acco
           "mainHow much?");
     CHECK(d.b.get("/help/questions/" + id).status == 404);
 
-    d.g.sql("update accounts.users set phone = '79160000001' where id = '" + d.anna + "'");
-    CHECK(d.by(token_of_bot, "POST", "/v1/telegram-links", R"({"telegram_id": 701, "phone": "79160000001"})")
-              .status < 300);
+    const auto older = d.g.add_person("older@example.net", "666666666", R"(, "phone": "+79160000001")");
+    const auto proof = R"({"telegram_id": 701, "phone": "79160000001"})";
+    CHECK(d.by(token_of_bot, "POST", "/v1/telegram-links", proof).at("/user_id") == older);
+    CHECK(d.g.one("select user_id from accounts.questions") == older);
+    const auto joining = R"({"from": "older@example.net", "dry_run": false, "reason": "x"})";
+    CHECK(d.g.call("POST", "/v1/users/" + d.anna + "/merge", joining).status == 200);
     CHECK(d.b.get("/help/questions/" + id).says("Free."));
-    const auto other = d.member("other@example.net", "666666666");
-    CHECK(d.g.call("POST", "/v1/users/" + other + "/merge", R"({"from": ")" + d.anna + R"(", "reason": "x"})")
-              .status == 200);
-    CHECK(d.g.one("select user_id from accounts.questions") == other);
 }
