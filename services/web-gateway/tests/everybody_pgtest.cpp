@@ -213,6 +213,15 @@ struct school : classroom
             {"POST /admin/courses/{course_id}",
                 {"/admin/courses/5", whose::course_5,
                     {{"title", "Geheimkurs"}, {"sweep_seconds", "60"}, {"access_until", ""}}}},
+            {"GET /admin/courses/{course_id}/team", {"/admin/courses/5/team", whose::course_5}},
+            {"POST /admin/courses/{course_id}/team/invitations",
+                {"/admin/courses/5/team/invitations", whose::course_5,
+                    {{"once", once()}, {"right-students", "on"}}}},
+            {"POST /admin/courses/{course_id}/team/invitations/{id}",
+                {"/admin/courses/5/team/invitations/" + anna, whose::course_5, {{"what", "withdraw"}}}},
+            {"POST /admin/courses/{course_id}/team/members/{id}",
+                {"/admin/courses/5/team/members/" + boris, whose::course_5, {{"what", "remove"}}}},
+            {"POST /admin/courses/{course_id}/team/leave", {"/admin/courses/5/team/leave", whose::course_5}},
             {"GET /admin/courses/{course_id}/left", {"/admin/courses/5/left", whose::course_5}},
             {"POST /admin/courses/{course_id}/left",
                 {"/admin/courses/5/left", whose::course_5,
@@ -267,6 +276,7 @@ struct school : classroom
             "POST /profile/password/letter", "POST /profile/password/remove", "GET /profile/email",
             "POST /profile/email", "GET /profile/email/confirm", "POST /profile/email/confirm",
             "POST /admin/guest-letters/{id}", "POST /admin/students/imports/{id}/letters",
+            "GET /invitation-to-team/{secret_code}", "POST /invitation-to-team/{secret_code}",
             "GET /block-sender", "POST /block-sender", "POST /admin/students/{id}/stepik",
             "POST /profile/identities/telegram/bot", "GET /profile/identities/telegram/confirm",
             "POST /profile/identities/telegram/confirm", "POST /admin/students/{id}/invitation",
@@ -330,8 +340,10 @@ TEST_CASE("no route shows or changes what is not one's own")
         if (school::is_told_elsewhere(route))
             continue;
         const auto found = attempts.find(route);
-        if (found == attempts.end())
-            FAIL("nobody says who may use " + route);
+        if (found == attempts.end()) {
+            FAIL_CHECK("nobody says who may use " + route);
+            continue;
+        }
         const auto& a = found->second;
         if (a.object == whose::open)
             continue;

@@ -14,6 +14,8 @@ namespace coursegate::web_gateway::tests {
 struct whole_site : classroom
 {
     played_daemon behind{g.executor()};
+    inner_daemons listed{
+        g.executor(), all_daemons()}; // the gateway keeps a pointer to it after every_route()
     second_gateway site{g, played{nullptr, {}, nullptr, all_daemons()}};
 
     std::vector<inner_daemon> all_daemons() const
@@ -32,8 +34,7 @@ struct whole_site : classroom
     std::vector<std::pair<std::string, std::string>> every_route()
     {
         std::vector<std::pair<std::string, std::string>> out;
-        inner_daemons daemons(g.executor(), all_daemons());
-        for (const auto& r : with_inner_routes(site.wiring(), daemons, routes(site.wiring())))
+        for (const auto& r : with_inner_routes(site.wiring(), listed, routes(site.wiring())))
             out.emplace_back(r.method, r.pattern);
         return out;
     }
