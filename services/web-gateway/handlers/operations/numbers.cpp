@@ -347,7 +347,8 @@ async::task<http::response> counted_students_page(gateway& g, http::request& req
     data["heading"] = heading_of(words, asked, lessons);
     data["course_id"] = asked.course_id;
     data["course_title"] = of.name();
-    data["csv"] = std::string(section) + "/students/csv" + query_of(asked);
+    if (rights_of(who, right::exports).sees(asked.course_id))
+        data["csv"] = std::string(section) + "/students/csv" + query_of(asked);
     data["of_lesson"] = asked.which == counted::passed;
     data["rows"] = nlohmann::json::array();
     for (const auto& s : found) {

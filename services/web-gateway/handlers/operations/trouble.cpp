@@ -131,8 +131,20 @@ nlohmann::json group_json(const page_words& words, const failure_group& f)
     return one;
 }
 
-nlohmann::json fault_json(const page_words& words, const named_fault& f, const staff_rights& may)
+// A member of the team reads of every fault of the course, but some are mended on pages of other rights.
+bool may_open_page_of(const visitor& who, const named_fault& f)
 {
+    const auto page = f.page();
+    const auto needed = page.starts_with("/admin/trouble/buyers") ? right::owner
+                        : page.starts_with("/admin/courses/") && std::ranges::count(page, '/') > 3
+                            ? right::course
+                            : right::member;
+    return !f.course_id || rights_of(who, needed).sees(*f.course_id);
+}
+
+nlohmann::json fault_json(const page_words& words, const named_fault& f, const visitor& who)
+{
+    const auto may = rights_of(who);
     nlohmann::json one;
     one["sentence"] = sentence_of(words, f);
     one["course_title"] = f.course_id ? f.course_title : "Coursegate";
@@ -142,10 +154,10 @@ nlohmann::json fault_json(const page_words& words, const named_fault& f, const s
     one["since"] =
         f.since ? words.text(say("Since {when}."), {{"when", words.moment(*f.since)}}) : std::string();
     one["path"] = path_of(f);
-    if (!f.user_id)
-        one["way"] = words.text(f.kind->link);
-    else
+    if (f.user_id)
         one["student"] = name_or_email("", f.email);
+    else if (may_open_page_of(who, f))
+        one["way"] = words.text(f.kind->link);
     if (f.kind->name == "devices" && may.repairs_in(*f.course_id))
         one["gives_devices"] = {{"user_id", base::to_string(*f.user_id)}, {"course_id", *f.course_id}};
     return one;
@@ -250,7 +262,7 @@ async::task<http::response> trouble_page(gateway& g, http::request& request, con
     data["speed"] = times_json(g.pages, words.seen_by, times, hours);
     data["needs"] = nlohmann::json::array();
     for (const auto& f : found.faults)
-        data["needs"].push_back(fault_json(words, f, may));
+        data["needs"].push_back(fault_json(words, f, who));
     data["some_needed"] = !found.faults.empty();
     data["failures"] = nlohmann::json::array();
     for (const auto& f : found.failures)
