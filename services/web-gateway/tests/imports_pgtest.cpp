@@ -252,7 +252,7 @@ TEST_CASE(
     CHECK(invite_guest(5, "New1@example.org") == 303);     // has had this course's letter
     CHECK(invite_guest(5, "reviewer@example.org") == 303);
     REQUIRE(mailed() == 1);
-    const auto token = o.g.one("select substring(text from 'token=(\\S+)') from accounts.mail_queue");
+    const auto token = o.g.one("select substring(body from 'token=(\\S+)') from accounts.mail_queue");
     browser reader(o.g);
     CHECK(reader.get("/block-sender?token=" + token).says("Clara"));
     CHECK(reader.post("/block-sender", {{"token", token}}).says("The sender is blocked"));

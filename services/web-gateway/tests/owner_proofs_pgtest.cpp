@@ -103,9 +103,12 @@ struct rival_authors : site_with_providers
     {
         const auto token = secret.substr(8);
         const auto page = b.get("/login/email/link?token=" + token);
-        return page.status == 200 &&
-               b.post("/login/email/link", {{"csrf", page.hidden("csrf")}, {"token", token}}).status == 303 &&
-               b.is_signed_in();
+        if (page.status != 200)
+            return false;
+        const auto done = b.post("/login/email/link", {{"csrf", page.hidden("csrf")}, {"token", token}});
+        REQUIRE(done.status == 303);
+        return !done.header("Location")
+                    .starts_with("/login/email/link"); // else the page asks for another way
     }
     bool by_letter(browser& b, const std::string& email) { return opens_letter(b, letter_to(email)); }
     void confirms(browser& b, const std::string& email)
@@ -174,7 +177,7 @@ TEST_CASE("whichever way the owner comes, what an author wrote or handed out let
     auto bob = s.visitor();
     CHECK(bob.sign_in(email, "777777777").status == 422);
     CHECK_FALSE(s.opens(bob, kept_link));
-    CHECK_FALSE(s.opens_letter(bob, kept_letter));
+    CHECK(s.opens_letter(bob, kept_letter) == (way == "google")); // there it lies unused in her own mailbox
     CHECK(s.bot(opens_invitation, 66).status == 404);
     CHECK(s.bot(shares_phone, 66).status == 404);
     auto reader = s.visitor();
@@ -487,9 +490,9 @@ TEST_CASE(
         {"self-made", ", created_by = 'sign-in/stepik', stepik_user_id = 906, stepik_proved_at = now()", "",
             true},
         {"role", ", created_by = 'admin-token', telegram_id = 74, telegram_proved_at = now()", "", true},
-        {"google", ", google_sub = 'g-bob'", "", false},
+        {"google", ", google_sub = 'g-bob'", "('identity.link', null, null)", false},
         {"stepik", ", stepik_user_id = 900, stepik_proved_at = now()", "", false},
-        {"phone", ", telegram_id = 42, telegram_proved_at = now()", "", false},
+        {"phone", ", telegram_id = 42, telegram_proved_at = now()", "('identity.link', null, null)", false},
     };
     std::map<std::string, std::string> ids;
     for (const auto& k : kinds) {
