@@ -36,20 +36,21 @@ await onEachScreen(site, async (page, screen) => {
   const wantsIt = async () => {
     await page.goto(`${site}${product}`);
     await tap(link(/^Buy for/));
-    await page.getByText(/^Sign in to buy “Python from the beginning” for 1,500/).waitFor();
+    await page.getByText(/^Sign in to buy “Python at once” for 1,500/).waitFor();
   };
   const pays = async () => {
     await page.waitForURL(atYooKassa); // the order goes on by itself
     await tap(button(/^Pay .*1,500/));
     await page.getByRole('heading', { name: /^Paid/ }).waitFor();
+    await page.frameLocator('iframe.player').locator('body[data-state=plays]').waitFor();
   };
   const agreesAtStepik = () => tap(page.locator(`button[name=allow][value="${student}"]`));
 
   await wantsIt();
+  await look('sign-in');
   if (screen === 'desk') {
-    await look('sign-in');
     const letter = once(mailbox, 'stranger@example.org', { signal: AbortSignal.timeout(120_000) });
-    await page.getByLabel('Or by e-mail').fill('stranger@example.org');
+    await page.getByLabel('E-mail for the receipt').fill('stranger@example.org');
     await tap(button('Get a code'));
     await page.getByRole('heading', { name: 'Check your mail' }).waitFor();
     await page.reload();
@@ -65,20 +66,13 @@ await onEachScreen(site, async (page, screen) => {
     await page.context().clearCookies();
     taps = 0;
     await wantsIt();
-    await tap(link('Sign in with Telegram'));
-    await tap(link('Log in with Telegram')); // the widget's own button; Telegram's OpenID Connect has none
-    const newcomer = page.locator('ul.card a').last();
-    const [firstName] = (await newcomer.textContent()).split(' ');
-    await tap(newcomer);
-    await page.getByRole('banner').getByRole('link', { name: firstName }).waitFor();
     await page.getByLabel('E-mail for the receipt').fill('telegram@example.org'); // YooKassa needs one, and Telegram tells none
-    await look('receipt');
-    await tap(button(/^Buy for/));
+    await tap(link('Sign in with Telegram'));
+    await tap(page.locator('ul.card a').last());
     await pays();
-    await link('Link your Stepik account').waitFor();
-    await look('paid-without-stepik');
-    assert.ok(taps <= 6, `${taps} taps`);
-    console.log(`desk: bought by Telegram's widget in ${taps} taps`);
+    await look('paid-by-telegram');
+    assert.ok(taps <= 4, `${taps} taps`);
+    console.log(`desk: from "Buy" by Telegram to a playing video in ${taps} taps`);
     return;
   }
 
@@ -91,7 +85,6 @@ await onEachScreen(site, async (page, screen) => {
   // Weeks later. A consent works once, and the sandbox signs another one each second.
   let used = '';
   const agreesInTelegram = async () => {
-    await link('Log in with Telegram').click();
     const person = page.locator('ul.card a').first();
     while (await person.getAttribute('href').then((href) => href.match(/hash=\w+/)[0]) === used) await page.reload();
     [used] = (await person.getAttribute('href')).match(/hash=\w+/);
@@ -101,6 +94,7 @@ await onEachScreen(site, async (page, screen) => {
   await page.context().clearCookies({ name: '__Host-session' });
   await wantsIt();
   await link('Sign in with Telegram').click();
+  await link('Decline').click();
   await link('Another way').click();
   await page.getByText(/^Sign in to buy/).waitFor();
   await link('Sign in with Telegram').click();
@@ -112,6 +106,7 @@ await onEachScreen(site, async (page, screen) => {
   await page.getByRole('heading', { name: 'Welcome back' }).waitFor();
   await look('add-way');
   await button('Link Telegram').click();
+  await link('Log in with Telegram').click();
   await agreesInTelegram();
   await page.waitForURL((url) => url.origin === site && !url.pathname.startsWith('/login'));
   assert.equal(await page.getByRole('button', { name: /^Buy for/ }).count(), 0);

@@ -18,8 +18,8 @@ async function work(path, body) {
 }
 
 const providers = {
-  yookassa: { buy: /^Buy for/, at: 'yookassa', taps: 4 },
-  stripe: { buy: 'By card, $19', at: 'stripe', taps: 5 }, // "Other ways to pay" is folded
+  yookassa: { buy: /^By card, 1,500/, at: 'yookassa', taps: 5 }, // for a reader of English, roubles are in "Other ways to pay"
+  stripe: { buy: 'Buy for $19', at: 'stripe', taps: 4 },
   crypto_pay: { buy: 'In cryptocurrency, 18 USDT', at: 'crypto-pay', taps: 6 }, // and Crypto Bot leads back by a button
 };
 const lessonWanted = `${shop}?lesson=${students.strangers.lesson}`;
@@ -39,7 +39,7 @@ async function buyAsStranger(page, screen, provider, atProvider = async () => {}
   let taps = 0;
   const tap = async (what) => { taps += 1; await what.click(); };
   await page.goto(`${site}${lessonWanted}`);
-  if (provider !== 'yookassa') await tap(page.getByText('Other ways to pay'));
+  if (provider !== 'stripe') await tap(page.getByText('Other ways to pay'));
   await tap(page.getByRole('link', { name: buy }));
   await tap(page.getByRole('link', { name: 'Sign in with Stepik' }));
   await tap(page.locator(`button[name=allow][value="${students.strangers[screen][provider]}"]`));
@@ -138,6 +138,7 @@ await onEachScreen(site, async (page, screen) => {
   await page.getByRole('link', { name: 'Python from the beginning' }).click();
   await page.getByRole('link', { name: /^Buy for/ }).waitFor();
   await page.getByText('Videos open one by one, as the lessons are passed on Stepik.').waitFor();
+  await page.getByText('rated 4.8 of 5 in 40 reviews').first().waitFor();
   await look('product', 'product');
   if (screen === 'phone') { // the price stays at the bottom once the button has scrolled away
     await page.getByRole('heading', { name: 'What is in it' }).evaluate((heading) => heading.scrollIntoView());
@@ -150,16 +151,11 @@ await onEachScreen(site, async (page, screen) => {
   // from a locked lesson to where one pays
   await page.goto(`${site}/lessons/${student.lesson}?course=${student.course}`);
   await look('locked-lesson');
-  let taps = 0;
-  for (const [role, name] of [['link', /^Buy/], ['link', 'Python from the beginning'], ['button', /^Buy for/]]) {
-    const next = page.getByRole('main').getByRole(role, { name }).first();
-    if (role === 'link' && taps > 0 && await next.count() === 0) continue; // one product is not listed, but shown
-    taps += 1;
-    await next.click();
-    await page.waitForLoadState();
-  }
+  assert.match(await page.getByRole('contentinfo').getByRole('link', { name: 'Offer' }).getAttribute('href'), /\/terms#offer$/);
+  const way = [page.getByRole('main').getByRole('link', { name: /^Buy/ }), page.getByText('Other ways to pay'),
+    page.getByRole('button', { name: /^By card, 1,500/ })];
+  for (const next of way) await next.first().click();
   await atYooKassa();
-  assert.ok(taps <= 3, `${taps} taps from a locked lesson to YooKassa`);
 
   // refused, then paid
   await page.getByRole('button', { name: 'Don’t pay' }).waitFor();
@@ -203,5 +199,5 @@ await onEachScreen(site, async (page, screen) => {
     await page.getByText('The loop is right.').waitFor();
     await look('review-done');
   }
-  console.log(`${screen}: ${taps} taps from a locked lesson to YooKassa, refused, paid, open`);
+  console.log(`${screen}: ${way.length} taps from a locked lesson to YooKassa, refused, paid, open`);
 }, [], [sandbox]);
