@@ -92,7 +92,5 @@ def run_older_worker(world, author, product):
     world.stop("fulfilment")
     for path in ("/api/bot/status", "/health", "/api/tasks/pending"):
         worker.is_refused(503, "GET", path)
-    expect("a limit", any(worker.ask("GET", "/api/stats/admin")[0] == 429 for _ in range(3000)), True)
-    while (answer := worker.ask("GET", "/api/stats/admin"))[0] != 429:
-        pass
-    expect("the limit's refusal", list(json.loads(answer[1])), ["success", "error"])
+    answers = (worker.ask("GET", "/api/stats/admin") for _ in range(3000))
+    expect("the refusal at the key's limit", list(json.loads(next((text for status, text in answers if status == 429), "{}"))), ["success", "error"])
