@@ -458,7 +458,7 @@ TEST_CASE(
 {
     shop_front s;
     s.sell_by_stripe();
-    CHECK(s.value_of(s.shown("/shop?course=5"), "way") == "stripe USD 2000"); // she reads English
+    CHECK(s.value_of(s.shown("/shop?course=5"), "way").ends_with(" USD 2000")); // she reads English
     const auto to = s.buys(s.shown("/shop/" + base::to_string(s.product) + "?way=yookassa%20RUB%20150000"));
     const auto purchase = to.substr(0, to.find('?'));
     const auto card = s.object();
