@@ -86,8 +86,8 @@ await onEachScreen(site, async (page, screen) => {
   let used = '';
   const agreesInTelegram = async () => {
     const person = page.locator('ul.card a').first();
-    while (await person.getAttribute('href').then((href) => href.match(/hash=\w+/)[0]) === used) await page.reload();
-    [used] = (await person.getAttribute('href')).match(/hash=\w+/);
+    while (await person.getAttribute('href').then((href) => new URL(href).hash) === used) await page.reload();
+    used = new URL(await person.getAttribute('href')).hash;
     await person.click();
   };
   await page.goto('about:blank');
