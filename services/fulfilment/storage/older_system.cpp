@@ -18,7 +18,7 @@ constexpr db::statement select_older_statistics{"fulfilment.older_statistics", R
     with packages as (select package_id from fulfilment.packages where $1::bigint[] is null or course_id = any ($1)),
     posts as (select user_id, state, created_at from fulfilment.tasks join packages using (package_id)),
     orders as (select number, user_id, state, currency, revenue from billing.v_order_totals
-      where $2::bigint[] is null or courses && $2)
+      where $2::bigint[] is null or (courses <> '{}' and courses <@ $2))
     select (select count(*) from (select user_id from posts union select user_id from orders) u)::int as total_users,
       (select count(*) from packages)::int as packages_count, p.*, o.*
     from (select count(*)::int as total_posts, count(*) filter (where state = 'done')::int as completed_posts,
@@ -32,7 +32,8 @@ constexpr db::statement select_older_statistics{"fulfilment.older_statistics", R
 
 constexpr db::statement select_recent_orders{"fulfilment.recent_orders", R"(
     select number as id, title, state as status, total::float8 as amount, currency, created_at
-    from billing.v_order_totals where $1::bigint[] is null or courses && $1 order by number desc limit 10)"};
+    from billing.v_order_totals where $1::bigint[] is null or (courses <> '{}' and courses <@ $1)
+    order by number desc limit 10)"};
 
 constexpr db::statement select_probe{"fulfilment.probe", "select from fulfilment.packages limit 1"};
 

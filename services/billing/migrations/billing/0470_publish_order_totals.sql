@@ -2,10 +2,11 @@
 -- Code before this migration still works: it only adds a view.
 
 -- `total` and `revenue` are in whole units of the currency (domain/money.cpp has the decimals). `revenue` is what the
--- seller keeps: what was paid for a paid order and has not gone back, at most its total.
+-- seller keeps: what was paid for a paid order and has not gone back, at most its total. `courses` are all of the seller's:
+-- only who holds a right in each of them sees the seller's orders.
 create view v_order_totals as
     select o.number, o.user_id, o.title, o.state, o.currency, o.created_at,
-        array(select course_id from jsonb_to_recordset(o.contents) as c(course_id bigint)) as courses,
+        array(select c.course_id from seller_courses c where c.seller_id = o.seller_id) as courses,
         o.total / unit.parts as total,
         case when o.state = 'paid' then least(o.total, (
             select coalesce(sum(p.amount - (select coalesce(sum(r.amount), 0) from refunds r
