@@ -37,6 +37,7 @@ constexpr auto labels = std::to_array<std::pair<std::string_view, std::string_vi
     {"types", say("Events")},
     {"title", say("Title")},
     {"role", say("Role")},
+    {"subject", say("Subject")},
     {"sweep_seconds", say("Seconds between checks")},
     {"access_until", say("Videos stay open until")},
     {"until", say("Last day")},
