@@ -104,7 +104,7 @@ private:
         out_.html += "\n\n" + escaped(card->sentence);
         if (!card->action.empty())
             out_.html += "\n👉 " + what_to_do(*card);
-        if (card->leads_to_site()) // the lesson's card has the link
+        if (card->leads_to_site() || card->to_author) // the lesson's card has the link
             out_.rows.push_back(
                 {press("👉 " + card->lesson.title, callback("lesson", {card->course_id, card->lesson.id}))});
         else if (!card->link.empty())
