@@ -150,7 +150,7 @@ async::task<http::response> returned_form(const context& d, http::request& reque
         if (again)
             try_again(tx, by, refund_id);
         else
-            returned_by_hand(tx, by, refund_id, proof);
+            returned_by_hand(tx, by, refund_id, written_line(proof, "proof", 500));
     };
     co_return co_await change_order(d, request, who, call, change, no_refund);
 }
