@@ -157,7 +157,7 @@ async::task<http::response> ledger_csv(const context& d, http::request& request,
     const shop_words words(d.pages, who);
     auto wish = std::make_shared<entries_wish>(read_entries_wish(request, words.seen_by));
     auto body = [&](db::transaction& tx) { return shops_of(tx, who, wish->seller); };
-    const auto shops = co_await d.db.read_once(body);
+    const auto shops = co_await d.db.snapshot(body);
     if (shops.none())
         throw site::not_found("There is no such seller.");
     wish->filter.seller_id = shops.now().seller_id;
