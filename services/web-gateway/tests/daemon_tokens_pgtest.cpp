@@ -53,6 +53,8 @@ std::string path_for_pattern(const std::string& pattern)
 
 bool is_of_the_api(const std::string& pattern)
 {
+    if (pattern == "/api/bot/status") // open to anybody, as in the older system
+        return false;
     return pattern.starts_with("/v1/") || pattern.starts_with("/api/");
 }
 
