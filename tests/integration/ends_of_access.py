@@ -24,10 +24,12 @@ def read_calendar(address):
 
 
 def end_a_students_access(world, author):
-    """Needs a student with an open video and no entitlement, and a purchase that ends."""
+    """Needs a purchase that ends."""
     world.sql("update catalog.courses set title = %s", TITLE)
-    (user,), = world.sql("select user_id::text from access.v_grants where state = 'confirmed'"
-                         " and user_id not in (select user_id from access.v_entitlements) limit 1")
+    user = world.gateway("POST", "/v1/users", {"email": "spring@example.org", "locale": "en"})["id"]
+    (lesson,), = world.sql("select lesson_id from access.v_grants limit 1")
+    world.gateway("POST", "/v1/grants", {"user": user, "course": COURSE, "lesson": lesson, "reason": "the spring group"})
+    eventually(30, "the video is open", lambda: world.sql("select 1 from access.v_grants where user_id = %s and state = 'confirmed'", user))
     page, day = f"/admin/students/{user}", datetime.date.today() + datetime.timedelta(days=100)
     author.send(page, f"{page}/end", access_until=str(day), reason="the spring group", what="set")
     eventually(30, "Boomstream has the student's end", lambda: world.sql(
