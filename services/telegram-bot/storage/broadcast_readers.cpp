@@ -47,7 +47,8 @@ constexpr db::statement select_reader{"telegram.reader_of_letter", R"(
         or exists (select from billing.v_buyers b where b.user_id = $1 and b.course_id = c.course_id) as is_student,
       exists (select from access.v_grants g where g.user_id = $1 and g.course_id = c.course_id) as has_video,
       exists (select from billing.v_orderers o where o.user_id = $1 and o.course_id = c.course_id) as has_ordered) k
-    where r.user_id = $1 and (k.is_student or k.has_video or k.has_ordered or $4 or r.created_by = 'user/' || $3::uuid)
+    where r.user_id = $1 and (k.is_student or k.has_video or k.has_ordered or $4
+      or exists (select from accounts.v_emails m where m.user_id = $1 and m.made_by = 'user/' || $3::uuid))
     order by p.need desc nulls last, k.is_student desc, k.has_video or k.has_ordered desc, c.course_id limit 1)"};
 
 // Two letters at once must not share the daily limit or an occasion. One lock for all: letters are rare.

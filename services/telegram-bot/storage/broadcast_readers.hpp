@@ -72,8 +72,8 @@ struct known_reader
     std::string need; // "stuck", "away", or empty
 };
 // The course, of `courses`, about which `writer` may write to this person: the person is enrolled, has paid, has a
-// video there, or has an account that `writer` made. `sees_all`: any account will do. nullopt for all other people, as
-// for an id that nobody has.
+// video there, or has not yet claimed an account that `writer` made. `sees_all`: any account will do. nullopt for all
+// other people, as for an id that nobody has.
 std::optional<known_reader> find_reader(db::transaction& tx, const base::uuid& user_id,
     const std::vector<std::int64_t>& courses, const base::uuid& writer, bool sees_all);
 
