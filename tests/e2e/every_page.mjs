@@ -215,6 +215,7 @@ try {
     filled['{id}'].addresses = page.url().split('/').pop();
 
     await page.goto(`${site}/admin/faq`);
+    if (!await page.getByRole('button', { name: /^Add (?!the question)/ }).count()) await page.getByText('Ready answers to start with').click();
     await page.getByRole('button', { name: /^Add (?!the question)/ }).first().click();
     await page.goto(`${site}/help/ask`);
     await page.getByLabel('Your question').fill(`Why does https://example.org/${'a-long-address/'.repeat(5)} not open?`);

@@ -62,7 +62,9 @@ TEST_CASE("Boomstream gets a student's own end, and nothing opens after it until
         w.sql("update accounts.student_ends set access_until = now() + interval '2 seconds'");
         co_await w.deliver(changed);
         co_await w.until("its new end", [&] { return !end_of("SUB11").starts_with("2090") && w.quiet(); });
-        co_await async::sleep_for(std::chrono::seconds(2));
+        co_await w.until("the end has come", [&] {
+            return w.number("select count(*) from accounts.student_ends where access_until < now()") == 1;
+        });
         co_await w.daemons[0]->grants.name_due();
         co_await w.until("the end, without an event", [&] { return ended() == 2 && w.quiet(); });
         CHECK(parse_moscow(end_of("SUB11")).value() <= base::now());
