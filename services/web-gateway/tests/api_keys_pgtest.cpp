@@ -316,7 +316,7 @@ TEST_CASE("what an author planted in an account of their making ends with its fi
     o.give(o.member("emil@example.net", "555555555"), R"({"role": "admin"})");
     browser admin(o.g);
     REQUIRE(admin.sign_in("emil@example.net", "555555555").status == 303);
-    CHECK(admin.get("/admin/students/" + id).says("its first role ends all ways into it"));
+    CHECK(admin.get("/admin/students/" + id).says("its first role switches off every way"));
     o.give(id, R"({"role": "support"})");
     CHECK(author.get("/dashboard").status == 302);
     const auto form = author.get("/login");
