@@ -186,8 +186,9 @@ TEST_CASE("each operation wants the scope that openapi.yaml names")
             else {
                 CHECK(o.by(all_but.at(scope), method, target, method == "GET" ? "" : "{}").refusal() ==
                       "403 forbidden ");
+                const auto wrong = target.ends_with("/csv") ? "?nothing=1" : ""; // a table is no JSON
                 const auto further =
-                    o.by(all, method, target, method == "GET" ? "" : R"({"nothing": 1})").status;
+                    o.by(all, method, target + wrong, method == "GET" ? "" : R"({"nothing": 1})").status;
                 const bool asks_broker = target == "/v1/parked-messages"; // and there is none here
                 CHECK(
                     (further == 200 || further == 400 || further == 404 || (asks_broker && further == 503)));

@@ -164,6 +164,12 @@ struct school : classroom
                 {"/admin/students", whose::staffs,
                     {{"once", once()}, {"email", "new@example.net"}, {"first_name", ""}, {"last_name", ""},
                         {"stepik_user_id", ""}, {"boom_code", "888888888"}, {"locale", "en"}}}},
+            {"GET /admin/students/csv", {"/admin/students/csv?course=5", whose::course_5}},
+            {"POST /admin/students/{id}/end",
+                {"/admin/students/" + anna + "/end", whose::course_5,
+                    {{"course", "5"}, {"what", "set"}, {"access_until", "2090-06-30"}, {"reason", reason}}}},
+            {"GET /admin/calendar", {"/admin/calendar", whose::course_5}},
+            {"POST /admin/calendar", {"/admin/calendar", whose::course_5, {{"what", "remove"}}}},
             {"GET /admin/students/import", {"/admin/students/import", whose::staffs}},
             {"GET /admin/students/imports/{id}", {"/admin/students/imports/" + import, whose::course_5}},
             {"POST /admin/students/imports/{id}", {"/admin/students/imports/" + import, whose::course_5}},
@@ -275,6 +281,7 @@ struct school : classroom
             "GET /login/password/set", "POST /login/password/set", "GET /profile/password",
             "POST /profile/password/letter", "POST /profile/password/remove", "GET /profile/email",
             "POST /profile/email", "GET /profile/email/confirm", "POST /profile/email/confirm",
+            "GET /admin/calendar/ics", "GET /calendar/{secret_token}/ends.ics",
             "POST /admin/guest-letters/{id}", "POST /admin/students/imports/{id}/letters",
             "GET /invitation-to-team/{secret_code}", "POST /invitation-to-team/{secret_code}",
             "GET /block-sender", "POST /block-sender", "POST /admin/students/{id}/stepik",
@@ -349,7 +356,11 @@ TEST_CASE("no route shows or changes what is not one's own")
             continue;
         const auto before = s.g.everything();
         const auto refused = [&](browser& b, const std::string& csrf) {
-            const auto page = send(b, route, a, csrf);
+            auto page = send(b, route, a, csrf);
+            for (const auto& field : a.form) // a form comes back with what its sender has typed
+                if (const auto at = page.text.find("value=\"" + field.second + "\"");
+                    at != page.text.npos && page.status == 422)
+                    page.text.erase(at, field.second.size() + 8);
             INFO(page.status << " " << page.text.substr(0, 300));
             CHECK(page.status < 500);
             CHECK_FALSE(school::tells(page));
