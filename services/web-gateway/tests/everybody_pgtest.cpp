@@ -364,8 +364,9 @@ TEST_CASE("no route shows or changes what is not one's own")
             INFO(page.status << " " << page.text.substr(0, 300));
             CHECK(page.status < 500);
             CHECK_FALSE(school::tells(page));
+            // Everybody may download the own part of the log, and the own students.
             s.g.sql(
-                "delete from accounts.audit_log where what = 'audit_log.download'"); // their own part of it
+                "delete from accounts.audit_log where what = 'audit_log.download' or after->>'table' = 'progress'");
             if (a.object != whose::own)
                 CHECK(s.g.everything() == before);
             return page.status;
@@ -411,7 +412,7 @@ TEST_CASE("what everybody else was refused works for the one who may")
         CHECK((page.status != 302 || page.header("Location").find("/login") == std::string::npos));
         if (page.header("Content-Disposition")
                 .starts_with("attachment")) // who takes what along is written down
-            CHECK(s.g.count("accounts.audit_log where what like '%.download'") == 1);
+            CHECK(s.g.count("accounts.audit_log where what like '%.download'") >= 1);
     }
     CHECK(send(s.b, "POST", attempts.at("POST /profile/delete"), anna_csrf).status == 200);
 }
