@@ -33,7 +33,7 @@ def end_a_students_access(world, author):
     page, day = f"/admin/students/{user}", datetime.date.today() + datetime.timedelta(days=100)
     author.send(page, f"{page}/end", access_until=str(day), reason="the spring group", what="set")
     eventually(30, "Boomstream has the student's end", lambda: world.sql(
-        "select 1 from access.v_grants g join accounts.student_ends e using (user_id) where g.end_date = e.access_until and user_id = %s", user))
+        "select 1 from access.buyers b join accounts.student_ends e using (user_id) where b.end_date = e.access_until and user_id = %s", user))
     events = read_calendar(re.search(r"http[^<]+\.ics", author.send("/admin/calendar", "/admin/calendar", what="renew"))[0])
     if (day, f"{TITLE}. A student's own end of access: 1 student") not in events or not any("(bought)" in summary for _, summary in events):
         raise Failed(f"the calendar: {events}")
