@@ -559,7 +559,7 @@ paths:
                   active_users: {type: integer, description: People who have used a unit in the last 30 days.}
                   total_orders: {type: integer}
                   paid_orders: {type: integer}
-                  total_revenue: {type: number, description: 'Without refunds, in the currency of the first order that brought money; other currencies are left out.'}
+                  total_revenue: {type: number, description: 'Without refunds, in the currency of the first order that was paid; other currencies are left out.'}
                   total_posts: {type: integer}
                   active_posts: {type: integer}
                   completed_posts: {type: integer}

@@ -17,7 +17,7 @@ constexpr db::statement select_external_id{"fulfilment.external_id",
 constexpr db::statement select_older_statistics{"fulfilment.older_statistics", R"(
     with packages as (select package_id from fulfilment.packages where $1::bigint[] is null or course_id = any ($1)),
     posts as (select user_id, state, created_at from fulfilment.tasks join packages using (package_id)),
-    orders as (select number, user_id, state, currency, revenue from billing.v_order_totals
+    orders as (select number, user_id, state, currency, total, revenue from billing.v_order_totals
       where $2::bigint[] is null or (courses <> '{}' and courses <@ $2))
     select (select count(*) from (select user_id from posts union select user_id from orders) u)::int as total_users,
       (select count(*) from packages)::int as packages_count, p.*, o.*
@@ -27,7 +27,8 @@ constexpr db::statement select_older_statistics{"fulfilment.older_statistics", R
       from posts) p,
       (select count(*)::int as total_orders, count(*) filter (where state = 'paid')::int as paid_orders,
         coalesce(sum(revenue) filter (where currency =
-          (select currency from orders where revenue > 0 order by number limit 1)), 0)::float8 as total_revenue
+          (select currency from orders where state in ('paid', 'refunded') and total > 0 order by number limit 1)), 0)::float8
+          as total_revenue
       from orders) o)"};
 
 constexpr db::statement select_recent_orders{"fulfilment.recent_orders", R"(

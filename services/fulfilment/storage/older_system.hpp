@@ -46,7 +46,7 @@ struct older_statistics
     int active_users = 0; // people who have used a unit in the last 30 days
     int total_orders = 0;
     int paid_orders = 0;
-    double total_revenue = 0; // in whole units of the currency of the first order that brought money
+    double total_revenue = 0; // in whole units of the currency of the first order that was paid
     int total_posts = 0;
     int active_posts = 0; // waiting or leased
     int completed_posts = 0;
