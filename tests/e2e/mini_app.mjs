@@ -240,6 +240,7 @@ try {
     assert.ok(await backButton.isHidden());
     await unfold(lesson);
     await lesson.locator('.title').click();
+    await frame.getByRole('heading', { name: 'My courses' }).waitFor({ state: 'detached' }); // it has a button "Watch", too
     await frame.getByRole('button', { name: /^Watch/ }).waitFor();
     await look(frame, 'lesson');
     assert.equal(await mainButton.textContent(), 'Watch');

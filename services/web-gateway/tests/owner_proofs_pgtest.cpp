@@ -205,6 +205,7 @@ TEST_CASE("an author who has entered an account is out when its owner proves any
     if (how == "google")
         REQUIRE(s.link("google", bob, "bob").status == 303);
     CHECK(s.bot(shares_phone).refusal() == "404 proof_not_found phone"); // no proof claims it any more
+    s.g.sql("insert into accounts.watched (course_id, lesson_id, user_id) values (6, 501, '" + trap + "')");
 
     auto vera = s.visitor();
     REQUIRE(s.opens(vera, s.bobs_link(trap)));
