@@ -17,7 +17,9 @@ const server = new SMTPServer({
   disabledCommands: ['STARTTLS'],
   async onData(stream, session, done) {
     const [head, ...body] = Buffer.concat(await stream.toArray()).toString().split('\r\n\r\n');
-    mails.push({ to: session.envelope.rcptTo[0].address.split('@')[0], head, text: decoded(body.join('\r\n\r\n')) });
+    const to = session.envelope.rcptTo[0].address.split('@')[0];
+    // The people of the scripts before this one get the notices that have waited for a mail server.
+    if (['olga', 'petro', 'rita', 'sam', 'tom', 'ulla'].includes(to)) mails.push({ to, head, text: decoded(body.join('\r\n\r\n')) });
     done();
   },
 });
