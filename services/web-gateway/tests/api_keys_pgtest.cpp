@@ -436,9 +436,10 @@ TEST_CASE("the example of every write works, and is done once under its Idempote
     REQUIRE(o.g.call("PUT", "/v1/courses/5/rules", R"({"scope": "course", "rule": "always"})").status == 200);
     const auto import = o.by(admins, "POST", "/v1/imports", R"({"table": "email\nnew@example.org\n"})");
     REQUIRE(import.status == 201);
-    // What changes nothing, what needs a broker (tests/integration/first_grant), and what needs something to take back or an
+    // What changes nothing, what needs a broker (tests/integration/first_grant), and what needs something to take back, a question or an
     // account beside this one, and has tests of its own.
-    const std::set<std::string> elsewhere{"tryKeys", "putBackParked", "undo", "mergeUsers"};
+    const std::set<std::string> elsewhere{"tryKeys", "putBackParked", "undo", "mergeUsers", "changeFaqEntry",
+        "answerQuestion", "closeQuestion"};
     const auto replace = [](std::string text, const std::string& what, const std::string& with) {
         for (auto at = text.find(what); at != text.npos; at = text.find(what, at + with.size()))
             text.replace(at, what.size(), with);

@@ -164,7 +164,7 @@ struct school : classroom
                 {"/admin/students", whose::staffs,
                     {{"once", once()}, {"email", "new@example.net"}, {"first_name", ""}, {"last_name", ""},
                         {"stepik_user_id", ""}, {"boom_code", "888888888"}, {"locale", "en"}}}},
-            {"GET /admin/students/csv", {"/admin/students/csv?course=5", whose::course_5}},
+            {"GET /admin/students/csv", {"/admin/students/csv?q=anna", whose::course_5}},
             {"POST /admin/students/{id}/end",
                 {"/admin/students/" + anna + "/end", whose::course_5,
                     {{"course", "5"}, {"what", "set"}, {"access_until", "2090-06-30"}, {"reason", reason}}}},
