@@ -273,7 +273,7 @@ TEST_CASE("the first admin is made once, and gets a link to come in by")
     const auto stranger = t.ctl({"admin", "--email", "x@example.org"}, {},
         {{"GATEWAY_URL", "http://127.0.0.1:" + port}, {"GATEWAY_TOKEN", "another-token-0123"}});
     CHECK(stranger.code == 1);
-    CHECK(stranger.says("401"));
+    CHECK(stranger.says("This token or key is not known here"));
     CHECK(state() == "1 of 1, 3 audit rows");
 
     const auto link = t.ctl({"link", "olga+school@example.org"}, {}, settings);
