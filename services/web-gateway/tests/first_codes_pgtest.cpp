@@ -204,7 +204,7 @@ TEST_CASE("a code alone opens no account with a role, nor one that shows courses
         CHECK(by_code(b, "123456789").status == 303);
         CHECK(s.g.one("select stepik_proved_at is not null from accounts.users where id = '" + anna + "'") ==
               "t");
-        CHECK(s.sign_in("stepik", b, "900").header("Location") == "/dashboard");
+        CHECK(s.sign_in("stepik", b, "900").header("Location") == (has_role ? "/admin" : "/dashboard"));
     }
 }
 
@@ -290,7 +290,9 @@ TEST_CASE("a Stepik number that an author wrote down shows that author's courses
     school s;
     auto felix = s.visitor();
     REQUIRE(felix.sign_in_by_link("felix@example.net").status == 303);
+    s.site.wiring().addresses.has_stepik_sign_in = false;             // else the page shows no code
     const auto code = s.student_of(felix, "vera@example.org", "900"); // nobody has enrolled with it yet
+    s.site.wiring().addresses.has_stepik_sign_in = true;
     const auto id = s.g.one("select id from accounts.users where email = 'vera@example.org'");
     s.enrol(900, 5); // Vera joins Clara's course
     s.g.sql(

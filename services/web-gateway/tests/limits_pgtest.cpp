@@ -59,7 +59,11 @@ TEST_CASE("every route has a limit of its own, and what is larger is refused bef
         "POST /admin/students/import", "POST /admin/students/{id}/lessons",
         "POST /admin/courses/{course_id}/left", "POST /admin/courses/{course_id}/media",
         "POST /admin/courses/{course_id}/media/choice", "POST /admin/courses/{course_id}/media/lesson",
-        "PUT /v1/school", "POST /admin/school"};
+        "PUT /v1/school", "POST /admin/school",
+        // 2,000 characters take up to 12 bytes each.
+        "POST /help/ask", "POST /help/questions/{id}", "POST /app/help/ask", "POST /app/help/questions/{id}",
+        "POST /admin/questions/{id}", "POST /admin/faq", "POST /v1/faq", "PATCH /v1/faq/{id}",
+        "POST /v1/questions/{id}/answers", "POST /v1/me/questions", "POST /v1/chat-questions"};
     std::size_t seen = 0;
     for (const auto& r : routes(g.wiring())) {
         const auto name = r.method + " " + r.pattern;
