@@ -7,6 +7,8 @@
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/refill.hpp"
 
+#include <algorithm>
+
 namespace coursegate::site {
 namespace {
 

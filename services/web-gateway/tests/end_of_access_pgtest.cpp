@@ -3,6 +3,8 @@
 
 #include "storage/catalog/catalog.hpp"
 
+#include <algorithm>
+
 using namespace coursegate;
 using namespace coursegate::web_gateway;
 using namespace coursegate::web_gateway::tests;

@@ -381,7 +381,8 @@ async::task<http::response> show_product(
     const bool may_try = tries_code && !typed.refusal;
     auto body = [&](db::transaction& tx) { return read_product_view(tx, product_id, typed, who); };
     auto view = co_await d.db.snapshot(body);
-    std::ranges::stable_partition(view.ways, [&](const offered_way& w) { return is_chosen(w, typed); });
+    std::stable_partition(
+        view.ways.begin(), view.ways.end(), [&](const offered_way& w) { return is_chosen(w, typed); });
     if (may_try)
         co_await end_try(d, who, typed.code, view.refusal);
     const site::page_words words(d.pages, who);

@@ -85,9 +85,9 @@ run_shops shops_of(db::transaction& tx, const visitor& who, const std::optional<
     out.all = sellers(tx, site::rights_of(who, right::sales));
     // Staff may see sellers that they may not change.
     std::erase_if(out.all, [&](const seller& s) { return !holds(who, s, right::sales); });
-    const auto others =
-        std::ranges::stable_partition(out.all, [&](const seller& s) { return holds(who, s, right::owner); });
-    out.owned = out.all.size() - others.size();
+    const auto others = std::stable_partition(
+        out.all.begin(), out.all.end(), [&](const seller& s) { return holds(who, s, right::owner); });
+    out.owned = static_cast<std::size_t>(others - out.all.begin());
     out.can_open_own =
         out.owned == 0 && !out.none() && !courses_to_sell(tx, site::rights_of(who, right::owner)).empty();
     if (asked) {

@@ -12,6 +12,8 @@
 #include "coursegate/site/page_words.hpp"
 #include "coursegate/site/reading.hpp"
 
+#include <algorithm>
+
 namespace coursegate::telegram_bot {
 
 struct typed_letter

@@ -9,6 +9,8 @@
 #include "storage/unasked_notices.hpp"
 #include "storage/wanted_notices.hpp"
 
+#include <algorithm>
+
 namespace coursegate::telegram_bot {
 namespace {
 

@@ -196,7 +196,7 @@ agenda read_agenda(db::transaction& tx, const visitor& who, const page_words& wo
     writer.add_stuck(stuck);
     writer.add_away(count_people(tx, out.courses).away);
     writer.add_ends(tx, out.courses);
-    std::ranges::stable_partition(out.lines, &agenda_line::is_news);
+    std::stable_partition(out.lines.begin(), out.lines.end(), [](const agenda_line& l) { return l.is_news; });
     return out;
 }
 
