@@ -22,8 +22,7 @@ if(SANITIZE)
   add_compile_options(-fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer)
   # A third off the build: the check of every pointer before its use, and of its alignment. AddressSanitizer stops at a
   # null pointer by itself, and nothing here casts bytes to wider types.
-  # AddressSanitizer also stops at the use of a pointer whose arithmetic has overflowed, and that check is a quarter of the code.
-  add_compile_options(-fno-sanitize=null,alignment,pointer-overflow)
+  add_compile_options(-fno-sanitize=null,alignment)
   add_link_options(-fsanitize=address,undefined)
 elseif(SANITIZE_THREADS)
   set(CMAKE_CXX_FLAGS_RELEASE "-O0 -g1")
