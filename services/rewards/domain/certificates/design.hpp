@@ -1,0 +1,32 @@
+// A design: what a certificate is given for, and what its paper says besides the holder's name.
+#pragma once
+
+#include "coursegate/base/clock.hpp"
+#include "coursegate/base/uuid.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::rewards {
+
+// A row of rewards.designs, which explains the members.
+struct design
+{
+    base::uuid design_id{};
+    std::vector<std::int64_t> courses;
+    std::optional<base::uuid> exam_id{};
+    std::string language;
+    std::string title;
+    std::string text;
+    std::string signer;
+    std::string signer_role;
+    std::optional<std::string> signature{};
+    bool is_sold = false;
+    bool is_on = false;
+    std::optional<base::time_point> since{};
+    bool tells_earlier = false;
+};
+
+} // namespace coursegate::rewards

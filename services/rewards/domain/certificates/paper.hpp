@@ -1,0 +1,45 @@
+// Everything that one version of a certificate says. The page, the PDF and the signed credential are all made
+// from it, so they can't differ.
+#pragma once
+
+#include "coursegate/base/clock.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::rewards {
+
+struct finished_course
+{
+    std::int64_t course_id = 0;
+    std::string title;
+    int lessons = 0; // with graded steps; the holder passed all of them
+};
+
+struct passed_exam
+{
+    std::string title;
+    int percent = 0; // of right answers
+    int pass_percent = 0;
+};
+
+struct paper
+{
+    std::string code;
+    int version = 1;
+    std::string language; // "ru"
+    std::string school;
+    std::string name; // the holder's
+    std::string text; // "finished the course"
+    std::string title;
+    std::vector<finished_course> courses;
+    std::optional<passed_exam> exam{};
+    base::time_point date{}; // when the last requirement was met
+    std::string signer;
+    std::string signer_role;
+    std::optional<std::string> signature{}; // the key of a row in rewards.signature_pictures
+};
+
+} // namespace coursegate::rewards

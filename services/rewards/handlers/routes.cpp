@@ -1,0 +1,16 @@
+#include "handlers/context.hpp"
+
+#include <iterator>
+
+namespace coursegate::rewards {
+
+std::vector<site::inner_route> routes(const context& d)
+{
+    std::vector<site::inner_route> out;
+    const auto add = [&out](std::vector<site::inner_route> some) {
+        out.insert(out.end(), std::make_move_iterator(some.begin()), std::make_move_iterator(some.end()));
+    };
+    return out;
+}
+
+} // namespace coursegate::rewards

@@ -1,0 +1,53 @@
+-- Why: an author can make a certificate depend on a final exam.
+
+create table exams (
+    exam_id       uuid primary key,
+    course_id     bigint not null,  -- whoever may change this course may change the exam
+    title         text not null,
+    draw          integer not null check (draw > 0), -- questions in one sitting
+    minutes       integer not null check (minutes > 0),
+    pass_percent  integer not null check (pass_percent between 1 and 100),
+    tries         integer not null check (tries > 0), -- that everybody has without buying any
+    pause_minutes integer not null check (pause_minutes >= 0), -- between two sittings of one person
+    created_at    timestamptz not null default now()
+);
+create index exams_by_course on exams (course_id);
+
+create table questions (
+    question_id uuid primary key,
+    exam_id     uuid not null references exams on delete cascade,
+    kind        text not null check (kind in ('one', 'several', 'text', 'number')),
+    text        text not null, -- plain text with line breaks, never HTML
+    -- one, several: [{"text": …, "is_right": …}]. text: the accepted answers, [{"text": …, "is_right": true}].
+    -- number: [{"text": "3.14", "is_right": true, "tolerance": "0.01"}].
+    options     jsonb not null,
+    step_id     bigint, -- the Stepik step that the question was taken from
+    created_at  timestamptz not null default now()
+);
+create index questions_by_exam on questions (exam_id);
+
+create table sittings (
+    sitting_id   uuid primary key,
+    exam_id      uuid not null references exams on delete cascade,
+    user_id      uuid not null,
+    -- [{"question_id", "kind", "text", "options"}] as they were drawn and shuffled: a later edit changes no sitting.
+    questions    jsonb not null,
+    pass_percent integer not null,
+    started_at   timestamptz not null default now(),
+    ends_at      timestamptz not null,
+    handed_in_at timestamptz, -- null: open
+    right_count  integer,     -- null: open
+    is_passed    boolean      -- null: open
+);
+create unique index sittings_open on sittings (exam_id, user_id) where handed_in_at is null;
+create index sittings_by_user on sittings (user_id, exam_id);
+
+create table answers (
+    sitting_id  uuid not null references sittings on delete cascade,
+    nth         integer not null, -- the question's index in sittings.questions, from 0
+    question_id uuid not null,
+    given       jsonb not null,   -- one, several: the options' indexes as drawn; text, number: a string
+    is_right    boolean,          -- null until the sitting is handed in
+    answered_at timestamptz not null default now(),
+    primary key (sitting_id, nth)
+);

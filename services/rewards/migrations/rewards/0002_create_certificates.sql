@@ -1,0 +1,59 @@
+-- Why: whoever finishes a course gets a certificate in the school's own name.
+
+-- Pictures of handwritten signatures. An issued paper names its picture, so a new one changes no old paper.
+create table signature_pictures (
+    sha256 text primary key, -- hex
+    png    bytea not null
+);
+
+create table designs (
+    design_id     uuid primary key,
+    courses       bigint[] not null check (cardinality(courses) > 0), -- all of them must be finished
+    exam_id       uuid references exams,
+    language      text not null, -- of the paper
+    title         text not null, -- what was learned: "Python from scratch"
+    text          text not null, -- between name and title: "finished the course"
+    signer        text not null,
+    signer_role   text not null,
+    signature     text references signature_pictures,
+    is_sold       boolean not null default false,
+    is_on         boolean not null default false,
+    since         timestamptz, -- when the design was last switched on
+    tells_earlier boolean not null default false, -- whoever had finished before `since` gets a notice, too
+    created_at    timestamptz not null default now()
+);
+
+create table certificates (
+    certificate_id   uuid primary key,
+    design_id        uuid not null references designs,
+    user_id          uuid not null,
+    code             text not null unique, -- 12 random letters: the address
+    state            text not null check (state in ('earned', 'issued', 'withdrawn')),
+    missing          text[] not null default '{}', -- what an earned one waits for: exam, purchase, name
+    earned_at        timestamptz not null, -- when the last lesson was passed
+    issued_at        timestamptz,          -- of the first version
+    version          integer not null default 0, -- the newest row of `issues`; 0: none yet
+    name             text,                 -- as typed for this certificate; null: the account's
+    is_corrected     boolean not null default false, -- the holder has used the one correction
+    shared_at        timestamptz,          -- null: the page is closed to others
+    withdrawn_at     timestamptz,
+    withdrawn_by     uuid,                 -- null: a refund withdrew it
+    withdrawn_reason text,                 -- for the holder and the staff, never for strangers
+    unique (design_id, user_id)
+);
+create index certificates_by_user on certificates (user_id);
+
+-- Each version as it was signed. No row changes; rows go only when their holder's account ends.
+create table issues (
+    certificate_id uuid not null references certificates on delete cascade,
+    version        integer not null,
+    paper          jsonb not null, -- domain/certificates/paper.hpp
+    jws            text not null,
+    signed_at      timestamptz not null default now(),
+    primary key (certificate_id, version)
+);
+
+-- Addresses of certificates whose holders have left: these answer 410.
+create table erased_codes (
+    code text primary key
+);
