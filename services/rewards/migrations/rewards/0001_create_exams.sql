@@ -22,6 +22,7 @@ create table questions (
     -- number: [{"text": "3.14", "is_right": true, "tolerance": "0.01"}].
     options     jsonb not null,
     step_id     bigint, -- the Stepik step that the question was taken from
+    position    bigint generated always as identity, -- the order in which the author added them
     created_at  timestamptz not null default now()
 );
 create index questions_by_exam on questions (exam_id);
@@ -50,4 +51,13 @@ create table answers (
     is_right    boolean,          -- null until the sitting is handed in
     answered_at timestamptz not null default now(),
     primary key (sitting_id, nth)
+);
+
+-- Tries that the staff gave to a person, beside those that everybody has and those that were bought.
+create table given_tries (
+    exam_id  uuid not null references exams on delete cascade,
+    user_id  uuid not null,
+    tries    integer not null check (tries > 0),
+    given_at timestamptz not null default now(), -- of the last one: a pause that began earlier is over
+    primary key (exam_id, user_id)
 );

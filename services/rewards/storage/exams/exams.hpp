@@ -1,0 +1,23 @@
+// Reads rewards.exams and rewards.questions. The caller checks who may see them.
+#pragma once
+
+#include "domain/exams/exam.hpp"
+#include "domain/exams/question.hpp"
+
+#include "coursegate/db/pool.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+namespace coursegate::rewards {
+
+std::optional<exam> find_exam(db::transaction& tx, const base::uuid& exam_id);
+
+// The exams of these courses (nullopt: of all courses), the oldest first.
+std::vector<exam> exams_of(db::transaction& tx, const std::optional<std::vector<std::int64_t>>& courses);
+
+// In the order in which they were added, with their right answers.
+std::vector<question> questions_of(db::transaction& tx, const base::uuid& exam_id);
+
+} // namespace coursegate::rewards
