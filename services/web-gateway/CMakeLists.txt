@@ -12,9 +12,19 @@ add_custom_command(
   DEPENDS ${merge} ${CMAKE_SOURCE_DIR}/proto-schemas/http/openapi.yaml ${descriptions}
   VERBATIM)
 
+# The scripts and stylesheets of the daemons' pages are served from here, under the names that the daemons give them.
+file(GLOB daemon_assets CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/services/*/pages/assets/*)
+list(TRANSFORM daemon_assets REPLACE ".*/" "" OUTPUT_VARIABLE asset_names)
+set(distinct_names ${asset_names})
+list(REMOVE_DUPLICATES distinct_names)
+if(NOT asset_names STREQUAL distinct_names)
+  message(FATAL_ERROR "Two files in services/*/pages/assets have the same name: ${asset_names}")
+endif()
+list(FILTER daemon_assets EXCLUDE REGEX "/services/web-gateway/pages/assets/[^/]*$")
+
 coursegate_service(web-gateway
   LIBS coursegate_runtime coursegate_http coursegate_db coursegate_outbox coursegate_events coursegate_amqp
     coursegate_site coursegate_slices coursegate_faults coursegate_courses coursegate_images coursegate_stepik coursegate_texts coursegate_input coursegate_mail
     coursegate_log coursegate_metrics nlohmann_json::nlohmann_json OpenSSL::Crypto PkgConfig::sodium
     ${oath} ${qrencode}
-  ASSETS ${openapi})
+  ASSETS ${openapi} ${daemon_assets})

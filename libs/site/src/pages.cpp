@@ -280,6 +280,8 @@ http::response pages::put_into_frame(
     frame["content"] = inside.body;
     if (inside.is_wide)
         frame["wide"] = true;
+    for (const auto& path : inside.scripts)
+        frame["part_scripts"].push_back({{"script_path", path}});
     leave_out_empty_places(frame, templates_->common(who.language));
     const mustache::scopes scopes{&templates_->common(who.language), data, &frame};
     auto out = http::response::html(status, templates_->find(who.language, "layout.html").fill(scopes));

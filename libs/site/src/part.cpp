@@ -11,6 +11,8 @@ http::response answer_of(const page_part& p, int status)
     all["body"] = p.body;
     if (p.is_wide)
         all["wide"] = true;
+    if (!p.scripts.empty())
+        all["scripts"] = p.scripts;
     auto out = http::response::json(status, all);
     out.headers.set("Content-Type", std::string(part_type));
     return out;
@@ -24,6 +26,7 @@ std::optional<page_part> read_part(std::string_view json)
         out.title = all.at("title").get<std::string>();
         out.body = all.at("body").get<std::string>();
         out.is_wide = all.value("wide", false);
+        out.scripts = all.value("scripts", std::vector<std::string>());
         return out;
     }
     catch (const nlohmann::json::exception&) {

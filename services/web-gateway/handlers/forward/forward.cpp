@@ -203,6 +203,17 @@ http::response say_in_app(const gateway& g, int, const reader& seen_by)
     return app_problem(g, 503, seen_by);
 }
 
+// The app sets a part by innerHTML, where no script runs. So app.js imports what these links name.
+std::string html_for_app(site::page_part part)
+{
+    for (const auto& path : part.scripts) {
+        part.body += "<link rel=\"modulepreload\" href=\"";
+        site::append_html(part.body, path);
+        part.body += "\">\n";
+    }
+    return std::move(part.body);
+}
+
 async::task<http::response> part_of_app(
     gateway& g, http::request& request, const visitor& who, const destination& to)
 {
@@ -210,7 +221,7 @@ async::task<http::response> part_of_app(
         require_fresh_sign_in(who);
     auto answer = co_await ask_or_say(g, request, who, to, say_in_app);
     if (answer.part)
-        co_return http::response::html(answer.rest.status, std::move(answer.part->body));
+        co_return http::response::html(answer.rest.status, html_for_app(std::move(*answer.part)));
     // The app's script follows no redirect: it shows the page that Location names.
     if (answer.rest.status == 302 || answer.rest.status == 303)
         answer.rest.status = 204;

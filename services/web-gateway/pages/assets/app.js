@@ -58,6 +58,16 @@ async function signIn() {
   return session.start;
 }
 
+// ---- Scripts of other daemons' pages (libs/site/README.md) ----
+
+window.miniApp = { request, show };
+
+// A module runs once. The event tells the modules that already run that the view has changed.
+function runScripts() {
+  document.dispatchEvent(new Event('part-shown'));
+  for (const { href } of main.querySelectorAll('link[rel=modulepreload]')) import(href).catch(() => {}); // pages work without
+}
+
 // ---- Notices instead of a view ----
 
 function notice(content) {
@@ -69,6 +79,7 @@ function notice(content) {
   telegram.mainButton(null);
   telegram.backButton(trail.length > 0 ? back : null);
   main.focus();
+  runScripts();
 }
 
 function template(id) {
@@ -146,6 +157,7 @@ function settleView() {
   if (main.querySelector('.till')) nearButton.observe(main.querySelector('.offer .card .main'));
   beenHere.hidden = !olderAccount;
   if (olderAccount) beenHere.querySelector('a').href = olderAccount;
+  runScripts();
   setTimeout(pursue); // after the view's own work
 }
 
@@ -346,7 +358,7 @@ telegram.ready();
 live.keep({
   part: main,
   stream: '/app/moves',
-  from: () => (shown === null || isFree(shown) ? null : partOf(shown)),
+  from: () => (shown === null || isFree(shown) || main.querySelector('[data-still]') ? null : partOf(shown)),
   ask: request,
   refused: async (answer) => {
     const path = shown;

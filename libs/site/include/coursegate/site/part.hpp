@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace coursegate::site {
 
@@ -17,9 +18,11 @@ struct page_part
     std::string title;    // plain text; empty: none
     std::string body;     // HTML, inserted into the page unescaped
     bool is_wide = false; // a page of the admin area, with that area's navigation
+    // Modules that the page loads, as pages::asset() names them: "/assets/<hash>.exam.js".
+    std::vector<std::string> scripts{};
 };
 
-// {"title": …, "body": …, "wide": true}, as part_type.
+// {"title": …, "body": …, "wide": true, "scripts": […]}, as part_type.
 http::response answer_of(const page_part& p, int status = 200);
 
 // Returns nullopt if `json` is not a part.
