@@ -38,8 +38,12 @@ create table sittings (
     ends_at      timestamptz not null,
     handed_in_at timestamptz, -- null: open
     right_count  integer,     -- null: open
-    is_passed    boolean      -- null: open
+    is_passed    boolean,     -- null: open
+    is_trial     boolean not null default false, -- staff tried the exam: the sitting counts nowhere
+    order_id     uuid,        -- the purchase of this try; null: one of the exam's own tries
+    given_back   interval not null default '0' -- the time of outages, which ends_at includes
 );
+create unique index sittings_by_order on sittings (order_id, exam_id) where order_id is not null;
 create unique index sittings_open on sittings (exam_id, user_id) where handed_in_at is null;
 create index sittings_by_user on sittings (user_id, exam_id);
 
@@ -49,6 +53,7 @@ create table answers (
     question_id uuid not null,
     given       jsonb not null,   -- one, several: the options' indexes as drawn; text, number: a string
     is_right    boolean,          -- null until the sitting is handed in
+    version     bigint not null default 0, -- of two writes the one with the higher number stays
     answered_at timestamptz not null default now(),
     primary key (sitting_id, nth)
 );
