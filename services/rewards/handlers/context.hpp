@@ -1,6 +1,8 @@
 // The dependencies of the page and API handlers.
 #pragma once
 
+#include "storage/certificates/signer.hpp"
+
 #include "coursegate/base/keyring.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/inner_server.hpp"
@@ -23,6 +25,11 @@ struct context
     std::string site_url{};              // the site's public URL
     std::int64_t gift_stars_a_day = 500; // the operator's ceiling for one bot
 };
+
+inline signer signer_of(const context& d)
+{
+    return {d.keys, d.pages, d.site_url};
+}
 
 // All routes that slice.json lists.
 std::vector<site::inner_route> routes(const context& d);

@@ -31,23 +31,36 @@ create table certificates (
     state            text not null check (state in ('earned', 'issued', 'withdrawn')),
     missing          text[] not null default '{}', -- what an earned one waits for: exam, purchase, name
     earned_at        timestamptz not null, -- when the last lesson was passed
+    is_earlier       boolean not null default false, -- finished before the design was on, or the course connected
     issued_at        timestamptz,          -- of the first version
     version          integer not null default 0, -- the newest row of `issues`; 0: none yet
     name             text,                 -- as typed for this certificate; null: the account's
     is_corrected     boolean not null default false, -- the holder has used the one correction
+    order_id         uuid,                 -- the purchase that it was issued for; null: it was free
     shared_at        timestamptz,          -- null: the page is closed to others
     withdrawn_at     timestamptz,
-    withdrawn_by     uuid,                 -- null: a refund withdrew it
+    withdrawn_by     uuid,                 -- null: a refund withdrew it; nil: the admin token
     withdrawn_reason text,                 -- for the holder and the staff, never for strangers
     unique (design_id, user_id)
 );
 create index certificates_by_user on certificates (user_id);
+
+-- The keys that sign. The highest number signs; the others still verify.
+create table keys (
+    number      integer primary key,
+    jwk         text not null,  -- the public half
+    private_box bytea not null, -- PEM
+    created_at  timestamptz not null default now(),
+    stolen_at   timestamptz     -- not null: the key is no longer served, and what it signed is signed anew
+);
 
 -- Each version as it was signed. No row changes; rows go only when their holder's account ends.
 create table issues (
     certificate_id uuid not null references certificates on delete cascade,
     version        integer not null,
     paper          jsonb not null, -- domain/certificates/paper.hpp
+    credential_id  uuid not null unique, -- the credential's id, which the revocation list names
+    key_number     integer not null references keys,
     jws            text not null,
     signed_at      timestamptz not null default now(),
     primary key (certificate_id, version)
@@ -57,3 +70,13 @@ create table issues (
 create table erased_codes (
     code text primary key
 );
+
+-- storage/certificates/due.hpp
+create table due (
+    design_id uuid not null references designs on delete cascade,
+    user_id   uuid not null,
+    is_bulk   boolean not null, -- one of many at once: waits behind the other rows
+    since     timestamptz not null default now(),
+    primary key (design_id, user_id)
+);
+create index due_in_order on due (is_bulk, since);

@@ -1,0 +1,54 @@
+// One person's certificate of one design: earned, then issued, and perhaps withdrawn.
+#pragma once
+
+#include "domain/certificates/paper.hpp"
+
+#include "coursegate/base/clock.hpp"
+#include "coursegate/base/uuid.hpp"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::rewards {
+
+// A row of rewards.certificates, which explains the members, with its newest version.
+struct certificate
+{
+    base::uuid certificate_id{};
+    base::uuid design_id{};
+    base::uuid user_id{};
+    std::string code;
+    std::string state; // "earned", "issued", "withdrawn"
+    std::vector<std::string> missing;
+    base::time_point earned_at{};
+    bool is_earlier = false;
+    std::optional<base::time_point> issued_at{};
+    int version = 0;
+    std::optional<std::string> name{};
+    bool is_corrected = false;
+    std::optional<base::uuid> order_id{};
+    std::optional<base::time_point> shared_at{};
+    std::optional<base::time_point> withdrawn_at{};
+    std::optional<base::uuid> withdrawn_by{};
+    std::optional<std::string> withdrawn_reason{};
+
+    std::optional<paper> newest{}; // nullopt while the state is "earned"
+    std::string jws{};             // of `newest`
+
+    bool is_refunded() const { return withdrawn_at && !withdrawn_by; }
+};
+
+// "/certificates/CODE": the certificate's page.
+inline std::string certificate_path(const std::string& code)
+{
+    return "/certificates/" + code;
+}
+
+// "/certificates/CODE/credential.jws": the signed file.
+inline std::string credential_path(const std::string& code)
+{
+    return certificate_path(code) + "/credential.jws";
+}
+
+} // namespace coursegate::rewards

@@ -1,0 +1,81 @@
+// What a person still lacks for a certificate. The worker, "why have I none yet?" and "who would get one?" all
+// ask missing_for(), so they can't disagree.
+#pragma once
+
+#include "domain/certificates/design.hpp"
+#include "domain/certificates/paper.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace coursegate::rewards {
+
+// In the order in which a student meets them.
+enum class requirement
+{
+    student, // never met by staff, the course's team, its teachers on Stepik, and the canary
+    lessons,
+    account,
+    exam,
+    purchase,
+    name,
+};
+
+// "student", "lessons", "account", "exam", "purchase", "name": as in the API and in certificates.missing.
+std::string_view name_of(requirement r);
+std::vector<std::string> names_of(const std::vector<requirement>& all);
+
+// Both numbers are of the lessons that count (coursegate/courses/finished.hpp).
+struct course_progress
+{
+    std::int64_t course_id = 0;
+    std::string title;
+    int passed = 0;
+    int passable = 0;
+};
+
+// The facts about one person and one design.
+struct candidate
+{
+    std::optional<base::uuid> user_id{}; // nullopt: only Stepik knows the person
+    bool is_left_out = false;            // see requirement::student
+    std::vector<course_progress> courses{};
+    bool has_earned = false; // the person had finished once: a lesson that was added since is not required
+    bool has_certificate = false; // an issued or a withdrawn one
+    std::optional<base::time_point> last_passed_at{};
+    bool is_backfill = false; // all lessons were passed before the course was connected
+    std::optional<passed_exam> exam{};
+    std::optional<base::time_point> exam_passed_at{};
+    std::optional<base::uuid> order_id{}; // a paid order of the certificate
+    std::string name{};                   // as typed for this certificate, else the account's
+};
+
+// Empty: the certificate can be issued. A person who is left out lacks `student` alone. A person without an
+// account does not lack `name`, because the account may bring one.
+std::vector<requirement> missing_for(const design& d, const candidate& c);
+
+// What switching a design on would do now. Each person is in one count, by the first thing that is missing.
+struct forecast
+{
+    int at_once = 0;
+    int without_account = 0;
+    int without_exam = 0;
+    int without_purchase = 0;
+    int without_name = 0;
+    int already = 0;                          // have this design's certificate
+    std::string longest_name;                 // among all students of the courses; empty: nobody has a name
+    std::vector<std::int64_t> unfinishable{}; // the design's courses that have no lesson with graded steps
+};
+
+// Fills everything but `unfinishable`.
+forecast forecast_of(const design& d, const std::vector<candidate>& all);
+
+// A name for a paper: at most 100 characters, which are letters, blanks, hyphens, apostrophes and full stops.
+// Returns the name cleaned. Throws site::refused naming `field`.
+std::string checked_holder_name(std::string_view text, const std::string& field);
+bool is_holder_name(std::string_view text);
+
+} // namespace coursegate::rewards

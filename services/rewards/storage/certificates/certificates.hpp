@@ -1,0 +1,59 @@
+// Reads certificates, and changes them as their holders and the staff ask. The callers check rights.
+//
+// Each change locks the certificate, writes the audit log, and changes nothing when it is repeated. An unknown
+// `certificate_id` throws site::refused (not_found).
+#pragma once
+
+#include "domain/certificates/certificate.hpp"
+#include "storage/certificates/signer.hpp"
+
+#include "coursegate/db/pool.hpp"
+#include "coursegate/site/principal.hpp"
+#include "coursegate/site/visitor.hpp"
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace coursegate::rewards {
+
+std::optional<certificate> find_certificate(db::transaction& tx, const base::uuid& certificate_id);
+std::optional<certificate> find_certificate_by_code(db::transaction& tx, std::string_view code);
+// The newest first. Without the earned ones of designs that are off.
+std::vector<certificate> certificates_of_user(db::transaction& tx, const base::uuid& user_id);
+// True if the code was that of a certificate whose holder has left: its addresses answer 410.
+bool is_erased_code(db::transaction& tx, std::string_view code);
+
+// True if `who` may read the page and the files: everybody once the certificate is shared, before that the
+// holder and the staff who see all courses of the design.
+bool may_read_certificate(db::transaction& tx, const certificate& c, const site::visitor& who);
+
+// Opens the page to everybody who has its address, or closes it again. Throws site::refused (conflict) for
+// opening a certificate that is only earned.
+certificate share_certificate(
+    db::transaction& tx, const site::actor& by, const base::uuid& certificate_id, bool is_shared);
+
+enum class renamer
+{
+    holder,
+    staff
+};
+
+// Gives an earned certificate its name, and issues it if nothing else is missing. Corrects the name of an issued
+// one: a new version under the same address replaces the old one. The holder may correct once.
+// Throws site::refused naming "name": invalid for a bad name, conflict for the holder's second correction and for
+// a withdrawn certificate.
+certificate rename_certificate(db::transaction& tx, const signer& with, const site::actor& by, renamer who,
+    const base::uuid& certificate_id, std::string_view name);
+
+// Tells the holder, with the reason. `staff_id` is nil for the admin token. Throws site::refused: invalid naming
+// "reason" if it is empty or longer than 300 characters, conflict if the certificate is only earned.
+certificate withdraw_certificate(db::transaction& tx, const site::actor& by, const base::uuid& staff_id,
+    const base::uuid& certificate_id, std::string_view reason);
+
+// Undoes a withdrawal, and tells the holder. Throws site::refused (conflict) while the certificate's price is
+// refunded: buying again brings that one back.
+certificate restore_certificate(db::transaction& tx, const site::actor& by, const base::uuid& certificate_id);
+
+} // namespace coursegate::rewards

@@ -1,0 +1,24 @@
+// Reads designs, and switches them on and off. The callers check rights.
+#pragma once
+
+#include "domain/certificates/design.hpp"
+
+#include "coursegate/db/pool.hpp"
+#include "coursegate/site/principal.hpp"
+
+#include <optional>
+#include <vector>
+
+namespace coursegate::rewards {
+
+std::optional<design> find_design(db::transaction& tx, const base::uuid& design_id);
+std::vector<design> all_designs(db::transaction& tx); // the oldest first
+
+// Whoever has finished gets the certificate, behind those who finish from now on. `tells_earlier`: these
+// people get a notice, too. Writes the audit log. Changes nothing if the design is on.
+void switch_design_on(
+    db::transaction& tx, const site::actor& by, const base::uuid& design_id, bool tells_earlier);
+// Issued certificates stay, and so does the claim of whoever has paid. Writes the audit log.
+void switch_design_off(db::transaction& tx, const site::actor& by, const base::uuid& design_id);
+
+} // namespace coursegate::rewards

@@ -1,0 +1,34 @@
+// The table `due`: people whose certificate may have to change. A row only names the person; the worker reads
+// the facts. So a doubled or late event changes nothing, and the sweep makes up for a lost one.
+#pragma once
+
+#include "storage/certificates/signer.hpp"
+
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+
+#include <cstdint>
+#include <string_view>
+
+namespace coursegate::rewards {
+
+inline constexpr std::string_view due_channel = "rewards_due"; // NOTIFY
+
+// Call in the transaction that changes a fact about the person, such as a passed exam.
+void mark_due(db::transaction& tx, const base::uuid& user_id);
+// The same for a lesson that was passed. `is_backfill`: long ago, so the row waits behind the others.
+void mark_pass_due(
+    db::transaction& tx, std::int64_t course_id, std::int64_t stepik_user_id, bool is_backfill);
+
+// Call after a design's requirements have changed. Marks everybody whose certificate is not what the facts say.
+// These rows wait behind those of single people.
+void mark_design_due(db::transaction& tx, const base::uuid& design_id);
+// The same for each design with this course.
+void mark_course_due(db::transaction& tx, std::int64_t course_id);
+
+// Takes up to `most` rows, and issues, withdraws or restores what they need. Returns how many rows it took.
+// Any number of transactions may run this at once. Rows, certificates, events and notices commit together: a crash
+// before COMMIT leaves the rows for the next call.
+int settle_due(db::transaction& tx, const signer& with, int most = 20);
+
+} // namespace coursegate::rewards

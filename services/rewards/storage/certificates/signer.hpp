@@ -1,0 +1,19 @@
+// What signing a certificate needs besides the database.
+#pragma once
+
+#include "coursegate/base/keyring.hpp"
+#include "coursegate/site/pages.hpp"
+
+#include <string>
+
+namespace coursegate::rewards {
+
+// signer_of(context) makes one.
+struct signer
+{
+    const base::keyring& keys; // opens the signing key
+    const site::pages& pages;  // words the credential in the paper's language
+    std::string site_url;
+};
+
+} // namespace coursegate::rewards

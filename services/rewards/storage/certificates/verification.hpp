@@ -1,0 +1,36 @@
+// Checks a signed certificate that somebody has pasted or uploaded.
+#pragma once
+
+#include "domain/certificates/certificate.hpp"
+
+#include "coursegate/db/pool.hpp"
+
+#include <optional>
+#include <string_view>
+
+namespace coursegate::rewards {
+
+enum class authenticity
+{
+    genuine,
+    forged, // or edited, or no JWS at all: the school has not signed these bytes
+    withdrawn,
+    replaced, // a newer version exists
+    erased,   // the school signed it, and its holder has left since
+};
+
+std::string_view name_of(authenticity a); // "genuine", "forged", …
+
+struct verification
+{
+    authenticity verdict = authenticity::forged;
+    // The next two are nullopt for `forged` and `erased`.
+    std::optional<paper> signed_paper{}; // what the pasted version says, which its reader knows already
+    std::optional<certificate> found{};  // as it is now; show its `newest` only where the page may be read
+};
+
+// Verifies the signature with the school's key, then looks the version up. Blanks and line breaks in `jws` are
+// ignored. Any bytes may be given. A withdrawn certificate is `withdrawn` in all its versions.
+verification verify_jws(db::transaction& tx, std::string_view jws);
+
+} // namespace coursegate::rewards
