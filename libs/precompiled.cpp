@@ -34,6 +34,5 @@ std::string json::dump(int indent, char filler, bool ascii, error_handler_t brok
     return text;
 }
 
-template nlohmann::json::basic_json(const nlohmann::json&);
-template void nlohmann::json::json_value::destroy(value_t);
-template class std::basic_string<char>;
+#define COURSEGATE_TEMPLATE template
+#include "precompiled_templates.hpp"

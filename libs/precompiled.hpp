@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -16,6 +17,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 // Compiled once, in precompiled.cpp. Otherwise each file compiles a parser, a writer and a string for itself,
@@ -34,6 +36,7 @@ COURSEGATE_PARSE(std::string_view&&)
 #undef COURSEGATE_PARSE
 template <>
 std::string nlohmann::json::dump(int, char, bool, error_handler_t) const;
-extern template nlohmann::json::basic_json(const nlohmann::json&);
-extern template void nlohmann::json::json_value::destroy(value_t);
-extern template class std::basic_string<char>;
+
+#define COURSEGATE_TEMPLATE extern template
+#include "precompiled_templates.hpp"
+#undef COURSEGATE_TEMPLATE

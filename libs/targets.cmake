@@ -47,10 +47,11 @@ function(coursegate_compile_in_batches target)
   set(files ${ARGN})
   list(FILTER files EXCLUDE REGEX "(^|/)main\\.cpp$") # a program with its own main() leaves this one out of a library
   list(TRANSFORM files PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/ REGEX "^[^/]")
-  # Each batch costs as much as 400 lines before it begins, and both of two processors want work until the end.
+  # Each batch compiles the templates that its files share once more, and both of two processors want work until the end.
+  # A batch takes some 1.2 GB of memory.
   set(lines 3200)
-  if(SANITIZE) # more is compiled: the tests, too
-    set(lines 2000)
+  if(SANITIZE) # the tests run while the last batches are compiled
+    set(lines 4500)
   endif()
   execute_process(COMMAND ${PYTHON3} -I -S ${CMAKE_SOURCE_DIR}/libs/batches.py ${lines} ${CMAKE_CURRENT_BINARY_DIR}/${target}.batches
     ${files} OUTPUT_VARIABLE batches OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
