@@ -90,7 +90,8 @@ std::vector<place> places_in_app()
         for (const auto& one : s.navigation) {
             const auto has_app = [&](const slices::route& r) { return r.app && r.path == one.path; };
             if (one.open_to == audience::students && std::ranges::any_of(s.routes, has_app))
-                out.push_back({s.service, one.path, one.title, s.entitles.empty() && s.goods.empty()});
+                out.push_back({s.service, one.path, one.title, s.entitles.empty() && s.goods.empty(),
+                    !one.only_for.empty()});
         }
     return out;
 }

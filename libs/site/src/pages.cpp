@@ -114,15 +114,21 @@ void note_school(nlohmann::json& out)
 }
 
 // `common` holds all navigation entries.
-void leave_out_empty_places(nlohmann::json& out, const nlohmann::json& common)
+void leave_out_empty_places(nlohmann::json& out, const nlohmann::json& common, const reader& who)
 {
     const auto empty = current_school().empty_places;
-    if (empty.empty())
-        return;
+    const auto is_shown = [&](const nlohmann::json& p) {
+        const auto& path = p["path"].get_ref<const std::string&>();
+        return p["is_for_some"].get<bool>() ? std::ranges::count(who.own_pages, path) > 0
+                                            : std::ranges::count(empty, path) == 0;
+    };
     for (const auto* list : {"places", "open_places", "app_places"}) {
+        const auto all = common.find(list);
+        if (all == common.end() || std::all_of(all->begin(), all->end(), is_shown))
+            continue;
         auto& left = out[list] = nlohmann::json::array();
-        for (const auto& p : common.value(list, nlohmann::json::array()))
-            if (std::find(empty.begin(), empty.end(), p["path"].get<std::string>()) == empty.end())
+        for (const auto& p : *all)
+            if (is_shown(p))
                 left.push_back(p);
     }
 }
@@ -222,7 +228,8 @@ nlohmann::json pages::common_data(std::string_view language, const std::vector<p
         out["languages"].push_back(std::move(one));
     }
     for (const auto& p : places) {
-        const nlohmann::json one{{"path", p.path}, {"name", text(language, p.title)}, {"icon", p.icon}};
+        const nlohmann::json one{{"path", p.path}, {"name", text(language, p.title)}, {"icon", p.icon},
+            {"is_for_some", p.is_for_some}};
         out["places"].push_back(one);
         if (p.is_open)
             out["open_places"].push_back(one);
@@ -282,7 +289,7 @@ http::response pages::put_into_frame(
         frame["wide"] = true;
     for (const auto& path : inside.scripts)
         frame["part_scripts"].push_back({{"script_path", path}});
-    leave_out_empty_places(frame, templates_->common(who.language));
+    leave_out_empty_places(frame, templates_->common(who.language), who);
     const mustache::scopes scopes{&templates_->common(who.language), data, &frame};
     auto out = http::response::html(status, templates_->find(who.language, "layout.html").fill(scopes));
     out.headers.set("Content-Language", who.language);
@@ -310,7 +317,7 @@ std::string pages::fill_part(std::string_view part, mustache::value data, const 
     nlohmann::json frame;
     frame["csrf"] = who.csrf;
     note_school(frame);
-    leave_out_empty_places(frame, templates_->common(who.language));
+    leave_out_empty_places(frame, templates_->common(who.language), who);
     return templates_->find(who.language, std::string(part) + std::string(part_ending))
         .fill({&templates_->common(who.language), data, &frame});
 }

@@ -178,9 +178,20 @@ void read_calls(const members& m, slice& out)
     m.each("calls", [&](const members& c) { out.calls.push_back(read_call(c, out)); });
 }
 
+// Returns "" if the member is absent.
+std::string read_own_view(const members& m, const char* member, const slice& owner)
+{
+    if (!m.has(member))
+        return {};
+    auto out = m.text(member, view_form);
+    if (!has(owner.schemas, schema_of(out)))
+        m.wrong(member, "names '" + out + "', which is another's");
+    return out;
+}
+
 void read_navigation(const members& m, slice& out)
 {
-    m.are_among({"path", "title", "for", "icon", "place", "only_with"});
+    m.are_among({"path", "title", "for", "icon", "place", "only_with", "only_for"});
     navigation_entry one{m.text("path", path_form), m.text("title", title_form), read_audience(m), {}};
     if (m.has("icon"))
         one.icon = m.text("icon", icon_form);
@@ -191,6 +202,9 @@ void read_navigation(const members& m, slice& out)
         if (one.place != menu_place::menu && one.place != menu_place::health)
             m.wrong("only_with", "is for entries whose place is 'menu' or 'health'");
     }
+    one.only_for = read_own_view(m, "only_for", out);
+    if (!one.only_for.empty() && one.open_to != audience::students)
+        m.wrong("only_for", "is for entries of students");
     const auto leads_here = [&](const route& r) { return r.method == "GET" && r.path == one.path; };
     const auto target = std::ranges::find_if(out.routes, leads_here);
     if (target == out.routes.end())
@@ -268,17 +282,6 @@ bool hears(const slice& s, std::string_view key)
 {
     return std::any_of(
         s.queues.begin(), s.queues.end(), [&](const amqp::queue& q) { return has(q.bindings, key); });
-}
-
-// Returns "" if the member is absent.
-std::string read_own_view(const members& m, const char* member, const slice& owner)
-{
-    if (!m.has(member))
-        return {};
-    auto out = m.text(member, view_form);
-    if (!has(owner.schemas, schema_of(out)))
-        m.wrong(member, "names '" + out + "', which is another's");
-    return out;
 }
 
 // Records the owner of each name, and throws on a second owner.

@@ -136,6 +136,8 @@ TEST_CASE("a wrong slice.json is refused with the name of the file and the membe
             "navigation[0].only_with is for entries whose place is 'menu' or 'health'"},
         {"/today_lines/0/says", {"Sales"}, "today_lines[0].says must be a singular and its plural"},
         {"/today_lines/0/for", "students", "today_lines[0].for must be 'staff' or 'authors'"},
+        {"/navigation/0/only_for", "buyers",
+            "navigation[0].only_for 'buyers' does not have the form of 'learning.v_structure'"},
         {"/navigation/0/icon", "shop.svg",
             "navigation[0].icon 'shop.svg' does not have the form of 'M4 5h16v14H4z'"},
         {"/fault_kinds/0/for", json::array(), "fault_kinds[0].for must name one reader at least"},

@@ -7,6 +7,7 @@
 #include "coursegate/slices/handled_messages.hpp"
 #include "coursegate/slices/personal_data.hpp"
 #include "coursegate/slices/slices.hpp"
+#include "coursegate/slices/student_pages.hpp"
 #include "servers.hpp"
 
 #include <fmt/format.h>
@@ -118,6 +119,7 @@ void fill_template(const std::string& url)
     attempt("personal data are", [&] { slices::join_personal_data(owner); });
     attempt("faults are", [&] { slices::join_faults(owner); });
     attempt("the lines of Today are", [&] { slices::join_today(owner); });
+    attempt("the pages of students are", [&] { slices::join_student_pages(owner); });
     attempt("handled messages are", [&] { slices::join_handled_messages(owner); });
     slices::apply_roles(owner, test_roles());
 }

@@ -15,6 +15,7 @@
 #include "coursegate/slices/handled_messages.hpp"
 #include "coursegate/slices/personal_data.hpp"
 #include "coursegate/slices/slices.hpp"
+#include "coursegate/slices/student_pages.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -93,6 +94,7 @@ int run_migrate(runtime::environment& env, const std::vector<std::string>& words
     slices::join_personal_data(session);
     slices::join_faults(session);
     slices::join_today(session);
+    slices::join_student_pages(session);
     slices::join_handled_messages(session);
     slices::apply_roles(session, roles);
 

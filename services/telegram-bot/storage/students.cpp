@@ -10,13 +10,15 @@ namespace {
 
 // The dispatcher asks it with each update: one statement for account, language and rights.
 constexpr db::statement select_by_telegram{"students.by_telegram", R"(
-    select s.user_id, s.telegram_id, s.stepik_user_id is not null as has_stepik, s.locale, s.time_zone, r.*
+    select s.user_id, s.telegram_id, s.stepik_user_id is not null as has_stepik, s.locale, s.time_zone, r.*,
+      array(select path from accounts.v_student_pages own where own.user_id = s.user_id) as own_pages
     from accounts.v_students s, telegram.rights_with_teams(s.user_id) r
     where s.telegram_id = $1 and not telegram.is_blank(s.user_id))"};
 
 constexpr db::statement select_by_id{"students.by_id", R"(
     select s.user_id, coalesce(s.telegram_id, 0) as telegram_id, s.stepik_user_id is not null as has_stepik,
-      s.locale, s.time_zone, r.*
+      s.locale, s.time_zone, r.*,
+      array(select path from accounts.v_student_pages own where own.user_id = s.user_id) as own_pages
     from accounts.v_students s, telegram.rights_with_teams(s.user_id) r where s.user_id = $1)"};
 
 constexpr db::statement select_finisher{"students.finisher", R"(
@@ -43,6 +45,7 @@ std::optional<student> read(const pqxx::result& rows)
     out.teams = site::teams_named(db::get<std::vector<std::string>>(r, "teams"));
     const auto slices = db::get<std::vector<std::string>>(r, "entitled_by");
     out.entitled_by.insert(slices.begin(), slices.end());
+    out.own_pages = db::get<std::vector<std::string>>(r, "own_pages");
     return out;
 }
 

@@ -36,10 +36,11 @@ struct turn;
 // A page of another daemon that students find in the site's navigation; the Mini App has it, too.
 struct place
 {
-    std::string slice;       // "billing"
-    std::string path;        // "/purchases"
-    std::string title;       // a text of the catalogue
-    bool is_for_all = false; // false: only for people who bought, were given or won something there
+    std::string slice;        // "billing"
+    std::string path;         // "/purchases"
+    std::string title;        // a text of the catalogue
+    bool is_for_all = false;  // false: only for people who bought, were given or won something there
+    bool is_for_some = false; // instead: only for people whose own_pages have the path
 };
 
 // The handlers' dependencies. Made once in main; outlives the handlers.

@@ -183,7 +183,8 @@ void add_places(message& to, const tools& with, const turn& t)
         return;
     std::vector<button> own;
     for (const auto& p : with.places)
-        if (p.is_for_all || t.known->entitled_by.contains(p.slice))
+        if (p.is_for_some ? std::ranges::count(t.known->own_pages, p.path) > 0
+                          : p.is_for_all || t.known->entitled_by.contains(p.slice))
             own.push_back(leading_to(with, p.path, t.voice.text(p.title), t.update.is_group));
     for (std::size_t i = 0; i < own.size(); ++i) {
         if (i % 2 == 0)

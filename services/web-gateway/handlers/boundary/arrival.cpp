@@ -39,7 +39,9 @@ arrival arrival_of(const gateway& g, live_session s, const std::string& token)
     out.is_news = is_worth_noting(s.last_seen_at, s.now);
     const proof shown{s.signed_in_by, s.created_at, s.factor_at, s.has_factor, s.now};
     const auto session_id = s.session_id;
+    auto own_pages = std::move(s.own_pages);
     out.who = visitor_of(std::move(s));
+    out.who.own_pages = std::move(own_pages);
     out.who.session_id = session_id;
     out.who.shown = shown;
     // Forms of other sessions, or without a session, can't know this value, and it reveals nothing about the

@@ -54,7 +54,8 @@ std::vector<site::place> places_of(const std::vector<inner_daemon>& all)
             const auto has_app = [&](const slices::route& r) { return r.path == one.path && r.app; };
             if (one.open_to == audience::students || one.open_to == audience::anybody)
                 out.push_back({one.path, one.title, one.open_to == audience::anybody,
-                    std::any_of(daemon.routes.begin(), daemon.routes.end(), has_app), one.icon});
+                    std::any_of(daemon.routes.begin(), daemon.routes.end(), has_app), one.icon,
+                    !one.only_for.empty()});
         }
     return out;
 }

@@ -51,7 +51,8 @@ async::task<void> find_empty_places(gateway& g)
     for (const auto& s : slices::all()) {
         std::vector<std::string> places;
         for (const auto& one : s.navigation)
-            if (one.open_to == slices::audience::students || one.open_to == slices::audience::anybody)
+            if (one.only_for.empty() &&
+                (one.open_to == slices::audience::students || one.open_to == slices::audience::anybody))
                 places.push_back(one.path);
         if ((s.entitles.empty() && s.goods.empty()) || places.empty())
             continue;

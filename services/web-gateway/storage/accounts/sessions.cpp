@@ -30,13 +30,16 @@ constexpr db::statement delete_by_token{
 
 constexpr db::statement select_live{"accounts.find_session", R"(
     select s.session_id, s.signed_in_by, s.created_at, s.factor_at, s.last_seen_at,
-      statement_timestamp() as now, u.* from accounts.sessions s join accounts.known_people u using (user_id)
+      statement_timestamp() as now, u.*,
+      array(select path from accounts.v_student_pages p where p.user_id = s.user_id) as own_pages
+    from accounts.sessions s join accounts.known_people u using (user_id)
     where s.expires_at > statement_timestamp() and s.token_hash = $1
       and (s.lent_by is null or accounts.may_lend(s.lent_by, s.user_id)))"};
 
 constexpr db::statement select_live_of_link{"accounts.find_app_session_of_link", R"(
     select s.token_hash, s.session_id, s.signed_in_by, s.created_at, s.factor_at, s.last_seen_at,
-      statement_timestamp() as now, u.* from accounts.sessions s join accounts.known_people u using (user_id)
+      statement_timestamp() as now, u.*, '{}'::text[] as own_pages
+    from accounts.sessions s join accounts.known_people u using (user_id)
     where s.expires_at > statement_timestamp() and s.signed_in_by = 'mini_app'
       and s.session_id = (select session_id from accounts.play_links where id_hash = $1))"};
 
@@ -102,6 +105,7 @@ live_session read_live(const pqxx::row& r)
     out.factor_at = db::get_optional<base::time_point>(r, "factor_at");
     out.last_seen_at = db::get<base::time_point>(r, "last_seen_at");
     out.now = db::get<base::time_point>(r, "now");
+    out.own_pages = db::get<std::vector<std::string>>(r, "own_pages");
     return out;
 }
 

@@ -52,7 +52,8 @@ struct live_session : known_person
     base::time_point created_at{};
     std::optional<base::time_point> factor_at{}; // when the second factor was given in this session
     base::time_point last_seen_at{};
-    base::time_point now{}; // the database's clock
+    base::time_point now{};               // the database's clock
+    std::vector<std::string> own_pages{}; // as in site::visitor
 };
 // One statement. Nothing for a token that is unknown, ended or expired.
 std::optional<live_session> find_session(db::transaction& tx, const std::string& token_hash);

@@ -32,6 +32,7 @@ struct reader : listener
     std::string csrf;                // for the hidden field of every form
     bool has_session = false;        // a stranger whose browser has sent a session that nobody has looked up
     bool is_staff = false;           // the navigation shows a link to /admin
+    std::vector<std::string> own_pages{}; // as in `visitor`
 };
 
 // The language chosen on our pages (cookie `lang`), else the browser's. Empty if neither is one of ours.
@@ -49,10 +50,11 @@ inline constexpr std::string_view problem_mark = " data-problem=\"";
 struct place
 {
     std::string path;
-    std::string title;      // a text of the catalogue
-    bool is_open = false;   // shown to anonymous visitors, too
-    bool is_in_app = false; // shown in the Mini App, too
-    std::string icon{};     // as in slices::navigation_entry
+    std::string title;        // a text of the catalogue
+    bool is_open = false;     // shown to anonymous visitors, too
+    bool is_in_app = false;   // shown in the Mini App, too
+    std::string icon{};       // as in slices::navigation_entry
+    bool is_for_some = false; // shown only to readers whose own_pages have the path
 };
 
 // Loaded once at start-up and immutable afterwards, so thread safe.

@@ -11,6 +11,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace coursegate::http {
 struct request;
@@ -54,6 +55,8 @@ struct visitor
     proof shown{};                             // how strongly the user is authenticated in this session
     team_rights teams{};
     right route_needs = right::owner; // set by the boundary, from the route's line
+    // The paths of the navigation entries with `only_for` that this person sees. Only web-gateway knows them.
+    std::vector<std::string> own_pages{};
     // The field for which this request's form was refused. note_fault() sets it, and the boundary shows the error there.
     mutable std::string refused_field{};
 
