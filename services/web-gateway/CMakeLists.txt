@@ -1,5 +1,4 @@
-find_library(oath oath REQUIRED)         # codes of people's own devices
-find_library(qrencode qrencode REQUIRED) # and the picture that gives a device its key
+find_library(oath oath REQUIRED) # codes of people's own devices
 
 # What all daemons behind it offer programs, as one description: GET /openapi.yaml.
 find_program(PYTHON3 python3 REQUIRED)
@@ -26,5 +25,5 @@ coursegate_service(web-gateway
   LIBS coursegate_runtime coursegate_http coursegate_db coursegate_outbox coursegate_events coursegate_amqp
     coursegate_site coursegate_slices coursegate_faults coursegate_courses coursegate_images coursegate_stepik coursegate_texts coursegate_input coursegate_mail
     coursegate_log coursegate_metrics nlohmann_json::nlohmann_json OpenSSL::Crypto PkgConfig::sodium
-    ${oath} ${qrencode}
+    ${oath}
   ASSETS ${openapi} ${daemon_assets})

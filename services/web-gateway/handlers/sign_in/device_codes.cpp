@@ -2,11 +2,11 @@
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/text.hpp"
+#include "coursegate/images/qr_code.hpp"
 #include "coursegate/input/cleaned.hpp"
 #include "coursegate/site/school.hpp"
 
 #include <liboath/oath.h>
-#include <qrencode.h>
 
 #include <cstdlib>
 #include <memory>
@@ -18,7 +18,6 @@ namespace {
 constexpr std::size_t secret_bytes = 20;
 constexpr std::size_t recovery_bytes = 5; // 8 letters and digits: 40 bits, behind a limit on guesses
 constexpr int recovery_codes = 10;
-constexpr int quiet_border = 4; // squares: a camera needs them
 constexpr unsigned step_seconds = 30;
 constexpr std::size_t steps_around = 1; // clocks differ
 
@@ -70,25 +69,9 @@ picture picture_of(const base::secret& s, const std::string& account)
     picture out;
     out.says = "otpauth://totp/" + issuer + ":" + base::percent_encode(account) +
                "?secret=" + base32(s.expose()) + "&issuer=" + issuer;
-    const std::unique_ptr<QRcode, decltype(&QRcode_free)> code(
-        QRcode_encodeString8bit(out.says.c_str(), 0, QR_ECLEVEL_M), QRcode_free);
-    if (!code)
-        throw std::runtime_error("libqrencode draws no picture");
-    out.size = code->width + 2 * quiet_border;
-    const auto is_dark = [&](int x, int y) {
-        return x < code->width && (code->data[y * code->width + x] & 1) != 0;
-    };
-    for (int y = 0; y < code->width; ++y)
-        for (int x = 0; x < code->width; ++x) {
-            const int from = x;
-            while (is_dark(x, y))
-                ++x;
-            if (x > from) {
-                const auto wide = std::to_string(x - from);
-                out.path += "M" + std::to_string(from + quiet_border) + " " +
-                            std::to_string(y + quiet_border) + "h" + wide + "v1h-" + wide + "z";
-            }
-        }
+    const auto code = images::qr_code_of(out.says);
+    out.size = code.side;
+    out.path = images::svg_path_of(code);
     return out;
 }
 

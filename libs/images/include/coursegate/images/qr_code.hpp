@@ -1,0 +1,21 @@
+// QR codes, by libqrencode.
+#pragma once
+
+#include <string>
+#include <vector>
+
+namespace coursegate::images {
+
+struct qr_code
+{
+    int side = 0;                 // in squares, including the white border that a camera needs
+    std::vector<bool> is_black{}; // row by row
+};
+
+// Error correction M. Throws std::runtime_error for a text that is empty or longer than 2,331 bytes.
+qr_code qr_code_of(const std::string& text);
+
+// The `d` of an SVG path that fills the black squares; a square is one unit.
+std::string svg_path_of(const qr_code& code);
+
+} // namespace coursegate::images

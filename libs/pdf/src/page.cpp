@@ -1,0 +1,238 @@
+#include "coursegate/pdf/page.hpp"
+
+#include <cairo/cairo-pdf.h>
+#include <pango/pangocairo.h>
+
+#include <algorithm>
+#include <cstring>
+#include <numbers>
+#include <stdexcept>
+
+namespace coursegate::pdf {
+namespace {
+
+constexpr int smallest_letters = 5 * PANGO_SCALE;
+
+template <auto end>
+struct ends_with
+{
+    template <class T>
+    void operator()(T* what) const
+    {
+        end(what);
+    }
+};
+using surface_ptr = std::unique_ptr<cairo_surface_t, ends_with<cairo_surface_destroy>>;
+using cairo_ptr = std::unique_ptr<cairo_t, ends_with<cairo_destroy>>;
+template <class T>
+using object_ptr = std::unique_ptr<T, ends_with<g_object_unref>>;
+using font_ptr = std::unique_ptr<PangoFontDescription, ends_with<pango_font_description_free>>;
+
+cairo_status_t keep_bytes(void* to, const unsigned char* bytes, unsigned int count)
+{
+    static_cast<std::string*>(to)->append(reinterpret_cast<const char*>(bytes), count);
+    return CAIRO_STATUS_SUCCESS;
+}
+
+// Pango would draw a box with a number for each character that no font has.
+std::string drawable_part(const char* text, PangoContext* context, const PangoFontDescription* wanted)
+{
+    const object_ptr<PangoFontset> fonts(
+        pango_context_load_fontset(context, wanted, pango_context_get_language(context)));
+    std::string out;
+    for (const char* at = text; *at != 0; at = g_utf8_next_char(at)) {
+        const auto c = g_utf8_get_char(at);
+        const object_ptr<PangoFont> font(pango_fontset_get_font(fonts.get(), c));
+        const bool needs_no_glyph = g_unichar_isspace(c) || pango_is_zero_width(c);
+        if (needs_no_glyph || (font && pango_font_has_char(font.get(), c)))
+            out.append(at, static_cast<std::size_t>(g_utf8_next_char(at) - at));
+    }
+    return out;
+}
+
+int pango_units(double points)
+{
+    return static_cast<int>(points * PANGO_SCALE);
+}
+
+double height_of(PangoLayout* layout)
+{
+    int height = 0;
+    pango_layout_get_size(layout, nullptr, &height);
+    return static_cast<double>(height) / PANGO_SCALE;
+}
+
+void shrink_to(double height, PangoLayout* layout, PangoFontDescription* font)
+{
+    auto size = pango_font_description_get_size(font);
+    while (height_of(layout) > height && size > smallest_letters) {
+        size = std::max(smallest_letters, size / 10 * 9);
+        pango_font_description_set_absolute_size(font, size);
+        pango_layout_set_font_description(layout, font);
+    }
+}
+
+void choose_ink(cairo_t* on, colour ink)
+{
+    const auto part = [ink](unsigned shift) { return ((ink >> shift) & 0xffU) / 255.0; };
+    cairo_set_source_rgb(on, part(16), part(8), part(0));
+}
+
+void clip_to(cairo_t* on, const box& b)
+{
+    cairo_rectangle(on, b.x, b.y, b.width, b.height);
+    cairo_clip(on);
+}
+
+void stretch_over(cairo_t* on, const box& into, cairo_surface_t* image, cairo_filter_t filter)
+{
+    cairo_save(on);
+    cairo_translate(on, into.x, into.y);
+    cairo_scale(on, into.width / cairo_image_surface_get_width(image),
+        into.height / cairo_image_surface_get_height(image));
+    cairo_set_source_surface(on, image, 0, 0);
+    cairo_pattern_set_filter(cairo_get_source(on), filter);
+    cairo_paint(on);
+    cairo_restore(on);
+}
+
+} // namespace
+
+struct page::drawing
+{
+    std::string bytes; // first, because the surface writes until it is destroyed
+    surface_ptr surface;
+    cairo_ptr on;
+    object_ptr<PangoContext> context;
+};
+
+page::page(double width, double height, const std::string& title, const std::string& language,
+    base::time_point made_at)
+    : d_(std::make_unique<drawing>())
+{
+    d_->surface.reset(cairo_pdf_surface_create_for_stream(keep_bytes, &d_->bytes, width, height));
+    const std::unique_ptr<char, ends_with<g_free>> valid_title(g_utf8_make_valid(title.c_str(), -1));
+    const auto date = base::to_iso8601(made_at);
+    cairo_pdf_surface_set_metadata(d_->surface.get(), CAIRO_PDF_METADATA_TITLE, valid_title.get());
+    cairo_pdf_surface_set_metadata(d_->surface.get(), CAIRO_PDF_METADATA_CREATE_DATE, date.c_str());
+    d_->on.reset(cairo_create(d_->surface.get()));
+    d_->context.reset(pango_cairo_create_context(d_->on.get()));
+    pango_context_set_language(d_->context.get(), pango_language_from_string(language.c_str()));
+    pango_context_set_round_glyph_positions(d_->context.get(), FALSE); // paper has no pixels
+}
+
+page::~page() = default;
+
+double page::write(const box& into, const std::string& text, const lettering& how)
+{
+    const object_ptr<PangoLayout> owner(pango_layout_new(d_->context.get()));
+    auto* layout = owner.get();
+    const font_ptr font(pango_font_description_from_string(how.font));
+    pango_layout_set_font_description(layout, font.get());
+    pango_layout_set_width(layout, pango_units(into.width));
+    pango_layout_set_wrap(layout, PANGO_WRAP_WORD_CHAR);
+    pango_layout_set_auto_dir(layout, FALSE); // a name in Arabic or Hebrew stands where any other does
+    pango_layout_set_alignment(layout, how.is_centred ? PANGO_ALIGN_CENTER : PANGO_ALIGN_LEFT);
+    if (how.spacing > 0) {
+        const std::unique_ptr<PangoAttrList, ends_with<pango_attr_list_unref>> all(pango_attr_list_new());
+        pango_attr_list_insert(all.get(), pango_attr_letter_spacing_new(pango_units(how.spacing)));
+        pango_layout_set_attributes(layout, all.get());
+    }
+    const std::unique_ptr<char, ends_with<g_free>> valid(g_utf8_make_valid(text.c_str(), -1));
+    pango_layout_set_text(layout, valid.get(), -1);
+    if (pango_layout_get_unknown_glyphs_count(layout) > 0)
+        pango_layout_set_text(layout, drawable_part(valid.get(), d_->context.get(), font.get()).c_str(), -1);
+
+    const bool has_height = into.height > 0;
+    if (has_height)
+        shrink_to(into.height, layout, font.get());
+    if (has_height ? height_of(layout) > into.height : pango_layout_get_line_count(layout) > how.lines) {
+        pango_layout_set_height(layout, has_height ? pango_units(into.height) : -how.lines);
+        pango_layout_set_ellipsize(layout, PANGO_ELLIPSIZE_END);
+    }
+    choose_ink(d_->on.get(), how.ink);
+    cairo_move_to(d_->on.get(), into.x, into.y);
+    pango_cairo_show_layout(d_->on.get(), layout);
+    cairo_new_path(d_->on.get());
+    return height_of(layout);
+}
+
+void page::fill(const box& b, colour ink)
+{
+    choose_ink(d_->on.get(), ink);
+    cairo_rectangle(d_->on.get(), b.x, b.y, b.width, b.height);
+    cairo_fill(d_->on.get());
+}
+
+void page::line(const std::vector<point>& through, colour ink, double thickness)
+{
+    auto* on = d_->on.get();
+    choose_ink(on, ink);
+    cairo_set_line_width(on, thickness);
+    for (const auto& p : through)
+        cairo_line_to(on, p.x, p.y);
+    cairo_stroke(on);
+}
+
+void page::outline(const std::vector<ellipse>& all, const box& within, colour ink, double thickness)
+{
+    constexpr double k = 0.5523; // four Bézier curves with handles of this length are a circle
+    auto* on = d_->on.get();
+    cairo_save(on);
+    clip_to(on, within);
+    for (const auto& e : all) {
+        cairo_save(on);
+        cairo_translate(on, e.centre.x, e.centre.y);
+        cairo_rotate(on, e.degrees * std::numbers::pi / 180);
+        cairo_scale(on, e.long_radius, e.short_radius);
+        cairo_move_to(on, 1, 0);
+        for (int quarter = 0; quarter < 4; ++quarter) {
+            cairo_curve_to(on, 1, k, k, 1, 0, 1);
+            cairo_rotate(on, std::numbers::pi / 2);
+        }
+        cairo_close_path(on);
+        cairo_restore(on);
+    }
+    choose_ink(on, ink);
+    cairo_set_line_width(on, thickness);
+    cairo_stroke(on);
+    cairo_restore(on);
+}
+
+void page::squares(const box& into, const std::vector<bool>& is_black, int side)
+{
+    const surface_ptr image(cairo_image_surface_create(CAIRO_FORMAT_RGB24, side, side));
+    auto* pixel = cairo_image_surface_get_data(image.get());
+    if (pixel == nullptr || std::ssize(is_black) != std::ptrdiff_t{side} * side)
+        throw std::runtime_error("the squares of a page make no picture");
+    for (const bool black : is_black) { // rows of four-byte pixels have no padding
+        std::memset(pixel, black ? 0 : 0xff, 4);
+        pixel += 4;
+    }
+    cairo_surface_mark_dirty(image.get());
+    stretch_over(d_->on.get(), into, image.get(), CAIRO_FILTER_NEAREST);
+}
+
+void page::jpeg(const box& into, std::string_view file, int width, int height)
+{
+    // Cairo takes the file in place of the blank pixels, and frees the copy.
+    const surface_ptr image(cairo_image_surface_create(CAIRO_FORMAT_RGB24, width, height));
+    cairo_surface_mark_dirty(image.get()); // else Cairo knows that the picture is blank, and may skip it
+    auto* copy = static_cast<unsigned char*>(g_memdup2(file.data(), file.size()));
+    if (cairo_surface_set_mime_data(image.get(), CAIRO_MIME_TYPE_JPEG, copy, file.size(), g_free, copy) !=
+        CAIRO_STATUS_SUCCESS)
+        g_free(copy);
+    stretch_over(d_->on.get(), into, image.get(), CAIRO_FILTER_GOOD);
+}
+
+std::string page::finish()
+{
+    cairo_show_page(d_->on.get());
+    cairo_surface_finish(d_->surface.get());
+    for (const auto status : {cairo_status(d_->on.get()), cairo_surface_status(d_->surface.get())})
+        if (status != CAIRO_STATUS_SUCCESS)
+            throw std::runtime_error(cairo_status_to_string(status));
+    return std::move(d_->bytes);
+}
+
+} // namespace coursegate::pdf
