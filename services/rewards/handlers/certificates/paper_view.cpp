@@ -1,0 +1,203 @@
+// pages/assets/paper.css repeats the lengths and colours of this file.
+#include "handlers/certificates/paper_view.hpp"
+
+#include "coursegate/images/images.hpp"
+#include "coursegate/images/qr_code.hpp"
+#include "coursegate/pdf/page.hpp"
+#include "coursegate/texts/voice.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <initializer_list>
+#include <vector>
+
+namespace coursegate::rewards {
+namespace {
+
+using texts::say;
+
+namespace paper_layout {
+
+constexpr pdf::colour navy = 0x14284b;
+constexpr pdf::colour gold = 0xc9a45c;
+constexpr pdf::colour dark_gold = 0x87661f;
+constexpr pdf::colour pale_gold = 0xf1e9d8;
+constexpr pdf::colour slate = 0x4f5b6e;
+constexpr pdf::colour white = 0xffffff;
+
+constexpr pdf::box frame{24, 24, pdf::a4_long - 48, pdf::a4_short - 48}; // printers leave the edge blank
+constexpr pdf::box band{frame.x, frame.y, 200, frame.height};
+constexpr pdf::box signature{500, 444, 200, 54};
+constexpr double left = 272;
+constexpr double width = 498;
+constexpr images::limits signature_pixels{600, 162, 1024 * 1024}; // 216 to the inch
+
+} // namespace paper_layout
+
+// What the paper says besides the members of `paper`, in the paper's language.
+struct paper_words
+{
+    std::string heading;
+    std::string done;
+    std::string date;
+    std::string date_label;
+    std::string qr_label;
+    std::string address;
+};
+
+paper_words words_of_paper(const texts::catalogue& words, const paper& p, const std::string& site_url)
+{
+    const texts::voice v(words, {p.language, "UTC"});
+    paper_words out{v.text(say("CERTIFICATE")), {}, v.day(p.date), v.text(say("Date of completion")),
+        v.text(say("Scan to verify")), site_url + "/certificates/" + p.code};
+    const auto add = [&](const std::string& text) { out.done += (out.done.empty() ? "" : " · ") + text; };
+    for (const auto& c : p.courses)
+        add((p.courses.size() > 1 ? c.title + ": " : "") +
+            v.plural(say("{n} lesson passed"), say("{n} lessons passed"), c.lessons));
+    if (p.exam)
+        add(v.text(say("Exam: {percent}% right answers"), {{"percent", std::to_string(p.exam->percent)}}));
+    return out;
+}
+
+// Adds `count` ellipses around one centre, like the engraving of a banknote.
+void add_rosette(std::vector<pdf::ellipse>& to, pdf::ellipse one, int count)
+{
+    for (int i = 0; i < count; ++i) {
+        one.degrees = 180.0 * i / count;
+        to.push_back(one);
+    }
+}
+
+std::vector<pdf::ellipse> seal_lines()
+{
+    constexpr pdf::point centre{124, 146};
+    std::vector<pdf::ellipse> out{{centre, 78, 78}, {centre, 75, 75}, {centre, 27, 27}};
+    add_rosette(out, {centre, 72, 50}, 12);
+    add_rosette(out, {centre, 50, 30}, 9);
+    return out;
+}
+
+std::vector<pdf::ellipse> watermark_lines()
+{
+    std::vector<pdf::ellipse> out;
+    add_rosette(out, {{790, 52}, 190, 96}, 12);
+    return out;
+}
+
+void draw_band(pdf::page& page, const paper& p, const paper_words& w)
+{
+    using namespace paper_layout;
+    page.outline(watermark_lines(), frame, pale_gold, 0.7);
+    const auto right = frame.x + frame.width;
+    const auto bottom = frame.y + frame.height;
+    page.line(
+        {{band.width, 24.5}, {right, 24.5}, {right, bottom - 0.5}, {band.width, bottom - 0.5}}, gold, 1);
+    page.fill(band, navy);
+    page.outline(seal_lines(), band, gold, 0.6);
+    page.line({{111, 146}, {121, 156}, {138, 136}}, gold, 3.5);
+    const auto code = images::qr_code_of(w.address);
+    page.squares({68, 390, 112, 112}, code.is_black, code.side);
+    page.write({34, 512, 180, 12}, w.qr_label, {"DejaVu Sans 9px", white, 1, true});
+    page.write({34, 526, 180, 12}, p.code, {"DejaVu Sans 9px", gold, 1, true});
+}
+
+// The heights add up to less than the room above the signature, so no text can reach another.
+void draw_statement(pdf::page& page, const paper& p, const paper_words& w)
+{
+    using namespace paper_layout;
+    page.write({left, 66, 340, 38}, p.school, {"DejaVu Sans 15px", navy});
+    page.write({left, 126, width, 30}, w.heading, {"DejaVu Serif 22px", dark_gold, 1, false, 7});
+    double y = 182;
+    y += page.write({left, y, width, 66}, p.name, {"DejaVu Serif 42px", navy}) + 12;
+    page.fill({left, y, 64, 2}, gold);
+    y += 18;
+    y += page.write({left, y, width, 36}, p.text, {"DejaVu Sans 14px", slate}) + 8;
+    y += page.write({left, y, width, 60}, p.title, {"DejaVu Serif Bold 25px", navy}) + 12;
+    page.write({left, y, width, 44}, w.done, {"DejaVu Sans 11px", slate});
+}
+
+// The picture stands on the line, in its own proportions. A picture that can't be read is left out.
+void draw_signature(pdf::page& page, std::string_view png)
+{
+    using namespace paper_layout;
+    const auto decoded = images::decode(png, signature_pixels);
+    if (!decoded.has_value())
+        return;
+    const auto small = images::scaled_down(*decoded, signature_pixels.width, signature_pixels.height);
+    const auto scale = std::min(signature.width / small.width, signature.height / small.height);
+    const pdf::box place{signature.x, signature.y + signature.height - small.height * scale,
+        small.width * scale, small.height * scale};
+    page.jpeg(place, images::jpeg_of(small, signature_pixels), small.width, small.height);
+}
+
+void draw_foot(pdf::page& page, const paper& p, const paper_words& w)
+{
+    using namespace paper_layout;
+    constexpr pdf::lettering plain{"DejaVu Sans 11px", navy};
+    constexpr pdf::lettering small{"DejaVu Sans 9px", slate};
+    page.fill({left, 501, 180, 0.7}, gold);
+    page.write({left, 509, 180, 14}, w.date, plain);
+    page.write({left, 525, 180, 12}, w.date_label, small);
+    if (!p.signer.empty() || p.signature) {
+        page.fill({signature.x, 501, 270, 0.7}, gold);
+        page.write({signature.x, 509, 270, 14}, p.signer, plain);
+        page.write({signature.x, 525, 270, 22}, p.signer_role, small);
+    }
+    page.write({left, 552, width, 10}, w.address, {"DejaVu Sans 7.5px", slate});
+}
+
+nlohmann::json lines_json(const std::vector<pdf::ellipse>& all)
+{
+    auto out = nlohmann::json::array();
+    const auto whole = [](double n) { return static_cast<int>(n); };
+    for (const auto& e : all)
+        out.push_back({{"x", whole(e.centre.x)}, {"y", whole(e.centre.y)}, {"rx", whole(e.long_radius)},
+            {"ry", whole(e.short_radius)}, {"degrees", whole(e.degrees)}});
+    return out;
+}
+
+// A browser can't shrink letters to fit. So the stylesheet picks a size by how many of `limits` the text's
+// length exceeds. A character of three or four bytes counts as two letters, since most of those are wide.
+std::int64_t length_step(const std::string& text, std::initializer_list<int> limits)
+{
+    int letters = 0;
+    for (const char c : text) {
+        const auto byte = static_cast<unsigned char>(c);
+        letters += byte >= 0xe3 ? 2 : static_cast<int>((byte & 0xc0U) != 0x80);
+    }
+    return std::ranges::count_if(limits, [&](int most) { return letters > most; });
+}
+
+} // namespace
+
+nlohmann::json paper_data(const texts::catalogue& words, const paper& p, const std::string& site_url)
+{
+    const auto w = words_of_paper(words, p, site_url);
+    const auto code = images::qr_code_of(w.address);
+    // The names differ from those of the frame (`school`, `name`, `title`, `lang`).
+    return {{"paper_language", p.language}, {"paper_school", p.school}, {"heading", w.heading},
+        {"holder", p.name}, {"holder_step", length_step(p.name, {18, 25, 50, 110})}, {"paper_text", p.text},
+        {"text_step", length_step(p.text, {110})}, {"paper_title", p.title},
+        {"title_step", length_step(p.title, {48, 110})}, {"done", w.done},
+        {"done_step", length_step(w.done, {220})}, {"date", w.date}, {"date_label", w.date_label},
+        {"signer", p.signer}, {"signer_role", p.signer_role}, {"signature", p.signature.value_or("")},
+        {"is_signed", !p.signer.empty() || p.signature}, {"code", p.code}, {"address", w.address},
+        {"qr_label", w.qr_label}, {"qr_side", code.side}, {"qr_path", images::svg_path_of(code)},
+        {"seal", lines_json(seal_lines())}, {"watermark", lines_json(watermark_lines())}};
+}
+
+std::string render_certificate(const texts::catalogue& words, const paper& p, const std::string& site_url,
+    std::string_view signature_png)
+{
+    const auto w = words_of_paper(words, p, site_url);
+    pdf::page page(pdf::a4_long, pdf::a4_short, p.name + " · " + p.title, p.language, p.date);
+    draw_band(page, p, w);
+    draw_statement(page, p, w);
+    if (!signature_png.empty())
+        draw_signature(page, signature_png);
+    draw_foot(page, p, w);
+    return page.finish();
+}
+
+} // namespace coursegate::rewards
