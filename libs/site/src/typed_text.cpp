@@ -3,6 +3,7 @@
 #include "coursegate/input/cleaned.hpp"
 #include "coursegate/input/link.hpp"
 #include "coursegate/site/input.hpp"
+#include "coursegate/site/mustache.hpp"
 #include "coursegate/site/refused.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
@@ -12,17 +13,6 @@ namespace coursegate::site {
 namespace {
 
 constexpr std::size_t deepest_indentation = 24;
-
-std::string without_markup(std::string_view text)
-{
-    std::string out;
-    for (const char c : text)
-        if (c == '&' || c == '<' || c == '>' || c == '"' || c == '\'')
-            out += "&#" + std::to_string(c) + ";";
-        else
-            out += c;
-    return out;
-}
 
 // The link in a word, without the brackets and the punctuation of the sentence around it; empty if there is none.
 std::string_view link_in_word(std::string_view word)
@@ -67,14 +57,15 @@ std::string html_of_typed_text(std::string_view text)
         text.remove_prefix(word.size());
         const auto link = link_in_word(word);
         if (link.empty()) {
-            out += without_markup(word);
+            append_html(out, word);
             continue;
         }
         const auto begin = word.find(link);
-        const auto shown = without_markup(link);
-        out += without_markup(word.substr(0, begin)) + "<a href=\"" + shown +
-               "\" rel=\"nofollow noreferrer\">" + shown + "</a>" +
-               without_markup(word.substr(begin + link.size()));
+        std::string shown;
+        append_html(shown, link);
+        append_html(out, word.substr(0, begin));
+        out += "<a href=\"" + shown + "\" rel=\"nofollow noreferrer\">" + shown + "</a>";
+        append_html(out, word.substr(begin + link.size()));
     }
     return out;
 }

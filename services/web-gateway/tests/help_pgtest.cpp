@@ -89,7 +89,7 @@ TEST_CASE("an entry is written once, and shown to those whom its list concerns",
     CHECK(shown(stranger.get("/help?course=7")) == "School?");
     CHECK(shown(stranger.get("/")) == "School?Clara?Second?First?Six?");
     CHECK(stranger.get("/help").says(
-        "&#60;b&#62;So&#60;/b&#62; (<a href=\"https://a.test/x\" rel=\"nofollow noreferrer\">https://a.test/x</a>). "
+        "&lt;b&gt;So&lt;/b&gt; (<a href=\"https://a.test/x\" rel=\"nofollow noreferrer\">https://a.test/x</a>). "
         "https://a.test@evil.test</p>"));
 
     CHECK(d.by(key, "DELETE", "/v1/faq/" + second).status == 204);
@@ -115,7 +115,7 @@ TEST_CASE("a question reaches who helps students, once, and its answer comes bac
     const auto id = d.g.one("select question_id from accounts.questions");
     const auto own = "/help/questions/" + id, staffs = "/admin/questions/" + id;
     const auto page = d.author.get("/admin/questions");
-    CHECK((page.says("Why &#60;i&#62;?\n  print(1)") && page.says("lessons passed: 2 of 3")));
+    CHECK((page.says("Why &lt;i&gt;?\n  print(1)") && page.says("lessons passed: 2 of 3")));
     CHECK(d.author.get("/admin").says("1 question waits for an answer"));
 
     // Anna adds a message while Dora writes the answer.
