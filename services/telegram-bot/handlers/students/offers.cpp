@@ -81,8 +81,8 @@ async::task<message> offers_in(tools& with, const turn& t, const visible_courses
     for (const auto* c : s.courses_of(t.bot))
         if (only_course == 0 || c->course.id == only_course)
             all.push_back(offer_of(s, *c, window));
-    std::ranges::stable_partition(
-        all, [](const course_offer& o) { return o.free_id != 0 || !o.products.empty(); });
+    std::stable_partition(
+        all.begin(), all.end(), [](const course_offer& o) { return o.free_id != 0 || !o.products.empty(); });
     bool has_more = false;
     for (std::size_t i = 0; i < all.size(); ++i) {
         const bool is_shown = i < most_offered_courses;

@@ -146,7 +146,8 @@ base::uuid create(db::transaction& tx, const base::keyring& keys, const actor& b
     wish.locale = n.language;
     auto emails = who.emails;
     if (const auto invited = invited_email(tx, who)) // the invitation knows the account by this address
-        std::ranges::stable_partition(emails, [&](const auto& e) { return base::lowered(e) == *invited; });
+        std::stable_partition(
+            emails.begin(), emails.end(), [&](const auto& e) { return base::lowered(e) == *invited; });
     const auto id =
         create_newcomer(tx, keys, by, wish, {emails, "stepik-" + std::to_string(who.id), n.mail_domain});
     accept_stepik(tx, by, id, who);
