@@ -169,6 +169,7 @@ struct school : classroom
                 {"/admin/students/" + anna + "/end", whose::course_5,
                     {{"course", "5"}, {"what", "set"}, {"access_until", "2090-06-30"}, {"reason", reason}}}},
             {"GET /admin/calendar", {"/admin/calendar", whose::course_5}},
+            {"GET /admin/calendar/ics", {"/admin/calendar/ics", whose::course_5}},
             {"POST /admin/calendar", {"/admin/calendar", whose::course_5, {{"what", "remove"}}}},
             {"GET /admin/students/import", {"/admin/students/import", whose::staffs}},
             {"GET /admin/students/imports/{id}", {"/admin/students/imports/" + import, whose::course_5}},
@@ -281,21 +282,20 @@ struct school : classroom
             "GET /login/password/set", "POST /login/password/set", "GET /profile/password",
             "POST /profile/password/letter", "POST /profile/password/remove", "GET /profile/email",
             "POST /profile/email", "GET /profile/email/confirm", "POST /profile/email/confirm",
-            "GET /admin/calendar/ics", "GET /calendar/{secret_token}/ends.ics",
-            "POST /admin/guest-letters/{id}", "POST /admin/students/imports/{id}/letters",
-            "GET /invitation-to-team/{secret_code}", "POST /invitation-to-team/{secret_code}",
-            "GET /block-sender", "POST /block-sender", "POST /admin/students/{id}/stepik",
-            "POST /profile/identities/telegram/bot", "GET /profile/identities/telegram/confirm",
-            "POST /profile/identities/telegram/confirm", "POST /admin/students/{id}/invitation",
-            "POST /admin/students/{id}/sign-in-link", "GET /admin/students/{id}/merge",
-            "POST /admin/students/{id}/merge", "POST /login/stepik/account", "POST /profile/password",
-            "GET /login/again", "POST /login/again", "GET /login/email", "POST /login/email",
-            "POST /login/email/code", "GET /login/email/link", "POST /login/email/link", "GET /login/add",
-            "GET /profile/join", "POST /profile/join", "POST /profile/join/begin", "POST /login/again/letter",
-            "GET /login/back", "GET /login/second-factor", "POST /login/second-factor",
-            "GET /profile/second-factor", "POST /profile/second-factor", "POST /profile/second-factor/codes",
-            "POST /profile/second-factor/off", "GET /profile/second-factor/bot",
-            "POST /profile/second-factor/bot"};
+            "GET /calendar/{secret_token}/ends.ics", "POST /admin/guest-letters/{id}",
+            "POST /admin/students/imports/{id}/letters", "GET /invitation-to-team/{secret_code}",
+            "POST /invitation-to-team/{secret_code}", "GET /block-sender", "POST /block-sender",
+            "POST /admin/students/{id}/stepik", "POST /profile/identities/telegram/bot",
+            "GET /profile/identities/telegram/confirm", "POST /profile/identities/telegram/confirm",
+            "POST /admin/students/{id}/invitation", "POST /admin/students/{id}/sign-in-link",
+            "GET /admin/students/{id}/merge", "POST /admin/students/{id}/merge", "POST /login/stepik/account",
+            "POST /profile/password", "GET /login/again", "POST /login/again", "GET /login/email",
+            "POST /login/email", "POST /login/email/code", "GET /login/email/link", "POST /login/email/link",
+            "GET /login/add", "GET /profile/join", "POST /profile/join", "POST /profile/join/begin",
+            "POST /login/again/letter", "GET /login/back", "GET /login/second-factor",
+            "POST /login/second-factor", "GET /profile/second-factor", "POST /profile/second-factor",
+            "POST /profile/second-factor/codes", "POST /profile/second-factor/off",
+            "GET /profile/second-factor/bot", "POST /profile/second-factor/bot"};
         return list.contains(route) || is_for_tools(route) ||
                route.find(" /app") != std::string::npos; // the Mini App has tokens of its own: app_pgtest
     }
@@ -364,9 +364,10 @@ TEST_CASE("no route shows or changes what is not one's own")
             INFO(page.status << " " << page.text.substr(0, 300));
             CHECK(page.status < 500);
             CHECK_FALSE(school::tells(page));
-            // Everybody may download the own part of the log, and the own students.
+            // Everybody may download the own part of the log, the own students and the own calendar.
             s.g.sql(
-                "delete from accounts.audit_log where what = 'audit_log.download' or after->>'table' = 'progress'");
+                "delete from accounts.audit_log where what in ('audit_log.download', 'calendar.download') "
+                "or after->>'table' = 'progress'");
             if (a.object != whose::own)
                 CHECK(s.g.everything() == before);
             return page.status;
@@ -410,9 +411,10 @@ TEST_CASE("what everybody else was refused works for the one who may")
         if (route.find(" /v1/") == std::string::npos) // programs know it by its domain
             CHECK_FALSE(page.says("no-mail.invalid"));
         CHECK((page.status != 302 || page.header("Location").find("/login") == std::string::npos));
-        if (page.header("Content-Disposition")
-                .starts_with("attachment")) // who takes what along is written down
-            CHECK(s.g.count("accounts.audit_log where what like '%.download'") >= 1);
+        // Each download is written down once; the table of all students, once for each course in it.
+        if (page.header("Content-Disposition").starts_with("attachment"))
+            CHECK(s.g.count("accounts.audit_log where what like '%.download'") ==
+                  (route == "GET /admin/students/csv" ? s.g.count("catalog.v_course_heads") : 1));
     }
     CHECK(send(s.b, "POST", attempts.at("POST /profile/delete"), anna_csrf).status == 200);
 }

@@ -41,6 +41,7 @@ constexpr auto audit_words = std::to_array<std::pair<std::string_view, std::stri
     {"team.remove", say("A person is no longer in the team")},
     {"api_key.create", say("An API key was made")},
     {"api_key.revoke", say("An API key was revoked")},
+    {"calendar.download", say("The calendar was downloaded")},
     {"calendar_link.create", say("An address for a calendar app was made")},
     {"calendar_link.remove", say("The address for a calendar app was switched off")},
     {"import.upload", say("A table of students was looked at")},

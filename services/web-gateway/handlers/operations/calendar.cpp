@@ -6,6 +6,7 @@
 #include "handlers/boundary/staff.hpp"
 #include "handlers/sign_in/session_start.hpp"
 #include "storage/accounts/calendar_links.hpp"
+#include "storage/audit_log.hpp"
 #include "storage/operations/calendar.hpp"
 
 #include "coursegate/base/encoding.hpp"
@@ -174,8 +175,12 @@ async::task<http::response> calendar_link_form(gateway& g, http::request& reques
 async::task<http::response> calendar_file(gateway& g, http::request& request, const visitor& who)
 {
     query_reader(request).finish();
-    auto body = [&](db::transaction& tx) { return endings_of_file(tx, member_of(who), reader_of(who)); };
-    const auto found = co_await g.db.snapshot(body);
+    const auto by = who.acting(request);
+    auto body = [&](db::transaction& tx) {
+        write_download(tx, by, "calendar.download", name_in_log(who.user_id), nullptr);
+        return endings_of_file(tx, member_of(who), reader_of(who));
+    };
+    const auto found = co_await g.db.transact(body);
     auto out = ics_answer(g, reader_of(who), found);
     out.headers.set("Content-Disposition", "attachment; filename=\"ends.ics\"");
     co_return out;
