@@ -1,4 +1,4 @@
--- Why: everybody has the exam's own tries, and one more for each purchase.
+-- Why: everybody has the exam's own tries, those that the staff gave, and one more for each purchase.
 set local check_function_bodies = off;
 
 -- The orders whose try no sitting has used.
@@ -10,7 +10,9 @@ create function bought_tries(exam uuid, person uuid) returns table (order_id uui
 $$;
 
 create function free_tries_left(exam uuid, person uuid) returns integer language sql stable as $$
-    select greatest(0, e.tries - (select count(*)::integer from rewards.sittings s
+    select greatest(0, e.tries
+        + coalesce((select g.tries from rewards.given_tries g where g.exam_id = exam and g.user_id = person), 0)
+        - (select count(*)::integer from rewards.sittings s
         where s.exam_id = exam and s.user_id = person and s.order_id is null and not s.is_trial))
     from rewards.exams e where e.exam_id = exam
 $$;
