@@ -1,5 +1,6 @@
 // rewards: certificates, their exams, gifts in Telegram, and places in a course. Wiring only.
 #include "handlers/context.hpp"
+#include "handlers/places/places.hpp"
 
 #include "coursegate/runtime/accounts.hpp"
 #include "coursegate/runtime/slice_daemon.hpp"
@@ -19,6 +20,7 @@ try {
             site_url = env.url("APP_URL", "where people reach the site");
         }};
     auto& db = daemon.database();
+    keep_standings(daemon);
 
     const site::pages pages;
     const context d{db, daemon.keys(), pages, site_url};

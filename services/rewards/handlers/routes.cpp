@@ -1,4 +1,5 @@
 #include "handlers/context.hpp"
+#include "handlers/places/places.hpp"
 
 #include <iterator>
 
@@ -10,6 +11,7 @@ std::vector<site::inner_route> routes(const context& d)
     const auto add = [&out](std::vector<site::inner_route> some) {
         out.insert(out.end(), std::make_move_iterator(some.begin()), std::make_move_iterator(some.end()));
     };
+    add(place_routes(d));
     return out;
 }
 

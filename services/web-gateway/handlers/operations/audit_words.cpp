@@ -92,6 +92,7 @@ constexpr auto audit_words = std::to_array<std::pair<std::string_view, std::stri
     {"faq.remove", say("A common question was removed")},
     {"question.answer", say("A question was answered")},
     {"question.close", say("A question was closed without an answer")},
+    {"places.switch", say("The ranking of a course was switched on or off")},
     {"school.change", say("The look of the school was changed")},
     {"broadcast.send", say("A message to students was sent")},
     {"broadcast.automate", say("An automatic letter was changed")},
