@@ -21,6 +21,16 @@ const joined_view reserved_courses{"access.v_reserved_courses", "reserves", {"sl
 const joined_view goods{"billing.v_goods", "goods", {"slice", "text"},
     {{"item_id", "uuid"}, {"course_id", "bigint"}, {"title", "text"}, {"path", "text"}}};
 
+const joined_view goods_terms{"billing.v_goods_terms", "goods_terms", {"slice", "text"},
+    {{"item_id", "uuid"}, {"is_once", "boolean"}, {"is_paused", "boolean"}, {"about", "text"},
+        {"on_refund", "text"}}};
+
+const joined_view goods_standings{"billing.v_goods_standings", "goods_standings", {"slice", "text"},
+    {{"user_id", "uuid"}, {"item_id", "uuid"}, {"is_had", "boolean"}, {"note", "text"}}};
+
+const joined_view used_goods{
+    "billing.v_used_goods", "used_goods", {"slice", "text"}, {{"order_id", "uuid"}, {"item_id", "uuid"}}};
+
 std::vector<named_view> views_named(std::string slice::*member)
 {
     std::vector<named_view> out;
@@ -72,6 +82,13 @@ void join_reserved_courses(db::session& owner, const std::vector<named_view>& al
 void join_goods(db::session& owner, const std::vector<named_view>& all)
 {
     join_view(owner, goods, parts_of(all));
+}
+
+void join_facts_of_goods(db::session& owner)
+{
+    join_view(owner, goods_terms, parts_of(views_named(&slice::goods_terms)));
+    join_view(owner, goods_standings, parts_of(views_named(&slice::goods_standings)));
+    join_view(owner, used_goods, parts_of(views_named(&slice::used_goods)));
 }
 
 } // namespace coursegate::slices

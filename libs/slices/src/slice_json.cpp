@@ -358,6 +358,9 @@ slice read_slice(const std::string& file, const std::string& folder, std::string
     out.entitles = read_own_view(m, "entitles", out);
     out.reserves = read_own_view(m, "reserves", out);
     out.goods = read_own_view(m, "goods", out);
+    out.goods_terms = read_own_view(m, "goods_terms", out);
+    out.goods_standings = read_own_view(m, "goods_standings", out);
+    out.used_goods = read_own_view(m, "used_goods", out);
     out.personal_data = read_own_view(m, "personal_data", out);
     if (!out.personal_data.empty() && !hears(out, whoever_leaves))
         m.wrong("personal_data",

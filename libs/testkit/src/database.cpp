@@ -65,6 +65,7 @@ std::string hash_of_migrations()
         all += s.service + '\n' +
                fmt::format("{} {} {} {} {} {}\n", fmt::join(s.schemas, ","), fmt::join(s.reads, ","),
                    s.entitles, s.reserves, s.goods, s.personal_data);
+        all += s.goods_terms + ' ' + s.goods_standings + ' ' + s.used_goods + '\n';
         for (const auto& m : s.migrations)
             all += m.schema + '/' + m.name + '\n' + m.sql;
     }
@@ -116,6 +117,7 @@ void fill_template(const std::string& url)
     attempt("entitlements are", [&] { slices::join_entitlements(owner, slices::entitling_views()); });
     attempt("reserved courses are", [&] { slices::join_reserved_courses(owner, slices::reserving_views()); });
     attempt("goods are", [&] { slices::join_goods(owner, slices::goods_views()); });
+    attempt("the facts of goods are", [&] { slices::join_facts_of_goods(owner); });
     attempt("personal data are", [&] { slices::join_personal_data(owner); });
     attempt("faults are", [&] { slices::join_faults(owner); });
     attempt("the lines of Today are", [&] { slices::join_today(owner); });

@@ -5,12 +5,14 @@
 
 namespace coursegate::billing {
 
-BOOST_DESCRIBE_STRUCT(good, (), (course_id, item_id, title))
+BOOST_DESCRIBE_STRUCT(good, (), (course_id, item_id, title, is_by_piece))
 
 namespace {
 
-constexpr db::statement select_goods{"billing.goods_of",
-    "select course_id, item_id, title from billing.v_goods where course_id = any ($1) order by title, item_id"};
+constexpr db::statement select_goods{"billing.goods_of", R"(
+    select course_id, item_id, title, t.item_id is not null as is_by_piece
+    from billing.v_goods g left join billing.v_goods_terms t using (item_id)
+    where course_id = any ($1) order by title, item_id)"};
 
 } // namespace
 

@@ -30,6 +30,7 @@ struct good
     std::int64_t course_id = 0;
     base::uuid item_id{};
     std::string title;
+    bool is_by_piece = false;
 };
 std::vector<good> goods_of(db::transaction& tx, const std::vector<std::int64_t>& courses); // by title
 

@@ -45,12 +45,13 @@ constexpr db::statement lock_codes{"billing.lock_codes", R"(
 
 // `terms` is the order's copy of the product's fields, read together with the price.
 constexpr db::statement select_offer{"billing.product_to_order", R"(
-    select state = 'on_sale' as is_on_sale, coalesce(until <= now(), false) as has_ended, contents = '[]' as is_empty,
+    select state = 'on_sale' and not g.is_paused as is_on_sale,
+      coalesce(until <= now(), false) as has_ended, contents = '[]' as is_empty,
       (select amount from billing.prices where product_id = $1 and currency = $3) as price,
       jsonb_build_object('seller_id', seller_id, 'title', title, 'term', term, 'days', days, 'until', until,
         'contents', contents) as terms,
       not exists (select from billing.unowned_contents($2, contents, p.until, w.by_passing_in)) as is_owned
-    from billing.products p, billing.product_opening($1) w, lateral (
+    from billing.products p, billing.product_opening($1) w, billing.product_goods($1) g, lateral (
       select coalesce(jsonb_agg(jsonb_strip_nulls(jsonb_build_object('course_id', course_id, 'module_id', module_id,
         'lesson_id', lesson_id, 'item_id', item_id)) order by course_id, module_id, lesson_id, item_id), '[]') as contents
       from billing.product_contents where product_id = $1) listed

@@ -24,15 +24,16 @@ namespace {
 using texts::say;
 
 constexpr db::statement select_products{"billing.products_of",
-    "select * from billing.product_rows, billing.product_opening(product_id)"
+    "select * from billing.product_rows, billing.product_opening(product_id), billing.product_goods(product_id)"
     " where seller_id = $1 order by created_at desc, product_id desc"};
 
 constexpr db::statement select_product{"billing.find_product",
-    "select * from billing.product_rows, billing.product_opening(product_id) where product_id = $1"};
+    "select * from billing.product_rows, billing.product_opening(product_id), billing.product_goods(product_id)"
+    " where product_id = $1"};
 
 constexpr db::statement select_on_sale{"billing.on_sale", R"(
-    select * from billing.product_rows p, billing.product_opening(p.product_id)
-    where p.state = 'on_sale' and (p.until is null or p.until > now())
+    select * from billing.product_rows p, billing.product_opening(p.product_id), billing.product_goods(p.product_id) g
+    where p.state = 'on_sale' and not g.is_paused and (p.until is null or p.until > now())
       and ($1::bigint = 0 or exists (select from billing.product_contents x
         where x.product_id = p.product_id and x.course_id = $1))
     order by (select min(case when x.item_id is not null then 2
@@ -79,6 +80,9 @@ constexpr db::statement count_contents{"billing.count_contents", R"(
       and (m = 0 or (l = 0 and exists (select from learning.v_structure where course_id = c and module_id = m)))
       and (l = 0 or exists (select from learning.v_structure where course_id = c and lesson_id = l)))"};
 
+constexpr db::statement select_not_by_piece{"billing.not_by_piece", R"(
+    select from unnest($1::uuid[]) i where not exists (select from billing.v_goods_terms where item_id = i))"};
+
 // The lessons of the given modules, which a product need not list separately.
 constexpr db::statement select_covered{"billing.covered_lessons", R"(
     select distinct s.course_id, s.lesson_id from learning.v_structure s
@@ -100,6 +104,8 @@ product read_product(const pqxx::row& r)
     auto out = db::read<product>(r);
     out.term = parse_term(db::get<std::string>(r, "term")).value();
     out.opens = parse_opening(db::get<std::string>(r, "opens")).value();
+    out.is_by_piece = db::get<bool>(r, "is_by_piece");
+    out.is_paused = db::get<bool>(r, "is_paused");
     out.days = db::get_optional<int>(r, "days").value_or(0);
     const auto courses = db::get<std::vector<std::int64_t>>(r, "courses");
     const auto modules = db::get<std::vector<std::int64_t>>(r, "modules");
@@ -192,6 +198,8 @@ product checked_product(db::transaction& tx, product p)
     if (db::get<std::int64_t>(known, "count") != static_cast<std::int64_t>(p.contents.size()))
         throw wrong("contents",
             say("There is something in it that is not in your courses. Choose again what it opens."));
+    if (p.term != term::forever && !p.contents.empty() && tx.exec(select_not_by_piece, sent.items).empty())
+        throw wrong("term", say("This is paid once and does not end: choose “for ever”."));
     p.contents = needed_contents(tx, std::move(p.contents));
 
     std::ranges::sort(p.prices, {}, &money::currency);

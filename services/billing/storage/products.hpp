@@ -54,7 +54,11 @@ struct product
     std::vector<money> prices{};             // one for each currency, in the order of `currency`
     // To save_product(), `no_videos` means "as before"; a new product then opens by passing in courses for buyers.
     opening opens = opening::no_videos;
+    // Read only: see billing.product_goods().
+    bool is_by_piece = false;
+    bool is_paused = false;
 
+    bool is_offered() const { return state == "on_sale" && !is_paused; }
     bool opens_lessons() const; // false: the product has only other daemons' goods
 };
 // Its columns, and members of the API's answer.

@@ -32,7 +32,12 @@ constexpr db::statement select_request{"billing.refund_request",
 constexpr db::statement select_used_try{"billing.has_used_try", R"(
     select from billing.orders o where order_id = $1
       and not exists (select from jsonb_to_recordset(o.contents) as c(item_id uuid) where c.item_id is null)
-      and exists (select from fulfilment.v_used_units u where u.order_id = o.order_id))"};
+      and exists (select from billing.v_used_goods u where u.order_id = o.order_id))"};
+
+constexpr db::statement select_consequences{"billing.refund_consequences", R"(
+    select distinct t.on_refund from billing.v_bought_goods b join billing.v_goods_terms t using (item_id)
+    where b.order_id = $1 and not exists (select from billing.v_used_goods u
+      where u.order_id = b.order_id and u.item_id = b.item_id) order by 1)"};
 
 constexpr db::statement insert_request{
     "billing.ask_for_refund", "insert into billing.refund_requests (order_id, reason) values ($1, $2)"};
@@ -73,8 +78,9 @@ refund_standing refund_standing_of(db::transaction& tx, const order& o)
             out.left.parts -= r.amount.parts;
             has_refund_since = has_refund_since || r.decided_at >= asked_at;
         }
-    const bool is_used_up =
-        (o.ends_at && *o.ends_at <= base::now()) || !tx.exec(select_used_try, o.order_id).empty();
+    out.is_used = !tx.exec(select_used_try, o.order_id).empty();
+    out.consequences = db::column<std::string>(tx.exec(select_consequences, o.order_id), "on_refund");
+    const bool is_used_up = (o.ends_at && *o.ends_at <= base::now()) || out.is_used;
     out.may_ask = found.empty() && !o.is_given && out.left.parts > 0 && !is_used_up;
     const auto terms = terms_of(tx, o.seller_id, o.created_at);
     if (auto percent = terms ? terms->percent_back(asked_at - *o.paid_at) : std::nullopt) {

@@ -80,8 +80,10 @@ constexpr db::statement expire_needless{"billing.expire_needless_orders", R"(
 constexpr db::statement update_state{
     "billing.change_orders_state", "update billing.orders set state = $2 where order_id = $1"};
 
-constexpr db::statement delete_rights{
-    "billing.end_rights", "delete from billing.entitlements where order_id = $1 returning course_id"};
+// Returns the courses in which the buyer loses lessons or goods.
+constexpr db::statement delete_rights{"billing.end_rights", R"(
+    with ended as (delete from billing.entitlements where order_id = $1 returning course_id)
+    select course_id from ended union select course_id from billing.v_bought_goods where order_id = $1)"};
 
 constexpr db::statement select_refund_made{"billing.refund_made", R"(
     select o.*, (select code from billing.codes where code_id = o.code_id), r.amount, r.decided_by,

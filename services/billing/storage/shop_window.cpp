@@ -5,6 +5,7 @@
 namespace coursegate::billing {
 
 BOOST_DESCRIBE_STRUCT(shown_part, (), (product_id, course_id, course, lessons, videos, seconds, path))
+BOOST_DESCRIBE_STRUCT(shown_piece, (), (about, note))
 
 namespace {
 
@@ -45,9 +46,17 @@ constexpr db::statement select_products_opening{"billing.products_opening", R"(
       and (c.module_id is null or s.module_id = c.module_id) and (c.lesson_id is null or s.lesson_id = c.lesson_id)
     where s.course_id = $1 and s.lesson_id = $2 and c.item_id is null)"};
 
-constexpr db::statement select_products_had{"billing.products_had",
-    "select distinct product_id from billing.orders"
-    " where user_id = $1 and state = 'paid' and (ends_at is null or ends_at > now())"};
+constexpr db::statement select_products_had{"billing.products_had", R"(
+    select distinct product_id from billing.orders
+    where user_id = $1 and state = 'paid' and (ends_at is null or ends_at > now())
+      and exists (select from jsonb_to_recordset(contents) as c(item_id uuid)
+        left join billing.v_goods_terms t using (item_id) where t.is_once is not false))"};
+
+constexpr db::statement select_pieces{"billing.pieces_of", R"(
+    select t.about, coalesce(s.note, '') as note
+    from billing.product_contents c join billing.v_goods_terms t using (item_id)
+    left join billing.v_goods_standings s on s.item_id = c.item_id and s.user_id = $2
+    where c.product_id = $1 order by t.is_once desc, c.item_id)"};
 
 constexpr db::statement select_products_to_renew{"billing.products_to_renew",
     "select product_id from billing.products p"
@@ -92,6 +101,11 @@ std::vector<shown_part> parts_of(db::transaction& tx, const std::vector<base::uu
         out.push_back(std::move(p));
     }
     return out;
+}
+
+std::vector<shown_piece> pieces_of(db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id)
+{
+    return db::read_all<shown_piece>(tx.exec(select_pieces, product_id, user_id));
 }
 
 std::vector<shown_module> modules_of(db::transaction& tx, const base::uuid& product_id)

@@ -28,6 +28,14 @@ struct shown_part
 };
 std::vector<shown_part> parts_of(db::transaction& tx, const std::vector<base::uuid>& products);
 
+// What another daemon says of an item that is sold by the piece. Both members are texts of the catalogue.
+struct shown_piece
+{
+    std::string about; // what a buyer gets, and what else is required
+    std::string note;  // where this person stands; empty: nothing to say
+};
+std::vector<shown_piece> pieces_of(db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id);
+
 struct shown_lesson
 {
     std::string title;
@@ -42,7 +50,7 @@ std::vector<shown_module> modules_of(db::transaction& tx, const base::uuid& prod
 
 // Products with this lesson in them, on sale or not.
 std::set<base::uuid> products_opening(db::transaction& tx, std::int64_t course_id, std::int64_t lesson_id);
-// Products that the user has bought and whose term has not ended.
+// Products that the user has bought and whose term has not ended, except those that people buy again and again.
 std::set<base::uuid> products_had(db::transaction& tx, const base::uuid& user_id);
 // Products that the user has bought and can renew: they are on sale, for a term of days, a month or a year.
 std::set<base::uuid> products_to_renew(db::transaction& tx, const base::uuid& user_id);

@@ -91,6 +91,7 @@ int run_migrate(runtime::environment& env, const std::vector<std::string>& words
     slices::join_entitlements(session, slices::entitling_views());
     slices::join_reserved_courses(session, slices::reserving_views());
     slices::join_goods(session, slices::goods_views());
+    slices::join_facts_of_goods(session);
     slices::join_personal_data(session);
     slices::join_faults(session);
     slices::join_today(session);

@@ -41,6 +41,8 @@ void add_after_paying(nlohmann::json& data, const site::page_words& words, const
     data["money_back_request"] = {{"may_ask", r.may_ask}, {"is_asked", r.waits},
         {"declined", r.state == "declined" ? r.answer : std::string()}, {"is_late", r.due && !is_due},
         {"due", is_due ? shown(*r.due, words.language()) : std::string()}};
+    for (const auto& text : r.consequences)
+        data["consequences"].push_back(words.text(text));
 }
 
 async::task<http::response> refund_request_form(const context& d, http::request& request, const visitor& who)

@@ -24,7 +24,7 @@ struct after_paying
     std::optional<seller_terms> terms;
 };
 after_paying read_after_paying(db::transaction& tx, const order& o);
-// Adds "first_video", "money_back_request" and "law" to the data of purchase.html.
+// Adds "first_video", "money_back_request", "consequences" and "law" to the data of purchase.html.
 void add_after_paying(nlohmann::json& data, const site::page_words& words, const after_paying& a);
 
 async::task<http::response> refund_request_form(const context& d, http::request& request, const visitor& who);

@@ -38,7 +38,7 @@ std::string said_term(const site::page_words& words, const product& p)
 {
     switch (p.term) {
     case term::forever:
-        return words.text(say("for ever"));
+        return words.text(p.is_by_piece ? say("paid once") : say("for ever"));
     case term::days:
         return words.plural(say("for {n} day"), say("for {n} days"), p.days);
     case term::until:

@@ -54,6 +54,7 @@ struct purchase_view
     arrival came = arrival::other;
     std::optional<product> what;
     std::vector<shown_part> parts; // of the product
+    std::vector<shown_piece> pieces;
     std::optional<seller> sold_by;
     bool is_had = false; // the buyer owns the same through another order
     std::optional<missing_enrolment> to_enrol;
@@ -99,6 +100,8 @@ purchase_view read_purchase(db::transaction& tx, const visitor& who, const base:
         std::erase_if(out.ways, needs_email);
     out.what = find_product(tx, out.order.product_id);
     out.parts = parts_of(tx, {out.order.product_id});
+    if (out.what && out.what->is_by_piece)
+        out.pieces = pieces_of(tx, out.order.product_id, who.user_id);
     if (needs_passing(out.order.opens))
         out.to_enrol = enrolment_missing_for(tx, order_id);
     out.sold_by = find_seller(tx, out.order.seller_id);
@@ -174,6 +177,19 @@ std::string said_return(const site::page_words& words, const refund& r, const pu
     return out;
 }
 
+// How the buyer gets what was paid for.
+std::string said_use(const site::page_words& words, const purchase_view& v)
+{
+    if (v.order.opens != opening::no_videos)
+        return how_it_opens(words, v.order.opens);
+    if (v.pieces.empty())
+        return words.text(say("You can use it from now on."));
+    if (v.after.refund.is_used)
+        return words.text(say("You have used this purchase."));
+    const auto& first = v.pieces.front();
+    return words.text(first.note.empty() ? first.about : first.note);
+}
+
 purchase_words stage_words(const site::page_words& words, const purchase_view& v, purchase_stage stage)
 {
     const auto left = shown(v.left, words.language());
@@ -216,8 +232,7 @@ purchase_words stage_words(const site::page_words& words, const purchase_view& v
             return {words.text(say("Paid")),
                 words.text(say("It goes on from {day}."), {{"day", words.day(*v.order.begins_at)}})};
         return {words.text(v.order.is_given ? say("A gift for you") : say("Paid: it is yours")),
-            v.order.opens == opening::no_videos ? words.text(say("You can use it from now on."))
-                                                : how_it_opens(words, v.order.opens)};
+            said_use(words, v)};
     case purchase_stage::over:
         return {words.text(say("The time is over")),
             words.text(say("It was yours until {day}."), {{"day", words.last_day(*v.order.ends_at)}})};
@@ -310,7 +325,7 @@ nlohmann::json purchase_data(const site::page_words& words, const purchase_view&
             {"course_url", courses::stepik_course_link(v.to_enrol->course_id)}};
     const bool is_past = stage == purchase_stage::over || stage == purchase_stage::too_late ||
                          stage == purchase_stage::cancelled || stage == purchase_stage::given_back;
-    if (is_past && !v.is_had && v.what && v.what->state == "on_sale")
+    if (is_past && !v.is_had && v.what && v.what->is_offered())
         data["again"] = "/shop/" + base::to_string(v.what->product_id);
     data["wants_again"] = stage == purchase_stage::over || stage == purchase_stage::too_late;
     if (v.order.ends_at && stage == purchase_stage::opened)

@@ -109,6 +109,7 @@ struct product_view
 {
     product what;
     std::vector<shown_part> parts;
+    std::vector<shown_piece> pieces;
     std::vector<shown_module> modules;
     std::optional<seller> sold_by;
     std::optional<seller_terms> terms;
@@ -165,11 +166,13 @@ product_view read_product_view(
     db::transaction& tx, const base::uuid& product_id, const typed_order& typed, const visitor& who)
 {
     auto found = find_product(tx, product_id);
-    if (!found || (found->state != "on_sale" && !sees_drafts(who, *found)))
+    if (!found || (!found->is_offered() && !sees_drafts(who, *found)))
         throw site::not_found("There is no such product.");
     product_view out;
     out.what = std::move(*found);
     out.parts = parts_of(tx, {product_id});
+    if (std::ranges::any_of(out.parts, [](const shown_part& p) { return !p.path.empty(); }))
+        out.pieces = pieces_of(tx, product_id, who.user_id);
     out.modules = modules_of(tx, product_id);
     out.sold_by = find_seller(tx, out.what.seller_id);
     out.terms = terms_of(tx, out.what.seller_id);
@@ -256,7 +259,7 @@ nlohmann::json product_data(const context& d, const site::page_words& words, con
 {
     nlohmann::json data{{"title", v.what.title}, {"about", html_of_markdown(v.what.about, 2)},
         {"size", said_size(words, v.parts, v.what.title)}, {"term", said_term(words, v.what)},
-        {"is_had", v.is_had}, {"is_draft", v.what.state != "on_sale"},
+        {"is_had", v.is_had}, {"is_draft", !v.what.is_offered()},
         {"action", path_of_product(v.what.product_id) + "/order"},
         {"once", base::to_string(base::new_uuid())}, {"in_app", is_in_app(who)}};
     if (v.what.opens_lessons())
@@ -266,6 +269,10 @@ nlohmann::json product_data(const context& d, const site::page_words& words, con
     if (v.goes_on_from)
         data["ends"] = words.last_day(*v.goes_on_from);
     data["goods"] = ways_to_goods(v.parts);
+    for (const auto& p : v.pieces)
+        data["pieces"].push_back(
+            {{"gives", words.text(p.about)}, {"note", p.note.empty() ? std::string() : words.text(p.note)}});
+    data["is_by_piece"] = v.what.is_by_piece;
     data["story"] = story_data(words, v.story, v.parts.empty() ? std::string() : v.parts.front().cover);
     data["has_modules"] = !v.modules.empty();
     for (const auto& m : v.modules) {

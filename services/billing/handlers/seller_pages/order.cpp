@@ -270,6 +270,9 @@ async::task<http::response> show_order(
                 ? say("Bought, but the buyer is not enrolled on Stepik yet: videos wait for that.")
                 : say("Bought, but the buyer has not linked a Stepik account and is not enrolled yet: videos wait for that."));
     data["request"] = words.refund_request(w.request);
+    data["is_used"] = w.request.is_used;
+    for (const auto& text : w.request.consequences)
+        data["consequences"].push_back(words.text(text));
     if (w.request.state == "declined")
         data["declined"] = w.request.answer;
     data["timeline"] = words.timeline(w);

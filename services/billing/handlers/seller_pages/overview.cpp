@@ -267,7 +267,7 @@ async::task<http::response> show_overview(
     auto body = [&](db::transaction& tx) { return read_overview(tx, who, asked, in, days); };
     const auto o = co_await d.db.snapshot(body);
     if (o.shops.none())
-        co_return co_await first_visit(d, who, std::nullopt, fault);
+        co_return co_await first_visit(d, who, std::nullopt, fault, std::nullopt);
 
     const overview_writer words(d.pages, who, o);
     auto data = with_tabs(nlohmann::json::object(), words, o.shops, "");
@@ -311,7 +311,7 @@ async::task<http::response> sales_overview(const context& d, http::request& requ
     query.finish();
     const site::fault nothing;
     if (asked == "new") // for an author who works in others' shops, too
-        co_return co_await first_visit(d, who, std::nullopt, nothing);
+        co_return co_await first_visit(d, who, std::nullopt, nothing, std::nullopt);
     co_return co_await show_overview(d, who, asked, in, nothing);
 }
 

@@ -4,6 +4,7 @@
 #include "handlers/seller_pages/limit_warnings.hpp"
 #include "handlers/seller_pages/pages.hpp"
 #include "handlers/seller_pages/shop.hpp"
+#include "handlers/seller_pages/start.hpp"
 #include "storage/outline.hpp"
 #include "storage/products.hpp"
 #include "storage/seller_terms.hpp"
@@ -141,6 +142,7 @@ struct product_form
 {
     run_shops shops;
     bool has_terms = false;
+    bool waits_for_terms = false;
     std::map<std::int64_t, std::vector<outlined_module>> outlines; // by course
     std::vector<good> goods;                                       // of other daemons
     std::optional<product> saved;
@@ -186,6 +188,28 @@ nlohmann::json contents_json(const product_form& f, const typed_product& typed)
     return out;
 }
 
+bool holds_only_pieces(const product_form& f, const typed_product& typed)
+{
+    const auto pieces = std::ranges::count_if(f.goods, [&](const good& g) {
+        return g.is_by_piece && typed.opens.contains(key_of({g.course_id, 0, 0, g.item_id}));
+    });
+    return pieces > 0 && pieces == std::ssize(typed.opens);
+}
+
+// Shows the currencies that have a price or, if none has, the usual currency of the reader's language.
+// The other currencies are collapsed.
+void add_price_fields(nlohmann::json& data, const shop_words& words, const typed_product& typed)
+{
+    const auto usual = words.language() == "uk" ? currency::uah : currency::rub;
+    for (const auto c : all_currencies) {
+        const auto price = typed.prices.find(c);
+        const bool is_there = price != typed.prices.end();
+        const bool in_front = is_there || (typed.prices.empty() && c == usual);
+        data[in_front ? "prices" : "other_prices"].push_back({{"in", std::string(to_string(c))},
+            {"name", words.currency_name(c)}, {"price", is_there ? price->second : std::string()}});
+    }
+}
+
 async::task<http::response> show_form(const context& d, const visitor& who, std::optional<std::string> seller,
     base::uuid product_id, std::optional<typed_product> sent, site::fault fault)
 {
@@ -200,6 +224,7 @@ async::task<http::response> show_form(const context& d, const visitor& who, std:
         if (out.shops.none())
             throw site::not_found("There is no such product.");
         out.has_terms = terms_of(tx, out.shops.now().seller_id).has_value();
+        out.waits_for_terms = waits_for_terms(tx, out.shops.now().seller_id);
         std::vector<std::int64_t> courses;
         for (const auto& c : out.shops.now().courses) {
             courses.push_back(c.course_id);
@@ -247,17 +272,12 @@ async::task<http::response> show_form(const context& d, const visitor& who, std:
     for (const auto& [t, name] : term_names)
         data["terms"].push_back({{"value", std::string(to_string(t))}, {"text", words.text(name)},
             {"chosen", typed.term == to_string(t)}});
-    // Shows the currencies that have a price or, if none has, the usual currency of the reader's language.
-    // The other currencies are collapsed.
-    const auto usual = words.language() == "uk" ? currency::uah : currency::rub;
-    for (const auto c : all_currencies) {
-        const auto price = typed.prices.find(c);
-        const bool is_there = price != typed.prices.end();
-        const bool in_front = is_there || (typed.prices.empty() && c == usual);
-        data[in_front ? "prices" : "other_prices"].push_back({{"in", std::string(to_string(c))},
-            {"name", words.currency_name(c)}, {"price", is_there ? price->second : std::string()}});
-    }
+    add_price_fields(data, words, typed);
     data["courses"] = contents_json(f, typed);
+    const bool is_by_piece = holds_only_pieces(f, typed);
+    data["has_no_term"] = is_by_piece && typed.term == to_string(term::forever);
+    data["sells_at_once"] = is_by_piece && !f.saved && !f.waits_for_terms;
+    data["is_paused"] = f.saved && f.saved->is_paused;
     co_return show_part(d, who, "sales_product", data);
 }
 
@@ -273,7 +293,8 @@ async::task<http::response> new_product_page(const context& d, http::request& re
     if (item) {
         const auto item_id = site::checked_uuid(*item, "item");
         auto find = [&](db::transaction& tx) {
-            for (const auto& shop : shops_of(tx, who, std::nullopt).all)
+            const auto shops = shops_of(tx, who, std::nullopt);
+            for (const auto& shop : shops.all)
                 for (const auto& course : shop.courses)
                     for (const auto& g : goods_of(tx, {course.course_id}))
                         if (g.item_id == item_id) {
@@ -281,8 +302,13 @@ async::task<http::response> new_product_page(const context& d, http::request& re
                             begun.emplace().title = g.title;
                             begun->opens.insert(key_of({g.course_id, 0, 0, g.item_id}));
                         }
+            return shops.none();
         };
-        co_await d.db.snapshot(find);
+        const bool is_first_visit = co_await d.db.snapshot(find);
+        if (is_first_visit) {
+            const site::fault none;
+            co_return co_await first_visit(d, who, std::nullopt, none, item_id);
+        }
         if (!begun) // nobody sells its course yet
             co_return http::response::redirect(std::string(sales_path));
     }
@@ -306,6 +332,7 @@ async::task<http::response> save_product_form(const context& d, http::request& r
     auto f = site::sent_form(request, site::form::of_known);
     const auto seller = f.text("seller");
     const auto typed = sent_product(f);
+    const bool sells_at_once = f.text_if_sent("sell").has_value();
     f.finish();
     const auto by = who.acting(request);
     const auto seen_by = site::reader_of(who);
@@ -313,6 +340,8 @@ async::task<http::response> save_product_form(const context& d, http::request& r
         auto p = find_product(tx, id).value_or(product{});
         p.product_id = id;
         p.seller_id = shops_of(tx, who, seller).now().seller_id;
+        if (sells_at_once)
+            p.state = "on_sale";
         save_product_as(tx, by, who, understood_product(std::move(p), typed, seen_by));
     };
     const auto fault = co_await site::find_fault(d.pages, who, d.db.transact(body));

@@ -4,6 +4,7 @@
 #include "handlers/seller_pages/shop.hpp"
 #include "storage/sale_notices.hpp"
 
+#include "coursegate/site/input.hpp"
 #include "coursegate/site/page_form.hpp"
 
 #include <nlohmann/json.hpp>
@@ -31,7 +32,7 @@ seller_wish sent_wish(site::form& f)
 } // namespace
 
 async::task<http::response> first_visit(
-    const context& d, const visitor& who, std::optional<seller_wish> typed, site::fault fault)
+    const context& d, const visitor& who, std::optional<seller_wish> typed, site::fault fault, std::optional<base::uuid> item)
 {
     auto body = [&](db::transaction& tx) { return courses_to_sell(tx, site::rights_of(who, right::owner)); };
     const auto courses = co_await d.db.read_once(body);
@@ -41,6 +42,8 @@ async::task<http::response> first_visit(
     const auto wish = typed.value_or(usual);
     nlohmann::json data{{"seller_name", wish.name}, {"contact", wish.contact}, {"none", courses.empty()},
         {"once", base::to_string(base::new_uuid())}};
+    if (item)
+        data["item"] = base::to_string(*item);
     data["waits_for_owner"] = courses.empty() && !who.teams.empty();
     point_out(data, fault, {"name", "contact", "courses"});
     for (const auto& c : courses)
@@ -54,6 +57,8 @@ async::task<http::response> start_selling(const context& d, http::request& reque
     auto f = site::sent_form(request);
     const auto call = site::once_per_form(who, request, f);
     const auto wish = sent_wish(f);
+    const auto sent_item = f.text_if_sent("item");
+    const auto item = sent_item ? std::optional(site::checked_uuid(*sent_item, "item")) : std::nullopt;
     f.finish();
     const auto by = who.acting(request);
     const std::function<void(db::transaction&)> change = [&](db::transaction& tx) {
@@ -63,8 +68,9 @@ async::task<http::response> start_selling(const context& d, http::request& reque
     };
     const auto fault = co_await site::find_fault(d.pages, who, change_once(d, call, change));
     if (!fault.empty())
-        co_return co_await first_visit(d, who, wish, fault);
-    co_return http::response::redirect(std::string(sales_path));
+        co_return co_await first_visit(d, who, wish, fault, item);
+    co_return http::response::redirect(
+        std::string(sales_path) + (item ? "/new-product?item=" + base::to_string(*item) : ""));
 }
 
 // Idempotent: a resent form saves the same values.

@@ -33,5 +33,7 @@ void join_entitlements(db::session& owner, const std::vector<named_view>& all);
 void join_reserved_courses(db::session& owner, const std::vector<named_view>& all);
 // The same for billing.v_goods. When a slice is removed, its goods can no longer be bought.
 void join_goods(db::session& owner, const std::vector<named_view>& all);
+// The same for billing.v_goods_terms, v_goods_standings and v_used_goods, with the views of the build's slices.
+void join_facts_of_goods(db::session& owner);
 
 } // namespace coursegate::slices

@@ -43,6 +43,9 @@ struct slice
     std::string entitles;          // its view that says who has a right to which course; empty: none
     std::string reserves;          // its view with courses that open to nobody else; empty: none
     std::string goods;             // its view with what can be sold beside lessons; empty: nothing
+    std::string goods_terms;       // its view with the goods that are sold by the piece; empty: none are
+    std::string goods_standings;   // its view with where people stand with these goods; empty: nothing to say
+    std::string used_goods;        // its view with the purchases that are used up; empty: none ever is
     std::string personal_data;     // its view with what it keeps about people; empty: nothing
     std::string faults;            // its view with what is broken now; empty: none
     std::vector<fault_kind> fault_kinds;
