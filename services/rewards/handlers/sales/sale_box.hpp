@@ -1,0 +1,33 @@
+// The data of sale_box.part.html, which tells the staff how the sale of a certificate or a try stands.
+#pragma once
+
+#include "storage/sales/offers.hpp"
+
+#include "coursegate/site/visitor.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <cstdint>
+#include <string>
+
+namespace coursegate::rewards {
+
+// The value of `sale`; null for an item that is no goods. `course_id` is the course that sells the item.
+// `is_required`: students get no certificate without the purchase, so a sale that does not work is an error.
+inline nlohmann::json sale_box(
+    const item_offer& o, const site::visitor& who, std::int64_t course_id, bool is_required)
+{
+    if (!o.is_goods)
+        return nullptr;
+    const auto* state = !o.product_id    ? "lacks_product"
+                        : !o.is_on_sale  ? "is_off_sale"
+                        : !o.can_be_paid ? "lacks_way_to_pay"
+                        : o.is_paused    ? "is_paused"
+                                         : "is_selling";
+    const auto path = !o.product_id ? "/admin/sales/new-product?item=" + base::to_string(o.item_id)
+                                    : "/admin/sales/products/" + base::to_string(*o.product_id);
+    return {{state, true}, {"is_required", is_required}, {"is_stuck", is_required && !o.can_be_paid},
+        {"sale_path", site::rights_of(who, site::right::sales).changes(course_id) ? path : std::string()}};
+}
+
+} // namespace coursegate::rewards

@@ -1,0 +1,28 @@
+// The product of billing that sells a certificate (the item is a design_id) or another try (an exam_id).
+#pragma once
+
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+
+#include <optional>
+#include <string>
+
+namespace coursegate::rewards {
+
+struct item_offer
+{
+    base::uuid item_id{};
+    bool is_goods = false; // a design that is sold, or an exam that a design asks for
+    std::optional<base::uuid> product_id{};
+    bool is_on_sale = false;
+    bool can_be_paid = false; // the seller takes one of the product's currencies
+    bool is_paused = false;   // the design is off
+
+    // Where a student buys the item: "/shop/<product>". Empty: nobody can buy it now.
+    std::string shop_path() const;
+};
+
+// Of several products the best for a buyer: on sale and payable, then with nothing else in it, then the newest.
+item_offer offer_of(db::transaction& tx, const base::uuid& item_id);
+
+} // namespace coursegate::rewards
