@@ -23,7 +23,7 @@ struct refund_standing
     money left;         // paid and not given back
     // By the scale that held when the order was placed, on the day of asking; nothing: there is no scale.
     std::optional<money> due{};
-    bool is_used = false; // the order holds only goods, and the buyer has used them
+    bool is_used = false;                    // the order holds only goods, and the buyer has used them
     std::vector<std::string> consequences{}; // what a refund does to its goods, as texts of the catalogue
 };
 refund_standing refund_standing_of(db::transaction& tx, const order& o);

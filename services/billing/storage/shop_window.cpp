@@ -103,7 +103,8 @@ std::vector<shown_part> parts_of(db::transaction& tx, const std::vector<base::uu
     return out;
 }
 
-std::vector<shown_piece> pieces_of(db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id)
+std::vector<shown_piece> pieces_of(
+    db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id)
 {
     return db::read_all<shown_piece>(tx.exec(select_pieces, product_id, user_id));
 }

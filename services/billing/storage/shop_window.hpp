@@ -34,7 +34,8 @@ struct shown_piece
     std::string about; // what a buyer gets, and what else is required
     std::string note;  // where this person stands; empty: nothing to say
 };
-std::vector<shown_piece> pieces_of(db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id);
+std::vector<shown_piece> pieces_of(
+    db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id);
 
 struct shown_lesson
 {

@@ -31,8 +31,8 @@ seller_wish sent_wish(site::form& f)
 
 } // namespace
 
-async::task<http::response> first_visit(
-    const context& d, const visitor& who, std::optional<seller_wish> typed, site::fault fault, std::optional<base::uuid> item)
+async::task<http::response> first_visit(const context& d, const visitor& who,
+    std::optional<seller_wish> typed, site::fault fault, std::optional<base::uuid> item)
 {
     auto body = [&](db::transaction& tx) { return courses_to_sell(tx, site::rights_of(who, right::owner)); };
     const auto courses = co_await d.db.read_once(body);

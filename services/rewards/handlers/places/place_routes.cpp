@@ -84,8 +84,8 @@ async::task<http::response> place_switches_page(const context& d, http::request&
     for (const auto& s : found) {
         auto one = site::json_of(s);
         if (s.ranked > 0)
-            one["how_many"] = words.plural(
-                say("{n} student has a place this month"), say("{n} students have a place this month"), s.ranked);
+            one["how_many"] = words.plural(say("{n} student has a place this month"),
+                say("{n} students have a place this month"), s.ranked);
         data["courses"].push_back(std::move(one));
     }
     auto part = d.pages.draw("place_switches", data, reader_of(who));
@@ -115,7 +115,8 @@ async::task<http::response> hide_place_route(const context& d, http::request& re
     const bool is_hidden = sent_only_flag(request, "is_hidden");
     const auto by = who.acting(request);
     auto work = [&](db::transaction& tx) {
-        return site::json_response(200, site::json_of(hide_from_places(tx, who.user_id, course_id, is_hidden)));
+        return site::json_response(
+            200, site::json_of(hide_from_places(tx, who.user_id, course_id, is_hidden)));
     };
     co_return co_await site::write(d.db, d.keys, request, by, work);
 }
@@ -132,7 +133,8 @@ async::task<http::response> place_switch_route(const context& d, http::request& 
     const bool is_on = sent_only_flag(request, "is_on");
     const auto by = who.acting(request);
     auto work = [&](db::transaction& tx) {
-        return site::json_response(200, site::json_of(switch_places(tx, by, rights_of(who), course_id, is_on)));
+        return site::json_response(
+            200, site::json_of(switch_places(tx, by, rights_of(who), course_id, is_on)));
     };
     co_return co_await site::write(d.db, d.keys, request, by, work);
 }
