@@ -74,7 +74,8 @@ place_switch switch_places(db::transaction& tx, const site::actor& by, const sit
     site::must_change(may, course_id, "course_id");
     const std::vector only{course_id};
     if (site::course_titles(tx, only).empty())
-        throw site::not_found("There is no such course.", "course_id");
+        throw site::refused(
+            site::refusal::not_found, site::slug::course_not_found, "There is no such course.", "course_id");
     if (tx.exec(is_on ? insert_ranked_course : delete_ranked_course, course_id).affected_rows() > 0)
         site::write_audit(tx, "rewards", by, "places.switch", "course/" + std::to_string(course_id),
             {{"is_on", !is_on}}, {{"is_on", is_on}});
