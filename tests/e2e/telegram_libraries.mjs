@@ -1,8 +1,9 @@
 // telegram_libraries.mjs SANDBOX: the bots of tests/integration/telegram_libraries, one per library.
 import { webcrypto } from 'node:crypto';
 import assert from 'node:assert/strict';
+import { gunzipSync } from 'node:zlib';
 import { autoRetry } from '@grammyjs/auto-retry';
-import { Bot as GrammyBot, InputFile as GrammyFile } from 'grammy';
+import { Api as GrammyApi, Bot as GrammyBot, InputFile as GrammyFile } from 'grammy';
 import { Bot as ApiBot, InputFile as ApiFile } from 'node-telegram-bot-api';
 import { Telegraf } from 'telegraf';
 
@@ -83,7 +84,7 @@ const isReply = (bot, text) => (view) => last(view)?.from.id === bot && last(vie
 
 const bots = await Promise.all(Object.entries(libraries).map(async ([name, start]) => {
   const { bot, token } = await control('POST', 'telegram/bots', { username: `${name}_bot` });
-  return { name, bot, stop: await start(token), say: (text) => control('POST', 'telegram/send', { user, bot, text }) };
+  return { name, bot, token, stop: await start(token), say: (text) => control('POST', 'telegram/send', { user, bot, text }) };
 }));
 const everywhere = (what) => Promise.all(bots.map(what));
 
@@ -108,5 +109,16 @@ for (const { name, bot } of bots) {
   assert.deepEqual(entries.filter((e) => e.bot === bot && e.deed === 'sent').map((e) => e.text), ['hello', '', 'patience'], name);
 }
 
+const [{ bot: giver, token }] = bots;
+const api = new GrammyApi(token, { apiRoot: sandbox });
+const { gifts: [gift] } = await api.getAvailableGifts();
+await assert.rejects(api.sendGift(user, gift.id), { error_code: 400, description: 'Bad Request: BALANCE_TOO_LOW' });
+await control('PUT', 'telegram/balance', { bot: giver, stars: gift.star_count });
+assert.equal(await api.sendGift(user, gift.id, { text: 'Well done' }), true);
+await sees(giver, 'the gift', (view) => last(view).gift?.text === 'Well done');
+assert.equal((await api.getStarTransactions()).transactions[0].receiver.gift.id, gift.id);
+const sticker = await fetch(`${sandbox}/file/bot${token}/${(await api.getFile(gift.sticker.file_id)).file_path}`);
+assert.equal(JSON.parse(gunzipSync(Buffer.from(await sticker.arrayBuffer()))).tgs, 1);
+
 await everywhere(({ stop }) => stop());
-console.log(`${bots.map(({ name }) => name).join(', ')}: start, echo, answer a button, upload, wait out a 429, stop`);
+console.log(`${bots.map(({ name }) => name).join(', ')}: start, echo, answer a button, upload, wait out a 429, stop; grammy gives a gift`);

@@ -145,8 +145,8 @@ std::vector<http::route> routes(world& w, stage& st, stepik_api& stepik, boomstr
     std::vector<http::route> out;
     for (auto& room : {course_routes(w), student_routes(w), pass_routes(w), fault_routes(w),
              game_day_routes(w), settings_routes(w), record_routes(w), subscription_routes(w),
-             telegram_routes(w), star_routes(w), payment_routes(w, notices), phone_routes(w, st.waiting()),
-             page_routes(), own_page_routes(w), login_widget_routes(w)})
+             telegram_routes(w), star_routes(w), gift_routes(w), payment_routes(w, notices),
+             phone_routes(w, st.waiting()), page_routes(), own_page_routes(w), login_widget_routes(w)})
         out.insert(out.end(), room.begin(), room.end());
 
     out.push_back({"POST", "/oauth2/token/", token});

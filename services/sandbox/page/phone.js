@@ -11,6 +11,7 @@ const texts = {
     authors: 'Авторы', copied: 'Скопировано', yes: 'Отправить', no: 'Отмена', ok: 'Понятно', close: 'Закрыть', back: 'Назад', app: 'Открыть',
     pay: (stars) => `Заплатить ⭐ ${stars}`, paid: 'Оплачено', late: 'Бот не ответил, и ничего не оплачено.',
     receipt: (stars) => `Оплачено: ⭐ ${stars}`, refund: (stars) => `Возвращено: ⭐ ${stars}`,
+    gift: (stars) => `Вам подарок за ⭐ ${stars}`,
     actions: { typing: 'печатает…', upload_photo: 'отправляет фото…', upload_document: 'отправляет файл…' },
   },
   en: {
@@ -22,6 +23,7 @@ const texts = {
     authors: 'Authors', copied: 'Copied', yes: 'Share', no: 'Cancel', ok: 'OK', close: 'Close', back: 'Back', app: 'Open',
     pay: (stars) => `Pay ⭐ ${stars}`, paid: 'Paid', late: 'The bot did not answer, and nothing was paid.',
     receipt: (stars) => `Paid: ⭐ ${stars}`, refund: (stars) => `Returned: ⭐ ${stars}`,
+    gift: (stars) => `A gift for you, worth ⭐ ${stars}`,
     actions: { typing: 'typing…', upload_photo: 'sending a photo…', upload_document: 'sending a file…' },
   },
 };
@@ -160,6 +162,11 @@ function bubble(message) {
   if (message.invoice) inside.push(element('strong', {}, message.invoice.title), `\n${message.invoice.description}`);
   if (message.successful_payment) inside.push(t('receipt')(message.successful_payment.total_amount));
   if (message.refunded_payment) inside.push(t('refund')(message.refunded_payment.total_amount));
+  if (message.gift) {
+    const { gift: { sticker, star_count: stars }, text, entities } = message.gift;
+    inside.push(element('div', { class: 'gift' }, element('img', { src: file(sticker.thumbnail.file_id), width: 128, height: 128, alt: sticker.emoji }),
+      element('strong', {}, t('gift')(stars)), element('span', {}, ...formatted(text, entities))));
+  }
   if (message.contact) inside.push(t('phone')(message.contact.phone_number));
   inside.push(...formatted(message.text ?? message.caption ?? '', message.entities ?? message.caption_entities));
   inside.push(element('span', { class: 'quiet' }, (message.edit_date ? `${t('edited')} ` : '')

@@ -132,3 +132,45 @@ TEST_CASE("an invoice in a chat has a button to pay, and a wrong one is refused"
     CHECK(s.complaint("sendMessage", {{"chat_id", ann}, {"text", "Pay"}, {"reply_markup", pays}}) ==
           "Bad Request: BUTTON_TYPE_INVALID");
 }
+
+TEST_CASE("a bot sees and buys only the gifts that Telegram sells to it", "[gifts]")
+{
+    shop s;
+    s.control("POST", "telegram/send", {{"user", ann}, {"text", "/start"}});
+    s.control("POST", "telegram/channels", {{"username", "school"}});
+    s.control("PUT", "telegram/balance", {{"stars", 100}});
+    const auto offer = [&](const json& fields) {
+        return s.control("PUT", "telegram/gifts/7", fields).status;
+    };
+    const auto last = [&] { return s.bot("getAvailableGifts").value.at("result").at("gifts").back(); };
+    const auto buy = [&](json more = json::object()) {
+        more.update({{"user_id", ann}, {"gift_id", "7"}});
+        return s.complaint("sendGift", more);
+    };
+    offer({{"stars", 10}, {"total", 3}, {"most_for_one", 2}, {"upgrade_stars", 5}});
+    CHECK(last().at("personal_remaining_count") == 2);
+    CHECK(buy({{"chat_id", "@school"}}) == "Bad Request: STARGIFT_PEER_INVALID");
+    CHECK(buy({{"text", std::string(129, 'a')}}) == "Bad Request: MESSAGE_TOO_LONG");
+    CHECK(buy({{"text", "<b>Hi</b>"}, {"text_parse_mode", "HTML"}, {"pay_for_upgrade", true}}).empty());
+    CHECK(s.control("GET", "telegram/chat?user=7000000001").value["messages"].back()["gift"]["text"] == "Hi");
+    CHECK(last().at("remaining_count") == 2);
+    CHECK(offer({{"hidden_as", "sale"}}) == 400);
+    offer({{"hidden_as", "auction"}});
+    CHECK(last().at("id") != "7");
+    CHECK(buy() == "Bad Request: STARGIFT_INVALID");
+    offer({{"hidden_as", ""}});
+
+    s.control("POST", "faults", {{"target", "telegram"}, {"kind", "drop_late"}, {"count", 1}});
+    CHECK_FALSE(s.bot("sendGift", {{"user_id", ann}, {"gift_id", "7"}}).arrived);
+    s.clock.advance(119s);
+    CHECK(s.bot("getMyStarBalance").value.at("result").at("amount") == 85);
+    s.clock.advance(1s);
+    const auto paid =
+        s.bot("getStarTransactions", {{"offset", 1}}).value.at("result").at("transactions").at(0);
+    CHECK(paid.at("receiver").at("transaction_type") == "gift_purchase");
+    CHECK(paid.at("amount") == 10);
+    CHECK(last().at("id") != "7");
+    CHECK(buy() == "Bad Request: STARGIFT_USER_USAGE_LIMITED");
+    offer({{"most_for_one", 0}, {"remaining", 0}});
+    CHECK(buy() == "Bad Request: STARGIFT_USAGE_LIMITED");
+}

@@ -8,7 +8,7 @@ namespace coursegate::sandbox {
 
 namespace {
 
-constexpr std::array<std::pair<fault_kind, std::string_view>, 20> kinds{{
+constexpr std::array<std::pair<fault_kind, std::string_view>, 21> kinds{{
     {fault_kind::latency, "latency"},
     {fault_kind::status_401, "status_401"},
     {fault_kind::status_403, "status_403"},
@@ -20,6 +20,7 @@ constexpr std::array<std::pair<fault_kind, std::string_view>, 20> kinds{{
     {fault_kind::timeout_after, "timeout_after"},
     {fault_kind::drop, "drop"},
     {fault_kind::drop_after, "drop_after"},
+    {fault_kind::drop_late, "drop_late"},
     {fault_kind::truncated, "truncated"},
     {fault_kind::failed_200, "failed_200"},
     {fault_kind::empty_body, "empty_body"},
@@ -72,7 +73,7 @@ bool is_of_notices(fault_kind k)
 bool done_before(fault_kind k)
 {
     return k == fault_kind::latency || k == fault_kind::timeout_after || k == fault_kind::drop_after ||
-           k == fault_kind::truncated || k == fault_kind::empty_body;
+           k == fault_kind::drop_late || k == fault_kind::truncated || k == fault_kind::empty_body;
 }
 
 int fault_plan::add(fault_rule r)

@@ -40,6 +40,7 @@ enum class fault_kind
     timeout_after,    // done, but no answer
     drop,             // connection closed before an answer, nothing done
     drop_after,       // done, then connection closed
+    drop_late,        // a bot's call: connection closed, then done `millis` later (default two minutes)
     truncated,        // done, the answer breaks off in the middle
     failed_200,       // Boomstream: HTTP 200 with Status Failed, nothing done
     empty_body,       // done, HTTP 200 with an empty body

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "domain/telegram/gift.hpp"
 #include "domain/telegram/keyboard.hpp"
 #include "domain/telegram/text.hpp"
 
@@ -17,8 +18,9 @@ struct account
     std::int64_t id = 0;
     bool is_bot = false;
     std::string first_name, last_name, username, language;
-    std::string phone;           // shared only when the person wants to
-    bool is_deactivated = false; // deleted by its owner
+    std::string phone;              // shared only when the person wants to
+    bool is_deactivated = false;    // deleted by its owner
+    std::string gifts = "accepted"; // "declined"; "unavailable" in the person's country
 };
 
 struct file
@@ -26,6 +28,7 @@ struct file
     std::string id, unique_id; // a bot uses `id` to send the file again
     std::string name, type;    // "video.pdf", "application/pdf"
     std::string bytes;
+    std::string path;          // what getFile names in place of the true path
     int width = 0, height = 0; // of a photo
     bool is_photo() const { return width > 0; }
 };
@@ -64,6 +67,7 @@ struct message
     std::optional<telegram::contact> contact;
     std::shared_ptr<const telegram::invoice> invoice;
     std::optional<telegram::receipt> receipt;
+    std::shared_ptr<const bought_gift> gift;
     inline_keyboard buttons;
     std::int32_t reply_to = 0;
     // Service messages

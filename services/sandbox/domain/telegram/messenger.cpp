@@ -51,6 +51,8 @@ void messenger::reset()
     files_.clear();
     invoices_.clear();
     checkouts_.clear();
+    gifts = usual_gifts();
+    channels.clear();
     ledger.clear();
     limits_ = {};
     next_person_ = first_person;

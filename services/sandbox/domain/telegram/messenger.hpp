@@ -39,9 +39,10 @@ struct menu_button
 
 struct star_transaction
 {
-    telegram::receipt what;
-    std::int64_t person = 0;
+    telegram::receipt what;  // empty for a gift
+    std::int64_t person = 0; // or a gift's channel
     base::time_point at{};
+    std::shared_ptr<const bought_gift> gift{};
 };
 
 struct bot
@@ -66,7 +67,11 @@ struct bot
     std::int64_t changes = 0; // counts profile changes, for pages that show the profile
 
     std::vector<star_transaction> stars; // the oldest first
+    std::int64_t granted_stars = 0;      // by the control API, without a transaction
     std::int64_t balance() const;
+
+    // Calls whose connection was dropped, and which take effect at this time (fault_kind::drop_late).
+    std::multimap<base::time_point, std::function<void(bot&)>> late_calls;
 };
 
 enum class chat_kind
@@ -196,6 +201,13 @@ public:
     void answer_checkout(bot& b, const std::string& id, bool is_agreed, std::string error);
     void refund(bot& b, std::int64_t person, const std::string& charge);
 
+    // Gifts: messenger_for_gifts.cpp
+    void send_gift(
+        bot& b, const std::string& gift_id, bought_gift order); // fills in the gift and the transaction
+    const channel* find_channel(const std::string& name) const; // "@name", or its id
+    std::vector<gift> gifts;
+    std::vector<channel> channels;
+
     std::shared_ptr<const telegram::file> keep_file(telegram::file f); // assigns its ids
     std::shared_ptr<const telegram::file> find_file(const std::string& id) const;
 
@@ -216,6 +228,7 @@ private:
     void enter(deed d, const bot& b, std::int64_t chat_id, std::int32_t message_id, std::string words);
     void changed(chat& c);
     void write_receipt(bot& b, std::int64_t person, telegram::receipt r);
+    void check_receiver(bot& b, const bought_gift& order);
     static std::string new_id();
 
     const base::clock& clock_;

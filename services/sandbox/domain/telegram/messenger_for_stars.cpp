@@ -23,9 +23,9 @@ bool fits(const std::string& text, int most)
 
 std::int64_t bot::balance() const
 {
-    std::int64_t out = 0;
+    std::int64_t out = granted_stars;
     for (const auto& t : stars)
-        out += t.what.is_refund ? -t.what.of->stars : t.what.of->stars;
+        out += t.gift ? -t.gift->stars() : t.what.is_refund ? -t.what.of->stars : t.what.of->stars;
     return out;
 }
 

@@ -57,6 +57,8 @@ http::response add_fault(world& w, const http::request& r)
     f.finish();
     if (rule.kind == fault_kind::failed_200 && rule.target != target::boomstream)
         throw bad_field("kind", "failed_200 is Boomstream's");
+    if (rule.kind == fault_kind::drop_late && rule.target != target::telegram)
+        throw bad_field("kind", "drop_late is Telegram's");
     if (is_of_notices(rule.kind) && rule.target != target::yookassa && rule.target != target::crypto_pay &&
         rule.target != target::stripe)
         throw bad_field("kind", "only YooKassa, Stripe and Crypto Pay send notices");

@@ -54,6 +54,9 @@ http::response add_user(world& w, const http::request& r)
     a.language = f.text("language_code").value_or(a.language);
     a.phone = f.text("phone").value_or(a.phone.empty() ? "79990000000" : a.phone);
     a.is_deactivated = f.flag("deactivated").value_or(a.is_deactivated);
+    a.gifts = f.text("gifts").value_or(a.gifts);
+    if (a.gifts != "accepted" && a.gifts != "declined" && a.gifts != "unavailable")
+        throw bad_field("gifts", "accepted, declined or unavailable is expected");
     f.finish();
     return answer(line(w.messenger.add_account(std::move(a))), 201);
 }

@@ -13,6 +13,7 @@ namespace coursegate::sandbox {
 namespace {
 
 constexpr int default_timeout_ms = 15'000; // beyond the deadline of 10 s that callers have
+constexpr int default_lateness_ms = 120'000;
 
 http::response json_text(int status, std::string body)
 {
@@ -227,6 +228,7 @@ void spoil(target t, const fault_rule& f, http::response& out, response_notes& a
     case fault_kind::timeout_after:
     case fault_kind::drop:
     case fault_kind::drop_after:
+    case fault_kind::drop_late:
         out = cut(http::abort_kind::before_head);
         break;
     case fault_kind::truncated:
@@ -279,6 +281,8 @@ async::task<http::response> stage::play_slowly(target t, http::request& r, slow_
 
     http::response out;
     response_notes about;
+    if (fault && fault->kind == fault_kind::drop_late)
+        about.done_at = w.now() + std::chrono::milliseconds(fault->millis.value_or(default_lateness_ms));
     if (stopped) {
         out = cut(http::abort_kind::before_head);
     }

@@ -9,6 +9,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -21,6 +22,7 @@ struct response_notes
     bool failed = false;         // Boomstream: Status Failed
     gradebook* grades = nullptr; // the grade book that `served` refers to
     std::vector<std::size_t> served;
+    std::optional<base::time_point> done_at; // from the stage: the handler puts the effect off until then
 };
 
 // Lives on one executor. stop() ends all waiting calls, which then close their connection without an answer.

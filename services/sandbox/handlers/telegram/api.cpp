@@ -255,7 +255,7 @@ struct telegram_api::impl
         }
         if (name == "getwebhookinfo")
             return succeeded(webhook_info(b));
-        for (const auto* methods : {&profile_methods(), &message_methods(), &star_methods()})
+        for (const auto* methods : {&profile_methods(), &message_methods(), &star_methods(), &gift_methods()})
             if (const auto known = methods->find(name); known != methods->end())
                 return succeeded(known->second(w, b, a));
         throw refusal(404, "Not Found: method not found");
@@ -286,6 +286,24 @@ struct telegram_api::impl
             run(b, name, a);
     }
     catch (const refusal&) {
+    }
+
+    void put_off(bot& b, base::time_point until, const std::string& name, const arguments& a)
+    {
+        b.late_calls.emplace(until, [this, name, a](bot& same) { run(same, name, a); });
+    }
+
+    // Runs before each call of the bot, which therefore can't tell that there is no timer. Nobody hears the results.
+    void run_late_calls(bot& b)
+    {
+        while (!b.late_calls.empty() && b.late_calls.begin()->first <= w.now()) {
+            const auto due = b.late_calls.extract(b.late_calls.begin());
+            try {
+                due.mapped()(b);
+            }
+            catch (const refusal&) {
+            }
+        }
     }
 
     world& w;
@@ -324,6 +342,11 @@ async::task<http::response> telegram_api::call(const http::request& r, response_
         about.detail = "@" + impl_->m.find_account(b.id)->username;
         if (a.has("chat_id"))
             about.detail += " → " + a.text("chat_id");
+        impl_->run_late_calls(b);
+        if (about.done_at) {
+            impl_->put_off(b, *about.done_at, name, a);
+            co_return http::response();
+        }
         if (name != "getupdates")
             co_return impl_->run(b, name, a);
         co_return co_await impl_->get_updates(b.id, std::move(a));

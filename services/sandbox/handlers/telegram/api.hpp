@@ -1,4 +1,4 @@
-// api.telegram.org: /bot<token>/<method>. The methods are in profile.cpp, message.cpp and stars.cpp;
+// api.telegram.org: /bot<token>/<method>. The methods are in profile.cpp, message.cpp, stars.cpp and gifts.cpp;
 // getUpdates and webhooks are here.
 //
 // Every answer is {"ok":true,"result":…} or {"ok":false,"error_code":…,"description":…} with that HTTP

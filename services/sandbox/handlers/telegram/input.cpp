@@ -248,18 +248,18 @@ catch (const fault& f) {
     throw refused(f.why);
 }
 
-telegram::text read_text(
-    const telegram_arguments& a, const std::string& name, const std::string& entities, bool local_too)
+telegram::text read_text(const telegram_arguments& a, const std::string& name, const std::string& entities,
+    bool local_too, const std::string& mode_field)
 {
     telegram::text out;
     out.plain = a.text(name);
     if (out.plain.size() > longest_input)
         throw telegram::bad_request("text is too long");
-    const auto mode = base::lowered(a.text("parse_mode"));
+    const auto mode = base::lowered(a.text(mode_field));
     if (!out.plain.empty() && mode == "html")
         return telegram::parse_html(out.plain);
     if (!out.plain.empty() && mode.starts_with("markdown"))
-        throw not_played("parse_mode " + a.text("parse_mode"));
+        throw not_played("parse_mode " + a.text(mode_field));
     if (!out.plain.empty() && !mode.empty() && mode != "none")
         throw telegram::bad_request("unsupported parse_mode");
 

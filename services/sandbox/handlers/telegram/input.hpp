@@ -13,9 +13,9 @@
 namespace coursegate::sandbox {
 
 telegram::markup read_markup(const telegram_arguments& a);
-// Reads the field `name`, formatted by parse_mode or by the entities in the field `entities`.
-telegram::text read_text(
-    const telegram_arguments& a, const std::string& name, const std::string& entities, bool local_too);
+// Reads the field `name`, formatted by the mode in `mode_field` or by the entities in the field `entities`.
+telegram::text read_text(const telegram_arguments& a, const std::string& name, const std::string& entities,
+    bool local_too, const std::string& mode_field = "parse_mode");
 std::vector<telegram::command> read_commands(const std::string& json);
 std::string read_scope(const std::string& json); // "all_private_chats", "chat 6900001001" …
 telegram::menu_button read_menu_button(const std::string& json, bool local_too);

@@ -1,6 +1,7 @@
 #include "handlers/telegram/json.hpp"
 
 #include "domain/text.hpp"
+#include "handlers/pictures/stickers.hpp"
 
 namespace coursegate::sandbox {
 
@@ -59,6 +60,9 @@ json telegram_json::chat(std::int64_t id) const
         out["type"] = "private";
         return out;
     }
+    if (const auto* const channel = messenger_.find_channel(std::to_string(id)))
+        return {
+            {"id", id}, {"title", channel->username}, {"username", channel->username}, {"type", "channel"}};
     const auto* const group = messenger_.find_group(id);
     out["title"] = group->title;
     out["type"] = group->kind == telegram::chat_kind::group ? "group" : "supergroup";
@@ -102,6 +106,9 @@ json telegram_json::message(const telegram::message& m, const telegram::bot& for
             {"start_parameter", ""}, {"currency", "XTR"}, {"total_amount", m.invoice->stars}};
     if (m.receipt)
         out[m.receipt->is_refund ? "refunded_payment" : "successful_payment"] = receipt_of(*m.receipt);
+    if (m.gift)
+        out["gift"] = {{"gift", gift(m.gift->gift, for_bot.id)}, {"text", m.gift->text.plain},
+            {"entities", entities(m.gift->text.entities)}};
     if (m.new_member != 0)
         out["new_chat_members"] = json::array({person(m.new_member)});
     if (m.migrate_to != 0)
@@ -138,8 +145,45 @@ json telegram_json::update(const telegram::update& u, const telegram::bot& for_b
     return {{"update_id", u.id}, {std::string(u.type()), std::move(what)}};
 }
 
-json telegram_json::transaction(const telegram::star_transaction& t) const
+json telegram_json::gift(const telegram::gift& g, std::int64_t for_bot) const
 {
+    const auto& drawn = sticker_of(g.emoji);
+    telegram::file still, moving;
+    still.type = "image/png";
+    still.bytes = drawn.thumbnail;
+    still.width = still.height = drawn_sticker::thumbnail_side;
+    moving.name = moving.path = g.animation_path;
+    moving.bytes = g.animation.empty() ? drawn.animation : g.animation;
+    auto thumbnail = file_of(*messenger_.keep_file(std::move(still)));
+    thumbnail.update({{"width", drawn_sticker::thumbnail_side}, {"height", drawn_sticker::thumbnail_side}});
+    json sticker{{"width", drawn_sticker::animation_side}, {"height", drawn_sticker::animation_side},
+        {"emoji", g.emoji}, {"is_animated", true}, {"is_video", false}, {"type", "custom_emoji"},
+        {"thumbnail", thumbnail}};
+    sticker.update(file_of(*messenger_.keep_file(std::move(moving))));
+
+    json out{{"id", g.id}, {"sticker", sticker}, {"star_count", g.stars}};
+    const auto add_positive = [&](const char* name, std::int64_t n) {
+        if (n > 0)
+            out[name] = n;
+    };
+    add_positive("upgrade_star_count", g.upgrade_stars);
+    add_positive("remaining_count", g.remaining);
+    add_positive("total_count", g.total);
+    add_positive("personal_remaining_count", g.left_for(for_bot));
+    add_positive("personal_total_count", g.most_for_one);
+    return out;
+}
+
+json telegram_json::transaction(const telegram::star_transaction& t, const telegram::bot& for_bot) const
+{
+    if (t.gift) {
+        auto receiver = t.person < 0 ? json{{"type", "chat"}, {"chat", chat(t.person)}}
+                                     : json{{"transaction_type", "gift_purchase"}, {"type", "user"},
+                                           {"user", person(t.person)}};
+        receiver["gift"] = gift(t.gift->gift, for_bot.id);
+        return {{"id", t.gift->transaction}, {"date", unix_time(t.at)}, {"receiver", receiver},
+            {"amount", t.gift->stars()}};
+    }
     const auto& of = *t.what.of;
     return {{"id", t.what.charge}, {"amount", of.stars}, {"date", unix_time(t.at)},
         {t.what.is_refund ? "receiver" : "source",

@@ -19,7 +19,8 @@ public:
     json chat(std::int64_t id) const;
     json message(const telegram::message& m, const telegram::bot& for_bot, bool with_reply = true) const;
     json update(const telegram::update& u, const telegram::bot& for_bot) const;
-    json transaction(const telegram::star_transaction& t) const;
+    json transaction(const telegram::star_transaction& t, const telegram::bot& for_bot) const;
+    json gift(const telegram::gift& g, std::int64_t for_bot) const; // makes its sticker's files known
 
     json entities(const std::vector<telegram::entity>& list) const;
     static json buttons(const telegram::inline_keyboard& rows);

@@ -142,11 +142,14 @@ json send_action(world& w, bot& b, const arguments& a)
 
 json get_chat(world& w, bot& b, const arguments& a)
 {
-    const auto id = w.messenger.open(b, a.text("chat_id"), access::read).id;
+    const auto* const channel = w.messenger.find_channel(a.text("chat_id"));
+    const auto id =
+        channel != nullptr ? channel->id : w.messenger.open(b, a.text("chat_id"), access::read).id;
     auto out = telegram_json(w.messenger).chat(id);
-    const bool is_person = id > 0;
-    out["accepted_gift_types"] = {{"unlimited_gifts", is_person}, {"limited_gifts", is_person},
-        {"unique_gifts", is_person}, {"premium_subscription", is_person}, {"gifts_from_channels", is_person}};
+    const bool accepts = id > 0 && w.messenger.find_account(id)->gifts != "declined";
+    out["accepted_gift_types"] = {{"unlimited_gifts", accepts || channel != nullptr},
+        {"limited_gifts", accepts}, {"unique_gifts", accepts}, {"premium_subscription", accepts},
+        {"gifts_from_channels", accepts}};
     out["accent_color_id"] = 0;
     out["max_reaction_count"] = 11;
     return out;
@@ -160,7 +163,7 @@ json get_file(world& w, bot&, const arguments& a)
     if (f->bytes.size() > 20 * 1024 * 1024)
         throw bad_request("file is too big");
     return {{"file_id", f->id}, {"file_unique_id", f->unique_id}, {"file_size", f->bytes.size()},
-        {"file_path", "files/" + f->id}};
+        {"file_path", f->path.empty() ? "files/" + f->id : f->path}};
 }
 
 } // namespace

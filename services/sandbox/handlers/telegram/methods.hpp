@@ -1,4 +1,4 @@
-// The Bot API's methods, by name in lower case. Gifts and the other methods are not implemented.
+// The Bot API's methods, by name in lower case. Other methods are answered with 404.
 #pragma once
 
 #include "domain/stage/world.hpp"
@@ -19,6 +19,7 @@ using bot_methods = std::map<std::string, bot_method, std::less<>>;
 const bot_methods& profile_methods();
 const bot_methods& message_methods();
 const bot_methods& star_methods();
+const bot_methods& gift_methods();
 
 // Sends `d` with the call's remaining arguments: the chat, the buttons, and the message that it replies to.
 nlohmann::ordered_json send_draft(

@@ -78,7 +78,7 @@ json transactions(world& w, bot& b, const arguments& a)
     const telegram_json words(w.messenger);
     auto out = json::array();
     for (auto i = from; i < to; ++i)
-        out.push_back(words.transaction(b.stars[i]));
+        out.push_back(words.transaction(b.stars[i], b));
     return {{"transactions", out}};
 }
 

@@ -1,0 +1,56 @@
+// Telegram's gifts, the channels that can get them, and a gift that a bot has bought, as plain values.
+#pragma once
+
+#include "domain/telegram/text.hpp"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace coursegate::sandbox::telegram {
+
+struct gift
+{
+    std::string id; // an int64
+    std::string emoji;
+    std::int64_t stars = 0;
+    std::int64_t upgrade_stars = 0;        // 0: it can't be upgraded
+    std::int64_t total = 0, remaining = 0; // total 0: unlimited
+    std::int64_t most_for_one = 0;         // for one buyer; 0: no limit
+    std::string hidden_as{}; // "auction", "premium", "locked", "withdrawn": no bot sees or buys it
+    std::optional<std::int64_t>
+        stars_at_purchase{};                       // the price changes between the list and the next purchase
+    std::map<std::int64_t, std::int64_t> bought{}; // by bot
+
+    // A hostile sticker: these replace the drawn .tgs and the path that getFile names for it.
+    std::string animation{}, animation_path{};
+
+    std::int64_t left_for(std::int64_t bot) const; // of `most_for_one`
+    bool is_listed_for(std::int64_t bot) const;
+};
+
+// The catalogue at the start.
+std::vector<gift> usual_gifts();
+
+struct channel
+{
+    std::int64_t id = 0;
+    std::string username;
+    std::set<std::int64_t> bots{}; // its members
+};
+
+struct bought_gift
+{
+    telegram::gift gift;       // as it was sold
+    std::int64_t receiver = 0; // a person or a channel
+    bool pays_for_upgrade = false;
+    telegram::text text{};
+    std::string transaction{};
+
+    std::int64_t stars() const { return gift.stars + (pays_for_upgrade ? gift.upgrade_stars : 0); }
+};
+
+} // namespace coursegate::sandbox::telegram

@@ -1,0 +1,107 @@
+// Bots buy gifts for people and channels.
+#include "domain/telegram/messenger.hpp"
+
+#include "coursegate/base/encoding.hpp"
+#include "coursegate/base/text.hpp"
+#include "domain/telegram/refusal.hpp"
+
+#include <algorithm>
+
+namespace coursegate::sandbox::telegram {
+namespace {
+
+constexpr int longest_gift_text = 128; // characters
+
+void check_stock(const gift& g, const bot& b)
+{
+    if (!g.hidden_as.empty())
+        throw bad_request("STARGIFT_INVALID");
+    if (g.total > 0 && g.remaining == 0)
+        throw bad_request("STARGIFT_USAGE_LIMITED");
+    if (g.most_for_one > 0 && g.left_for(b.id) <= 0)
+        throw bad_request("STARGIFT_USER_USAGE_LIMITED");
+}
+
+} // namespace
+
+std::int64_t gift::left_for(std::int64_t bot) const
+{
+    const auto at = bought.find(bot);
+    return most_for_one - (at == bought.end() ? 0 : at->second);
+}
+
+bool gift::is_listed_for(std::int64_t bot) const
+{
+    return hidden_as.empty() && (total == 0 || remaining > 0) && (most_for_one == 0 || left_for(bot) > 0);
+}
+
+std::vector<gift> usual_gifts()
+{
+    return {{"5170145012310081615", "💝", 15}, {"5170233102089322756", "⭐", 15},
+        {"5170250947678437525", "🎁", 25}, {"5168043875654172773", "🏆", 100},
+        {"5170521118301225164", "💎", 100}, {"5922558454332916696", "🎓", 50, 25, 5000, 1204}};
+}
+
+const channel* messenger::find_channel(const std::string& name) const
+{
+    const auto at = std::ranges::find_if(channels, [&](const channel& c) {
+        return name == std::to_string(c.id) || base::lowered(name) == "@" + base::lowered(c.username);
+    });
+    return at == channels.end() ? nullptr : &*at;
+}
+
+void messenger::check_receiver(bot& b, const bought_gift& order)
+{
+    if (order.receiver < 0) {
+        if (!find_channel(std::to_string(order.receiver))->bots.contains(b.id))
+            throw forbidden("bot is not a member of the channel chat");
+        if (order.gift.total > 0)
+            throw bad_request("STARGIFT_PEER_INVALID");
+        return;
+    }
+    const auto* const person = find_account(order.receiver);
+    if (person == nullptr || person->is_bot || person->is_deactivated)
+        throw bad_request("user not found");
+    const auto is_shared = [&](const auto& entry) {
+        return entry.second.people.contains(person->id) && entry.second.standing.contains(b.id);
+    };
+    if (find_chat(person->id, b) == nullptr && std::ranges::none_of(groups_, is_shared))
+        throw bad_request("Have no access to the gift receiver");
+    if (person->gifts == "declined")
+        throw bad_request("USER_DISALLOWED_STARGIFTS");
+    if (person->gifts == "unavailable")
+        throw bad_request("USER_GIFT_UNAVAILABLE");
+}
+
+void messenger::send_gift(bot& b, const std::string& gift_id, bought_gift order)
+{
+    const auto offered = std::ranges::find(gifts, gift_id, &gift::id);
+    if (offered == gifts.end())
+        throw bad_request("STARGIFT_INVALID");
+    order.gift = *offered;
+    order.gift.stars = offered->stars_at_purchase.value_or(offered->stars);
+    check_receiver(b, order);
+    check_stock(*offered, b);
+    if (measure(order.text.plain)->code_points > longest_gift_text)
+        throw bad_request("MESSAGE_TOO_LONG");
+    if (order.pays_for_upgrade && offered->upgrade_stars == 0)
+        throw bad_request("STARGIFT_UPGRADE_UNAVAILABLE");
+    if (b.balance() < order.stars())
+        throw bad_request("BALANCE_TOO_LOW");
+
+    offered->stars = order.gift.stars;
+    offered->stars_at_purchase.reset();
+    offered->remaining -= offered->total > 0 ? 1 : 0;
+    ++offered->bought[b.id];
+    order.transaction = "stx" + base::to_hex(base::random_bytes(16));
+    const auto bought = std::make_shared<const bought_gift>(std::move(order));
+    b.stars.push_back({{}, bought->receiver, now(), bought});
+    if (bought->receiver < 0)
+        return;
+    message m;
+    m.from = b.id;
+    m.gift = bought;
+    add_message(chat_with(accounts_.at(bought->receiver), b), &b, std::move(m));
+}
+
+} // namespace coursegate::sandbox::telegram

@@ -1,0 +1,114 @@
+// Steers Telegram's gifts: the catalogue, channels and bots' balances, and shows what bots have bought.
+#include "handlers/control/routes.hpp"
+#include "handlers/control/telegram_call.hpp"
+
+#include "coursegate/base/encoding.hpp"
+#include "domain/text.hpp"
+
+#include <algorithm>
+
+namespace coursegate::sandbox {
+
+using json = nlohmann::ordered_json;
+
+namespace {
+
+constexpr std::int64_t most_of_a_gift = 1'000'000'000; // Stars, or pieces
+constexpr std::int64_t first_channel = -1'003'000'000'001;
+
+json gift_line(const telegram::gift& g)
+{
+    return {{"gift", g.id}, {"emoji", g.emoji}, {"stars", g.stars}, {"total", g.total},
+        {"remaining", g.remaining}, {"most_for_one", g.most_for_one}, {"hidden_as", g.hidden_as}};
+}
+
+http::response show_gifts(world& w, const http::request& r)
+{
+    const auto& b = bot_of(w, query_number(r, "bot"));
+    auto gifts = json::array(), sent = json::array();
+    for (const auto& g : w.messenger.gifts)
+        gifts.push_back(gift_line(g));
+    std::int64_t spent = 0;
+    for (const auto& t : b.stars) {
+        if (!t.gift)
+            continue;
+        spent += t.gift->stars();
+        sent.push_back(json{{"transaction", t.gift->transaction}, {"to", t.person}, {"gift", t.gift->gift.id},
+            {"stars", t.gift->stars()}, {"text", t.gift->text.plain}, {"at", base::to_iso8601(t.at)}});
+    }
+    return answer(json{{"gifts", gifts}, {"balance", b.balance()}, {"spent", spent}, {"sent", sent},
+        {"late_calls", b.late_calls.size()}});
+}
+
+// Adds a gift, or changes the fields that are given.
+http::response put_gift(world& w, const http::request& r)
+{
+    const auto& id = r.path_parameters.at("gift");
+    if (!to_integer(id))
+        throw bad_field("gift", "a number is expected");
+    auto& all = w.messenger.gifts;
+    const auto known = std::ranges::find(all, id, &telegram::gift::id);
+    auto g = known == all.end() ? telegram::gift{id, "🎁", 15} : *known;
+    fields f(r.body);
+    g.emoji = f.text("emoji").value_or(g.emoji);
+    g.stars = f.integer("stars", 1, most_of_a_gift).value_or(g.stars);
+    g.stars_at_purchase = f.integer("stars_at_purchase", 1, most_of_a_gift);
+    g.upgrade_stars = f.integer("upgrade_stars", 0, most_of_a_gift).value_or(g.upgrade_stars);
+    if (const auto total = f.integer("total", 0, most_of_a_gift))
+        g.total = g.remaining = *total;
+    g.remaining = f.integer("remaining", 0, g.total).value_or(g.remaining);
+    g.most_for_one = f.integer("most_for_one", 0, most_of_a_gift).value_or(g.most_for_one);
+    g.hidden_as = f.text("hidden_as").value_or(g.hidden_as);
+    static constexpr std::string_view filters[]{"", "auction", "premium", "locked", "withdrawn"};
+    if (std::ranges::find(filters, g.hidden_as) == std::end(filters))
+        throw bad_field("hidden_as", "auction, premium, locked, withdrawn or an empty text is expected");
+    if (const auto encoded = f.text("animation")) {
+        const auto bytes = base::from_base64(*encoded);
+        if (!bytes)
+            throw bad_field("animation", "base64 is expected");
+        g.animation = *bytes;
+    }
+    g.animation_path = f.text("animation_path").value_or(g.animation_path);
+    f.finish();
+    return answer(gift_line(known == all.end() ? all.emplace_back(g) : *known = g));
+}
+
+http::response put_balance(world& w, const http::request& r)
+{
+    fields f(r.body);
+    auto& b = bot_of(w, f);
+    const auto stars = f.required_integer("stars", -most_of_a_gift, most_of_a_gift);
+    f.finish();
+    b.granted_stars += stars - b.balance();
+    return answer(json{{"bot", b.id}, {"stars", b.balance()}});
+}
+
+http::response add_channel(world& w, const http::request& r)
+{
+    fields f(r.body);
+    auto& all = w.messenger.channels;
+    telegram::channel c{first_channel - static_cast<std::int64_t>(all.size()), f.required_text("username")};
+    const auto& b = bot_of(w, f);
+    if (f.flag("has_bot").value_or(true))
+        c.bots.insert(b.id);
+    f.finish();
+    if (w.messenger.find_channel("@" + c.username) != nullptr)
+        throw conflict("username", "there is such a channel");
+    all.push_back(c);
+    return answer(json{{"chat", c.id}, {"username", c.username}}, 201);
+}
+
+} // namespace
+
+std::vector<http::route> gift_routes(world& w)
+{
+    static const std::vector<control_route> all{
+        {"GET", "telegram/gifts", show_gifts},
+        {"PUT", "telegram/gifts/{gift}", put_gift},
+        {"PUT", "telegram/balance", put_balance},
+        {"POST", "telegram/channels", add_channel},
+    };
+    return control_routes(w, all);
+}
+
+} // namespace coursegate::sandbox
