@@ -1,5 +1,7 @@
 #include "coursegate/http/gzip.hpp"
 
+#include "inflate.hpp"
+
 #include <zlib.h>
 
 #include <new>
@@ -22,6 +24,15 @@ std::string gzip(std::string_view body, gzip_for whom)
     deflate(&z, Z_FINISH); // `out` is large enough for a single call
     out.resize(z.total_out);
     deflateEnd(&z);
+    return out;
+}
+
+std::optional<std::string> gunzip(std::string_view packed, std::size_t most)
+{
+    inflate stream;
+    std::string out;
+    if (packed.empty() || stream.feed(packed, out, most) != inflate::outcome::ok || !stream.is_whole())
+        return std::nullopt;
     return out;
 }
 

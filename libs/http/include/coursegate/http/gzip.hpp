@@ -1,6 +1,8 @@
 // gzip compression of HTTP bodies.
 #pragma once
 
+#include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -14,6 +16,9 @@ enum class gzip_for
 
 // Compresses `body` for Content-Encoding: gzip.
 std::string gzip(std::string_view body, gzip_for whom = gzip_for::many);
+
+// Unpacks an untrusted gzip file. nullopt: it is broken or cut, or would exceed `most` bytes.
+std::optional<std::string> gunzip(std::string_view packed, std::size_t most);
 
 // True if this Accept-Encoding allows gzip.
 bool reads_gzip(std::string_view accept_encoding);
