@@ -20,6 +20,10 @@ constexpr db::statement select_own_bot{"billing.find_own_bot", R"(
     where s.is_ours and not s.is_others -- last those that no settings have any more
     order by b.named_at < now() - interval '25 minutes', b.courses = '{}', b.name limit 1)"};
 
+constexpr db::statement select_gift_stars{"billing.stars_spent_on_gifts", R"(
+    select coalesce(sum(stars), 0)::bigint as stars from telegram.v_gift_calls
+    where bot = $1 and asked_at >= $2 and state = 'done')"};
+
 constexpr db::statement select_star_invoice{
     "billing.find_star_invoice", "select link, refusal from telegram.v_star_invoices where payment_id = $1"};
 
@@ -58,6 +62,11 @@ std::optional<std::string> own_bot(db::transaction& tx, const base::uuid& seller
 {
     const auto rows = tx.exec(select_own_bot, seller_id);
     return rows.empty() ? std::nullopt : std::optional(db::get<std::string>(rows[0], "name"));
+}
+
+std::int64_t stars_spent_on_gifts(db::transaction& tx, const std::string& bot, base::time_point since)
+{
+    return db::get<std::int64_t>(tx.exec(select_gift_stars, bot, since)[0], "stars");
 }
 
 std::optional<star_invoice> find_star_invoice(db::transaction& tx, const base::uuid& payment_id)

@@ -20,6 +20,8 @@ namespace coursegate::billing {
 // The bot that serves this seller's courses and no other seller's. That matters because Stars stay with the
 // bot that took them.
 std::optional<std::string> own_bot(db::transaction& tx, const base::uuid& seller_id);
+// The Stars that this bot has spent on gifts from `since` on. The ledger does not have them: it books orders.
+std::int64_t stars_spent_on_gifts(db::transaction& tx, const std::string& bot, base::time_point since);
 
 struct star_invoice
 {

@@ -106,6 +106,28 @@ bool has(const std::string& page, std::string_view text)
 
 } // namespace
 
+TEST_CASE("the sum of Stars says what the seller's bot has spent on gifts", "[seller][gifts]")
+{
+    back_office o;
+    o.sql(
+        "insert into telegram.bots (name, bot_id, username) values ('main', 1, 'school_bot');"
+        "insert into billing.prices (product_id, currency, amount) select product_id, 'XTR', 250 from billing.products;"
+        "insert into telegram.gift_calls (purchase_id, bot, gift_id, stars, message, state, asked_at)"
+        " select gen_random_uuid(), bot, '7', 37, '', state, now()"
+        " from (values ('main', 'done'), ('main', 'done'), ('main', 'refused'), ('other', 'done')) c (bot, state)");
+    o.connect("stars", {{"receipts", "nobody"}}, "");
+    const auto order = o.order(currency::stars);
+    const auto payment = base::to_string(o.want(order, "stars").payment_id);
+    o.sql("insert into telegram.star_invoices values ('" + payment +
+          "', 'https://t.me/$x', '');"
+          "insert into telegram.star_payments values ('c', 'main', 7, '" +
+          payment + "', 250, now())");
+    o.until([&] { return o.state(order) == "paid"; });
+    const auto page = o.shown(o.author, "?currency=XTR");
+    REQUIRE(has(page, "spent by the bot on gifts"));
+    CHECK(has(page.substr(page.find("spent by the bot on gifts") - 30, 30), "74"));
+}
+
 TEST_CASE(
     "what one person bought in two accounts is shown to the seller, and goes back by one button", "[seller]")
 {

@@ -11,6 +11,7 @@
 #include "storage/refunds.hpp"
 #include "storage/sale_notices.hpp"
 #include "storage/sales.hpp"
+#include "storage/star_charges.hpp"
 
 #include "coursegate/site/days.hpp"
 #include "coursegate/site/reading.hpp"
@@ -33,6 +34,7 @@ struct overview
     std::vector<currency> currencies;
     currency in = currency::rub;
     sales month;
+    std::int64_t spent_on_gifts = 0; // in the month, by the seller's bot; 0 unless `in` is Stars
     billing::funnel funnel;
     std::vector<product> products;
     std::vector<seller_account> accounts;
@@ -62,6 +64,8 @@ overview read_overview(db::transaction& tx, const visitor& who, const std::optio
     else if (!out.currencies.empty())
         out.in = out.currencies.front();
     out.month = sales_of(tx, id, out.in, days);
+    if (const auto bot = out.in == currency::stars ? own_bot(tx, id) : std::nullopt)
+        out.spent_on_gifts = stars_spent_on_gifts(tx, *bot, days.front());
     out.funnel = funnel_of(tx, id, days.front());
     out.products = products_of(tx, id);
     out.accounts = accounts_of(tx, id);
@@ -223,6 +227,8 @@ struct overview_writer : shop_words
         const auto span = "&from=" + site::date_of(days.front(), seen_by);
         data["earned"] = sum_of(o.month.earned);
         data["earned_path"] = entries_path("sales", span);
+        if (o.spent_on_gifts > 0)
+            data["spent_on_gifts"] = sum_of(o.spent_on_gifts);
         if (o.month.orders > 0)
             data["average"] = sum_of(o.month.sold / o.month.orders);
         data["orders"] = plural(say("{n} paid order"), say("{n} paid orders"), o.month.orders);
