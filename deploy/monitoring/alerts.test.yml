@@ -153,6 +153,15 @@ tests:
         expr: *ringing
         exp_samples: [{labels: '{alertname="LedgerNotZero"}', value: 1}, {labels: '{alertname="PaymentsUnsettled"}', value: 1}]
 
+  - name: a gift is unknown for a quarter of an hour, and then another for longer
+    interval: 1m
+    input_series:
+      - {series: 'coursegate_gifts_unknown', values: '1x15 0x3 1x30'}
+    promql_expr_test:
+      - {eval_time: 15m, expr: *ringing}
+      - {eval_time: 35m, expr: *ringing}
+      - {eval_time: 42m, expr: *ringing, exp_samples: [{labels: '{alertname="GiftsUnknown"}', value: 1}]}
+
   - name: a container that dies has no address any more, a program that dies keeps it
     interval: 1m
     input_series:

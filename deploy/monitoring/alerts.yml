@@ -102,6 +102,13 @@ groups:
         annotations:
           summary: What became of a payment is not known since {{ $value | humanizeDuration }}
           runbook: docs/runbook.md#paymentsunsettled
+      - alert: GiftsUnknown # the list of transactions settles a gift within 15 minutes
+        expr: max(coursegate_gifts_unknown) > 0
+        for: 20m
+        labels: {severity: ticket}
+        annotations:
+          summary: It is not known whether {{ $value }} gifts in Telegram were paid for
+          runbook: docs/runbook.md#giftsunknown
 
   - name: daemons
     rules:

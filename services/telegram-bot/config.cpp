@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cctype>
 #include <charconv>
+#include <cmath>
 
 namespace coursegate::telegram_bot {
 namespace {
@@ -117,6 +118,11 @@ config read_config(runtime::environment& env)
     out.limits.group_per_minute = env.number("TELEGRAM_GROUP_MESSAGES_PER_MINUTE",
         "messages to one group per minute; 0: no limit of its own", 0, 1'000'000,
         out.limits.group_per_minute);
+    out.gifts_poll = std::chrono::milliseconds(std::lround(
+        1000 * env.number("GIFTS_POLL_SECONDS",
+                   "seconds between two readings of each bot's gifts and balance", 0.1, 120, 60)));
+    out.gift_stars_a_day = env.integer("GIFTS_STARS_A_DAY",
+        "most Stars that one bot spends on gifts in a day, whatever authors set", 0, 10'000'000, 500);
 
     out.site = env.url("APP_URL", "public address of the site, for links and the Mini App", "");
     // Telegram opens Mini Apps only over https; the local sandbox also opens them over http.

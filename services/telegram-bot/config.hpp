@@ -10,6 +10,8 @@
 #include "coursegate/runtime/environment.hpp"
 #include "coursegate/site/inner_server.hpp"
 
+#include <chrono>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
@@ -25,6 +27,8 @@ struct config
     std::map<std::string, std::string> webhooks; // by the bot's name; those without one are polled
     int webhook_port = 0;
     telegram_bot::limits limits;
+    std::chrono::milliseconds gifts_poll{60'000};
+    std::int64_t gift_stars_a_day = 0;
     std::string site; // APP_URL
     std::string stepik_url;
     bool has_mini_app = false;

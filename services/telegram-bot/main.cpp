@@ -18,9 +18,12 @@
 #include "handlers/routes.hpp"
 #include "handlers/staff/incidents.hpp"
 #include "handlers/stars/checkout.hpp"
+#include "handlers/stars/gift_lists.hpp"
+#include "handlers/stars/gifts.hpp"
 #include "handlers/stars/invoices.hpp"
 #include "handlers/students/checks.hpp"
 #include "handlers/students/commands.hpp"
+#include "storage/gift_calls.hpp"
 #include "storage/people.hpp"
 
 #include "coursegate/courses/trail.hpp"
@@ -139,7 +142,11 @@ void subscribe_and_schedule(runtime::slice_daemon& daemon, tools& with, telegram
         forget_reader(tx, user_id);
         forget_who_left(tx, user_id);
     };
-    runtime::follow_accounts(daemon, {.join = join_readers, .forget = forget, .changed = greet});
+    const auto join = [](db::transaction& tx, const base::uuid& from, const base::uuid& to) {
+        join_readers(tx, from, to);
+        join_gift_receivers(tx, from, to);
+    };
+    runtime::follow_accounts(daemon, {.join = join, .forget = forget, .changed = greet});
     daemon.subscriptions().on<events::stars_invoice_wanted>("telegram-bot.stars",
         "telegram_bot.on_stars_invoice_wanted", on_stars_invoice_wanted{with, paying_telegram});
     daemon.subscriptions().on<events::stars_refund_wanted>("telegram-bot.stars",
@@ -153,6 +160,17 @@ void subscribe_and_schedule(runtime::slice_daemon& daemon, tools& with, telegram
     daemon.every(1min, "send_automatic_letters", [&with] { return send_automatic_letters(with); });
     daemon.every(10min, "look_after_bots", [&with] { return look_after_bots(with); });
     daemon.every(1h, "put_away", [&with] { return put_away(with); });
+}
+
+// `giver` lives as long as the daemon runs.
+void schedule_gifts(runtime::slice_daemon& daemon, const gift_tools& giver, std::chrono::milliseconds poll)
+{
+    using namespace std::chrono_literals;
+    daemon.subscriptions().on<events::gift_wanted>(
+        "telegram-bot.gifts", "telegram_bot.on_gift_wanted", on_gift_wanted{giver});
+    daemon.every(5s, "look_after_gifts", [&giver] { return look_after_gifts(giver); });
+    daemon.every(1min, "look_for_late_gifts", [&giver] { return look_for_late_gifts(giver); });
+    daemon.every(poll, "read_gift_lists", [&giver] { return read_gift_lists(giver.with, giver.telegram); });
 }
 
 } // namespace
@@ -212,6 +230,8 @@ try {
     broadcaster broadcasts{daemon.executor(), with};
     notice_sender notices{daemon.executor(), with, cfg.mail};
     subscribe_and_schedule(daemon, with, paying_telegram);
+    const gift_tools giver{with, paying_telegram, cfg.gift_stars_a_day};
+    schedule_gifts(daemon, giver, cfg.gifts_poll);
     const site::pages pages;
     const letter_context letters{with, pages};
     site::inner_server behind_gateway{daemon, cfg.inner, pages, site_routes(letters)};

@@ -54,4 +54,19 @@ async::task<base::result<telegram_answer>> telegram_client::call(
     co_return out;
 }
 
+async::task<base::result<std::string>> telegram_client::download(
+    std::string bot, std::string path, std::size_t most)
+{
+    http::client_request request;
+    request.url = url_ + "/file/bot" + tokens_.at(bot).expose() + "/" + path;
+    request.max_response_bytes = most;
+    request.accept_gzip = false;
+    auto heard = co_await web_.send(std::move(request));
+    if (!heard)
+        co_return heard.error();
+    if (heard->status != 200)
+        co_return base::fail(http::errc::bad_answer, "HTTP " + std::to_string(heard->status));
+    co_return std::move(heard->body);
+}
+
 } // namespace coursegate::telegram_bot

@@ -6,6 +6,7 @@
 #include "coursegate/http/client.hpp"
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -39,6 +40,10 @@ public:
     // only Telegram can say that a call had no effect.
     async::task<base::result<telegram_answer>> call(std::string bot, std::string method, std::string body,
         std::chrono::milliseconds deadline = std::chrono::seconds(10));
+
+    // The bytes of a file at `path`, as getFile names it; the caller has checked the path. Errors: http::errc,
+    // too_large beyond `most` bytes, bad_answer for another status than 200.
+    async::task<base::result<std::string>> download(std::string bot, std::string path, std::size_t most);
 
 private:
     http::client& web_;

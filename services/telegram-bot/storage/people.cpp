@@ -82,6 +82,13 @@ constexpr db::statement delete_names{"telegram.forget_names_of_who_left", R"(
     delete from telegram_users p using accounts.v_left_chats l
     where p.telegram_id = l.telegram_id and p.changed_at <= l.left_at)"};
 
+// The call itself stays: it accounts for Stars. A gift that still waits is refused for want of a receiver.
+constexpr db::statement update_gift_receivers{"telegram.forget_gift_receivers", R"(
+    update gift_calls c set user_id = null, message = ''
+    where user_id is not null and ($1::uuid is null or user_id = $1)
+      and not exists (select from accounts.v_students s where s.user_id = c.user_id))",
+    false};
+
 // Every message to a person advances their chat's paced_until, so that column shows the last contact.
 constexpr db::statement delete_strangers{"telegram.forget_strangers", R"(
     delete from telegram_users p where changed_at < now() - interval '30 days'
@@ -176,6 +183,7 @@ void forget_who_left(db::transaction& tx, const std::optional<base::uuid>& only)
         for (const auto& statement : {delete_openings, delete_wanted, delete_unasked, delete_notices,
                  delete_letters, delete_listeners})
             tx.exec(statement, left);
+    tx.exec(update_gift_receivers, only);
     for (const auto& statement : {delete_messages, delete_dialogues, delete_names})
         tx.exec(statement);
 }

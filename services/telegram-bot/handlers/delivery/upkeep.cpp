@@ -2,6 +2,8 @@
 
 #include "storage/bots.hpp"
 #include "storage/checks.hpp"
+#include "storage/gift_calls.hpp"
+#include "storage/gift_lists.hpp"
 #include "storage/outgoing.hpp"
 #include "storage/people.hpp"
 #include "storage/updates.hpp"
@@ -22,6 +24,8 @@ async::task<void> put_away(tools& with)
         forget_checks(tx);
         forget_who_left(tx);
         forget_strangers(tx);
+        stop_awaiting_gifts(tx);
+        forget_old_gift_lists(tx);
     };
     co_await with.db.transact(people);
 }

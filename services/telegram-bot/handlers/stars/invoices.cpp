@@ -1,5 +1,6 @@
 #include "handlers/stars/invoices.hpp"
 
+#include "clients/star_calls.hpp"
 #include "handlers/conversation/wording.hpp"
 #include "storage/shop.hpp"
 #include "storage/stars.hpp"
@@ -19,7 +20,6 @@ namespace {
 using nlohmann::json;
 
 constexpr std::size_t title_of_invoice = 32, description_of_invoice = 255; // characters
-constexpr int payments_in_a_page = 100;
 
 // Returns a verdict to retry if Telegram or the network failed, so that nothing was decided.
 std::optional<events::verdict> is_to_be_repeated(const base::result<telegram_answer>& heard)
@@ -80,14 +80,12 @@ async::task<bool> read_star_page(tools& with, telegram_client& telegram, std::st
     const auto from = co_await with.db.read_once(position);
     if (!from)
         co_return false;
-    const json parameters{{"offset", *from}, {"limit", payments_in_a_page}};
-    const auto heard = co_await telegram.call(bot, "getStarTransactions", parameters.dump());
-    if (!heard || !heard->ok) {
-        log::warning("the payments of a bot can't be read",
-            {{"bot", bot}, {"error", heard ? heard->description : heard.error().detail}});
+    const auto page = co_await star_transactions(telegram, bot, *from);
+    if (!page) {
+        log::warning("the payments of a bot can't be read", {{"bot", bot}, {"error", page.error().why}});
         co_return false;
     }
-    const auto all = json::parse(heard->body).at("result").at("transactions");
+    const auto& all = *page;
     std::vector<listed_transaction> found;
     for (const auto& one : all)
         if (auto l = read_listed(bot, one))
@@ -101,7 +99,7 @@ async::task<bool> read_star_page(tools& with, telegram_client& telegram, std::st
                 note_returned(tx, l.payment.charge_id);
             else
                 add_star_payment(tx, l.payment);
-        return count == payments_in_a_page;
+        return count == transactions_in_a_page;
     };
     co_return co_await with.db.transact(body);
 }

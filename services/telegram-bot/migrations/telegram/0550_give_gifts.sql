@@ -4,10 +4,17 @@
 
 -- The last reading of a bot's catalogue and balance. A failed read is null.
 create table gift_lists (
-    bot     text primary key references bots on delete cascade,
+    bot     text primary key,
     gifts   jsonb,
     balance bigint,
     read_at timestamptz not null -- when the reading began
+);
+
+-- How far gifts were looked for in a bot's list of transactions. bots.stars_read can't serve: the previous version moves
+-- that cursor past gifts. The row is locked while a call is begun or settled.
+create table gift_cursors (
+    bot_id bigint primary key, -- Telegram's
+    passed integer not null
 );
 
 create table gift_calls (
@@ -17,7 +24,7 @@ create table gift_calls (
     channel        text,
     gift_id        text not null,
     stars          bigint not null check (stars > 0), -- the expected price, then the price in the transaction
-    message        text not null,                    -- emptied once the call is settled
+    message        text not null,                    -- emptied once Telegram has answered
     state          text not null default 'waiting'
         check (state in ('waiting', 'asked', 'unknown', 'done', 'refused', 'not_done')),
     reason         text not null default '',         -- events::gift_reason
@@ -29,7 +36,7 @@ create table gift_calls (
     asked_at       timestamptz,                      -- committed before the call
     settled_at     timestamptz,
     transaction_id text,
-    unique (bot, transaction_id)
+    unique (bot_id, transaction_id)
 );
 create unique index gift_calls_one_at_a_time on gift_calls (bot) where state = 'asked';
 -- Two such calls could not be told apart in the list of transactions.
@@ -75,3 +82,20 @@ create view v_gift_stickers as
 
 -- The people whom a bot has met, so that it can send them a gift. Join accounts.v_students by telegram_id.
 create view v_met_people as select bot, chat_id as telegram_id from chats where not is_group and gone_at is null;
+
+create or replace view v_personal_data as
+    select user_id, jsonb_build_object('letter', subject, 'course_id', course_id, 'written_at', started_at,
+        'outcome', outcome) as data, null::bigint[] as courses
+    from v_broadcast_recipients
+    union all
+    select user_id, jsonb_build_object('gift_in_telegram', gift_id, 'wanted_at', wanted_at, 'outcome', state), null
+    from gift_calls where user_id is not null;
+
+-- An unknown outcome is settled after 15 minutes at the latest, unless the list of transactions can't be read.
+create or replace view v_faults as
+    select 'letters' as kind, null as course_id, null as user_id, min(created_at) as since, count(*) as n, null as people,
+           max(problem) as detail, null as reasons
+    from mail_queue where state = 'waiting' and problem <> '' having count(*) > 0
+    union all
+    select 'gifts_unknown', null, null, min(asked_at), count(*), null, null, null
+    from gift_calls where state = 'unknown' and asked_at < now() - interval '20 minutes' having count(*) > 0;

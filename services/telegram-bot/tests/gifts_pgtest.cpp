@@ -1,0 +1,204 @@
+#include "handlers/stars/gift_lists.hpp"
+#include "handlers/stars/gifts.hpp"
+#include "handlers/stars/invoices.hpp"
+#include "playground.hpp"
+#include "storage/people.hpp"
+
+#include "coursegate/http/gzip.hpp"
+
+#include <boost/asio/experimental/awaitable_operators.hpp>
+
+using namespace coursegate;
+using namespace coursegate::telegram_bot;
+using namespace coursegate::telegram_bot::test;
+
+namespace {
+
+// Ann and Bob have met the bot, Joe has not. The bot has 1,000 Stars, and the gift "7" costs 15.
+struct gift_stall : playground
+{
+    gift_stall()
+        : first(add({.polls = false, .handles = false})), second(add({.polls = false, .handles = false}))
+    {
+        sql("insert into accounts.users (id, email, telegram_id, telegram_proved_at)"
+            " select gen_random_uuid(), n || '@example.org', 7000000000 + n, now() from generate_series(1, 3) n");
+        for (const auto who : {ann, bob})
+            send(who, "/start");
+        control("PUT", "telegram/balance", {{"stars", 1000}});
+        offer("7", {{"stars", 15}});
+        testkit::run(loop, [this] { return first.pool.start(); });
+        testkit::run(loop, [this] { return second.pool.start(); });
+    }
+    ~gift_stall()
+    {
+        testkit::run(loop, [this] { return first.pool.stop(); });
+        testkit::run(loop, [this] { return second.pool.stop(); });
+    }
+
+    void offer(const std::string& id, const json& fields) { control("PUT", "telegram/gifts/" + id, fields); }
+    void fail_once(const std::string& kind, const std::string& method = "sendGift")
+    {
+        control("POST", "faults",
+            {{"target", "telegram"}, {"kind", kind}, {"path", "/" + method}, {"count", 1}, {"millis", 1000}});
+    }
+    events::gift_wanted wish(std::int64_t who, const std::string& gift = "7")
+    {
+        const auto user = one("select id from accounts.users where telegram_id = " + std::to_string(who));
+        return {
+            base::new_uuid(), "main", base::parse_uuid(user).value(), std::nullopt, gift, 15, "Well done"};
+    }
+    // Both instances hear the event at once. Returns the call's state and reason.
+    std::string give(const events::gift_wanted& e)
+    {
+        using namespace boost::asio::experimental::awaitable_operators;
+        const gift_tools a{first.with, first.telegram, ceiling}, b{second.with, second.telegram, ceiling};
+        const on_gift_wanted on_a{a}, on_b{b};
+        events::message_context context;
+        testkit::run(loop, [&] { return on_a(e, context) && on_b(e, context); });
+        return state(e);
+    }
+    std::string state(const events::gift_wanted& e)
+    {
+        return one("select trim(state || ' ' || reason) from telegram.v_gift_calls where purchase_id = '" +
+                   base::to_string(e.purchase_id) + "'");
+    }
+    void tick(const std::string& later = "0")
+    {
+        sql("update telegram.gift_calls set asked_at = asked_at - interval '" + later +
+            "', not_before = now()");
+        const gift_tools giver{first.with, first.telegram, ceiling};
+        testkit::run(loop, [&] { return look_after_gifts(giver); });
+    }
+    void read_lists()
+    {
+        testkit::run(loop, [this] { return read_gift_lists(first.with, first.telegram); });
+    }
+    std::int64_t told(const std::string& type)
+    {
+        return number("select count(*) from telegram.outbox where type = '" + type + "'");
+    }
+    json spent() { return control("GET", "telegram/gifts")["spent"]; }
+
+    instance &first, &second;
+    std::int64_t ceiling = 500;
+};
+
+} // namespace
+
+TEST_CASE("a gift is paid for once, and an unknown outcome is settled by the list of transactions", "[gifts]")
+{
+    gift_stall s;
+    const auto plain = s.wish(ann), lost = s.wish(ann), behind = s.wish(ann), late = s.wish(bob);
+    CHECK(s.give(plain) == "done");
+    CHECK(s.give(plain) == "done");
+    CHECK(s.told("gift_answered") == 1);
+
+    // The transaction of the first gift must not settle the second.
+    s.fail_once("drop");
+    CHECK(s.give(lost) == "unknown unknown");
+    CHECK(s.give(lost) == "unknown unknown");
+    CHECK(s.give(behind) == "waiting");
+    s.fail_once("drop_late");
+    CHECK(s.give(late) == "unknown unknown");
+    CHECK(testkit::eventually(10s, [&] { return s.tick(), s.state(late) == "done"; }));
+    s.tick("14 min");
+    s.fail_once("status_500", "getStarTransactions");
+    s.tick("7 min");
+    CHECK(s.state(lost) == "unknown unknown");
+    CHECK(s.one("select n from telegram.v_faults where kind = 'gifts_unknown'") == "1");
+    s.tick();
+    CHECK(s.state(lost) == "not_done unknown");
+    CHECK(s.state(behind) == "done");
+
+    const auto dearer = s.wish(bob), hasty = s.wish(bob), died = s.wish(ann);
+    s.offer("7", {{"stars_at_purchase", 20}});
+    s.fail_once("drop_after");
+    CHECK(s.give(dearer) == "unknown unknown");
+    s.offer("7", {{"stars", 15}});
+    s.tick();
+    CHECK(s.state(dearer) == "done");
+    s.fail_once("status_429");
+    CHECK(s.give(hasty) == "waiting");
+    CHECK(s.give(died) == "waiting");
+    s.sql(
+        "update telegram.gift_calls set state = 'asked', asked_at = now(), bot_id = 8090000001, chat_id = 7000000001"
+        " where purchase_id = '" +
+        base::to_string(died.purchase_id) + "'");
+    s.tick();
+    CHECK(s.state(hasty) == "waiting"); // one call at a time
+    s.tick("16 s");
+    CHECK(s.state(died) == "unknown unknown");
+    CHECK(s.state(hasty) == "done");
+    s.tick();
+    CHECK(s.spent() == 80);
+    CHECK(s.one("select sum(stars) || ' ' || count(distinct transaction_id) from telegram.gift_calls"
+                " where state = 'done'") == "80 5");
+
+    // Billing's reader passes over gifts.
+    s.sql("update telegram.bots set stars_read = 0");
+    testkit::run(s.loop, [&] { return read_star_lists(s.first.with, s.first.telegram); });
+    CHECK(s.number("select stars_read from telegram.bots") == 5);
+    CHECK(s.told("stars_paid") + s.told("stars_answered") == 0);
+
+    CHECK(s.number("select count(*) from telegram.v_personal_data") == 7);
+    s.sql("delete from accounts.users where telegram_id = 7000000002");
+    db::session(s.settings_as("telegram-bot")).transact([](db::transaction& tx) { forget_who_left(tx); });
+    CHECK(s.number("select count(*) from telegram.v_personal_data") == 4);
+    CHECK(s.number("select count(*) from telegram.gift_calls where chat_id = 7000000002 or message <> ''") ==
+          0);
+}
+
+TEST_CASE("lists, stickers and the reasons why a gift is refused", "[gifts]")
+{
+    gift_stall s;
+    s.offer("8", {{"total", 1}, {"animation", base::to_base64(http::gzip(std::string(50'000'000, ' ')))}});
+    s.offer("9", {{"animation_path", "../bot" + std::string(sandbox_token) + "/logOut"}});
+    s.read_lists();
+    s.read_lists();
+    CHECK(s.told("gift_list_changed") == 1);
+    CHECK(s.one("select gifts->7 from telegram.v_gift_lists") ==
+          R"({"emoji": "🎁", "stars": 15, "total": 1, "gift_id": "8", "remaining": 1})");
+    CHECK(s.one("select string_agg(gift_id || kind, ' ' order by gift_id) from telegram.gift_stickers"
+                " where content is null") == "8animation 9animation");
+    CHECK(
+        s.number(
+            "select count(*) from telegram.v_gift_stickers where sha256 = encode(sha256(content), 'hex')") ==
+        16);
+    CHECK(s.give(s.wish(ann, "8")) == "done");
+    CHECK(s.number("select balance from telegram.v_gift_lists") == 985);
+    s.fail_once("empty_body", "getAvailableGifts");
+    s.fail_once("status_500", "getMyStarBalance");
+    s.read_lists();
+    CHECK(
+        s.number("select count(*) from telegram.v_gift_lists where gifts is null and balance is null") == 1);
+    CHECK(s.told("gift_list_changed") == 2);
+
+    CHECK(s.give(s.wish(ann, "8")) == "refused gone");
+    s.offer("9", {{"stars", 16}});
+    CHECK(s.give(s.wish(ann, "9")) == "refused price_changed");
+    CHECK(s.one("select gifts->7->>'stars' from telegram.v_gift_lists") == "16");
+    CHECK(s.give(s.wish(joe)) == "refused never_met");
+    s.control("POST", "telegram/users", {{"user", bob}, {"gifts", "declined"}});
+    CHECK(s.give(s.wish(bob)) == "refused receiver_declines");
+    s.control("POST", "telegram/users", {{"user", bob}, {"gifts", "unavailable"}});
+    CHECK(s.give(s.wish(bob)) == "refused not_in_their_country");
+    s.control("POST", "telegram/channels", {{"username", "ours"}});
+    s.control("POST", "telegram/channels", {{"username", "theirs"}, {"has_bot", false}});
+    for (const std::string channel : {"@theirs", "@nobody", "7000000001", "@Ours"}) {
+        auto e = s.wish(ann);
+        e.channel = channel;
+        CHECK(s.give(e) == (channel == "@Ours" ? "done" : "refused not_in_channel"));
+    }
+    s.control("PUT", "telegram/balance", {{"stars", 14}});
+    CHECK(s.give(s.wish(ann)) == "refused not_enough_stars");
+    s.ceiling = 44;
+    CHECK(s.give(s.wish(ann)) == "refused over_limit");
+    auto orphan = s.wish(ann);
+    orphan.bot = "gone";
+    CHECK(s.give(orphan) == "waiting");
+    s.sql("update telegram.gift_calls set wanted_at = now() - interval '25 hours'");
+    s.tick();
+    CHECK(s.state(orphan) == "not_done not_sent");
+    CHECK(s.spent() == 30);
+    CHECK(s.number("select count(transaction_id) from telegram.gift_calls") == 2);
+}
