@@ -285,6 +285,8 @@ http::response pages::put_into_frame(
     auto frame = known_of(who);
     frame["title"] = inside.title;
     frame["content"] = inside.body;
+    frame["part_summary"] = inside.summary;
+    frame["is_unlisted"] = inside.is_unlisted;
     if (inside.is_wide)
         frame["wide"] = true;
     for (const auto& path : inside.scripts)

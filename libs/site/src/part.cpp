@@ -13,6 +13,10 @@ http::response answer_of(const page_part& p, int status)
         all["wide"] = true;
     if (!p.scripts.empty())
         all["scripts"] = p.scripts;
+    if (!p.summary.empty())
+        all["summary"] = p.summary;
+    if (p.is_unlisted)
+        all["unlisted"] = true;
     auto out = http::response::json(status, all);
     out.headers.set("Content-Type", std::string(part_type));
     return out;
@@ -27,6 +31,8 @@ std::optional<page_part> read_part(std::string_view json)
         out.body = all.at("body").get<std::string>();
         out.is_wide = all.value("wide", false);
         out.scripts = all.value("scripts", std::vector<std::string>());
+        out.summary = all.value("summary", "");
+        out.is_unlisted = all.value("unlisted", false);
         return out;
     }
     catch (const nlohmann::json::exception&) {

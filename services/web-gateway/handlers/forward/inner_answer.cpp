@@ -18,7 +18,7 @@ namespace coursegate::web_gateway {
 namespace {
 
 constexpr std::array headers_back{"Content-Type", "Content-Disposition", "Content-Language", "ETag",
-    "Last-Modified", "Cache-Control", "Location", "Retry-After", "Idempotent-Replayed"};
+    "Last-Modified", "Cache-Control", "Location", "Retry-After", "Idempotent-Replayed", "X-Robots-Tag"};
 
 constexpr std::size_t taken_whole = 256 * 1024;
 constexpr std::size_t longest_part = 4 * 1024 * 1024;

@@ -20,9 +20,11 @@ struct page_part
     bool is_wide = false; // a page of the admin area, with that area's navigation
     // Modules that the page loads, as pages::asset() names them: "/assets/<hash>.exam.js".
     std::vector<std::string> scripts{};
+    std::string summary{};    // plain text for the preview of a link (Open Graph); empty: no preview
+    bool is_unlisted = false; // not for search engines
 };
 
-// {"title": …, "body": …, "wide": true, "scripts": […]}, as part_type.
+// {"title": …, "body": …, "wide": true, "scripts": […], "summary": …, "unlisted": true}, as part_type.
 http::response answer_of(const page_part& p, int status = 200);
 
 // Returns nullopt if `json` is not a part.
