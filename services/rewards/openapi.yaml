@@ -1,9 +1,69 @@
 # The JSON API of rewards, behind web-gateway; proto-schemas/http/merge puts it beside that of the others.
 tags:
+  - name: own-certificates
+    description: A student's own certificates.
   - name: places
     description: Points and the ranking of the month in a course, without names.
 
 paths:
+  /v1/me/certificates:
+    get:
+      tags: [own-certificates]
+      operationId: listOwnCertificates
+      x-scope: me
+      summary: One's certificates, and what is missing for those that one can still get
+      responses:
+        '200':
+          description: The newest certificate is the first.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [certificates, prospects]
+                properties:
+                  certificates: {type: array, items: {$ref: '#/components/schemas/OwnCertificate'}}
+                  prospects: {type: array, items: {$ref: '#/components/schemas/CertificateProspect'}}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/me/certificates/{code}:
+    patch:
+      tags: [own-certificates]
+      operationId: changeOwnCertificate
+      x-scope: me
+      summary: Give or correct the name, and open or close the certificate's page
+      parameters:
+        - {name: code, in: path, required: true, schema: {type: string}, example: 4kX9vQ2mTz7N}
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                name: {type: string, maxLength: 100, description: 'Once the certificate is issued, its holder can correct the name once.'}
+                is_shared: {type: boolean, description: Anybody with the address can read the page and the PDF.}
+            example: {is_shared: true}
+      responses:
+        '200':
+          description: The certificate as it is now.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/OwnCertificate'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409':
+          description: The name was corrected before, or the certificate is withdrawn or not issued yet; or `idempotency_key_reused`.
+          content:
+            application/json:
+              schema: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Error'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/me/places:
     get:
       tags: [places]
@@ -121,6 +181,50 @@ paths:
 
 components:
   schemas:
+    OwnCertificate:
+      type: object
+      required: [code, design_id, state, version, is_shared, may_correct_name, withdrawn_at, withdrawn_reason, issued]
+      properties:
+        code: {type: string}
+        design_id: {type: string, format: uuid}
+        state: {type: string, enum: [earned, issued, withdrawn]}
+        version: {type: integer}
+        is_shared: {type: boolean}
+        may_correct_name: {type: boolean}
+        withdrawn_at: {type: string, format: date-time, nullable: true}
+        withdrawn_reason: {type: string, nullable: true}
+        issued:
+          type: object
+          nullable: true
+          description: The newest version; null while the certificate is only earned. The addresses answer others once `is_shared` is true.
+          required: [name, title, date, url, pdf_url, linkedin_url, jws]
+          properties:
+            name: {type: string}
+            title: {type: string}
+            date: {type: string, format: date-time}
+            url: {type: string, format: uri}
+            pdf_url: {type: string, format: uri}
+            linkedin_url: {type: string, format: uri}
+            jws: {type: string, description: The signed credential of Open Badges 3.0.}
+    CertificateProspect:
+      type: object
+      required: [design_id, title, code, exam_id, missing, courses]
+      properties:
+        design_id: {type: string, format: uuid}
+        title: {type: string}
+        code: {type: string, nullable: true, description: Null until all lessons are passed.}
+        exam_id: {type: string, format: uuid, nullable: true}
+        missing: {type: array, items: {type: string, enum: [lessons, exam, purchase, name]}}
+        courses:
+          type: array
+          items:
+            type: object
+            required: [course_id, title, passed, passable]
+            properties:
+              course_id: {type: integer, format: int64}
+              title: {type: string}
+              passed: {type: integer}
+              passable: {type: integer}
     OwnPlace:
       type: object
       required: [course_id, title, points, month_points, is_hidden, place, around, medals]

@@ -3,6 +3,7 @@
 
 #include "storage/certificates/signer.hpp"
 
+#include "coursegate/async/workers.hpp"
 #include "coursegate/base/keyring.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/inner_server.hpp"
@@ -10,6 +11,7 @@
 #include "coursegate/site/visitor.hpp"
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -24,6 +26,9 @@ struct context
     const site::pages& pages;
     std::string site_url{};              // the site's public URL
     std::int64_t gift_stars_a_day = 500; // the operator's ceiling for one bot
+    // Draws the PDFs of certificates, away from the event loop.
+    std::shared_ptr<async::workers> pdf_threads =
+        std::make_shared<async::workers>(async::workers_settings{"pdf", 1, 64, true});
 };
 
 inline signer signer_of(const context& d)

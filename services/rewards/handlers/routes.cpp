@@ -1,3 +1,4 @@
+#include "handlers/certificates/holder.hpp"
 #include "handlers/context.hpp"
 #include "handlers/places/places.hpp"
 
@@ -12,6 +13,9 @@ std::vector<site::inner_route> routes(const context& d)
         out.insert(out.end(), std::make_move_iterator(some.begin()), std::make_move_iterator(some.end()));
     };
     add(place_routes(d));
+    add(holder_page_routes(d));
+    add(public_certificate_routes(d));
+    add(holder_api_routes(d));
     return out;
 }
 

@@ -176,7 +176,8 @@ function pursue() {
   if (Date.now() < mine.until && !mine.step()) awaited ??= mine;
 }
 
-function openInvoice() {
+// An invoice, a certificate's PDF: the link that a form has asked for.
+function openAskedLink() {
   const link = main.querySelector('a[data-now]');
   link?.click();
   return link !== null;
@@ -282,8 +283,8 @@ async function send(form, pressed) {
   }
   const next = answer.headers.get('Location');
   if (next) {
-    if (await show(next) && !openInvoice() && main.querySelector('[data-waits]')) { // the bot is still making the invoice
-      waitFor(openInvoice);
+    if (await show(next) && !openAskedLink() && main.querySelector('[data-waits]')) { // the bot is still making the invoice
+      waitFor(openAskedLink);
       live.look();
     }
     return;

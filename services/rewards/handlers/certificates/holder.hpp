@@ -1,0 +1,42 @@
+// What students and strangers see of certificates: the routes, and what their handlers share.
+#pragma once
+
+#include "domain/certificates/certificate.hpp"
+#include "handlers/context.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <string>
+#include <vector>
+
+namespace coursegate::rewards {
+
+std::vector<site::inner_route> holder_page_routes(const context& d); // /certificates, sharing, the name
+std::vector<site::inner_route> public_certificate_routes(const context& d); // the page, the PDF, the check
+std::vector<site::inner_route> holder_api_routes(const context& d);         // /v1/me/certificates
+
+// The certificate that the path's {code} names. Throws site::refused (not_found) unless it is `who`'s own.
+certificate own_certificate_at(db::transaction& tx, const http::request& request, const visitor& who);
+
+// "/certificates/CODE/certificate.pdf"
+std::string certificate_pdf_path(const std::string& code);
+
+// LinkedIn's form for a new certificate, filled in.
+std::string linkedin_url(const paper& p, const std::string& site_url);
+
+// The data of own_certificate.part.html: the holder's buttons. `c` is issued or withdrawn.
+nlohmann::json holder_data(const context& d, const certificate& c, const visitor& who);
+
+// A name that was refused, for the form that comes back.
+struct refused_name
+{
+    std::string typed{};
+    std::string error{};
+};
+
+// The page of the path's {code}; 422 with a `refused_name`. Throws site::refused (not_found) alike for an
+// unknown code and for a page that is closed to `who`.
+async::task<http::response> show_certificate(
+    const context& d, http::request& request, const visitor& who, const refused_name& wrong);
+
+} // namespace coursegate::rewards

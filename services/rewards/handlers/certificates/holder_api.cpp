@@ -1,0 +1,85 @@
+// The API for what a student does at /certificates.
+#include "handlers/certificates/holder.hpp"
+#include "storage/certificates/certificates.hpp"
+#include "storage/certificates/holdings.hpp"
+
+#include "coursegate/site/idempotency.hpp"
+#include "coursegate/site/json_of.hpp"
+#include "coursegate/site/reading.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::rewards {
+namespace {
+
+nlohmann::json own_certificate_json(const context& d, const certificate& c)
+{
+    nlohmann::json out{{"code", c.code}, {"design_id", site::json_of(c.design_id)}, {"state", c.state},
+        {"version", c.version}, {"is_shared", c.shared_at.has_value()},
+        {"may_correct_name", !c.is_corrected && !c.withdrawn_at},
+        {"withdrawn_at", site::json_of(c.withdrawn_at)},
+        {"withdrawn_reason", site::json_of(c.withdrawn_reason)}, {"issued", nullptr}};
+    if (c.newest)
+        out["issued"] = {{"name", c.newest->name}, {"title", c.newest->title},
+            {"date", site::json_of(c.newest->date)}, {"url", d.site_url + certificate_path(c.code)},
+            {"pdf_url", d.site_url + certificate_pdf_path(c.code)},
+            {"linkedin_url", linkedin_url(*c.newest, d.site_url)}, {"jws", c.jws}};
+    return out;
+}
+
+nlohmann::json prospect_json(const prospect& p)
+{
+    auto courses = nlohmann::json::array();
+    for (const auto& c : p.courses)
+        courses.push_back(
+            {{"course_id", c.course_id}, {"title", c.title}, {"passed", c.passed}, {"passable", c.passable}});
+    return {{"design_id", site::json_of(p.wanted.design_id)}, {"title", p.wanted.title},
+        {"code", site::json_of(p.code)}, {"exam_id", site::json_of(p.wanted.exam_id)},
+        {"missing", names_of(p.missing)}, {"courses", courses}};
+}
+
+async::task<http::response> list_own_certificates(
+    const context& d, http::request& request, const visitor& who)
+{
+    site::query_reader(request).finish();
+    auto read = [&](db::transaction& tx) { return own_certificates_of(tx, who.user_id); };
+    const auto found = co_await d.db.snapshot(read);
+    nlohmann::json out{{"certificates", nlohmann::json::array()}, {"prospects", nlohmann::json::array()}};
+    for (const auto& c : found.held)
+        out["certificates"].push_back(own_certificate_json(d, c));
+    for (const auto& p : found.prospects)
+        out["prospects"].push_back(prospect_json(p));
+    co_return http::response::json(200, out);
+}
+
+async::task<http::response> change_own_certificate(
+    const context& d, http::request& request, const visitor& who)
+{
+    site::body_reader body(request);
+    const auto name = body.optional_text("name");
+    const auto is_shared = body.optional_flag("is_shared");
+    body.finish();
+    const auto by = who.acting(request);
+    auto change = [&](db::transaction& tx) {
+        auto c = own_certificate_at(tx, request, who);
+        if (name)
+            c = rename_certificate(tx, signer_of(d), by, renamer::holder, c.certificate_id, *name);
+        if (is_shared)
+            c = share_certificate(tx, by, c.certificate_id, *is_shared);
+        return site::json_response(200, own_certificate_json(d, c));
+    };
+    co_return co_await site::write(d.db, d.keys, request, by, change);
+}
+
+} // namespace
+
+std::vector<site::inner_route> holder_api_routes(const context& d)
+{
+    const auto by = site::with_context(d);
+    return {
+        {"GET", "/v1/me/certificates", by(list_own_certificates)},
+        {"PATCH", "/v1/me/certificates/{code}", by(change_own_certificate)},
+    };
+}
+
+} // namespace coursegate::rewards

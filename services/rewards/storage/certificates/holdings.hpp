@@ -1,0 +1,42 @@
+// What one student has, and can still get: the rows of /certificates.
+#pragma once
+
+#include "domain/certificates/certificate.hpp"
+#include "domain/certificates/design.hpp"
+#include "domain/certificates/requirements.hpp"
+
+#include "coursegate/db/pool.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::rewards {
+
+// A design whose certificate the student does not have yet.
+struct prospect
+{
+    design wanted;
+    std::vector<course_progress> courses{};
+    std::vector<requirement> missing{}; // empty: the worker is about to issue the certificate
+    std::optional<std::string> code{};  // of the earned certificate; nullopt while lessons are missing
+    std::string shop_path{};            // where to buy the certificate; empty: nobody can
+};
+
+struct own_certificates
+{
+    std::vector<certificate> held; // issued or withdrawn, the newest first
+    std::vector<prospect> prospects;
+};
+
+// The prospects are the designs that are on, and have a course in which the student is enrolled or was.
+own_certificates own_certificates_of(db::transaction& tx, const base::uuid& user_id);
+
+// Where a stranger gets into the course: the shop if the course is for buyers, else its page on Stepik.
+std::string way_into_course(db::transaction& tx, std::int64_t course_id);
+
+// The PNG of a signature; empty if there is none with this hash.
+std::string signature_png(db::transaction& tx, const std::string& sha256);
+
+} // namespace coursegate::rewards
