@@ -213,6 +213,15 @@ paths:
                         may_check: {type: boolean, description: A check may be asked for now.}
                         check: {type: string, description: 'How the last check went, or how long it takes; may be empty.'}
                         end: {type: string, description: 'Until when its videos are open, where that is within a week, or since when they are closed; else empty.'}
+                        certificate:
+                          type: object
+                          description: Only where the course leads to a certificate. `/v1/me/certificates` has the details.
+                          required: [state, sentence, action, path]
+                          properties:
+                            state: {type: string, enum: [offered, earned, issued, withdrawn]}
+                            sentence: {type: string, description: 'That it is ready, or what is missing.'}
+                            action: {type: string}
+                            path: {type: string, description: The page of the site where to do it.}
                         progress: {type: string, description: Empty while the course has no lessons.}
                         passed: {type: integer, minimum: 0}
                         passable: {type: integer, minimum: 0, description: Lessons that have tasks.}

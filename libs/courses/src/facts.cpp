@@ -22,7 +22,8 @@ namespace {
 constexpr db::statement select_students{"student.courses", R"(
     with heads as materialized (
       select c.course_id, c.title, c.state, c.default_subscription, c.contact, ends.access_until, reserved_since,
-        reserved_path, reserved_not, h.ok as reading_ok, concat_ws(' ', c.map_version, h.last_structure_at,
+        reserved_path, reserved_not, h.ok as reading_ok,
+        c.course_id in (select course_id from rewards.v_certified_courses) as is_certified, concat_ws(' ', c.map_version, h.last_structure_at,
           (select version from access.v_media_versions seen where seen.course_id = c.course_id)) as syllabus
       from catalog.v_course_heads c left join learning.v_course_health h on h.course_id = c.course_id
       left join (select distinct on (course_id) course_id, least(greatest(since, 'epoch'), '9999-12-31') as reserved_since,
@@ -39,7 +40,11 @@ constexpr db::statement select_students{"student.courses", R"(
         coalesce(e.date_joined, e.first_seen_at) as joined_at, own.access_until as own_end,
         (select request_id from accounts.v_requests where kind = 'sync' and stepik_user_id = u.stepik_user_id
             and course_id = c.course_id and requested_at > now() - interval '10 minutes'
-          order by requested_at desc limit 1) as last_check, done.*, given.*, had.*, seen.*
+          order by requested_at desc limit 1) as last_check,
+        (select array[state, code, coalesce(missing[1], ''), coalesce(exam_id::text, '')] from rewards.v_certificates
+          where user_id = u.user_id and c.course_id = any (courses)
+          order by state = 'withdrawn', state = 'earned', earned_at desc, code limit 1) as certificate,
+        done.*, given.*, had.*, seen.*
       from heads c left join learning.v_enrolments e on e.course_id = c.course_id
         and e.stepik_user_id = u.stepik_user_id and coalesce(c.course_id = any (note.courses), true)
       left join accounts.v_student_ends own on own.user_id = u.user_id and own.course_id = c.course_id
@@ -120,6 +125,10 @@ student_course read_course(const pqxx::row& r)
         out.entitlements = parse_entitlements(*all);
     if (const auto ok = db::get_optional<bool>(r, "reading_ok"))
         out.reading.emplace().ok = *ok;
+    if (const auto c = db::get_optional<std::vector<std::string>>(r, "certificate"))
+        out.certificate = course_certificate{c->at(0), c->at(1), c->at(2), c->at(3)};
+    else if (db::get<bool>(r, "is_certified") && out.enrolment && !out.enrolment->is_teacher)
+        out.certificate = course_certificate{"offered"};
     return out;
 }
 

@@ -175,6 +175,7 @@ private:
         out.title = c.course.name();
         out.end = tell_end(voice_, c);
         out.cover = c.syllabus->cover;
+        out.certificate = tell_certificate(voice_, c.certificate);
         out.fresh = freshness(c);
         out.last_read_at = c.enrolment ? c.enrolment->last_read_at : std::nullopt;
         const auto waits = view_.estimates.find(c.course.id);

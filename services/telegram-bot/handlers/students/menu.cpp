@@ -30,10 +30,15 @@ std::string with_progress(const std::string& title, const outlined_progress& p, 
     return (p.passed == p.passable ? "✅ " : "") + name + " · " + done;
 }
 
-// For a finished course; also suggests a video that the student has not watched.
-void add_finish(message& to, const turn& t, const outline& o)
+// For a finished course: its certificate or what that waits for, and a video that the student has not watched.
+void add_finish(message& to, const tools& with, const turn& t, const outline& o)
 {
     to.html += "\n\n🎉 <b>" + html(t.voice, say("Course finished!")) + "</b>";
+    if (const auto& c = o.certificate) {
+        to.html += "\n" + escaped(c->sentence);
+        if (!with.site.empty())
+            to.rows.push_back({leading_to(with, c->path, "🎓 " + c->action, t.update.is_group)});
+    }
     if (!o.unseen)
         return;
     to.html +=
@@ -85,8 +90,8 @@ std::string standing_in(const turn& t, const outline& o)
 }
 
 // The course, how far the student is in it, and what comes next.
-message course_head(
-    const turn& t, const visible_courses& s, const outline& o, const std::string& greeting, bool says_next)
+message course_head(const tools& with, const turn& t, const visible_courses& s, const outline& o,
+    const std::string& greeting, bool says_next)
 {
     message out;
     out.html = greeting + "📚 " + bold(o.title);
@@ -96,7 +101,7 @@ message course_head(
     else if (s.is_own)
         out.html += standing_in(t, o);
     if (says_next && s.is_own && o.progress.is_whole())
-        add_finish(out, t, o);
+        add_finish(out, with, t, o);
     else if (says_next)
         add_next(out, t, o.next);
     return out;
@@ -113,9 +118,10 @@ button to_videos(const turn& t)
 }
 
 // The home screen of a student with one course: four buttons, one of which leads to the modules.
-message home_message(const turn& t, const visible_courses& s, const outline& o, const std::string& greeting)
+message home_message(
+    const tools& with, const turn& t, const visible_courses& s, const outline& o, const std::string& greeting)
 {
-    auto out = course_head(t, s, o, greeting, true);
+    auto out = course_head(with, t, s, o, greeting, true);
     out.rows.push_back(
         {to_videos(t), press("📂 " + t.voice.text(say("All modules")), callback("back", {o.course_id, 1}))});
     if (s.can_be_checked())
@@ -123,15 +129,15 @@ message home_message(const turn& t, const visible_courses& s, const outline& o, 
     return out;
 }
 
-message modules_message(const turn& t, const visible_courses& s, const courses::student_course& c,
-    std::int64_t page, const std::string& greeting = {})
+message modules_message(const tools& with, const turn& t, const visible_courses& s,
+    const courses::student_course& c, std::int64_t page, const std::string& greeting = {})
 {
     const auto o = outline_of(t.voice, s.view, c);
     const bool is_one_of_many = s.courses_of(t.bot).size() > 1;
     const bool has_home = s.is_own && !is_one_of_many;
     if (has_home && (page == 0 || o.modules.empty()))
-        return home_message(t, s, o, greeting);
-    auto out = course_head(t, s, o, greeting, !has_home);
+        return home_message(with, t, s, o, greeting);
+    auto out = course_head(with, t, s, o, greeting, !has_home);
     std::vector<button_rows> modules;
     for (const auto& m : o.modules)
         modules.push_back(rows_of(o, m, s.is_own, is_one_of_many));
@@ -201,7 +207,7 @@ message menu_page(const tools& with, const turn& t, const visible_courses& s, st
     if (all.empty())
         out.html = greeting + html(t.voice, say("No course is connected yet."));
     else
-        out = all.size() == 1 ? modules_message(t, s, *all.front(), 0, greeting)
+        out = all.size() == 1 ? modules_message(with, t, s, *all.front(), 0, greeting)
                               : courses_message(t, s, all, page, greeting);
     add_places(out, with, t);
     return out;
@@ -284,7 +290,7 @@ async::task<response> show_modules(tools& with, const turn& t)
     const auto* c = s.course(t.bot, course_id);
     if (c == nullptr)
         co_return response::in_place(t, course_gone(t));
-    auto menu = modules_message(t, s, *c, pressed.number(2));
+    auto menu = modules_message(with, t, s, *c, pressed.number(2));
     co_await add_offers(with, t, s, menu, course_id);
     co_return response::in_place(t, std::move(menu));
 }
@@ -302,7 +308,7 @@ async::task<response> show_module(tools& with, const turn& t)
         co_return response::in_place(t, module_message(t, s, o, *m, pressed.number(3)));
     const auto note =
         html(t.voice, say("This module is not in the course any more. Here is what there is:")) + "\n\n";
-    co_return response::in_place(t, modules_message(t, s, *c, 1, note));
+    co_return response::in_place(t, modules_message(with, t, s, *c, 1, note));
 }
 
 } // namespace coursegate::telegram_bot

@@ -97,6 +97,7 @@ outline outline_of(const texts::voice& v, const courses::student_view& all, cons
     out.course_id = c.course.id;
     out.title = c.course.name();
     out.end = courses::tell_end(v, c);
+    out.certificate = courses::tell_certificate(v, c.certificate);
     const bool can_do_something = all.student.stepik_user_id.has_value();
     courses::each_lesson(all, c, [&](const courses::seen_lesson& l) {
         const auto& about = l.t.lesson;

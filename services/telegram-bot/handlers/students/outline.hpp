@@ -3,6 +3,7 @@
 // menus are the most used screens.
 #pragma once
 
+#include "coursegate/courses/certificate.hpp"
 #include "coursegate/courses/view.hpp"
 #include "coursegate/texts/voice.hpp"
 
@@ -71,6 +72,7 @@ struct outline
     std::vector<outlined_module> modules;
     std::optional<lesson_card> next{};   // the first lesson that waits for the student to do something
     std::optional<lesson_card> unseen{}; // the first open lesson not watched to the end
+    std::optional<courses::told_certificate> certificate{};
 
     const outlined_module* module(std::int64_t id) const;
 };

@@ -78,6 +78,15 @@ void write(json_text& out, const told_course& c)
     out.member("may_check", c.may_check);
     out.member("check", c.check);
     out.member("end", c.end);
+    if (c.certificate) {
+        out.name("certificate");
+        out.begin_object();
+        out.member("state", c.certificate->state);
+        out.member("sentence", c.certificate->sentence);
+        out.member("action", c.certificate->action);
+        out.member("path", c.certificate->path);
+        out.end_object();
+    }
     write(out, c.progress);
     list(out, "modules", c.modules, write);
     out.end_object();

@@ -179,6 +179,14 @@ public:
             return std::string_view(c_.lapse->action);
         if (name == "lapse_link" && c_.lapse)
             return std::string_view(c_.lapse->link);
+        if (name == "certificate" && c_.certificate)
+            return std::string_view(c_.certificate->sentence);
+        if (name == "certificate_action" && c_.certificate)
+            return std::string_view(c_.certificate->action);
+        if (name == "certificate_path" && c_.certificate)
+            return std::string_view(c_.certificate->path);
+        if (name == "certificate_is_reached")
+            return c_.certificate && c_.certificate->is_reached();
         if (name == "fresh")
             return std::string_view(c_.fresh);
         if (name == "may_check")

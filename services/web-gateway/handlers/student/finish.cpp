@@ -79,6 +79,8 @@ nlohmann::json finish_json(const gateway& g, const visitor& who, const finished_
     out["shared"] = news + " " + link;
     out["share_link"] = g.addresses.telegram_links + "/share/url?url=" + base::percent_encode(link) +
                         "&text=" + base::percent_encode(news);
+    if (const auto& c = told.certificate)
+        out["certificate"] = {{"sentence", c->sentence}, {"action", c->action}, {"path", c->path}};
     out["ways_on"] = ways_on(g, words, all, told);
     return out;
 }

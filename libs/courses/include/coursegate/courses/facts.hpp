@@ -3,6 +3,7 @@
 #pragma once
 
 #include "coursegate/base/uuid.hpp"
+#include "coursegate/courses/certificate.hpp"
 #include "coursegate/courses/checks.hpp"
 #include "coursegate/courses/course.hpp"
 #include "coursegate/courses/syllabus.hpp"
@@ -46,6 +47,7 @@ struct student_course
     std::vector<entitlement> entitlements;
     std::optional<base::time_point> own_end{}; // as in `standing`
     std::optional<student_check> last_check{}; // only a check of the last ten minutes
+    std::optional<course_certificate> certificate{};
 };
 
 struct student_facts

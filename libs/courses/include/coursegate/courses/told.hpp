@@ -3,6 +3,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/courses/certificate.hpp"
 #include "coursegate/courses/video.hpp"
 #include "coursegate/courses/view.hpp"
 #include "coursegate/texts/voice.hpp"
@@ -92,6 +93,7 @@ struct told_course
     told_progress progress;
     std::optional<told_card> card{};
     std::optional<told_lapse> lapse{}; // for two weeks, and for as long as no video is open
+    std::optional<told_certificate> certificate{};
     std::vector<told_module> modules;
 };
 

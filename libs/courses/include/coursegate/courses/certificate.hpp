@@ -1,0 +1,34 @@
+// A course's certificate as the dashboard and the bot tell of it. The daemon `rewards` has the pages.
+#pragma once
+
+#include "coursegate/texts/voice.hpp"
+
+#include <optional>
+#include <string>
+
+namespace coursegate::courses {
+
+struct course_certificate
+{
+    // "earned", "issued" and "withdrawn" as in rewards.v_certificates. "offered": the course ends with a
+    // certificate, and the student has not earned it yet.
+    std::string state;
+    std::string code{};
+    std::string missing{}; // the first thing that an earned one waits for: "exam", "purchase", "name"
+    std::string exam_id{};
+};
+
+struct told_certificate
+{
+    std::string state;
+    std::string sentence;
+    std::string action;
+    std::string path; // on the site, and in the Mini App
+
+    bool is_reached() const { return state == "earned" || state == "issued"; } // its action is the next step
+};
+
+std::optional<told_certificate> tell_certificate(
+    const texts::voice& say_it, const std::optional<course_certificate>& c);
+
+} // namespace coursegate::courses
