@@ -1,11 +1,11 @@
 // mini_app.mjs SITE SANDBOX TELEGRAM PICTURES WHO: the browser's part of tests/e2e/mini_app. TELEGRAM is an origin of its own
 // that this script serves: a page that shows the Mini App in a frame and plays Telegram's side.
 import assert from 'node:assert/strict';
-import { createHmac } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { assertAccessible, ofColours } from './axe.mjs';
 import { onEachScreen, unfold } from './browser.mjs';
+import { initData } from './init_data.mjs';
 import { signIn } from './sign_in.mjs';
 
 const [site, sandbox, telegram, pictures, given] = process.argv.slice(2);
@@ -19,15 +19,6 @@ const themes = {
   dark: { bg_color: '#17212b', text_color: '#f5f5f5', hint_color: '#708599', link_color: '#6ab3f3', button_color: '#5288c1',
     button_text_color: '#ffffff', secondary_bg_color: '#232e3c', accent_text_color: '#6ab2f2', subtitle_text_color: '#708599' },
 };
-
-let launches = 0;
-function initData(user, start) {
-  const fields = { auth_date: Math.floor(Date.now() / 1000), query_id: `AAH${(launches += 1)}`, signature: 'c2ln',
-    ...(start && { start_param: start }), user: JSON.stringify({ id: user, first_name: 'Anna', language_code: 'en' }) };
-  const lines = Object.keys(fields).sort().map((name) => `${name}=${fields[name]}`).join('\n');
-  const key = createHmac('sha256', 'WebAppData').update(bot).digest();
-  return new URLSearchParams({ ...fields, hash: createHmac('sha256', key).update(lines).digest('hex') }).toString();
-}
 
 const fragment = (data, theme) => new URLSearchParams({ ...(data && { tgWebAppData: data }), tgWebAppVersion: '8.0',
   tgWebAppPlatform: 'weba', tgWebAppThemeParams: JSON.stringify(themes[theme]) });
@@ -111,7 +102,7 @@ async function strangerBuys(page, user, watchesFirst, look) {
   const hello = await found('the greeting', async () => (await control(`chat?user=${user}`)).messages.find((m) => m.from.is_bot));
   assert.match(hello.text, /The whole course · 250 ⭐/);
   const button = hello.reply_markup.inline_keyboard.flat().find(({ text }) => text.includes(watchesFirst ? 'free lesson' : 'Buy for 250'));
-  const frame = await tap(() => open(page, button.web_app.url.slice(site.length), initData(user)));
+  const frame = await tap(() => open(page, button.web_app.url.slice(site.length), initData(bot, user)));
   const plays = () => frame.frameLocator('iframe.player').locator('body[data-state=plays]').waitFor();
   if (watchesFirst) {
     await plays();
@@ -167,14 +158,14 @@ async function questionsAreAnswered(page, { guest }, look) {
   await page.getByText('Is there a certificate?').click();
   await page.getByText('Yes, from Stepik.').waitFor();
 
-  const frame = await open(page, '/app', initData(guest));
+  const frame = await open(page, '/app', initData(bot, guest));
   await frame.getByRole('link', { name: 'Get help' }).click();
   await frame.getByText('Is there a certificate?').waitFor();
   await look(frame, 'help');
   await frame.getByRole('link', { name: 'Write to a person' }).click();
   await ask(frame, 'May I skip lesson 2?');
   await answer('May I skip lesson 2?', 'You may.');
-  const again = await open(page, new URL(frame.url()).pathname, initData(guest));
+  const again = await open(page, new URL(frame.url()).pathname, initData(bot, guest));
   await again.getByText('You may.').waitFor();
   await look(again, 'question');
 
@@ -210,7 +201,7 @@ try {
     const backButton = page.locator('#back');
 
     // The dashboard, in Telegram's colours and inside what the device leaves free.
-    const data = initData(student.telegram);
+    const data = initData(bot, student.telegram);
     const frame = await open(page, '/app', data, 'dark');
     await heading(frame, 'My courses');
     assert.equal(await frame.evaluate(() => getComputedStyle(document.body).backgroundColor), 'rgb(23, 33, 43)');
@@ -266,27 +257,27 @@ try {
     await heading(await open(page, '/app', data), 'My courses');
 
     // What is elsewhere is opened by Telegram.
-    const opened = await open(page, '/app', initData(student.telegram, `lesson_${student.lesson}`)); // and a deep link
+    const opened = await open(page, '/app', initData(bot, student.telegram, `lesson_${student.lesson}`)); // and a deep link
     await opened.getByRole('link', { name: 'The lesson on Stepik' }).click();
     const asked = await page.waitForFunction(() => events.find(([type]) => type === 'web_app_open_link'));
     assert.match((await asked.jsonValue())[1].url, /^http:\/\/127\.0\.0\.1:\d+\/lesson\/\d+/); // the sandbox's Stepik
 
     // Another daemon's page is one of the app's, and its form does there what it does on the site.
-    const guest = await open(page, '/app/invitations?from=notice', initData(student.guest));
+    const guest = await open(page, '/app/invitations?from=notice', initData(bot, student.guest));
     await heading(guest, 'Invitations');
     await look(guest, 'invitations');
     await guest.getByRole('button', { name: 'Decline' }).click();
     await guest.getByText('You are no guest of any course now.').waitFor();
     await guest.getByRole('link', { name: 'To the videos' }).click();
     await heading(guest, 'My courses');
-    const invited = await open(page, `/app${new URL(student.link).pathname}`, initData(student.guest));
+    const invited = await open(page, `/app${new URL(student.link).pathname}`, initData(bot, student.guest));
     await invited.getByRole('heading', { name: /^You are invited to/ }).waitFor();
     await look(invited, 'invite');
     await invited.getByRole('button', { name: 'Accept the invitation' }).click();
     await heading(invited, 'My courses');
 
     // The bot's "watch": signed in, and playing at once.
-    const watching = await open(page, `/app/watch/${student.lesson}/1`, initData(student.telegram));
+    const watching = await open(page, `/app/watch/${student.lesson}/1`, initData(bot, student.telegram));
     await watching.frameLocator('iframe.player').locator('body[data-state=plays]').waitFor();
 
     // The profile: the language, and out. The launch is worth nothing then.
@@ -298,7 +289,7 @@ try {
     await watching.getByRole('button', { name: 'Save' }).first().click();
     await heading(watching, 'Профіль');
     assert.equal(await watching.evaluate(() => document.documentElement.lang), 'uk');
-    const over = initData(student.telegram);
+    const over = initData(bot, student.telegram);
     const leaving = await open(page, '/app/profile', over);
     await leaving.getByRole('button', { name: 'Вийти' }).click();
     await heading(leaving, 'Ви вийшли');
@@ -306,7 +297,7 @@ try {
 
     // Ways in that lead nowhere say what to do.
     await heading(await open(page, '/app', null), 'Telegram did not say who you are');
-    await heading(await open(page, '/app', `${initData(student.telegram)}0`), 'You are not signed in');
+    await heading(await open(page, '/app', `${initData(bot, student.telegram)}0`), 'You are not signed in');
     await page.goto(`${site}/app`);
     await heading(page, 'This page lives in Telegram');
     assert.equal(await page.getByRole('link', { name: 'Open the bot' }).getAttribute('href'), `${telegram}/coursegate_bot`);
@@ -319,7 +310,7 @@ try {
     console.log(`${screen}: ${taps} taps from /start to a bought video that plays`);
 
     // The menu button shows a newcomer the shop.
-    await (await open(page, '/app', initData(99))).getByText('The whole course').first().waitFor();
+    await (await open(page, '/app', initData(bot, 99))).getByText('The whole course').first().waitFor();
     if (screen === 'phone') await questionsAreAnswered(page, student, look);
     console.log(`${screen}: the Mini App in Telegram's frame, its buttons and its colours`);
   }, [/the server responded with a status of (403|410)/], // what is refused on purpose

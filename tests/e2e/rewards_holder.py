@@ -1,0 +1,25 @@
+"""A student goes from the dashboard to the PDF and to LinkedIn, on the site and in the Mini App; the bot's menu leads there; a stranger
+checks the page and the signed file. The navigation has the page only for who has a certificate."""
+from phone import OFFSET, Phone, link_account
+from world import BOT_TOKEN, COURSE, Failed, eventually
+
+
+def check(school):
+    world = school.world
+    world.sql("insert into rewards.designs (design_id, courses, language, title, text, signer, signer_role, is_on, since) values "
+              "(gen_random_uuid(), %s, 'ru', 'Python с нуля: от первой программы до своего бота', 'за прохождение курса', "
+              "'Клара Орлова', 'Автор курса', true, now())", [COURSE])
+    holder, learner = school.enrol("Анна", "Петрова", "ru"), school.enrol("Борис", "Ли", "ru")
+    school.finish(holder)
+    code = eventually(60, "the certificate is issued", lambda: world.sql(
+        "select code from rewards.certificates where user_id = %s and state = 'issued'", holder["id"]))[0][0]
+    for student, wanted in ((holder, ["/certificates/" + code, "/certificates"]), (learner, [])):
+        link_account(world, student["user"], student["id"])
+        phone = Phone(world, student["user"] + OFFSET)
+        phone.send("/start")
+        menu = phone.sees("📚", *(["Ваш сертификат готов"] if wanted else []))
+        found = [value[value.index("/certificates"):] for _, _, value in phone.buttons(menu) if "/certificates" in value]
+        if found != wanted:
+            raise Failed(f"the bot's menu leads to {found}, and not to {wanted}")
+    print(school.browse("rewards_holder.mjs", code=code, bot=BOT_TOKEN, telegram=holder["user"] + OFFSET,
+                        holder=school.sign_in_link(holder["email"]), learner=school.sign_in_link(learner["email"])), end="")
