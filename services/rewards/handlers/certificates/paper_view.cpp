@@ -117,18 +117,37 @@ void draw_statement(pdf::page& page, const paper& p, const paper_words& w)
     page.write({left, y, width, 44}, w.done, {"DejaVu Sans 11px", slate});
 }
 
-// The picture stands on the line, in its own proportions. A picture that can't be read is left out.
-void draw_signature(pdf::page& page, std::string_view png)
+struct printable_signature
 {
-    using namespace paper_layout;
-    const auto decoded = images::decode(png, signature_pixels);
+    std::string png{};
+    std::string jpeg{}; // empty: the PNG can't be read
+    int width = 0;
+    int height = 0;
+};
+
+// Converting a picture takes longer than the whole paper, and a school has few. So a thread keeps its last one.
+const printable_signature& printable(std::string_view png)
+{
+    constexpr auto most = paper_layout::signature_pixels;
+    thread_local printable_signature last;
+    if (last.png == png)
+        return last;
+    const auto decoded = images::decode(png, most);
     if (!decoded.has_value())
+        return last = {std::string(png)};
+    const auto small = images::scaled_down(*decoded, most.width, most.height);
+    return last = {std::string(png), images::jpeg_of(small, most), small.width, small.height};
+}
+
+// The picture stands on the line, in its own proportions.
+void draw_signature(pdf::page& page, const printable_signature& s)
+{
+    constexpr auto room = paper_layout::signature;
+    if (s.jpeg.empty())
         return;
-    const auto small = images::scaled_down(*decoded, signature_pixels.width, signature_pixels.height);
-    const auto scale = std::min(signature.width / small.width, signature.height / small.height);
-    const pdf::box place{signature.x, signature.y + signature.height - small.height * scale,
-        small.width * scale, small.height * scale};
-    page.jpeg(place, images::jpeg_of(small, signature_pixels), small.width, small.height);
+    const auto scale = std::min(room.width / s.width, room.height / s.height);
+    const pdf::box place{room.x, room.y + room.height - s.height * scale, s.width * scale, s.height * scale};
+    page.jpeg(place, s.jpeg, s.width, s.height);
 }
 
 void draw_foot(pdf::page& page, const paper& p, const paper_words& w)
@@ -195,7 +214,7 @@ std::string render_certificate(const texts::catalogue& words, const paper& p, co
     draw_band(page, p, w);
     draw_statement(page, p, w);
     if (!signature_png.empty())
-        draw_signature(page, signature_png);
+        draw_signature(page, printable(signature_png));
     draw_foot(page, p, w);
     return page.finish();
 }
