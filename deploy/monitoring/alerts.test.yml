@@ -202,6 +202,14 @@ tests:
           - {labels: '{alertname="DeadLetters"}', value: 1}
           - {labels: '{alertname="UnheardEvents"}', value: 1}
 
+  - name: nobody issues certificates
+    interval: 1m
+    input_series:
+      - {series: 'coursegate_certificates_due_seconds', values: '0+60x10'}
+    promql_expr_test:
+      - {eval_time: 7m, expr: *ringing}
+      - {eval_time: 9m, expr: *ringing, exp_samples: [{labels: '{alertname="CertificatesWait"}', value: 1}]}
+
   - name: a night without a backup, and one whose backup was broken
     interval: 1m
     input_series:

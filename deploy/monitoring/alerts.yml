@@ -68,6 +68,13 @@ groups:
         annotations:
           summary: The mail server has taken no letter for half an hour
           runbook: docs/runbook.md#lettersfail
+      - alert: CertificatesWait
+        expr: max(coursegate_certificates_due_seconds) > 300
+        for: 2m
+        labels: {severity: ticket}
+        annotations:
+          summary: A certificate has been waiting to be issued for {{ $value | humanizeDuration }}
+          runbook: docs/runbook.md#certificateswait
       - alert: SiteAway
         expr: probe_success{job="site"} == 0
         for: 2m

@@ -1,6 +1,9 @@
 // rewards: certificates, their exams, gifts in Telegram, and places in a course. Wiring only.
+#include "handlers/certificates/certificate_worker.hpp"
 #include "handlers/context.hpp"
 #include "handlers/places/places.hpp"
+#include "storage/accounts.hpp"
+#include "storage/certificates/due.hpp"
 
 #include "coursegate/runtime/accounts.hpp"
 #include "coursegate/runtime/slice_daemon.hpp"
@@ -20,12 +23,14 @@ try {
             site_url = env.url("APP_URL", "where people reach the site");
         }};
     auto& db = daemon.database();
+    runtime::follow_accounts(daemon, {.join = join_accounts, .forget = forget_account, .changed = mark_due});
     keep_standings(daemon);
 
     const site::pages pages;
     const context d{db, daemon.keys(), pages, site_url};
+    certificate_worker certificates{daemon, d};
     site::inner_server server{daemon, inner, pages, routes(d)};
-    return daemon.run({}, {server});
+    return daemon.run({certificates.listener, certificates.loop}, {server});
 }
 catch (const std::exception& e) {
     return coursegate::runtime::report_fatal(e);

@@ -2,6 +2,8 @@
 tags:
   - name: own-certificates
     description: A student's own certificates.
+  - name: signatures
+    description: The signatures of certificates, and the keys that make them.
   - name: places
     description: Points and the ranking of the month in a course, without names.
 
@@ -62,6 +64,116 @@ paths:
           content:
             application/json:
               schema: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Error'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/certificate-checks:
+    post:
+      tags: [signatures]
+      operationId: checkCertificate
+      x-scope: rewards
+      summary: Check a signed certificate
+      description: Changes nothing. Blanks and line breaks in the JWS are ignored.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [jws]
+              additionalProperties: false
+              properties:
+                jws: {type: string, description: The content of the certificate's .jws file.}
+            example: {jws: eyJhbGciOiJSUzI1NiJ9.e30.AAAA}
+      responses:
+        '200':
+          description: The verdict.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [verdict]
+                properties:
+                  verdict:
+                    type: string
+                    enum: [genuine, forged, withdrawn, replaced, erased]
+                    description: '`forged` also stands for an edited certificate, and for a text that is no JWS.'
+                  signed:
+                    type: object
+                    description: What this version says. Left out for `forged` and `erased`.
+                    required: [code, version, name, title, date]
+                    properties:
+                      code: {type: string}
+                      version: {type: integer}
+                      name: {type: string}
+                      title: {type: string}
+                      date: {type: string, format: date-time}
+              example: {verdict: forged}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/certificate-keys:
+    get:
+      tags: [signatures]
+      operationId: listCertificateKeys
+      x-scope: rewards
+      summary: The public halves of the signing keys
+      responses:
+        '200':
+          description: The newest first; that key signs. The first certificate makes key 1.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [keys]
+                properties:
+                  keys: {type: array, items: {$ref: '#/components/schemas/CertificateKey'}}
+              example: {keys: []}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+    post:
+      tags: [signatures]
+      operationId: addCertificateKey
+      x-scope: rewards
+      summary: Sign with a new key from now on
+      description: For admins.
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [stolen]
+              additionalProperties: false
+              properties:
+                stolen:
+                  type: boolean
+                  description: >-
+                    True: the older keys are no longer served, and every certificate gets a new version under its old
+                    address. This can't be undone.
+            example: {stolen: false}
+      responses:
+        '201':
+          description: The new key.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/CertificateKey'}
+              example:
+                number: 2
+                url: 'https://school.example/certificates/keys/2'
+                pem: "-----BEGIN PUBLIC KEY-----\nMIIBIjANBgkq…\n-----END PUBLIC KEY-----\n"
+                created_at: '2026-01-02T03:04:05.678901Z'
+                stolen_at: null
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/me/places:
@@ -225,6 +337,15 @@ components:
               title: {type: string}
               passed: {type: integer}
               passable: {type: integer}
+    CertificateKey:
+      type: object
+      required: [number, url, pem, created_at, stolen_at]
+      properties:
+        number: {type: integer}
+        url: {type: string, description: 'Where anybody gets the key as a JWK: the `kid` of what the key signs.'}
+        pem: {type: string, description: The same key for openssl.}
+        created_at: {type: string, format: date-time}
+        stolen_at: {type: string, format: date-time, nullable: true}
     OwnPlace:
       type: object
       required: [course_id, title, points, month_points, is_hidden, place, around, medals]

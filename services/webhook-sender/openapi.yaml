@@ -415,6 +415,8 @@ components:
           - refund_made
           - unit_used
           - task_done
+          - certificate_issued
+          - certificate_withdrawn
     DeliveryState: {type: string, enum: [waiting, delivered, given_up]}
     Webhook:
       type: object

@@ -251,9 +251,9 @@ private:
 
     static void count(const seen_lesson& l, told_progress& in)
     {
-        const bool has_tasks = l.t.lesson.gradable_steps > 0;
-        in.passable += has_tasks ? 1 : 0;
-        in.passed += has_tasks && l.t.progress && l.t.progress->passed ? 1 : 0;
+        const bool counts = counts_for_finishing(l.t.lesson.gradable_steps, l.t.lesson.vanished);
+        in.passable += counts ? 1 : 0;
+        in.passed += counts && l.t.progress && l.t.progress->passed ? 1 : 0;
         in.open += l.seen == look::open ? 1 : 0;
     }
 

@@ -1,3 +1,4 @@
+#include "handlers/certificates/credential_routes.hpp"
 #include "handlers/certificates/holder.hpp"
 #include "handlers/context.hpp"
 #include "handlers/places/places.hpp"
@@ -12,6 +13,7 @@ std::vector<site::inner_route> routes(const context& d)
     const auto add = [&out](std::vector<site::inner_route> some) {
         out.insert(out.end(), std::make_move_iterator(some.begin()), std::make_move_iterator(some.end()));
     };
+    add(credential_routes(d));
     add(place_routes(d));
     add(holder_page_routes(d));
     add(public_certificate_routes(d));

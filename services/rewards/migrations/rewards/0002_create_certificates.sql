@@ -30,6 +30,7 @@ create table certificates (
     code             text not null unique, -- 12 random letters: the address
     state            text not null check (state in ('earned', 'issued', 'withdrawn')),
     missing          text[] not null default '{}', -- what an earned one waits for: exam, purchase, name
+    courses          bigint[] not null default '{}', -- that the person had finished at `earned_at`
     earned_at        timestamptz not null, -- when the last lesson was passed
     is_earlier       boolean not null default false, -- finished before the design was on, or the course connected
     issued_at        timestamptz,          -- of the first version
@@ -48,7 +49,7 @@ create index certificates_by_user on certificates (user_id);
 -- The keys that sign. The highest number signs; the others still verify.
 create table keys (
     number      integer primary key,
-    jwk         text not null,  -- the public half
+    public_pem  text not null,
     private_box bytea not null, -- PEM
     created_at  timestamptz not null default now(),
     stolen_at   timestamptz     -- not null: the key is no longer served, and what it signed is signed anew
@@ -76,7 +77,7 @@ create table due (
     design_id uuid not null references designs on delete cascade,
     user_id   uuid not null,
     is_bulk   boolean not null, -- one of many at once: waits behind the other rows
-    since     timestamptz not null default now(),
+    since     timestamptz not null default now(), -- a row is not taken before this time
     primary key (design_id, user_id)
 );
 create index due_in_order on due (is_bulk, since);

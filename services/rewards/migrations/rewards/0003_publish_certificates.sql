@@ -20,4 +20,18 @@ create view v_certificates as
            c.state, c.missing, c.earned_at, c.issued_at, c.shared_at is not null as is_shared
     from certificates c join designs d using (design_id)
     left join issues i using (certificate_id, version)
-    where d.is_on or c.state <> 'earned';
+    where d.is_on or c.state <> 'earned' or (d.is_sold and 'purchase' <> all (c.missing));
+
+create view certificates_personal_data as
+    select c.user_id, jsonb_strip_nulls(jsonb_build_object('certificate', d.title, 'code', c.code, 'state', c.state,
+        'earned_at', c.earned_at, 'name', c.name, 'shared_at', c.shared_at, 'withdrawn_at', c.withdrawn_at,
+        'withdrawn_reason', c.withdrawn_reason,
+        'versions', (select jsonb_agg(i.paper || jsonb_build_object('jws', i.jws) order by i.version)
+            from issues i where i.certificate_id = c.certificate_id))) as data,
+        null::bigint[] as courses
+    from certificates c join designs d using (design_id);
+
+create view certificates_faults as
+    select 'certificates' as kind, null::bigint as course_id, null::uuid as user_id, min(since) as since,
+        count(*) as n, 0::bigint as people, null::text as detail, null::jsonb as reasons
+    from due where since < now() - interval '5 minutes' having count(*) > 0;

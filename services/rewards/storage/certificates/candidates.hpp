@@ -1,10 +1,13 @@
 // Reads the facts that domain/certificates/requirements.hpp judges. The design need not be saved or on.
 #pragma once
 
+#include "domain/certificates/next_step.hpp"
 #include "domain/certificates/requirements.hpp"
 
 #include "coursegate/db/pool.hpp"
 
+#include <optional>
+#include <string>
 #include <vector>
 
 namespace coursegate::rewards {
@@ -15,10 +18,17 @@ candidate candidate_of(db::transaction& tx, const design& d, const base::uuid& u
 // Everybody who is enrolled in a course of the design, with or without an account, or has earned it.
 std::vector<candidate> candidates_of(db::transaction& tx, const design& d);
 
+// The same with the rows of rewards.certificates, for these accounts (ended ones are left out) or for everybody.
+std::vector<certificate_case> certificate_cases(
+    db::transaction& tx, const design& d, const std::optional<std::vector<base::uuid>>& user_ids);
+
 // "Who would get one?"
 forecast who_would_get(db::transaction& tx, const design& d);
 
-// The paper that the design gives to `name` today, without a code and an exam's result: a preview.
+// The paper that the design gives to `name` today, without a code, and with the pass mark as the exam's result.
 paper paper_of(db::transaction& tx, const design& d, const std::string& name);
+
+// The name under which the school issues.
+std::string school_on_papers(db::transaction& tx);
 
 } // namespace coursegate::rewards

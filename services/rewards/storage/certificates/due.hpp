@@ -7,7 +7,9 @@
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 
+#include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string_view>
 
 namespace coursegate::rewards {
@@ -30,5 +32,8 @@ void mark_course_due(db::transaction& tx, std::int64_t course_id);
 // Any number of transactions may run this at once. Rows, certificates, events and notices commit together: a crash
 // before COMMIT leaves the rows for the next call.
 int settle_due(db::transaction& tx, const signer& with, int most = 20);
+
+// How long the oldest row has been due. Negative: the first row of a batch becomes due later. nullopt: no rows.
+std::optional<std::chrono::microseconds> due_lag(db::transaction& tx);
 
 } // namespace coursegate::rewards

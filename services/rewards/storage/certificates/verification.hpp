@@ -1,4 +1,4 @@
-// Checks a signed certificate that somebody has pasted or uploaded.
+// Checks a signed certificate that somebody has pasted or uploaded, and reads what other checkers ask for.
 #pragma once
 
 #include "domain/certificates/certificate.hpp"
@@ -6,7 +6,9 @@
 #include "coursegate/db/pool.hpp"
 
 #include <optional>
+#include <string>
 #include <string_view>
+#include <vector>
 
 namespace coursegate::rewards {
 
@@ -32,5 +34,17 @@ struct verification
 // Verifies the signature with the school's key, then looks the version up. Blanks and line breaks in `jws` are
 // ignored. Any bytes may be given. A withdrawn certificate is `withdrawn` in all its versions.
 verification verify_jws(db::transaction& tx, std::string_view jws);
+
+struct revocation
+{
+    base::uuid credential_id{};
+    std::string reason; // "withdrawn", "replaced"
+};
+
+// Every signed version that no longer holds.
+std::vector<revocation> revocations(db::transaction& tx);
+
+// The paper of the design's certificate that was issued last; nullopt if there is none.
+std::optional<paper> latest_paper_of(db::transaction& tx, const base::uuid& design_id);
 
 } // namespace coursegate::rewards

@@ -4,6 +4,7 @@
 
 #include "coursegate/base/clock.hpp"
 #include "coursegate/courses/certificate.hpp"
+#include "coursegate/courses/finished.hpp"
 #include "coursegate/courses/video.hpp"
 #include "coursegate/courses/view.hpp"
 #include "coursegate/texts/voice.hpp"
@@ -46,11 +47,11 @@ struct told_lesson
 struct told_progress
 {
     std::int64_t passed = 0;
-    std::int64_t passable = 0; // a lesson without tasks can't be passed
+    std::int64_t passable = 0; // the lessons that count (finished.hpp)
     std::int64_t open = 0;
     std::string words;
 
-    bool is_whole() const { return passable > 0 && passed == passable; }
+    bool is_whole() const { return is_finished(passed, passable); }
 };
 
 struct told_module

@@ -1,0 +1,12 @@
+// Tells a person's name from a nickname, an address or a slogan with symbols.
+#pragma once
+
+#include <string_view>
+
+namespace coursegate::input {
+
+// True for UTF-8 text that has a letter of any alphabet, and besides letters only their accents, blanks, hyphens,
+// apostrophes, full stops and middle dots.
+bool is_person_name(std::string_view text);
+
+} // namespace coursegate::input

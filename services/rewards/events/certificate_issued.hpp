@@ -1,0 +1,34 @@
+// certificate_issued: a student has got a certificate, or has it back after a withdrawal.
+// rewards publishes it in the transaction of the change, once for each course, because a webhook listens to courses.
+#pragma once
+
+#include "coursegate/events/members.hpp"
+
+namespace coursegate::rewards {
+
+struct certificate_issued
+{
+    static constexpr std::string_view type = "certificate_issued";
+    static constexpr int version = 1;
+
+    base::uuid certificate_id{};
+    base::uuid design_id{};
+    std::string code;
+    std::string title;
+    base::uuid user_id{};       // the account at Coursegate
+    std::int64_t course_id = 0; // Stepik's id
+
+    // "user/<uuid>"
+    std::string subject() const { return events::subject_of_user(user_id); }
+    void list(auto& m)
+    {
+        m.uuid("certificate_id", certificate_id);
+        m.uuid("design_id", design_id);
+        m.text("code", code);
+        m.text("title", title);
+        m.uuid("user_id", user_id);
+        m.id("course_id", course_id);
+    }
+};
+
+} // namespace coursegate::rewards

@@ -1,0 +1,21 @@
+// certificate_withdrawn: the staff or a refund has withdrawn a certificate. Published as certificate_issued is.
+#pragma once
+
+#include "events/certificate_issued.hpp"
+
+namespace coursegate::rewards {
+
+struct certificate_withdrawn : certificate_issued
+{
+    static constexpr std::string_view type = "certificate_withdrawn";
+
+    bool is_refunded = false;
+
+    void list(auto& m)
+    {
+        certificate_issued::list(m);
+        m.flag("is_refunded", is_refunded);
+    }
+};
+
+} // namespace coursegate::rewards

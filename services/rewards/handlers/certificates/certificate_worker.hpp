@@ -1,0 +1,25 @@
+// Keeps certificates up with the facts: hears the events that change facts, sweeps every hour, and works off the
+// table `due`. Any number of instances may run at once.
+//
+// A crash before an event's COMMIT: the event comes again. After it: the event marks the person again, and the worker
+// finds nothing to do. storage/certificates/due.hpp says what a crash of the worker leaves.
+#pragma once
+
+#include "handlers/context.hpp"
+
+#include "coursegate/async/loop.hpp"
+#include "coursegate/db/listener.hpp"
+#include "coursegate/runtime/slice_daemon.hpp"
+
+namespace coursegate::rewards {
+
+// Pass `listener` and `loop` to the daemon's run(). `d` must outlive the worker.
+struct certificate_worker
+{
+    certificate_worker(runtime::slice_daemon& daemon, const context& d);
+
+    async::loop loop;
+    db::listener listener;
+};
+
+} // namespace coursegate::rewards

@@ -1,0 +1,162 @@
+#include "handlers/certificates/credential_routes.hpp"
+
+#include "storage/certificates/credential.hpp"
+#include "storage/certificates/candidates.hpp"
+#include "storage/certificates/certificates.hpp"
+#include "storage/certificates/keys.hpp"
+#include "storage/certificates/verification.hpp"
+
+#include "coursegate/site/idempotency.hpp"
+#include "coursegate/site/json_of.hpp"
+#include "coursegate/site/reading.hpp"
+#include "coursegate/site/refused.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <utility>
+
+namespace coursegate::rewards {
+namespace {
+
+// Validators that run in a browser read these documents from other sites.
+http::response open_document(std::string json)
+{
+    auto out = http::response::text(200, std::move(json), "application/json");
+    out.headers.set("Access-Control-Allow-Origin", "*");
+    return out;
+}
+
+http::response badge_document(const nlohmann::ordered_json& members)
+{
+    nlohmann::ordered_json out{{"@context", badge_contexts()}};
+    out.update(members);
+    return open_document(out.dump());
+}
+
+async::task<http::response> public_key_route(const context& d, http::request& request, const visitor&)
+{
+    const auto number = site::path_id(request, "number");
+    auto body = [&](db::transaction& tx) { return find_public_key(tx, number); };
+    const auto found = co_await d.db.transact(body);
+    if (!found)
+        throw site::not_found("There is no such key.", "number");
+    // A thief's credentials have ids that no revocation list knows. They fail only where the key is gone.
+    if (found->stolen_at)
+        co_return http::response::error(
+            410, "gone", "This key was stolen. What it has signed proves nothing.");
+    co_return open_document(rsa_key::from_public_pem(found->public_pem).public_jwk());
+}
+
+async::task<http::response> issuer_route(const context& d, http::request&, const visitor&)
+{
+    const auto school = co_await d.db.transact(school_on_papers);
+    co_return badge_document(badge_json(issuer_of(d.site_url, school)));
+}
+
+async::task<http::response> achievement_route(const context& d, http::request& request, const visitor&)
+{
+    const auto design_id = site::path_uuid(request, "design_id");
+    auto body = [&](db::transaction& tx) { return latest_paper_of(tx, design_id); };
+    const auto latest = co_await d.db.transact(body);
+    if (!latest)
+        throw site::not_found("There is no such achievement.", "design_id");
+    co_return badge_document(badge_json(achievement_of(d.pages.words(), d.site_url, design_id, *latest)));
+}
+
+async::task<http::response> revocations_route(const context& d, http::request&, const visitor&)
+{
+    const auto all = co_await d.db.transact(revocations);
+    auto revoked = nlohmann::json::array();
+    for (const auto& r : all)
+        revoked.push_back({{"id", std::string(credential_id_prefix) + base::to_string(r.credential_id)},
+            {"revoked", true}, {"revocationReason", r.reason}});
+    const nlohmann::json out{{"id", d.site_url + std::string(revocations_path)},
+        {"issuer", d.site_url + std::string(issuer_path)}, {"revokedCredential", std::move(revoked)}};
+    co_return open_document(out.dump());
+}
+
+// A closed certificate answers as an unknown one does. The file of a withdrawn one is no longer handed out.
+async::task<http::response> credential_file_route(
+    const context& d, http::request& request, const visitor& who)
+{
+    const auto& code = request.path_parameters.at("code");
+    auto body = [&](db::transaction& tx) {
+        if (is_erased_code(tx, code))
+            return http::response::error(410, "gone", "This certificate has been erased.");
+        const auto found = find_certificate_by_code(tx, code);
+        if (!found || !found->newest || !may_read_certificate(tx, *found, who))
+            throw site::not_found("There is no such certificate.", "code");
+        if (found->withdrawn_at)
+            return http::response::error(410, "gone", "This certificate has been withdrawn.");
+        auto out = http::response::text(200, found->jws); // 1EdTech's validator has refused application/jwt
+        out.headers.set(
+            "Content-Disposition", "attachment; filename=\"certificate-" + found->code + ".jws\"");
+        out.headers.set("X-Robots-Tag", "noindex");
+        return out;
+    };
+    co_return co_await d.db.transact(body);
+}
+
+async::task<http::response> check_jws_route(const context& d, http::request& request, const visitor&)
+{
+    site::body_reader sent(request);
+    const auto jws = sent.text("jws");
+    sent.finish();
+    auto body = [&](db::transaction& tx) { return verify_jws(tx, jws); };
+    const auto checked = co_await d.db.transact(body);
+    nlohmann::json out{{"verdict", name_of(checked.verdict)}};
+    if (const auto& p = checked.signed_paper)
+        out["signed"] = {{"code", p->code}, {"version", p->version}, {"name", p->name}, {"title", p->title},
+            {"date", site::json_of(p->date)}};
+    co_return http::response::json(200, out);
+}
+
+nlohmann::json public_key_json(const context& d, const public_key& k)
+{
+    return {{"number", k.number},
+        {"url", d.site_url + std::string(key_path_prefix) + std::to_string(k.number)}, {"pem", k.public_pem},
+        {"created_at", site::json_of(k.created_at)}, {"stolen_at", site::json_of(k.stolen_at)}};
+}
+
+async::task<http::response> list_keys_route(const context& d, http::request&, const visitor&)
+{
+    const auto all = co_await d.db.transact(public_keys);
+    auto keys = nlohmann::json::array();
+    for (const auto& k : all)
+        keys.push_back(public_key_json(d, k));
+    co_return http::response::json(200, {{"keys", keys}});
+}
+
+async::task<http::response> new_key_route(const context& d, http::request& request, const visitor& who)
+{
+    if (!rights_of(who).changes_all)
+        throw site::refused(
+            site::refusal::forbidden, site::slug::forbidden, "Only an admin changes the signing key.");
+    site::body_reader sent(request);
+    const bool is_stolen = sent.flag("stolen");
+    sent.finish();
+    const auto by = who.acting(request);
+    auto work = [&](db::transaction& tx) {
+        return site::json_response(201, public_key_json(d, add_signing_key(tx, d.keys, by, is_stolen)));
+    };
+    co_return co_await site::write(d.db, d.keys, request, by, work);
+}
+
+} // namespace
+
+std::vector<site::inner_route> credential_routes(const context& d)
+{
+    const auto by = site::with_context(d);
+    return {
+        {"GET", "/certificates/keys/{number}", by(public_key_route)},
+        {"GET", "/certificates/issuer", by(issuer_route)},
+        {"GET", "/certificates/achievements/{design_id}", by(achievement_route)},
+        {"GET", "/certificates/revocations", by(revocations_route)},
+        {"GET", "/certificates/{code}/credential.jws", by(credential_file_route)},
+        {"POST", "/v1/certificate-checks", by(check_jws_route)},
+        {"GET", "/v1/certificate-keys", by(list_keys_route)},
+        {"POST", "/v1/certificate-keys", by(new_key_route)},
+    };
+}
+
+} // namespace coursegate::rewards

@@ -1,0 +1,8 @@
+-- Why: other daemons read one view of each kind, and each room has its own rows for it.
+
+create view v_personal_data as
+    select * from certificates_personal_data
+    union all select * from places_personal_data;
+
+create view v_faults as
+    select * from certificates_faults;

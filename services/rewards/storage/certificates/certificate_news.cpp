@@ -1,0 +1,100 @@
+#include "storage/certificates/certificate_news.hpp"
+
+#include "events/certificate_issued.hpp"
+#include "events/certificate_withdrawn.hpp"
+
+#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/outbox/outbox.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+namespace coursegate::rewards {
+namespace {
+
+using texts::say;
+
+struct certificate_notice
+{
+    std::string fact; // below "certificate/<id>/"
+    std::string_view heading;
+    std::string_view text;
+    std::string_view button;
+    std::string link;
+};
+
+void tell_certificate_holder(db::transaction& tx, const design& d, const certificate& c, bool is_unasked,
+    const certificate_notice& says)
+{
+    events::notice_wanted n(c.user_id, "certificate/" + base::to_string(c.certificate_id) + "/" + says.fact,
+        says.heading, says.text, {{"title", c.newest ? c.newest->title : d.title}});
+    if (c.withdrawn_reason)
+        n.values["reason"] = *c.withdrawn_reason;
+    n.leads_to(says.link, says.button);
+    n.course_id = d.courses.front();
+    if (is_unasked)
+        n.sender_course_id = d.courses.front();
+    outbox::add(tx, "rewards", n);
+}
+
+certificate_notice notice_of_waiting(const design& d, const std::string& first)
+{
+    if (first == "exam")
+        return {first, say("The exam for your certificate is ahead"),
+            say("You have passed all lessons. The certificate “{title}” also requires the exam."),
+            say("To the exam"), "/exams/" + base::to_string(d.exam_id.value())};
+    if (first == "purchase")
+        return {first, say("You have earned a certificate"),
+            say("You have done all that the certificate “{title}” requires. You can buy it now."),
+            say("To the certificate"), "/certificates"};
+    return {first, say("Your certificate needs your name"),
+        say("You have earned the certificate “{title}”. Tell us which name to write on it."),
+        say("Enter the name"), "/certificates"};
+}
+
+// A certificate can be withdrawn and restored many times, and each time is news.
+std::string repeatable_fact(std::string_view what)
+{
+    return std::string(what) + "/" + base::to_string(base::new_uuid());
+}
+
+} // namespace
+
+void publish_certificate(db::transaction& tx, const certificate& c, const events::cause& because)
+{
+    const auto& p = c.newest.value();
+    for (const auto& course : p.courses) {
+        const certificate_issued e{
+            c.certificate_id, c.design_id, c.code, p.title, c.user_id, course.course_id};
+        if (c.withdrawn_at)
+            outbox::add(tx, "rewards", certificate_withdrawn{e, c.is_refunded()}, because);
+        else
+            outbox::add(tx, "rewards", e, because);
+    }
+}
+
+void tell_certificate_state(db::transaction& tx, const design& d, const certificate& c, bool is_unasked)
+{
+    certificate_notice says{"ready", say("Your certificate is ready"),
+        say("Congratulations! The certificate “{title}” is yours: download it, or share it."),
+        say("To the certificate"), "/certificates"};
+    if (c.state == "earned")
+        says = notice_of_waiting(d, c.missing.at(0));
+    if (c.withdrawn_at) {
+        says.fact = repeatable_fact("withdrawn");
+        says.heading = say("Your certificate has been withdrawn");
+        says.text =
+            c.is_refunded()
+                ? say("The price of the certificate “{title}” was refunded. If you buy it again, it comes back.")
+                : say("The school has withdrawn the certificate “{title}”. The reason: {reason}");
+    }
+    tell_certificate_holder(tx, d, c, is_unasked, says);
+}
+
+void tell_certificate_back(db::transaction& tx, const design& d, const certificate& c, bool is_unasked)
+{
+    tell_certificate_holder(tx, d, c, is_unasked,
+        {repeatable_fact("restored"), say("Your certificate is valid again"),
+            say("The certificate “{title}” is yours again, under the same address."),
+            say("To the certificate"), "/certificates"});
+}
+
+} // namespace coursegate::rewards

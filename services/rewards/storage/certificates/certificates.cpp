@@ -1,0 +1,223 @@
+#include "storage/certificates/certificates.hpp"
+
+#include "storage/certificates/paper_json.hpp"
+#include "storage/certificates/candidates.hpp"
+#include "storage/certificates/designs.hpp"
+#include "storage/certificates/issuing.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/site/audit.hpp"
+#include "coursegate/site/input.hpp"
+#include "coursegate/site/refused.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace coursegate::rewards {
+
+BOOST_DESCRIBE_STRUCT(certificate, (),
+    (certificate_id, design_id, user_id, code, state, missing, earned_at, is_earlier, issued_at, version,
+        name, is_corrected, order_id, shared_at, withdrawn_at, withdrawn_by, withdrawn_reason))
+
+namespace {
+
+constexpr int most_certificate_versions = 50;
+
+constexpr db::statement select_certificate_by_id{"rewards.certificate", R"(
+    select c.*, i.paper, i.jws from rewards.certificates c left join rewards.issues i using (certificate_id, version)
+    where certificate_id = $1)"};
+
+constexpr db::statement select_certificate_by_code{"rewards.certificate_by_code", R"(
+    select c.*, i.paper, i.jws from rewards.certificates c left join rewards.issues i using (certificate_id, version)
+    where c.code = $1)"};
+
+constexpr db::statement select_certificates_of_user{"rewards.certificates_of_user", R"(
+    select c.*, i.paper, i.jws from rewards.certificates c left join rewards.issues i using (certificate_id, version)
+    where c.user_id = $1 and c.code in (select code from rewards.v_certificates where user_id = $1)
+    order by c.earned_at desc, certificate_id desc)"};
+
+constexpr db::statement select_erased_code{
+    "rewards.erased_code", "select 1 from rewards.erased_codes where code = $1"};
+
+constexpr db::statement lock_one_certificate{"rewards.lock_certificate",
+    "select 1 from rewards.certificates where certificate_id = $1 for no key update"};
+
+constexpr db::statement update_certificate_shared{"rewards.share_certificate",
+    "update rewards.certificates set shared_at = case when $2 then now() end where certificate_id = $1"};
+
+constexpr db::statement update_certificate_name{"rewards.name_certificate",
+    "update rewards.certificates set name = $2, is_corrected = is_corrected or $3 where certificate_id = $1"};
+
+certificate certificate_in_row(const pqxx::row& row)
+{
+    auto out = db::read<certificate>(row);
+    if (const auto stored = db::get_optional<std::string>(row, "paper")) {
+        out.newest = read_stored_paper(*stored);
+        out.jws = db::get<std::string>(row, "jws");
+    }
+    return out;
+}
+
+std::optional<certificate> first_certificate(const pqxx::result& rows)
+{
+    return rows.empty() ? std::nullopt : std::optional(certificate_in_row(rows[0]));
+}
+
+// Strangers send codes, and PostgreSQL refuses some bytes.
+bool can_be_certificate_code(std::string_view code)
+{
+    return std::ranges::all_of(code, [](char c) { return c >= '0' && c <= 'z'; });
+}
+
+site::refused certificate_conflict(std::string_view sentence, std::string field = {})
+{
+    site::refused out(
+        site::refusal::conflict, site::slug::invalid_value, std::string(sentence), std::move(field));
+    out.explain({std::string(sentence)});
+    return out;
+}
+
+// A locked certificate, and its design.
+struct held_certificate
+{
+    certificate c;
+    design d;
+
+    held_certificate(db::transaction& tx, const base::uuid& certificate_id)
+    {
+        if (tx.exec(lock_one_certificate, certificate_id).empty())
+            throw site::not_found("There is no such certificate.");
+        c = find_certificate(tx, certificate_id).value();
+        d = find_design(tx, c.design_id).value();
+    }
+
+    void must_be_signed() const
+    {
+        if (!c.newest)
+            throw certificate_conflict(texts::say("This certificate has not been issued yet."));
+    }
+
+    // The log outlives the account, so the row has no name in it.
+    void audit(db::transaction& tx, const site::actor& by, std::string_view what,
+        const nlohmann::json& before, const nlohmann::json& after) const
+    {
+        site::write_audit(tx, "rewards", by, what,
+            "course/" + std::to_string(d.courses.front()) + "/certificate/" +
+                base::to_string(c.certificate_id),
+            before, after);
+    }
+};
+
+} // namespace
+
+std::optional<certificate> find_certificate(db::transaction& tx, const base::uuid& certificate_id)
+{
+    return first_certificate(tx.exec(select_certificate_by_id, certificate_id));
+}
+
+std::optional<certificate> find_certificate_by_code(db::transaction& tx, std::string_view code)
+{
+    return can_be_certificate_code(code) ? first_certificate(tx.exec(select_certificate_by_code, code))
+                                         : std::nullopt;
+}
+
+std::vector<certificate> certificates_of_user(db::transaction& tx, const base::uuid& user_id)
+{
+    std::vector<certificate> out;
+    for (const auto& row : tx.exec(select_certificates_of_user, user_id))
+        out.push_back(certificate_in_row(row));
+    return out;
+}
+
+bool is_erased_code(db::transaction& tx, std::string_view code)
+{
+    return can_be_certificate_code(code) && !tx.exec(select_erased_code, code).empty();
+}
+
+bool may_read_certificate(db::transaction& tx, const certificate& c, const site::visitor& who)
+{
+    if (c.shared_at || who.user_id == c.user_id)
+        return true;
+    const auto may = rights_of(who, site::right::students);
+    const auto d = find_design(tx, c.design_id).value();
+    return std::ranges::all_of(d.courses, [&](std::int64_t course_id) { return may.sees(course_id); });
+}
+
+certificate share_certificate(
+    db::transaction& tx, const site::actor& by, const base::uuid& certificate_id, bool is_shared)
+{
+    const held_certificate held(tx, certificate_id);
+    if (held.c.shared_at.has_value() == is_shared)
+        return held.c;
+    held.must_be_signed();
+    tx.exec(update_certificate_shared, certificate_id, is_shared);
+    held.audit(tx, by, "certificate.share", {{"is_shared", !is_shared}}, {{"is_shared", is_shared}});
+    return find_certificate(tx, certificate_id).value();
+}
+
+certificate rename_certificate(db::transaction& tx, const signer& with, const site::actor& by, renamer who,
+    const base::uuid& certificate_id, std::string_view name)
+{
+    using texts::say;
+    const auto checked = checked_holder_name(name, "name");
+    const held_certificate held(tx, certificate_id);
+    const auto& c = held.c;
+    if (checked == (c.newest ? c.newest->name : c.name.value_or("")))
+        return c;
+    const bool is_holders_correction = c.newest && who == renamer::holder;
+    if (c.withdrawn_at)
+        throw certificate_conflict(say("The name on a withdrawn certificate can't be changed."), "name");
+    if (is_holders_correction && c.is_corrected)
+        throw certificate_conflict(
+            say("You have corrected the name once. For another change, write to the course's author."),
+            "name");
+    if (c.version >= most_certificate_versions)
+        throw certificate_conflict(say("The name on this certificate has been changed too often."), "name");
+
+    tx.exec(update_certificate_name, certificate_id, checked, is_holders_correction);
+    if (c.newest) {
+        auto corrected = *c.newest;
+        corrected.name = checked;
+        sign_next_version(tx, with, current_signing_key(tx, with.keys), c, std::move(corrected));
+    }
+    else
+        settle_certificates(tx, with, held.d, {c.user_id}, false);
+    auto out = find_certificate(tx, certificate_id);
+    if (!out)
+        throw site::not_found("The certificate is no longer earned.");
+    held.audit(tx, by, "certificate.rename", {{"version", c.version}}, {{"version", out->version}});
+    return std::move(*out);
+}
+
+certificate withdraw_certificate(db::transaction& tx, const site::actor& by, const base::uuid& staff_id,
+    const base::uuid& certificate_id, std::string_view reason)
+{
+    const auto why = site::checked_line(reason, "reason", 300, 1);
+    const held_certificate held(tx, certificate_id);
+    held.must_be_signed();
+    // The staff's withdrawal takes the place of a refund's, so that buying again does not undo it.
+    if (held.c.withdrawn_by)
+        return held.c;
+    held.audit(tx, by, "certificate.withdraw", {{"state", held.c.state}}, {{"state", "withdrawn"}});
+    return mark_withdrawn(tx, held.d, certificate_id, &by, staff_id, why);
+}
+
+certificate restore_certificate(db::transaction& tx, const site::actor& by, const base::uuid& certificate_id)
+{
+    const held_certificate held(tx, certificate_id);
+    if (!held.c.withdrawn_at)
+        return held.c;
+    if (held.d.is_sold && held.c.order_id && !candidate_of(tx, held.d, held.c.user_id).order_id) {
+        if (held.c.is_refunded())
+            throw certificate_conflict(texts::say(
+                "The price of this certificate was refunded. It comes back when it is bought again."));
+        // The staff's withdrawal ends, and that of the refund stays.
+        held.audit(tx, by, "certificate.restore", {{"state", "withdrawn"}}, {{"state", "withdrawn"}});
+        return mark_withdrawn(tx, held.d, certificate_id, &by);
+    }
+    held.audit(tx, by, "certificate.restore", {{"state", "withdrawn"}}, {{"state", "issued"}});
+    return mark_restored(tx, held.d, certificate_id, &by);
+}
+
+} // namespace coursegate::rewards

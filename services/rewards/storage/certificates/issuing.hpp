@@ -1,0 +1,39 @@
+// The changes of a certificate's state, and the signing of its versions. The worker and the requests of people
+// both go through here.
+#pragma once
+
+#include "domain/certificates/certificate.hpp"
+#include "domain/certificates/design.hpp"
+#include "storage/certificates/keys.hpp"
+#include "storage/certificates/signer.hpp"
+
+#include "coursegate/db/pool.hpp"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::rewards {
+
+// Locks these people's certificates of the design, reads the facts, and takes the next step of each
+// (domain/certificates/next_step.hpp). `is_bulk`: no act of these people has caused the call, so earlier finishers
+// are told only if the design says so.
+//
+// Two transactions must not make the same certificate: the caller holds the people's rows in `due`, or the lock of a
+// certificate that exists.
+void settle_certificates(db::transaction& tx, const signer& with, const design& d,
+    const std::vector<base::uuid>& user_ids, bool is_bulk);
+
+// Signs `p` as the next version of `c`, which the caller has locked.
+void sign_next_version(
+    db::transaction& tx, const signer& with, const signing_key& key, const certificate& c, paper p);
+
+// These two change the state of a locked certificate, publish the event, and tell the holder. A withdrawal without
+// `staff_id` is a refund's. `by` is null for the worker.
+certificate mark_withdrawn(db::transaction& tx, const design& d, const base::uuid& certificate_id,
+    const site::actor* by, const std::optional<base::uuid>& staff_id = {},
+    const std::optional<std::string>& reason = {});
+certificate mark_restored(
+    db::transaction& tx, const design& d, const base::uuid& certificate_id, const site::actor* by);
+
+} // namespace coursegate::rewards

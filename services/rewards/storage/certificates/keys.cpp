@@ -1,0 +1,85 @@
+#include "storage/certificates/keys.hpp"
+
+#include "storage/certificates/designs.hpp"
+#include "storage/certificates/due.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/site/audit.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <stdexcept>
+
+namespace coursegate::rewards {
+
+BOOST_DESCRIBE_STRUCT(public_key, (), (number, public_pem, created_at, stolen_at))
+
+namespace {
+
+constexpr db::statement select_newest_key{
+    "rewards.newest_key", "select number, private_box from rewards.keys order by number desc limit 1"};
+
+constexpr db::statement select_public_keys{"rewards.public_keys",
+    "select number, public_pem, created_at, stolen_at from rewards.keys order by number desc"};
+
+// Of two transactions that make the same number, the second one takes the key of the first.
+constexpr db::statement insert_key{"rewards.add_key",
+    "insert into rewards.keys (number, public_pem, private_box) values ($1, $2, $3) on conflict do nothing"};
+
+constexpr db::statement update_stolen_keys{"rewards.mark_keys_stolen",
+    "update rewards.keys set stolen_at = now() where number < $1 and stolen_at is null"};
+
+void make_signing_key(db::transaction& tx, const base::keyring& boxes, int number)
+{
+    const auto key = rsa_key::generate();
+    tx.exec(insert_key, number, key.public_pem(),
+        db::bytes(boxes.seal({"rewards.keys", "private_box", std::to_string(number)}, key.private_pem())));
+}
+
+} // namespace
+
+signing_key current_signing_key(db::transaction& tx, const base::keyring& boxes)
+{
+    auto rows = tx.exec(select_newest_key);
+    if (rows.empty()) {
+        make_signing_key(tx, boxes, 1);
+        rows = tx.exec(select_newest_key);
+    }
+    const int number = db::get<int>(rows[0], "number");
+    const auto pem = boxes.open(
+        {"rewards.keys", "private_box", std::to_string(number)}, db::get_bytes(rows[0], "private_box"));
+    if (!pem.has_value())
+        throw std::runtime_error("SECRET_KEY does not open the signing key " + std::to_string(number));
+    return {number, rsa_key::from_private_pem(*pem)};
+}
+
+std::vector<public_key> public_keys(db::transaction& tx)
+{
+    return db::read_all<public_key>(tx.exec(select_public_keys));
+}
+
+std::optional<public_key> find_public_key(db::transaction& tx, std::int64_t number)
+{
+    for (auto& key : public_keys(tx))
+        if (key.number == number)
+            return std::move(key);
+    return std::nullopt;
+}
+
+public_key add_signing_key(
+    db::transaction& tx, const base::keyring& boxes, const site::actor& by, bool are_others_stolen)
+{
+    const int number = db::get_first<int>(tx.exec(select_newest_key), "number").value_or(0) + 1;
+    make_signing_key(tx, boxes, number);
+    // What a worker signs with an old key at this moment, the next sweep finds.
+    if (are_others_stolen) {
+        tx.exec(update_stolen_keys, number);
+        for (const auto& d : all_designs(tx))
+            mark_design_due(tx, d.design_id);
+    }
+    site::write_audit(tx, "rewards", by, "certificate.new_key", "certificate-key/" + std::to_string(number),
+        nullptr, {{"stolen", are_others_stolen}});
+    return find_public_key(tx, number).value();
+}
+
+} // namespace coursegate::rewards

@@ -1,0 +1,99 @@
+#include "storage/certificates/verification.hpp"
+
+#include "storage/certificates/credential.hpp"
+#include "storage/certificates/paper_json.hpp"
+#include "storage/certificates/certificates.hpp"
+#include "storage/certificates/keys.hpp"
+
+#include "coursegate/db/rows.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <array>
+
+namespace coursegate::rewards {
+
+BOOST_DESCRIBE_STRUCT(revocation, (), (credential_id, reason))
+
+namespace {
+
+constexpr db::statement select_signed_version{"rewards.signed_version", R"(
+    select certificate_id, paper from rewards.issues where credential_id = $1 and jws = $2)"};
+
+constexpr db::statement select_revocations{"rewards.revocations", R"(
+    select i.credential_id, case c.state when 'withdrawn' then 'withdrawn' else 'replaced' end as reason
+    from rewards.certificates c join rewards.issues i using (certificate_id)
+    where c.state = 'withdrawn' or i.version < c.version order by 1)"};
+
+constexpr db::statement select_latest_paper{"rewards.latest_paper", R"(
+    select i.paper from rewards.issues i where i.version = 1 and i.certificate_id = (
+      select certificate_id from rewards.certificates where design_id = $1 and issued_at is not null
+      order by issued_at desc limit 1))"};
+
+// The text between the last `before` and the next `after`, in the member `name` of a JSON object; else empty.
+std::string claim_between(const std::string& object, const char* name, char before, char after)
+{
+    const auto parsed = nlohmann::json::parse(object, nullptr, false);
+    const auto member = parsed.find(name);
+    if (member == parsed.end() || !member->is_string())
+        return {};
+    auto text = member->get<std::string>();
+    text.erase(0, text.rfind(before) + 1);
+    return text.substr(0, text.find(after));
+}
+
+} // namespace
+
+std::string_view name_of(authenticity a)
+{
+    constexpr auto names =
+        std::to_array<std::string_view>({"genuine", "forged", "withdrawn", "replaced", "erased"});
+    return names.at(static_cast<std::size_t>(a));
+}
+
+verification verify_jws(db::transaction& tx, std::string_view jws)
+{
+    std::string text(jws);
+    std::erase_if(text, [](char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; });
+    const auto parts = split_jws(text);
+    // No JSON is parsed before the signature holds. A school has few keys, so all of them are tried.
+    const auto has_signed = [&](const public_key& k) {
+        return rsa_key::from_public_pem(k.public_pem).has_signed(text);
+    };
+    if (!parts || std::ranges::none_of(public_keys(tx), has_signed))
+        return {};
+
+    // The signature alone proves too little: a thief of the key can sign, but can't add a row.
+    const auto credential_id = base::parse_uuid(claim_between(parts->payload, "jti", ':', '#'));
+    const auto rows =
+        tx.exec(select_signed_version, credential_id.has_value() ? *credential_id : base::uuid{}, text);
+    verification out;
+    if (!rows.empty())
+        out.found = find_certificate(tx, db::get<base::uuid>(rows[0], "certificate_id"));
+    if (!out.found) {
+        if (is_erased_code(tx, claim_between(parts->payload, "sub", '/', '#')))
+            out.verdict = authenticity::erased;
+        return out;
+    }
+    out.signed_paper = read_stored_paper(db::get<std::string>(rows[0], "paper"));
+    if (out.found->withdrawn_at)
+        out.verdict = authenticity::withdrawn;
+    else
+        out.verdict =
+            out.signed_paper->version < out.found->version ? authenticity::replaced : authenticity::genuine;
+    return out;
+}
+
+std::vector<revocation> revocations(db::transaction& tx)
+{
+    return db::read_all<revocation>(tx.exec(select_revocations));
+}
+
+std::optional<paper> latest_paper_of(db::transaction& tx, const base::uuid& design_id)
+{
+    const auto stored = db::get_first<std::string>(tx.exec(select_latest_paper, design_id), "paper");
+    return stored ? std::optional(read_stored_paper(*stored)) : std::nullopt;
+}
+
+} // namespace coursegate::rewards
