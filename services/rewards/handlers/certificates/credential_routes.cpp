@@ -1,8 +1,8 @@
 #include "handlers/certificates/credential_routes.hpp"
 
-#include "storage/certificates/credential.hpp"
 #include "storage/certificates/candidates.hpp"
 #include "storage/certificates/certificates.hpp"
+#include "storage/certificates/credential.hpp"
 #include "storage/certificates/keys.hpp"
 #include "storage/certificates/verification.hpp"
 
@@ -35,7 +35,7 @@ http::response badge_document(const nlohmann::ordered_json& members)
 
 async::task<http::response> public_key_route(const context& d, http::request& request, const visitor&)
 {
-    const auto number = site::path_id(request, "number");
+    const auto& number = request.path_parameters.at("number");
     auto body = [&](db::transaction& tx) { return find_public_key(tx, number); };
     const auto found = co_await d.db.transact(body);
     if (!found)

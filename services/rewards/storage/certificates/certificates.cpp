@@ -1,9 +1,9 @@
 #include "storage/certificates/certificates.hpp"
 
-#include "storage/certificates/paper_json.hpp"
 #include "storage/certificates/candidates.hpp"
 #include "storage/certificates/designs.hpp"
 #include "storage/certificates/issuing.hpp"
+#include "storage/certificates/paper_json.hpp"
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"

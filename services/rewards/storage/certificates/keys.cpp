@@ -58,10 +58,10 @@ std::vector<public_key> public_keys(db::transaction& tx)
     return db::read_all<public_key>(tx.exec(select_public_keys));
 }
 
-std::optional<public_key> find_public_key(db::transaction& tx, std::int64_t number)
+std::optional<public_key> find_public_key(db::transaction& tx, std::string_view number)
 {
     for (auto& key : public_keys(tx))
-        if (key.number == number)
+        if (std::to_string(key.number) == number)
             return std::move(key);
     return std::nullopt;
 }
@@ -79,7 +79,7 @@ public_key add_signing_key(
     }
     site::write_audit(tx, "rewards", by, "certificate.new_key", "certificate-key/" + std::to_string(number),
         nullptr, {{"stolen", are_others_stolen}});
-    return find_public_key(tx, number).value();
+    return public_keys(tx).front();
 }
 
 } // namespace coursegate::rewards

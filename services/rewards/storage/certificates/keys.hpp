@@ -8,9 +8,9 @@
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/principal.hpp"
 
-#include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace coursegate::rewards {
@@ -33,7 +33,8 @@ struct public_key
 };
 
 std::vector<public_key> public_keys(db::transaction& tx); // the newest first
-std::optional<public_key> find_public_key(db::transaction& tx, std::int64_t number);
+std::optional<public_key> find_public_key(
+    db::transaction& tx, std::string_view number); // as in the key's URL
 
 // Makes the key that signs from now on, and writes the audit log. `are_others_stolen`: all older keys count as
 // stolen, since one secret opens them all, and every certificate becomes due to be signed anew.

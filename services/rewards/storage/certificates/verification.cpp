@@ -1,9 +1,9 @@
 #include "storage/certificates/verification.hpp"
 
-#include "storage/certificates/credential.hpp"
-#include "storage/certificates/paper_json.hpp"
 #include "storage/certificates/certificates.hpp"
+#include "storage/certificates/credential.hpp"
 #include "storage/certificates/keys.hpp"
+#include "storage/certificates/paper_json.hpp"
 
 #include "coursegate/db/rows.hpp"
 
