@@ -57,7 +57,10 @@ TEST_CASE_METHOD(
 
     sql("update rewards.issues set jws = replace(jws, '.ey', '.eY')");
     CHECK_THAT(gateway.get(stranger(), page).text, Contains("does not match") && !Contains("is genuine"));
-    sql("update rewards.issues set jws = replace(jws, '.eY', '.ey')");
+    sql("update rewards.issues set jws = replace(jws, '.eY', '.ey'),"
+        " paper = replace(paper::text, 'scratch', 'Harvard')::jsonb");
+    CHECK_THAT(gateway.get(stranger(), page).text, Contains("does not match"));
+    sql("update rewards.issues set paper = replace(paper::text, 'Harvard', 'scratch')::jsonb");
 
     in([&](db::transaction& tx) {
         withdraw_certificate(tx, somebody(), clara.user_id, first.certificate_id, "Copied the answers");

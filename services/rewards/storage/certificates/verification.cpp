@@ -77,6 +77,10 @@ verification verify_jws(db::transaction& tx, std::string_view jws)
         return out;
     }
     out.signed_paper = read_stored_paper(db::get<std::string>(rows[0], "paper"));
+    // Pages show the stored paper beside the verdict, so the paper must say what was signed.
+    for (const auto* said : {&out.signed_paper->name, &out.signed_paper->title, &out.signed_paper->school})
+        if (parts->payload.find(nlohmann::json(*said).dump()) == std::string::npos)
+            return {};
     if (out.found->withdrawn_at)
         out.verdict = authenticity::withdrawn;
     else
