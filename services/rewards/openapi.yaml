@@ -1,5 +1,7 @@
 # The JSON API of rewards, behind web-gateway; proto-schemas/http/merge puts it beside that of the others.
 tags:
+  - name: certificates
+    description: What students get for finishing a course.
   - name: own-certificates
     description: A student's own certificates.
   - name: signatures
@@ -8,6 +10,259 @@ tags:
     description: Points and the ranking of the month in a course, without names.
 
 paths:
+  /v1/certificate-designs:
+    get:
+      tags: [certificates]
+      operationId: listCertificateDesigns
+      x-scope: rewards
+      summary: The designs of one's own courses
+      description: >-
+        A design says what a certificate is given for, and what its paper says. It needs the right in all of its courses.
+      responses:
+        '200':
+          description: The oldest first; a course has at most 20.
+          content:
+            application/json:
+              schema: {type: object, required: [designs], properties: {designs: {type: array, items: {$ref: '#/components/schemas/CertificateDesign'}}}}
+              example: {designs: []}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/certificate-designs/{id}:
+    parameters:
+      - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+    get:
+      tags: [certificates]
+      operationId: getCertificateDesign
+      x-scope: rewards
+      summary: A design, and who would get its certificate
+      responses:
+        '200': {$ref: '#/components/responses/CertificateDesign'}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+    put:
+      tags: [certificates]
+      operationId: saveCertificateDesign
+      x-scope: rewards
+      summary: Create, change or switch a design
+      description: >-
+        The caller chooses the id. Switching on gives the certificate to everybody who has finished, and so may a change of
+        `courses` or `exam_id`: `dry_run` says to how many, in `forecast.at_once`. Issued certificates never change.
+        Only the author of all courses changes the courses of a design that is in use.
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [courses]
+              properties:
+                courses: {type: array, minItems: 1, maxItems: 10, items: {type: integer, format: int64, minimum: 1}}
+                exam_id: {type: string, format: uuid, nullable: true, description: An exam of one of the courses.}
+                language: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Locale'}
+                title: {type: string, maxLength: 200, description: "Left out: the courses' titles."}
+                text: {type: string, maxLength: 100, description: 'Below the name. Left out: "finished the course".'}
+                signer: {type: string, maxLength: 100}
+                signer_role: {type: string, maxLength: 100}
+                is_on: {type: boolean, description: 'Left out: as it is, and off for a new design.'}
+                tells_earlier: {type: boolean, default: false, description: Whoever gets the certificate through this call gets a notice.}
+                dry_run: {type: boolean, default: false, description: Saves nothing.}
+            example: {courses: [247644], language: en, signer: Vera Ivanova, is_on: true, dry_run: true}
+      responses:
+        '200': {$ref: '#/components/responses/CertificateDesign'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/CertificateConflict'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+    delete:
+      tags: [certificates]
+      operationId: deleteCertificateDesign
+      x-scope: rewards
+      summary: Delete a design that is off, and that nobody has got or bought
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      responses:
+        '204': {description: The design is gone.}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/CertificateConflict'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/certificate-designs/{id}/signature:
+    parameters:
+      - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+    put:
+      tags: [certificates]
+      operationId: saveCertificateSignature
+      x-scope: rewards
+      summary: Set or remove the picture of the signature
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [picture]
+              properties:
+                picture: {type: string, maxLength: 1000000, description: A JPEG or PNG in base64. Empty removes the signature.}
+            example: {picture: ''}
+      responses:
+        '204': {description: Certificates that are issued from now on have it.}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/certificates:
+    get:
+      tags: [certificates]
+      operationId: listCertificates
+      x-scope: rewards
+      summary: Who has a certificate, or has finished and waits for it
+      parameters:
+        - {name: design_id, in: query, schema: {type: string, format: uuid}}
+        - {name: user_id, in: query, schema: {type: string, format: uuid}}
+        - {name: state, in: query, schema: {type: string, enum: [earned, issued, withdrawn]}}
+        - {name: q, in: query, description: 'A part of the name or the e-mail, or the whole code.', schema: {type: string, maxLength: 100}}
+        - {name: earned_since, in: query, schema: {type: string, format: date-time}}
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/Limit'
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/Cursor'
+      responses:
+        '200':
+          description: Whoever finished last comes first.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [certificates, next_cursor]
+                properties:
+                  certificates: {type: array, items: {$ref: '#/components/schemas/HeldCertificate'}}
+                  next_cursor: {type: string, nullable: true}
+              example: {certificates: [], next_cursor: null}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/certificates/{id}:
+    parameters:
+      - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+    get:
+      tags: [certificates]
+      operationId: getCertificate
+      x-scope: rewards
+      summary: One certificate
+      responses:
+        '200': {$ref: '#/components/responses/HeldCertificate'}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/certificates/{id}/name:
+    parameters:
+      - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+    put:
+      tags: [certificates]
+      operationId: renameCertificate
+      x-scope: rewards
+      summary: Give or correct the holder's name
+      description: >-
+        An issued certificate gets a new version under the same address, and the old one counts as replaced.
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [name]
+              properties:
+                name: {type: string, minLength: 1, maxLength: 100}
+            example: {name: Anna Petrova}
+      responses:
+        '200': {$ref: '#/components/responses/HeldCertificate'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/CertificateConflict'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/certificates/{id}/withdraw:
+    parameters:
+      - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+    post:
+      tags: [certificates]
+      operationId: withdrawCertificate
+      x-scope: rewards
+      summary: Withdraw a certificate
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [reason]
+              properties:
+                reason: {type: string, minLength: 1, maxLength: 300, description: The holder is told and reads it. Strangers don't.}
+            example: {reason: The solutions were copied.}
+      responses:
+        '200': {$ref: '#/components/responses/HeldCertificate'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/CertificateConflict'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/certificates/{id}/restore:
+    parameters:
+      - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+    post:
+      tags: [certificates]
+      operationId: restoreCertificate
+      x-scope: rewards
+      summary: Undo a withdrawal
+      description: >-
+        A certificate whose price was refunded comes back only when it is bought again.
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      responses:
+        '200': {$ref: '#/components/responses/HeldCertificate'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/CertificateConflict'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/me/certificates:
     get:
       tags: [own-certificates]
@@ -293,6 +548,57 @@ paths:
 
 components:
   schemas:
+    CertificateDesign:
+      type: object
+      required: [design_id, courses, exam_id, language, title, text, signer, signer_role, has_signature, is_sold, is_on, since, tells_earlier]
+      properties:
+        design_id: {type: string, format: uuid}
+        courses: {type: array, items: {type: integer, format: int64}, description: All of them must be finished.}
+        exam_id: {type: string, format: uuid, nullable: true}
+        language: {type: string, enum: [ru, uk, en]}
+        title: {type: string}
+        text: {type: string}
+        signer: {type: string}
+        signer_role: {type: string}
+        has_signature: {type: boolean}
+        is_sold: {type: boolean}
+        is_on: {type: boolean}
+        since: {type: string, format: date-time, nullable: true, description: 'When it was last switched on, or its requirements changed.'}
+        tells_earlier: {type: boolean, description: Whoever had finished before `since` gets a notice.}
+        forecast:
+          type: object
+          description: Not in lists. Each person who has finished is in one count, by the first thing that is missing.
+          required: [at_once, without_account, without_exam, without_purchase, without_name, already, unfinishable]
+          properties:
+            at_once: {type: integer, description: Get the certificate as soon as the design is on.}
+            without_account: {type: integer}
+            without_exam: {type: integer}
+            without_purchase: {type: integer}
+            without_name: {type: integer}
+            already: {type: integer, description: Have the certificate.}
+            unfinishable: {type: array, items: {type: integer, format: int64}, description: Courses without any graded step.}
+    HeldCertificate:
+      type: object
+      required: [certificate_id, design_id, courses, title, user_id, name, email, code, url, state, missing, version, is_shared, earned_at,
+        issued_at, withdrawn_at, withdrawn_reason]
+      properties:
+        certificate_id: {type: string, format: uuid}
+        design_id: {type: string, format: uuid}
+        courses: {type: array, items: {type: integer, format: int64}}
+        title: {type: string}
+        user_id: {type: string, format: uuid}
+        name: {type: string, description: 'On the paper; before there is one, the typed name or that of the account.'}
+        email: {type: string}
+        code: {type: string}
+        url: {type: string, nullable: true, description: Its page. Null until it is issued.}
+        state: {type: string, enum: [earned, issued, withdrawn]}
+        missing: {type: array, items: {type: string, enum: [exam, purchase, name]}, description: What an earned one waits for.}
+        version: {type: integer}
+        is_shared: {type: boolean, description: The holder has opened the page to others.}
+        earned_at: {type: string, format: date-time}
+        issued_at: {type: string, format: date-time, nullable: true}
+        withdrawn_at: {type: string, format: date-time, nullable: true}
+        withdrawn_reason: {type: string, nullable: true}
     OwnCertificate:
       type: object
       required: [code, design_id, state, version, is_shared, may_correct_name, withdrawn_at, withdrawn_reason, issued]
@@ -375,3 +681,53 @@ components:
         title: {type: string}
         is_on: {type: boolean}
         ranked: {type: integer, description: Students who have a place this month.}
+  responses:
+    CertificateDesign:
+      description: The design, with its forecast.
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/CertificateDesign'}
+          example:
+            design_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e01
+            courses: [247644]
+            exam_id: null
+            language: en
+            title: Python from scratch
+            text: finished the course
+            signer: Vera Ivanova
+            signer_role: ''
+            has_signature: false
+            is_sold: false
+            is_on: false
+            since: null
+            tells_earlier: false
+            forecast: {at_once: 214, without_account: 3, without_exam: 0, without_purchase: 0, without_name: 1, already: 0, unfinishable: []}
+    HeldCertificate:
+      description: The certificate as it is now.
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/HeldCertificate'}
+          example:
+            certificate_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e02
+            design_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e01
+            courses: [247644]
+            title: Python from scratch
+            user_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e03
+            name: Anna Petrova
+            email: ann@example.org
+            code: KXMPRTWZBCDF
+            url: https://school.example.org/certificates/KXMPRTWZBCDF
+            state: issued
+            missing: []
+            version: 1
+            is_shared: false
+            earned_at: '2026-01-02T03:04:05.678901Z'
+            issued_at: '2026-01-02T03:04:06.678901Z'
+            withdrawn_at: null
+            withdrawn_reason: null
+    CertificateConflict:
+      description: '`invalid_value` where the present state forbids the change, `limit_reached`, `idempotency_key_reused`.'
+      content:
+        application/json:
+          schema: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Error'}
+          example: {error: limit_reached, message: A course may have 20 certificates. Change or delete one of them., field: courses}

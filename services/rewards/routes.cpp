@@ -1,5 +1,6 @@
 #include "handlers/certificates/credential_routes.hpp"
 #include "handlers/certificates/holder.hpp"
+#include "handlers/certificates/staff.hpp"
 #include "handlers/context.hpp"
 #include "handlers/places/places.hpp"
 
@@ -18,6 +19,9 @@ std::vector<site::inner_route> routes(const context& d)
     add(holder_page_routes(d));
     add(public_certificate_routes(d));
     add(holder_api_routes(d));
+    add(design_pages(d));
+    add(holder_list_pages(d));
+    add(certificates_staff_api(d));
     return out;
 }
 

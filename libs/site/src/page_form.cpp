@@ -42,6 +42,8 @@ constexpr auto labels = std::to_array<std::pair<std::string_view, std::string_vi
     {"access_until", say("Videos stay open until")},
     {"until", say("Last day")},
     {"expires", say("The link's last day")},
+    {"signer", say("Who signs")},
+    {"signer_role", say("The signer's position")},
     {"since", say("What has failed since")},
 });
 

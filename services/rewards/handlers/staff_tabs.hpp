@@ -9,12 +9,20 @@
 
 namespace coursegate::rewards {
 
+// A member of a team who may not see the students begins at the designs.
+inline std::string certificates_tab_path(const site::visitor& who)
+{
+    return site::rights_of(who, site::right::students).is_staff() ? "/admin/rewards"
+                                                                  : "/admin/rewards/designs";
+}
+
 // The value of `tab`. `chosen` is "certificates", "exams", "gifts" or "places". Tabs that the visitor can't
 // open are left out.
 inline nlohmann::json staff_tabs(const site::visitor& who, const std::string& chosen)
 {
     const bool has_course = site::rights_of(who, site::right::course).changes_any();
-    return {{chosen, true}, {"without_exams", !has_course}, {"without_places", !has_course},
+    return {{chosen, true}, {"first_path", certificates_tab_path(who)}, {"without_exams", !has_course},
+        {"without_places", !has_course},
         {"without_gifts", !site::rights_of(who, site::right::owner).changes_any()}};
 }
 

@@ -209,7 +209,11 @@ nlohmann::json paper_data(const texts::catalogue& words, const paper& p, const s
 std::string render_certificate(const texts::catalogue& words, const paper& p, const std::string& site_url,
     std::string_view signature_png)
 {
-    const auto w = words_of_paper(words, p, site_url);
+    auto w = words_of_paper(words, p, site_url);
+    if (p.code.empty()) { // a file can be passed on, so the author's preview must not pass for a certificate
+        w.heading = words.text(p.language, say("SAMPLE"), {});
+        w.qr_label = words.text(p.language, say("A sample, not valid"), {});
+    }
     pdf::page page(pdf::a4_long, pdf::a4_short, p.name + " · " + p.title, p.language, p.date);
     draw_band(page, p, w);
     draw_statement(page, p, w);

@@ -6,3 +6,6 @@ create view v_personal_data as
 
 create view v_faults as
     select * from certificates_faults;
+
+create view v_today as
+    select * from certificates_today;

@@ -208,6 +208,7 @@ nlohmann::json course_head(const course& c, std::string_view here, const visitor
     const auto needed = who.route_needs == right::member ? right::course : who.route_needs;
     out["may_change"] = rights_of(who, needed).changes(c.id);
     out["sees_course"] = rights_of(who, right::course).sees(c.id);
+    out["designs_certificate"] = rights_of(who, right::course).changes(c.id);
     out["is_owner"] = rights_of(who, right::owner).changes(c.id);
     out["here_" + std::string(here)] = true;
     return out;

@@ -1,0 +1,281 @@
+// The staff's list of designs and holders, its CSV, and the page of one certificate.
+#include "handlers/certificates/paper_view.hpp"
+#include "handlers/certificates/staff.hpp"
+#include "handlers/staff_tabs.hpp"
+#include "storage/certificates/certificates.hpp"
+#include "storage/certificates/design_changes.hpp"
+#include "storage/certificates/holders.hpp"
+
+#include "coursegate/base/encoding.hpp"
+#include "coursegate/site/csv_answer.hpp"
+#include "coursegate/site/input.hpp"
+#include "coursegate/site/list_answer.hpp"
+#include "coursegate/site/page_form.hpp"
+#include "coursegate/site/page_words.hpp"
+#include "coursegate/site/person.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <memory>
+
+namespace coursegate::rewards {
+namespace {
+
+using texts::say;
+
+constexpr int holders_on_page = 50;
+constexpr int holders_in_csv_piece = 1000;
+constexpr std::chrono::days holders_week{7};
+
+std::string holder_path(const base::uuid& certificate_id)
+{
+    return "/admin/rewards/certificates/" + base::to_string(certificate_id);
+}
+
+// The list's query.
+struct holder_search
+{
+    std::string show; // "", "week", "earned" or "withdrawn"
+    holder_filter only;
+
+    // The query for `shown`, without the cursor.
+    std::string query(const std::string& shown) const
+    {
+        return "?show=" + shown + (only.words ? "&q=" + base::percent_encode(*only.words) : "") +
+               (only.user_id ? "&student=" + base::to_string(*only.user_id) : "") +
+               (only.design_id ? "&design=" + base::to_string(*only.design_id) : "");
+    }
+};
+
+holder_search read_holder_search(const http::request& request)
+{
+    site::query_reader query(request);
+    holder_search out{query.text("show").value_or(""), {}};
+    if (const auto words = site::checked_line(query.text("q").value_or(""), "q", 100); !words.empty())
+        out.only.words = words;
+    out.only.user_id = query.text("student", site::checked_uuid);
+    out.only.design_id = query.text("design", site::checked_uuid);
+    out.only.cursor = query.text("cursor");
+    query.finish();
+    if (out.show == "week")
+        out.only.earned_since = base::now() - holders_week;
+    else if (out.show == "earned" || out.show == "withdrawn")
+        out.only.state = out.show;
+    else if (!out.show.empty())
+        throw site::invalid("show", "This must be week, earned or withdrawn.");
+    return out;
+}
+
+// "Issued", or "Waits for: the exam, a name".
+std::string holder_state_words(const site::page_words& words, const holder_row& row)
+{
+    if (row.state != "earned")
+        return words.text(row.state == "issued" ? say("Certificate issued") : say("Certificate withdrawn"));
+    std::string missing;
+    for (const auto& one : row.missing)
+        missing += (missing.empty() ? "" : ", ") + words.text(one == "exam"       ? say("the exam")
+                                                              : one == "purchase" ? say("the purchase")
+                                                                                  : say("a name"));
+    return words.text(say("Waits for: {missing}"), {{"missing", missing}});
+}
+
+nlohmann::json holder_data(const site::page_words& words, const holder_row& row)
+{
+    return {{"path", holder_path(row.certificate_id)}, {"holder", site::name_or_email(row.name, row.email)},
+        {"holder_email", site::shown_email(row.email)}, {"design_title", row.title},
+        {"finished", words.day(row.earned_at)}, {"state_words", holder_state_words(words, row)},
+        {"is_" + row.state, true}};
+}
+
+struct holder_list
+{
+    std::vector<design> designs;
+    std::vector<holder_counts> counts;
+    std::vector<holder_row> rows;
+};
+
+// The designs with their numbers, and the chips above the list.
+nlohmann::json holder_overview(
+    const site::page_words& words, const visitor& who, const holder_list& found, const holder_search& search)
+{
+    const auto of_course = site::rights_of(who, site::right::course);
+    nlohmann::json out{{"no_design", found.designs.empty()}, {"may_design", of_course.changes_any()}};
+    holder_counts sum;
+    for (const auto& one : found.designs) {
+        const auto at = std::ranges::find(found.counts, one.design_id, &holder_counts::design_id);
+        const auto n = at == found.counts.end() ? holder_counts() : *at;
+        const bool may_change =
+            std::ranges::all_of(one.courses, [&](auto id) { return of_course.changes(id); });
+        out["designs"].push_back({{"design_title", one.title}, {"is_on", one.is_on},
+            {"path", may_change ? design_path(one.design_id) : ""}, {"issued", words.number(n.issued)}});
+        sum = {{}, sum.issued + n.issued, sum.earned + n.earned, sum.withdrawn + n.withdrawn,
+            sum.recent + n.recent};
+    }
+    const bool is_narrowed = search.only.words || search.only.user_id || search.only.design_id;
+    const auto chip = [&](const std::string& show, std::string_view name, std::int64_t count) {
+        if (count > 0 || show == search.show)
+            out["chips"].push_back(
+                {{"path", "/admin/rewards" + search.query(show)}, {"chip", words.text(name)},
+                    {"count", is_narrowed ? "" : words.number(count)}, {"chosen", show == search.show}});
+    };
+    const auto all = sum.issued + sum.earned + sum.withdrawn;
+    chip("", say("All who finished"), all);
+    chip("week", say("In the last 7 days"), sum.recent);
+    chip("earned", say("Waiting for it"), sum.earned);
+    chip("withdrawn", say("Withdrawn ones"), sum.withdrawn);
+    out["has_holders"] = all > 0;
+    out["is_narrowed"] = is_narrowed;
+    return out;
+}
+
+http::response draw_holder_page(
+    const context& d, const visitor& who, std::string_view page, nlohmann::json data, int status = 200)
+{
+    data["tab"] = staff_tabs(who, "certificates");
+    auto part = d.pages.draw(page, data, site::reader_of(who));
+    part.is_wide = true;
+    return site::answer_of(part, status);
+}
+
+async::task<http::response> holder_list_page(const context& d, http::request& request, const visitor& who)
+{
+    const auto search = read_holder_search(request);
+    const auto may = site::rights_of(who);
+    auto body = [&](db::transaction& tx) {
+        return holder_list{designs_seen_by(tx, may), count_holders(tx, may, base::now() - holders_week),
+            holders(tx, may, search.only, holders_on_page + 1)};
+    };
+    auto found = co_await d.db.snapshot(body);
+    const site::page_words words(d.pages, who);
+    auto data = holder_overview(words, who, found, search);
+    const auto query = search.query(search.show);
+    if (site::drop_extra_row(found.rows, holders_on_page))
+        data["earlier"] =
+            "/admin/rewards" + query + "&cursor=" + base::percent_encode(cursor_behind(found.rows.back()));
+    for (const auto& row : found.rows)
+        data["holders"].push_back(holder_data(words, row));
+    data["words"] = search.only.words.value_or("");
+    data["nobody"] = found.rows.empty();
+    if (site::rights_of(who, site::right::exports).is_staff())
+        data["csv"] = "/admin/rewards/csv" + query;
+    co_return draw_holder_page(d, who, "holders", std::move(data));
+}
+
+// `only` moves on to the next piece.
+async::task<site::csv_piece> holders_csv_piece(
+    const context& d, site::staff_rights may, site::csv_writer csv, std::shared_ptr<holder_filter> only)
+{
+    auto body = [&](db::transaction& tx) { return holders(tx, may, *only, holders_in_csv_piece); };
+    const auto rows = co_await d.db.snapshot(body);
+    const auto time = [](const std::optional<base::time_point>& t) { return t ? base::to_iso8601(*t) : ""; };
+    site::csv_piece out{"", rows.size() < holders_in_csv_piece};
+    for (const auto& r : rows) {
+        std::string missing;
+        for (const auto& one : r.missing)
+            missing += (missing.empty() ? "" : " ") + one;
+        out.rows += csv.row({r.name, site::shown_email(r.email), r.title, r.state, missing, time(r.earned_at),
+            time(r.issued_at), time(r.withdrawn_at), r.withdrawn_reason.value_or(""),
+            r.version == 0 ? "" : d.site_url + certificate_path(r.code)});
+        only->cursor = cursor_behind(r);
+    }
+    co_return out;
+}
+
+async::task<http::response> holders_csv(const context& d, http::request& request, const visitor& who)
+{
+    const auto only = std::make_shared<holder_filter>(read_holder_search(request).only);
+    only->cursor.reset();
+    // The right to download opens no students whom the member does not see.
+    auto may = site::rights_of(who);
+    const auto of_students = site::rights_of(who, site::right::students);
+    std::erase_if(may.own, [&](auto id) { return !of_students.sees(id); });
+    const site::csv_writer csv(who.language);
+    const auto head = csv.row({"name", "email", "title", "state", "missing", "earned_at", "issued_at",
+        "withdrawn_at", "withdrawn_reason", "url"});
+    co_return site::csv_stream("certificates.csv", site::csv_writer::beginning() + head,
+        [&d, may, csv, only] { return holders_csv_piece(d, may, csv, only); });
+}
+
+async::task<http::response> show_holder(
+    const context& d, const visitor& who, base::uuid id, std::string error)
+{
+    const auto may = site::rights_of(who);
+    certificate whole;
+    auto body = [&](db::transaction& tx) {
+        auto out = seen_holder(tx, may, id);
+        whole = find_certificate(tx, id).value();
+        return out;
+    };
+    const auto row = co_await d.db.snapshot(body);
+    const site::page_words words(d.pages, who);
+    auto data = holder_data(words, row);
+    data.update({{"error", error}, {"holder_name", row.name}, {"user_id", base::to_string(row.user_id)},
+        {"is_shared", row.is_shared}, {"is_refunded", whole.is_refunded()},
+        {"why", row.withdrawn_reason.value_or("")},
+        {"may_change", std::ranges::all_of(row.courses, [&](auto course) { return may.changes(course); })}});
+    if (row.withdrawn_at)
+        data["withdrawn_on"] = words.day(*row.withdrawn_at);
+    if (whole.newest) {
+        data["paper"] = paper_data(d.pages.words(), *whole.newest, d.site_url);
+        data["public_path"] = certificate_path(row.code);
+    }
+    co_return draw_holder_page(d, who, "holder", std::move(data), error.empty() ? 200 : 422);
+}
+
+async::task<http::response> one_holder_page(const context& d, http::request& request, const visitor& who)
+{
+    site::query_reader(request).finish();
+    return show_holder(d, who, site::path_uuid(request, "id"), "");
+}
+
+// A crash before COMMIT changes nothing, and so does a form that is sent again.
+async::task<http::response> change_holder_form(const context& d, http::request& request, const visitor& who)
+{
+    const auto id = site::path_uuid(request, "id");
+    const auto field = field_of_holder_change(request);
+    auto f = site::sent_form(request);
+    const auto typed = field.empty() ? field : f.text(field.c_str());
+    f.finish();
+    const auto by = who.acting(request);
+    auto body = [&](db::transaction& tx) { change_holder(tx, d, who, by, id, field, typed); };
+    const auto error = co_await site::fault_in(d.pages, who, d.db.transact(body));
+    if (!error.empty())
+        co_return co_await show_holder(d, who, id, error);
+    co_return http::response::redirect(holder_path(id));
+}
+
+} // namespace
+
+std::string field_of_holder_change(const http::request& request)
+{
+    return request.path.ends_with("/name") ? "name" : request.path.ends_with("/withdraw") ? "reason" : "";
+}
+
+void change_holder(db::transaction& tx, const context& d, const visitor& who, const site::actor& by,
+    const base::uuid& certificate_id, const std::string& field, const std::string& typed)
+{
+    must_change_holder(tx, site::rights_of(who), certificate_id);
+    if (field == "name")
+        rename_certificate(tx, signer_of(d), by, renamer::staff, certificate_id, typed);
+    else if (field == "reason")
+        withdraw_certificate(tx, by, who.user_id, certificate_id, typed);
+    else
+        restore_certificate(tx, by, certificate_id);
+}
+
+std::vector<site::inner_route> holder_list_pages(const context& d)
+{
+    const auto by = site::with_context(d);
+    return {
+        {"GET", "/admin/rewards", by(holder_list_page)},
+        {"GET", "/admin/rewards/csv", by(holders_csv)},
+        {"GET", "/admin/rewards/certificates/{id}", by(one_holder_page)},
+        {"POST", "/admin/rewards/certificates/{id}/name", by(change_holder_form)},
+        {"POST", "/admin/rewards/certificates/{id}/withdraw", by(change_holder_form)},
+        {"POST", "/admin/rewards/certificates/{id}/restore", by(change_holder_form)},
+    };
+}
+
+} // namespace coursegate::rewards

@@ -1,0 +1,35 @@
+// The form of a design: the paper and the number of new certificates follow what is typed. Without this script the
+// button "Preview" does the same. The server draws both, so the page shows what saving would give.
+const form = document.querySelector('#design');
+const pause = 300; // ms after the last key
+let timer;
+let asking;
+
+async function redraw() {
+  asking?.abort();
+  asking = new AbortController();
+  const query = new URLSearchParams(new FormData(form));
+  query.delete('csrf');
+  const text = await fetch(`${form.getAttribute('action')}?${query}`, { signal: asking.signal })
+    .then((answer) => answer.text()).catch(() => null);
+  if (text === null) return;
+  const page = new DOMParser().parseFromString(text, 'text/html');
+  if (!page.querySelector('#design')) { // the form is incomplete: the old number is no longer true
+    form.querySelector('#forecast').replaceChildren();
+    return;
+  }
+  for (const id of ['#preview', '#forecast']) {
+    const [old, drawn] = [document.querySelector(id), page.querySelector(id)];
+    if (!old.isEqualNode(drawn)) old.replaceChildren(...drawn.childNodes); // a screen reader hears only changes
+  }
+  for (const id of ['#title', '#text']) form.querySelector(id).placeholder = page.querySelector(id).placeholder;
+}
+
+if (form) {
+  form.querySelector('[value=preview]').hidden = true;
+  form.addEventListener('input', ({ target }) => {
+    if (target.name === 'tells') return;
+    clearTimeout(timer);
+    timer = setTimeout(redraw, pause);
+  });
+}

@@ -1,0 +1,268 @@
+#include "storage/certificates/design_changes.hpp"
+
+#include "storage/certificates/designs.hpp"
+#include "storage/certificates/due.hpp"
+#include "storage/exams/exams.hpp"
+
+#include "coursegate/base/encoding.hpp"
+#include "coursegate/db/transaction.hpp"
+#include "coursegate/site/audit.hpp"
+#include "coursegate/site/course_titles.hpp"
+#include "coursegate/site/input.hpp"
+#include "coursegate/site/json_of.hpp"
+#include "coursegate/site/limit_reached.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace coursegate::rewards {
+namespace {
+
+constexpr std::int64_t most_designs_of_course = 20;
+
+// The first lock also holds for a design that does not exist yet.
+constexpr db::statement lock_design_id{"rewards.lock_design_id",
+    "select pg_advisory_xact_lock(hashtextextended('rewards.design/' || $1::uuid, 0))"};
+constexpr db::statement lock_design_row{
+    "rewards.lock_design_row", "select from rewards.designs where design_id = $1 for update"};
+
+constexpr db::statement select_full_course{"rewards.course_full_of_designs", R"(
+    select from rewards.designs d, unnest(d.courses) as course
+    where d.design_id <> $1 and course = any ($2::bigint[]) group by course having count(*) >= $3 limit 1)"};
+
+constexpr db::statement upsert_design{"rewards.save_design", R"(
+    insert into rewards.designs (design_id, courses, exam_id, language, title, text, signer, signer_role, is_sold)
+    values ($1, $2, $3, $4, $5, $6, $7, $8, $9)
+    on conflict (design_id) do update set courses = excluded.courses, exam_id = excluded.exam_id,
+      language = excluded.language, title = excluded.title, text = excluded.text, signer = excluded.signer,
+      signer_role = excluded.signer_role, is_sold = excluded.is_sold)"};
+
+// Whoever meets the new requirements already has finished earlier, as on the day of switching on.
+constexpr db::statement restart_design{"rewards.restart_design",
+    "update rewards.designs set since = now(), tells_earlier = $2 where design_id = $1"};
+
+constexpr db::statement insert_signature{"rewards.add_signature",
+    "insert into rewards.signature_pictures (sha256, png) values ($1, decode($2, 'hex')) on conflict do nothing"};
+constexpr db::statement update_signature{
+    "rewards.set_signature", "update rewards.designs set signature = $2 where design_id = $1"};
+constexpr db::statement delete_unused_signature{"rewards.drop_signature", R"(
+    delete from rewards.signature_pictures where sha256 = $1
+      and not exists (select from rewards.designs where signature = $1)
+      and not exists (select from rewards.issues where paper ->> 'signature' = $1))"};
+
+constexpr db::statement select_design_use{"rewards.design_use", R"(
+    select from rewards.certificates where design_id = $1 and state <> 'earned'
+    union all select from billing.v_bought_goods where item_id = $1 limit 1)"};
+
+constexpr db::statement delete_design_rows{"rewards.delete_design", R"(
+    with earned as (delete from rewards.certificates where design_id = $1 and state = 'earned')
+    delete from rewards.designs where design_id = $1)"};
+
+site::refused no_such_design()
+{
+    return site::not_found("There is no such design.", "id");
+}
+
+site::refused design_conflict(const char* field, std::string_view sentence)
+{
+    site::refused out(site::refusal::conflict, site::slug::invalid_value, std::string(sentence), field);
+    out.explain({std::string(sentence), {}});
+    return out;
+}
+
+bool sees_design(const site::staff_rights& may, const design& d)
+{
+    return std::ranges::all_of(d.courses, [&](auto id) { return may.sees(id); });
+}
+
+void audit_design(db::transaction& tx, const site::actor& by, std::string_view what, const design& d,
+    const nlohmann::json& before, const nlohmann::json& after)
+{
+    site::write_audit(tx, "rewards", by, what,
+        "course/" + std::to_string(d.courses.front()) + "/design/" + base::to_string(d.design_id), before,
+        after);
+}
+
+nlohmann::json design_content(const design& d)
+{
+    return {{"courses", d.courses}, {"exam_id", site::json_of(d.exam_id)}, {"language", d.language},
+        {"title", d.title}, {"text", d.text}, {"signer", d.signer}, {"signer_role", d.signer_role},
+        {"is_sold", d.is_sold}};
+}
+
+void check_design_courses(db::transaction& tx, const site::staff_rights& may, design& d)
+{
+    std::ranges::sort(d.courses);
+    d.courses.erase(std::unique(d.courses.begin(), d.courses.end()), d.courses.end());
+    if (d.courses.empty() || d.courses.size() > most_courses_of_design)
+        throw site::invalid(
+            "courses", input::sentence{std::string(texts::say("Choose from 1 to {most} courses.")),
+                           {{"most", std::to_string(most_courses_of_design)}}});
+    for (const auto id : d.courses)
+        site::must_change(may, id, "courses");
+    if (site::course_titles(tx, d.courses).size() != d.courses.size())
+        throw site::refused(site::refusal::not_found, site::slug::course_not_found,
+            "One of these courses is not connected here.", "courses");
+}
+
+// Whoever holds a right in all courses of a design sees its holders. So a member of one team who could move the
+// design to a course of their own would take the holders along, and would shut the author out.
+void must_own_to_move(
+    db::transaction& tx, const site::visitor& who, const design& saved, const design& wanted)
+{
+    if (saved.courses == wanted.courses || (!saved.is_on && is_unused_design(tx, saved.design_id)))
+        return;
+    const auto owned = site::rights_of(who, site::right::owner);
+    const auto is_owned = [&](auto id) { return owned.changes(id); };
+    if (!std::ranges::all_of(saved.courses, is_owned) || !std::ranges::all_of(wanted.courses, is_owned))
+        throw design_conflict("courses",
+            texts::say("This certificate is in use. Only the author of all its courses can change them."));
+}
+
+} // namespace
+
+nlohmann::json design_json(const design& d)
+{
+    auto out = design_content(d);
+    out.update({{"design_id", base::to_string(d.design_id)}, {"has_signature", d.signature.has_value()},
+        {"is_on", d.is_on}, {"since", site::json_of(d.since)}, {"tells_earlier", d.tells_earlier}});
+    return out;
+}
+
+std::vector<design> designs_seen_by(db::transaction& tx, const site::staff_rights& may)
+{
+    auto out = all_designs(tx);
+    std::erase_if(out, [&](const design& d) { return !sees_design(may, d); });
+    return out;
+}
+
+std::optional<design> find_own_design(
+    db::transaction& tx, const site::staff_rights& may, const base::uuid& design_id)
+{
+    auto out = find_design(tx, design_id);
+    if (!out)
+        return out;
+    if (!sees_design(may, *out))
+        throw no_such_design();
+    for (const auto id : out->courses)
+        site::must_change(may, id, "id");
+    return out;
+}
+
+design lock_own_design(db::transaction& tx, const site::staff_rights& may, const base::uuid& design_id)
+{
+    tx.exec(lock_design_row, design_id);
+    auto found = find_own_design(tx, may, design_id);
+    if (!found)
+        throw no_such_design();
+    return std::move(*found);
+}
+
+std::string default_title(db::transaction& tx, const design& d)
+{
+    std::string out;
+    for (const auto& course : site::course_titles(tx, d.courses))
+        out += (out.empty() ? "" : ", ") + course.title;
+    return out;
+}
+
+std::string default_text(const texts::catalogue& words, const design& d)
+{
+    return words.text(d.language,
+        d.courses.size() > 1 ? texts::say("finished the courses") : texts::say("finished the course"), {});
+}
+
+design checked_design(
+    db::transaction& tx, const texts::catalogue& words, const site::staff_rights& may, design wanted)
+{
+    auto d = std::move(wanted);
+    check_design_courses(tx, may, d);
+    if (d.exam_id) {
+        const auto found = find_exam(tx, *d.exam_id);
+        if (!found || std::ranges::find(d.courses, found->course_id) == d.courses.end())
+            throw site::invalid("exam_id",
+                input::sentence{std::string(texts::say("Choose an exam of one of the ticked courses.")), {}});
+    }
+    d.language = site::checked_locale(d.language, "language");
+    d.title = site::checked_line(d.title, "title", 200);
+    if (d.title.empty())
+        d.title = site::checked_line(default_title(tx, d), "title", 200);
+    d.text = site::checked_line(d.text, "text", 100);
+    if (d.text.empty())
+        d.text = default_text(words, d);
+    d.signer = site::checked_line(d.signer, "signer", 100);
+    d.signer_role = site::checked_line(d.signer_role, "signer_role", 100);
+    return d;
+}
+
+bool may_give_new(const std::optional<design>& saved, const design& wanted)
+{
+    return wanted.is_on && (!saved || !saved->is_on || saved->courses != wanted.courses ||
+                               saved->exam_id != wanted.exam_id || saved->is_sold != wanted.is_sold);
+}
+
+design save_design(db::transaction& tx, const site::actor& by, const site::visitor& who, const design& wanted)
+{
+    const auto& id = wanted.design_id;
+    tx.exec(lock_design_id, id);
+    tx.exec(lock_design_row, id);
+    const auto saved = find_own_design(tx, site::rights_of(who), id);
+    if (saved)
+        must_own_to_move(tx, who, *saved, wanted);
+    if ((!saved || saved->courses != wanted.courses) &&
+        !tx.exec(select_full_course, id, wanted.courses, most_designs_of_course).empty())
+        throw site::limit_reached("courses",
+            {std::string(texts::say("A course may have {most} certificates. Change or delete one of them.")),
+                {{"most", std::to_string(most_designs_of_course)}}});
+
+    const auto before = saved ? design_content(*saved) : nlohmann::json();
+    if (const auto after = design_content(wanted); before != after) {
+        tx.exec(upsert_design, id, wanted.courses, wanted.exam_id, wanted.language, wanted.title, wanted.text,
+            wanted.signer, wanted.signer_role, wanted.is_sold);
+        audit_design(tx, by, saved ? "design.change" : "design.create", wanted, before, after);
+    }
+    const bool was_on = saved && saved->is_on;
+    if (wanted.is_on && !was_on)
+        switch_design_on(tx, by, id, wanted.tells_earlier);
+    else if (!wanted.is_on && was_on)
+        switch_design_off(tx, by, id);
+    else if (may_give_new(saved, wanted)) {
+        tx.exec(restart_design, id, wanted.tells_earlier);
+        mark_design_due(tx, id);
+    }
+    return find_design(tx, id).value();
+}
+
+void save_signature(db::transaction& tx, const site::actor& by, const design& locked, const std::string& png)
+{
+    const auto key = png.empty() ? std::nullopt : std::optional(base::to_hex(base::sha256(png)));
+    if (key == locked.signature)
+        return;
+    if (key)
+        tx.exec(insert_signature, *key, base::to_hex(png));
+    tx.exec(update_signature, locked.design_id, key);
+    if (locked.signature)
+        tx.exec(delete_unused_signature, *locked.signature);
+    audit_design(tx, by, "design.change", locked, {{"signature", site::json_of(locked.signature)}},
+        {{"signature", site::json_of(key)}});
+}
+
+bool is_unused_design(db::transaction& tx, const base::uuid& design_id)
+{
+    return tx.exec(select_design_use, design_id).empty();
+}
+
+void delete_design(db::transaction& tx, const site::actor& by, const design& locked)
+{
+    if (locked.is_on || !is_unused_design(tx, locked.design_id))
+        throw design_conflict("id",
+            texts::say(
+                "Only a certificate that is switched off, and that nobody has got or bought, can be deleted."));
+    tx.exec(delete_design_rows, locked.design_id);
+    if (locked.signature)
+        tx.exec(delete_unused_signature, *locked.signature);
+    audit_design(tx, by, "design.delete", locked, design_content(locked), nullptr);
+}
+
+} // namespace coursegate::rewards

@@ -1,0 +1,78 @@
+// Certificates with their holders, as the staff list them. The reader needs the right in all courses of the design.
+#pragma once
+
+#include "coursegate/base/clock.hpp"
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+#include "coursegate/site/staff.hpp"
+
+#include <boost/describe/class.hpp>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::rewards {
+
+struct holder_row
+{
+    base::uuid certificate_id{};
+    base::uuid design_id{};
+    std::vector<std::int64_t> courses; // of the design
+    std::string title;
+    base::uuid user_id{};
+    std::string name; // on the paper; before there is one, the typed name or the account's
+    std::string email;
+    std::string code;
+    std::string state;
+    std::vector<std::string> missing;
+    int version = 0;
+    bool is_shared = false;
+    base::time_point earned_at{};
+    std::optional<base::time_point> issued_at{};
+    std::optional<base::time_point> withdrawn_at{};
+    std::optional<std::string> withdrawn_reason{};
+};
+// Its columns, and members of the API's answer.
+BOOST_DESCRIBE_STRUCT(holder_row, (),
+    (certificate_id, design_id, courses, title, user_id, name, email, code, state, missing, version,
+        is_shared, earned_at, issued_at, withdrawn_at, withdrawn_reason))
+
+// Members that are nullopt don't narrow the list.
+struct holder_filter
+{
+    std::optional<base::uuid> certificate_id{};
+    std::optional<base::uuid> design_id{};
+    std::optional<base::uuid> user_id{};
+    std::optional<std::string> state{};
+    std::optional<std::string> words{}; // a part of the name or the e-mail, or the whole code
+    std::optional<base::time_point> earned_since{};
+    std::optional<std::string> cursor{}; // cursor_behind() of the row before the first
+};
+
+// Up to `most` rows; whoever finished last comes first. Earned certificates of designs that are off are left out.
+// Throws site::refused naming "cursor".
+std::vector<holder_row> holders(
+    db::transaction& tx, const site::staff_rights& may, const holder_filter& only, int most);
+std::string cursor_behind(const holder_row& row);
+
+// Throws site::refused (not_found).
+holder_row seen_holder(db::transaction& tx, const site::staff_rights& may, const base::uuid& certificate_id);
+// Throws site::refused: not_found, or forbidden if `may` only sees the certificate.
+void must_change_holder(db::transaction& tx, const site::staff_rights& may, const base::uuid& certificate_id);
+
+struct holder_counts
+{
+    base::uuid design_id{};
+    std::int64_t issued = 0;
+    std::int64_t earned = 0;
+    std::int64_t withdrawn = 0;
+    std::int64_t recent = 0; // of all three: earned since the given time
+};
+
+// A row for each design that `may` sees and that has any certificate.
+std::vector<holder_counts> count_holders(
+    db::transaction& tx, const site::staff_rights& may, base::time_point recent_since);
+
+} // namespace coursegate::rewards

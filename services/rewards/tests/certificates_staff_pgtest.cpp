@@ -1,0 +1,175 @@
+// The staff's pages and API of designs and certificates.
+#include "school.hpp"
+
+#include "coursegate/base/encoding.hpp"
+#include "coursegate/images/images.hpp"
+#include "coursegate/testkit/openapi.hpp"
+
+#include <catch2/catch.hpp>
+#include <nlohmann/json.hpp>
+
+#include <map>
+
+namespace coursegate::rewards::tests {
+namespace {
+
+struct staffed_school : school
+{
+    using answer = testkit::played_gateway::answer;
+    const std::string id = base::to_string(base::new_uuid());
+    const std::string page = "/admin/rewards/designs/" + id;
+    const std::string api = "/v1/certificate-designs/" + id;
+    const testkit::openapi described{"services/rewards/openapi.yaml"};
+
+    answer send_design(const site::visitor& who, std::map<std::string, std::string> typed)
+    {
+        typed.insert({{"title", ""}, {"text", ""}, {"language", "en"}, {"signer", "Clara"},
+            {"signer_role", ""}, {"courses-5", "on"}});
+        return gateway.post(who, page, testkit::played_gateway::fields(typed.begin(), typed.end()));
+    }
+    // Checks the status, and that the description promises the answer.
+    nlohmann::json ask(const site::visitor& who, const std::string& method, const std::string& target,
+        int status, const std::string& body = "")
+    {
+        const auto got = gateway.call(who, method, target, body);
+        INFO(method << " " << target << ": " << got.text);
+        CHECK(got.status == status);
+        auto out = got.text.empty() ? nlohmann::json() : nlohmann::json::parse(got.text);
+        CHECK(described.fault_of(method, target, got.status, out) == "");
+        return out;
+    }
+    std::int64_t issued()
+    {
+        work();
+        return number("select count(*) from rewards.certificates where state = 'issued'");
+    }
+};
+
+} // namespace
+
+using Catch::Contains;
+
+TEST_CASE("a design says how many certificates it gives, and never gives more than it said", "[designs]")
+{
+    staffed_school s;
+    s.clara.authors_of = {5, 6};
+    s.finish(s.add_student("Anna", "Petrova"));
+    s.finish(s.add_student("", ""));
+    s.add_student("Maximiliane", "Hohenzollern-Sigmaringen");
+    const auto fresh = s.gateway.get(s.clara, "/admin/rewards/new-design").text;
+    CHECK_THAT(fresh, Contains("Switching it on gives 1 certificate now.") && Contains("given no name: 1") &&
+                          Contains("Maximiliane Hohenzollern-Sigmaringen") &&
+                          Contains("finished the course"));
+
+    s.finish(s.add_student("Boris", "Late")); // while the author looks at the page
+    CHECK_THAT(s.send_design(s.clara, {{"what", "on"}, {"counted", "1"}}).text,
+        Contains("Nothing is saved yet") && Contains("gives 2 certificates now"));
+    CHECK_THAT(
+        s.send_design(s.clara, {{"what", "preview"}, {"language", "ru"}}).text, Contains("окончил(а) курс"));
+    CHECK(s.send_design(s.clara, {{"title", std::string(201, 'x')}}).status == 422);
+    CHECK(s.send_design(s.clara, {{"courses-5", ""}}).status == 422);
+    CHECK(s.number("select count(*) from rewards.designs") == 0);
+
+    // Nobody has finished both courses. Dropping one is a change that gives certificates.
+    CHECK(s.send_design(s.clara, {{"what", "on"}, {"courses-6", "on"}}).status == 303);
+    CHECK(s.issued() == 0);
+    CHECK_THAT(s.send_design(s.clara, {}).text, Contains("Saving this change gives 2 certificates now."));
+    CHECK(s.issued() == 0);
+    CHECK(s.send_design(s.clara, {{"counted", "2"}, {"tells", "on"}}).status == 303);
+    CHECK(s.issued() == 2);
+    CHECK(s.number("select count(*) from rewards.outbox where type like '%notice_wanted%'") >= 2);
+    CHECK(s.number("select count(*) from rewards.v_today where kind = 'certificate_issued'") == 2);
+    const auto audited = s.events("audit_noted");
+    CHECK(s.send_design(s.clara, {{"what", "on"}}).status == 303);
+    CHECK(s.events("audit_noted") == audited);
+
+    const images::picture dot{1, 1, {0, 0, 0, 255}};
+    const auto png = base::to_base64(images::png_of(dot, images::poster_limits));
+    s.ask(s.clara, "PUT", s.api + "/signature", 204, R"({"picture": ")" + png + "\"}");
+    CHECK(s.ask(s.clara, "PUT", s.api + "/signature", 400, R"({"picture": "AAAA"})")["field"] == "picture");
+    CHECK(s.ask(s.clara, "GET", s.api, 200)["has_signature"] == true);
+    CHECK(s.gateway.get(s.clara, s.page + "/sample.pdf").text.starts_with("%PDF"));
+    s.ask(s.clara, "PUT", s.api + "/signature", 204, R"({"picture": ""})");
+    CHECK(s.number("select count(*) from rewards.signature_pictures") == 0);
+
+    CHECK(s.gateway.post(s.clara, s.page + "/off", {}).status == 303);
+    s.ask(s.clara, "DELETE", s.api, 409);
+    s.sql("update learning.stepik_lessons set gradable_steps = 0 where course_id = 6");
+    CHECK_THAT(
+        s.gateway.get(s.clara, "/admin/rewards/new-design").text, Contains("Nobody can finish “Course 6”"));
+
+    const auto other = "/v1/certificate-designs/" + base::to_string(base::new_uuid());
+    CHECK(s.ask(s.clara, "PUT", other, 200,
+              R"({"courses": [5], "is_on": true, "dry_run": true})")["forecast"]["at_once"] == 2);
+    s.ask(s.clara, "GET", other, 404);
+    s.ask(s.clara, "PUT", other, 200, R"({"courses": [5]})");
+    s.ask(s.clara, "DELETE", other, 204);
+    CHECK(s.ask(s.clara, "GET", "/v1/certificate-designs", 200)["designs"].size() == 1);
+    for (int n = 1; n < 20; ++n)
+        s.add_design("is_on = false");
+    CHECK(s.ask(s.clara, "PUT", other, 409, R"({"courses": [5]})")["error"] == "limit_reached");
+}
+
+TEST_CASE("the staff find, correct and withdraw the certificates of their own courses only", "[designs]")
+{
+    staffed_school s;
+    s.ask(s.clara, "PUT", s.api, 200, R"({"courses": [5], "is_on": true})");
+    const auto anna = s.add_student("Anna", "Geheim");
+    s.finish(anna);
+    s.finish(s.add_student("Old", "Timer"), 5, "now() - interval '8 days'");
+    s.finish(s.add_student("", ""), 5, "now() - interval '2 days'");
+    const auto held = base::to_string(s.certificate_of(anna).certificate_id);
+    const auto page = "/admin/rewards/certificates/" + held;
+    const auto api = "/v1/certificates/" + held;
+    const auto list = [&](const std::string& query) {
+        return s.gateway.get(s.clara, "/admin/rewards" + query).text;
+    };
+    CHECK_THAT(list("?show=week"), Contains("Anna Geheim") && !Contains("Old Timer"));
+    CHECK_THAT(list("?show=earned"), Contains("Waits for: a name") && !Contains("Anna Geheim"));
+    CHECK_THAT(list("?q=timer"), Contains("Old Timer") && !Contains("Anna Geheim"));
+    CHECK_THAT(list("?student=" + base::to_string(anna.user_id)), Contains(page) && !Contains("Old Timer"));
+    CHECK_THAT(list("/csv"), Contains("Anna Geheim," + anna.email + ",Course 5,issued"));
+    CHECK(s.number("select count(*) from rewards.v_today where kind = 'certificate_without_name'") == 1);
+    const auto first = s.ask(s.clara, "GET", "/v1/certificates?limit=2", 200);
+    const auto cursor = base::percent_encode(first["next_cursor"].get<std::string>());
+    CHECK(s.ask(s.clara, "GET", "/v1/certificates?cursor=" + cursor, 200)["certificates"][0]["name"] ==
+          "Old Timer");
+    s.ask(s.clara, "GET", "/v1/certificates?cursor=x", 400);
+
+    // The author of course 6 is in Clara's team, and may edit her course, but not see her students.
+    auto rival = testkit::team_member(s, 5, {"course", "exports"});
+    rival.roles = {"author"};
+    rival.authors_of = {6};
+    s.sql("delete from learning.enrolments where course_id = 6");
+    for (const auto& path : {std::string("/admin/rewards?q=Anna"), std::string("/admin/rewards/csv"), page,
+             s.page, std::string("/v1/certificates"), api})
+        CHECK_THAT(s.gateway.get(rival, path).text, !Contains("Geheim"));
+    s.ask(rival, "POST", api + "/withdraw", 404, R"({"reason": "x"})");
+    s.ask(rival, "PUT", s.api, 409, R"({"courses": [6]})");
+    s.ask(rival, "PUT", s.api, 409, R"({"courses": [5, 6]})");
+    rival.teams.clear();
+    s.ask(rival, "PUT", s.api, 404, R"({"courses": [6]})");
+    const auto own = "/v1/certificate-designs/" + base::to_string(base::new_uuid());
+    s.ask(rival, "PUT", own, 404, R"({"courses": [5, 6], "dry_run": true})");
+    s.sql(
+        "insert into rewards.exams (exam_id, course_id, title, draw, minutes, pass_percent, tries, pause_minutes)"
+        " values ('" +
+        s.id + "', 5, 'Final', 1, 1, 1, 1, 0)");
+    CHECK(s.ask(rival, "PUT", own, 400, R"({"courses": [6], "exam_id": ")" + s.id + "\"}")["field"] ==
+          "exam_id");
+    auto support = school::stranger();
+    support.user_id = base::new_uuid();
+    support.roles = {"support"};
+    CHECK_THAT(s.gateway.get(support, page).text, Contains("Anna Geheim") && !Contains("<form"));
+    s.ask(support, "PUT", api + "/name", 403, R"({"name": "Eve"})");
+
+    CHECK(s.gateway.post(s.clara, page + "/name", {{"name", "<b>"}}).status == 422);
+    for (int again = 0; again < 2; ++again)
+        CHECK(s.ask(s.clara, "PUT", api + "/name", 200, R"({"name": "Anna Offen"})")["version"] == 2);
+    CHECK(s.gateway.post(s.clara, page + "/withdraw", {{"reason", "Copied"}}).status == 303);
+    CHECK_THAT(s.gateway.get(s.clara, page).text, Contains("Copied") && Contains("/restore"));
+    CHECK_THAT(list("?show=withdrawn"), Contains("Anna Offen"));
+    CHECK(s.ask(s.clara, "POST", api + "/restore", 200)["state"] == "issued");
+}
+
+} // namespace coursegate::rewards::tests
