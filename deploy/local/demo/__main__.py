@@ -29,12 +29,13 @@ from visitor import Refused, Visitor  # noqa: E402
 FOLDER = services.ROOT / ".local" / os.environ.get("DEMO_FOLDER", "demo")
 LOGS = FOLDER / "log"
 CTL = FOLDER / "ctl.json"  # what `deploy/demo ctl` has to know; there while the demo runs
-PEOPLE = {"author": "author@example.org", "student": "ann@example.org"}  # as coursegate-ctl demo makes them
+PEOPLE = {"author": "author@example.org", "student": "ann@example.org", "graduate": "maria@example.org"}  # as coursegate-ctl demo makes them
 
 WHERE = """
 It runs. Open in a browser:
   as the author      {door}/author     then see README, "Your first day as an author"
   as a student       {door}/student    Ann; in a private window you are both at once
+  as a graduate      {door}/graduate   Maria has finished the course, and has its certificate
   as a buyer         {site}/shop          Ann buys the course at "YooKassa": its videos open at once
                      {site}/work          homework reviews; the author does them in {site}/admin/work
   letters            {letters}

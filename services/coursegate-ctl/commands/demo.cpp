@@ -25,6 +25,7 @@ namespace {
 
 constexpr std::int64_t sample_course = 247644;
 constexpr std::int64_t authors_first_course = 300001;
+constexpr const char* sample_design = "01900000-0000-7000-8000-000000247644";
 constexpr std::int64_t first_guest = 900'000'201;
 constexpr std::int64_t telegram_offset = 6'000'000'000; // the sandbox's
 constexpr auto patience = std::chrono::seconds(60);
@@ -161,6 +162,30 @@ void invite_people(json_api& sandbox, json_api& gateway)
     sandbox.post("/control/students", {{"course", authors_first_course}, {"list", people}});
 }
 
+// Switches a certificate on for the sample course, and lets Maria finish the course. A school that has a
+// design already stays as it is.
+void graduate_one(json_api& sandbox, json_api& gateway, std::size_t lessons)
+{
+    const auto designs = wait_for("the start of rewards",
+        [&] { return std::optional(gateway.get("/v1/certificate-designs")["designs"]); });
+    if (!designs.empty())
+        return;
+    gateway.put(fmt::format("/v1/certificate-designs/{}", sample_design),
+        {{"courses", {sample_course}}, {"language", "en"}, {"title", "Python Basics"},
+            {"signer", "Vera Ivanova"}, {"signer_role", "Author of the course"}, {"is_on", true}});
+    const nlohmann::json maria{{"user", first_guest + 98}, {"first_name", "Maria"}, {"last_name", "Sokolova"},
+        {"email", "maria@example.org"}, {"passed_lessons", lessons}};
+    const auto enrolled = sandbox.post(
+        "/control/students", {{"course", sample_course}, {"list", nlohmann::json::array({maria})}});
+    const auto id = account_of(gateway, enrolled["students"][0], "en");
+    gateway.post("/v1/syncs", {{"course", sample_course}, {"user", id}});
+    const auto url = wait_for("issuing Maria's certificate", [&]() -> std::optional<std::string> {
+        const auto found = gateway.get("/v1/certificates?state=issued&user_id=" + id)["certificates"];
+        return found.empty() ? std::nullopt : std::optional(found[0]["url"].get<std::string>());
+    });
+    fmt::print("\nmaria@example.org has finished the course; her certificate is {}\n", url);
+}
+
 } // namespace
 
 std::vector<std::int64_t> new_student_ids(base::time_point now, std::int64_t count)
@@ -248,6 +273,7 @@ int run_demo(runtime::environment& env, const std::vector<std::string>& words)
             failed ? "; Boomstream refused some, see above" : "; see coursegate-ctl status");
         return 1;
     }
+    graduate_one(sandbox, gateway, lessons.size()); // last, so that her videos keep no other grant waiting
     fmt::print("\n{} lessons passed, {} videos opened\n", expected, confirmed.load());
     return 0;
 }
