@@ -1,0 +1,19 @@
+"""The author designs a certificate in Russian, sees how many people would get it, switches it on, and withdraws one."""
+import sys
+
+from world import COURSE, ROOT, Failed
+
+
+def check(school):
+    world = school.world
+    school.enrol("Анна-Мария", "Константинопольская-Преображенская", "ru")
+    graduate = school.enrol("Борис", "Выпускников", "ru")
+    school.finish(graduate)
+    author = world.gateway("POST", "/v1/users", {"email": "designer@example.org", "first_name": "Вера", "last_name": "Иванова", "locale": "ru"})
+    world.gateway("PUT", f"/v1/users/{author['id']}/roles", {"role": "author", "course_id": COURSE})
+    pictures = str(ROOT / "docs" / "pictures") if "--docs" in sys.argv else None
+    print(school.browse("rewards_author.mjs", link=school.sign_in_link(author["email"]), course=COURSE, graduate=graduate["id"], docs=pictures), end="")
+    told = world.sql("select d.tells_earlier, c.state from rewards.certificates c join rewards.designs d using (design_id) "
+                     "where c.user_id = %s and d.title = 'Python с нуля'", graduate["id"])
+    if [tuple(row) for row in told] != [(True, "issued")]:
+        raise Failed(f"the graduate has {told}")
