@@ -57,7 +57,8 @@ class Visitor:
     def __init__(self, site, link=None):
         self.site = site
         policy = http.cookiejar.DefaultCookiePolicy(secure_protocols=("http", "https"))  # as browsers do it on this machine
-        self._open = urllib.request.build_opener(urllib.request.HTTPCookieProcessor(http.cookiejar.CookieJar(policy))).open
+        self.cookies = http.cookiejar.CookieJar(policy)
+        self._open = urllib.request.build_opener(urllib.request.HTTPCookieProcessor(self.cookies)).open
         if link:
             self.send(link, urllib.parse.urlsplit(link).path)
 

@@ -4,6 +4,7 @@
 #include "handlers/places/places.hpp"
 #include "storage/accounts.hpp"
 #include "storage/certificates/due.hpp"
+#include "storage/sittings/exam_clock.hpp"
 
 #include "coursegate/runtime/accounts.hpp"
 #include "coursegate/runtime/slice_daemon.hpp"
@@ -29,6 +30,7 @@ try {
     const site::pages pages;
     const context d{db, daemon.keys(), pages, site_url};
     certificate_worker certificates{daemon, d};
+    daemon.every(std::chrono::seconds(1), "exam-clock", [&db] { return tick_exam_clock(db); });
     site::inner_server server{daemon, inner, pages, routes(d)};
     return daemon.run({certificates.listener, certificates.loop}, {server});
 }

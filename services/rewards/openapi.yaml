@@ -1,5 +1,6 @@
 # The JSON API of rewards, behind web-gateway; proto-schemas/http/merge puts it beside that of the others.
 tags:
+  - {name: sittings, description: Taking an exam.}
   - name: certificates
     description: What students get for finishing a course.
   - name: own-certificates
@@ -10,6 +11,172 @@ tags:
     description: Points and the ranking of the month in a course, without names.
 
 paths:
+  /v1/me/exams:
+    get:
+      tags: [sittings]
+      operationId: listOwnExams
+      x-scope: me
+      summary: The exams that I may sit or have sat
+      responses:
+        '200':
+          description: Found.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [exams]
+                properties:
+                  exams: {type: array, items: {$ref: '#/components/schemas/OwnExam'}}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/me/exams/{id}:
+    get:
+      tags: [sittings]
+      operationId: getOwnExam
+      x-scope: me
+      summary: An exam's rules, my tries and my results
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+      responses:
+        '200':
+          description: Found.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/OwnExam'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/me/exams/{id}/sittings:
+    post:
+      tags: [sittings]
+      operationId: startSitting
+      x-scope: me
+      summary: Start a sitting
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      responses:
+        '200':
+          description: A sitting was open already. No further try is used.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/OwnSittingWithQuestions'}
+        '201':
+          description: The time runs.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/OwnSittingWithQuestions'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409':
+          description: No sitting can begin now. The error is the exam's `obstacle`.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [error, message]
+                properties:
+                  error: {type: string, enum: [passed, no_questions, not_offered, courses_unfinished, no_try_left, pause, idempotency_key_reused, limit_reached]}
+                  message: {type: string}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/me/sittings/{id}:
+    get:
+      tags: [sittings]
+      operationId: getOwnSitting
+      x-scope: me
+      summary: A sitting of mine, with its questions while it is open
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+      responses:
+        '200':
+          description: Found.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/OwnSittingWithQuestions'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/me/sittings/{id}/answers/{nth}:
+    put:
+      tags: [sittings]
+      operationId: saveAnswer
+      x-scope: me
+      summary: Answer a question
+      description: >-
+        Of two writes the one with the higher `version` stays, in whatever order they arrive. A write without `picked` and
+        `text` takes the answer back.
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+        - {name: nth, in: path, required: true, schema: {type: integer, minimum: 0}}
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [version]
+              additionalProperties: false
+              properties:
+                version: {type: integer, format: int64, minimum: 1, description: The site sends the time in milliseconds since 1970.}
+                picked: {type: array, items: {type: integer}, description: 'For `one` and `several`: indexes of `options`.'}
+                text: {type: string, maxLength: 500, description: For `text` and `number`.}
+            example: {version: 1767323345000, picked: [2]}
+      responses:
+        '200':
+          description: The answer that counts now. It is on disk.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/OwnQuestion'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409':
+          description: The sitting is handed in, or its time and five seconds of grace are over.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [error, message]
+                properties:
+                  error: {type: string, enum: [sitting_over, idempotency_key_reused, limit_reached]}
+                  message: {type: string}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/me/sittings/{id}/hand-in:
+    post:
+      tags: [sittings]
+      operationId: handInSitting
+      x-scope: me
+      summary: Hand a sitting in
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      responses:
+        '200':
+          description: The result. A second call gets the same.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/OwnSittingWithQuestions'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/certificate-designs:
     get:
       tags: [certificates]
@@ -548,6 +715,59 @@ paths:
 
 components:
   schemas:
+    OwnExam:
+      type: object
+      required: [exam_id, course_id, title, question_count, minutes, pass_percent, tries_left, pause_until, obstacle, sittings]
+      properties:
+        exam_id: {type: string, format: uuid}
+        course_id: {type: integer, format: int64}
+        title: {type: string}
+        question_count: {type: integer, description: In one sitting.}
+        minutes: {type: integer}
+        pass_percent: {type: integer}
+        tries_left: {type: integer, description: With those that were given or bought.}
+        pause_until: {type: string, format: date-time, nullable: true}
+        obstacle:
+          type: string
+          description: Why no sitting can begin now.
+          enum: [none, sitting_open, passed, no_questions, not_offered, courses_unfinished, no_try_left, pause]
+        sittings: {type: array, description: The newest first., items: {$ref: '#/components/schemas/OwnSitting'}}
+    OwnSitting:
+      type: object
+      required: [sitting_id, exam_id, is_trial, started_at, ends_at, handed_in_at, is_open, ms_left, given_back_seconds,
+        question_count, pass_percent, right_count, is_passed]
+      properties:
+        sitting_id: {type: string, format: uuid}
+        exam_id: {type: string, format: uuid}
+        is_trial: {type: boolean, description: A member of the staff tries the exam. The result counts nowhere.}
+        started_at: {type: string, format: date-time}
+        ends_at: {type: string, format: date-time, description: An outage moves it.}
+        handed_in_at: {type: string, format: date-time, nullable: true}
+        is_open: {type: boolean, description: Answers are accepted.}
+        ms_left: {type: integer, format: int64, description: "Until `ends_at`, by the server's clock."}
+        given_back_seconds: {type: integer, description: For outages. `ends_at` includes them.}
+        question_count: {type: integer}
+        pass_percent: {type: integer}
+        right_count: {type: integer, nullable: true}
+        is_passed: {type: boolean, nullable: true}
+    OwnSittingWithQuestions:
+      allOf:
+        - {$ref: '#/components/schemas/OwnSitting'}
+        - type: object
+          required: [questions]
+          properties:
+            questions: {type: array, description: Empty once the sitting is over., items: {$ref: '#/components/schemas/OwnQuestion'}}
+    OwnQuestion:
+      type: object
+      required: [nth, kind, question, options, picked, text, version]
+      properties:
+        nth: {type: integer}
+        kind: {type: string, enum: [one, several, text, number]}
+        question: {type: string}
+        options: {type: array, items: {type: string}}
+        picked: {type: array, items: {type: integer}, description: My answer to a question with options.}
+        text: {type: string, description: My answer to another question.}
+        version: {type: integer, format: int64, description: '0: no answer yet.'}
     CertificateDesign:
       type: object
       required: [design_id, courses, exam_id, language, title, text, signer, signer_role, has_signature, is_sold, is_on, since, tells_earlier]

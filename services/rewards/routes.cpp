@@ -3,6 +3,7 @@
 #include "handlers/certificates/staff.hpp"
 #include "handlers/context.hpp"
 #include "handlers/places/places.hpp"
+#include "handlers/sittings/taking_routes.hpp"
 
 #include <iterator>
 
@@ -22,6 +23,8 @@ std::vector<site::inner_route> routes(const context& d)
     add(design_pages(d));
     add(holder_list_pages(d));
     add(certificates_staff_api(d));
+    add(taking_pages(d));
+    add(taking_api(d));
     return out;
 }
 

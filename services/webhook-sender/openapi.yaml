@@ -417,6 +417,7 @@ components:
           - task_done
           - certificate_issued
           - certificate_withdrawn
+          - exam_finished
     DeliveryState: {type: string, enum: [waiting, delivered, given_up]}
     Webhook:
       type: object

@@ -2,7 +2,7 @@
 import json
 import subprocess
 
-from world import COURSE, ROOT, Failed, eventually, free_port
+from world import BOT_TOKEN, COURSE, ROOT, Failed, eventually, free_port
 
 AUTHOR = "author@example.org"
 
@@ -15,7 +15,8 @@ class School:
         self.world = world
         world.gateway_url = f"http://127.0.0.1:{free_port()}"
         site = {"APP_URL": world.gateway_url}
-        world.start_all(stepik_sync=settings.get("stepik_sync", {}), web_gateway={**site, **settings.get("web_gateway", {})})
+        mini_app = {"TELEGRAM_BOT_TOKEN": BOT_TOKEN, "TELEGRAM_BOT_USERNAME": "coursegate_bot"}
+        world.start_all(stepik_sync=settings.get("stepik_sync", {}), web_gateway={**site, **mini_app, **settings.get("web_gateway", {})})
         for daemon in ("rewards", *daemons):
             world.start(daemon, ready=False, **{**site, **settings.get(daemon.replace("-", "_"), {})})
         for daemon in ("rewards", *daemons):

@@ -2,17 +2,20 @@
 
 #include "storage/certificates/leaving.hpp"
 #include "storage/places/places.hpp"
+#include "storage/sittings/taking.hpp"
 
 namespace coursegate::rewards {
 
 void join_accounts(db::transaction& tx, const base::uuid& from, const base::uuid& to)
 {
+    join_sittings(tx, from, to);
     join_certificates(tx, from, to);
     join_places(tx, from, to);
 }
 
 void forget_account(db::transaction& tx, const base::uuid& user_id)
 {
+    forget_sittings(tx, user_id);
     forget_certificates(tx, user_id);
     forget_places(tx, user_id);
 }

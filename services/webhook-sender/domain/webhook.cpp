@@ -57,7 +57,7 @@ right right_for(std::string_view type)
     if (type == "unit_used" || type == "task_done")
         return right::homework;
     if (type == "lesson_passed" || type.starts_with("grant_") || type.starts_with("student_") ||
-        type.starts_with("certificate_"))
+        type.starts_with("certificate_") || type == "exam_finished")
         return right::students;
     return type == webhook_test_type ? right::exports : right::course;
 }

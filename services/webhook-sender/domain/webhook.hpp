@@ -25,7 +25,7 @@ namespace coursegate::webhook_sender {
 inline constexpr auto webhook_types = std::to_array<std::string_view>({"lesson_passed", "grant_issued",
     "grant_failed", "grant_revoked", "student_enrolled", "student_left", "course_structure_synced",
     "lesson_media_changed", "access_rule_changed", "audit_completed", "order_paid", "refund_made",
-    "unit_used", "task_done", "certificate_issued", "certificate_withdrawn"});
+    "unit_used", "task_done", "certificate_issued", "certificate_withdrawn", "exam_finished"});
 
 // The right that a member of a team needs, beside `exports`, to be told such events.
 right right_for(std::string_view type);

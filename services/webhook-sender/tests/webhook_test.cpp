@@ -117,7 +117,7 @@ TEST_CASE("a webhook is told what it asked for, as far as its owner's roles reac
     CHECK(told({right::exports, right::homework}) == "unit_used task_done ");
     CHECK(told({right::exports, right::students}) ==
           "lesson_passed grant_issued grant_failed grant_revoked student_enrolled student_left "
-          "certificate_issued certificate_withdrawn ");
+          "certificate_issued certificate_withdrawn exam_finished ");
     CHECK(told({right::exports, right::course}) ==
           "course_structure_synced lesson_media_changed access_rule_changed audit_completed ");
 }

@@ -1,0 +1,196 @@
+// An open sitting: saves each answer as it is given, and shows the time that the server says is left.
+// An answer stays in localStorage until the server has confirmed it, so a reload or a dead browser loses none. Requests go one at a time,
+// and each answer has a version, so a late or repeated request never brings an older answer back.
+const pulse = 250; // ms
+const retryAfter = 1_000;
+const clockEvery = 15_000;
+const patience = 8_000;
+
+const app = window.miniApp;
+let sitting = null; // see begin()
+
+// ---- Answers that the server has not confirmed: nth -> { picked, text, version } ----
+
+function recall(path) {
+  try {
+    return new Map(JSON.parse(localStorage.getItem(path) ?? '[]'));
+  } catch {
+    return new Map(); // a browser that keeps nothing: this page alone remembers
+  }
+}
+
+function remember({ path, unsent }) {
+  try {
+    if (unsent.size > 0) localStorage.setItem(path, JSON.stringify([...unsent]));
+    else localStorage.removeItem(path);
+  } catch {
+    // as above
+  }
+}
+
+// ---- The page ----
+
+const choicesOf = (form) => [...form.querySelectorAll('.tick input')];
+const answerIn = (form) => ({
+  picked: choicesOf(form).flatMap((choice, index) => (choice.checked ? [index] : [])),
+  text: form.elements.text?.value ?? '',
+});
+
+function fill(form, { picked, text }) {
+  choicesOf(form).forEach((choice, index) => { choice.checked = picked.includes(index); });
+  if (form.elements.text) form.elements.text.value = text;
+}
+
+const msLeft = (s) => Math.max(0, s.endsAt - performance.now());
+
+function draw(s) {
+  const put = (selector, text) => {
+    const node = s.root.querySelector(selector);
+    if (node.textContent !== text) node.textContent = text;
+  };
+  const seconds = Math.ceil(msLeft(s) / 1000);
+  put('[role=timer]', `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`);
+  const answered = s.forms.map(answerIn).filter(({ picked, text }) => picked.length > 0 || text.trim()).length;
+  put('[data-answered]', String(answered));
+  const gaps = s.end.elements.with_gaps;
+  gaps.disabled = answered === s.forms.length;
+  gaps.parentElement.hidden = gaps.disabled;
+  s.end.querySelector('button').disabled = s.isHandingIn;
+  for (const form of s.forms) form.querySelector('fieldset').disabled = seconds === 0 || s.isHandingIn;
+  const notes = { back: s.hasTimeBack, soon: seconds <= 60, [s.trouble]: true };
+  for (const note of s.root.querySelectorAll('[data-note]')) note.hidden = !notes[note.dataset.note];
+}
+
+// ---- The server ----
+
+// Returns the server's JSON. Returns null after a failure, and names the note that the student should read in `s.trouble`.
+async function post(s, action, fields = {}) {
+  const abort = new AbortController();
+  const timer = setTimeout(() => abort.abort(), patience);
+  const options = {
+    method: 'POST',
+    body: new URLSearchParams({ csrf: s.end.elements.csrf.value, ...fields }),
+    headers: { Accept: 'application/json' },
+    redirect: 'manual',
+    signal: abort.signal,
+  };
+  try {
+    const response = await (app ? app.request(`/app${s.path}/${action}`, options) : fetch(`${s.path}/${action}`, options));
+    if (response.ok) return await response.json();
+    s.trouble = response.status >= 500 || response.status === 429 ? 'offline' : 'refused';
+  } catch {
+    s.trouble = 'offline';
+  } finally {
+    clearTimeout(timer);
+  }
+  return null;
+}
+
+async function sendAnswer(s, nth, answer) {
+  const form = s.forms[nth];
+  const fields = { nth, version: answer.version, text: answer.text };
+  for (const index of answer.picked) fields[`picked_${index}`] = 'on';
+  const reply = await post(s, 'answers', fields);
+  if (reply?.is_open && s.unsent.get(nth) === answer) { // else the student has changed the answer meanwhile
+    s.unsent.delete(nth);
+    remember(s);
+    form.dataset.state = reply.state;
+    form.dataset.stored = reply.version;
+    if (reply.was_overtaken) fill(form, reply); // another device has given a newer answer
+  }
+  return reply;
+}
+
+function showResult(s) {
+  s.isOver = true;
+  s.unsent.clear();
+  remember(s);
+  if (app) app.show(s.root.dataset.page);
+  else window.location.replace(s.root.dataset.page);
+}
+
+// Makes the one request that is due, if any. The exam is handed in only when all answers are saved, and for lack of time only when
+// the server has just said so: an outage may have added time.
+async function step(s) {
+  if (s.isBusy || s.isOver || performance.now() < s.notBefore) return;
+  const [first] = s.unsent;
+  if (!first && !s.isHandingIn && !s.trouble && msLeft(s) > 0 && Math.abs(Date.now() - s.heardAt) < clockEvery) return;
+  s.isBusy = true;
+  let reply = await (first ? sendAnswer(s, ...first) : post(s, 'clock'));
+  if (reply?.is_open && s.unsent.size === 0 && (s.isHandingIn || reply.ms_left === 0)) reply = await post(s, 'hand-in');
+  s.isBusy = false;
+  if (!s.root.isConnected) return;
+  if (!reply) s.notBefore = performance.now() + retryAfter * (0.5 + Math.random() / 2);
+  else if (!reply.is_open) showResult(s);
+  else {
+    Object.assign(s, { trouble: '', heardAt: Date.now(), endsAt: performance.now() + reply.ms_left, hasTimeBack: reply.has_time_back });
+    if (s.unsent.size > 1) step(s);
+  }
+  draw(s);
+}
+
+// ---- What the student does ----
+
+function answered(s, field) {
+  const nth = s.forms.indexOf(field.form);
+  if (nth < 0) return;
+  // The server's time of the tap, so that the later of two devices wins.
+  const now = Number(s.root.dataset.now) + Math.max(0, Date.now() - s.begunAt);
+  const version = Math.max(now, Number(field.form.dataset.stored) + 1, (s.unsent.get(nth)?.version ?? 0) + 1);
+  s.unsent.set(nth, { ...answerIn(field.form), version });
+  remember(s);
+  field.form.dataset.state = 'unsent';
+  draw(s);
+  if (field.name !== 'text') step(s); // typed keys wait for the next pulse, and are saved together
+}
+
+function begin(root) {
+  const path = root.dataset.sitting;
+  const s = {
+    root,
+    path,
+    forms: [...root.querySelectorAll('.exam-question')],
+    end: root.querySelector('.exam-end'),
+    unsent: recall(path),
+    begunAt: Date.now(),
+    heardAt: 0, // so the clock is asked at once: the page may have loaded slowly
+    endsAt: performance.now() + Number(root.dataset.left),
+    hasTimeBack: !root.querySelector('[data-note=back]').hidden,
+    notBefore: 0,
+    trouble: '',
+    isBusy: false,
+    isHandingIn: false,
+    isOver: false,
+  };
+  for (const one of root.querySelectorAll('[data-without-script]')) one.hidden = true;
+  for (const [nth, answer] of s.unsent) {
+    fill(s.forms[nth], answer);
+    s.forms[nth].dataset.state = 'unsent';
+  }
+  root.addEventListener('input', (event) => answered(s, event.target));
+  root.addEventListener('submit', (event) => {
+    event.preventDefault();
+    event.stopPropagation(); // the Mini App would send the form, too
+    s.isHandingIn ||= event.target === s.end;
+    draw(s);
+    step(s);
+  });
+  // A tap that came before this script.
+  for (const field of root.querySelectorAll('fieldset input')) {
+    const isChanged = field.name === 'text' ? field.value !== field.defaultValue : field.checked !== field.defaultChecked;
+    if (isChanged && field.form.dataset.state !== 'unsent') answered(s, field);
+  }
+  return s;
+}
+
+function look() {
+  const root = document.querySelector('[data-sitting]');
+  if (root !== (sitting?.root ?? null)) sitting = root && begin(root);
+  if (!sitting) return;
+  draw(sitting);
+  step(sitting);
+}
+
+document.addEventListener('part-shown', look);
+setInterval(look, pulse);
+look();

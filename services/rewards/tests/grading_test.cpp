@@ -1,0 +1,50 @@
+#include "domain/sittings/grading.hpp"
+
+#include <catch2/catch.hpp>
+
+#include <set>
+#include <string>
+
+using namespace coursegate::rewards;
+
+TEST_CASE("each kind of question is graded as a teacher would")
+{
+    const question several{{}, question_kind::several, "", {{"a", true}, {"b", false}, {"c", true}}};
+    CHECK(is_right_answer(several, {{0, 2}}));
+    for (const given_answer& wrong : {given_answer{}, given_answer{{0}}, given_answer{{0, 1, 2}}})
+        CHECK_FALSE(is_right_answer(several, wrong));
+
+    const question text{{}, question_kind::text, "", {{"Зелёная ёлка", true}, {"C++", true}}};
+    for (const auto* right : {"зеленая елка", " ЗЕЛЁНАЯ \u00a0ЕЛКА ", "c++"})
+        CHECK(is_right_answer(text, {{}, right}));
+    for (const auto* wrong : {"", "зеленая", "C#", "C"})
+        CHECK_FALSE(is_right_answer(text, {{}, wrong}));
+
+    const question number{{}, question_kind::number, "", {{"3.14", true, "0.01"}, {"-1000", true}}};
+    for (const auto* right : {"3,14", "3.15", "3.13", "−1 000", "-1e3"})
+        CHECK(is_right_answer(number, {{}, right}));
+    for (const auto* wrong : {"3.1500001", "3.1299", "-1000.0000001", "1000", "pi", "nan"})
+        CHECK_FALSE(is_right_answer(number, {{}, wrong}));
+
+    for (int of = 1; of <= 60; ++of)
+        for (int mark = 1; mark <= 100; ++mark) {
+            const int needed = right_answers_needed(mark, of);
+            REQUIRE((percent_right(needed, of) >= mark && percent_right(needed - 1, of) < mark));
+        }
+}
+
+TEST_CASE("a draw has no question twice, and any question and option can come first")
+{
+    std::vector<question> all;
+    for (const auto* text : {"1", "2", "3", "4"})
+        all.push_back({{}, question_kind::one, text, {{"a", true}, {"b", false}}});
+    std::set<std::string> firsts;
+    for (int seed = 0; seed < 200; ++seed) {
+        const auto drawn = draw_questions(all, 2, std::to_string(seed));
+        REQUIRE((drawn.size() == 2 && drawn[0].text != drawn[1].text));
+        REQUIRE(drawn[0].options[0].is_right == (drawn[0].options[0].text == "a"));
+        firsts.insert(drawn[0].text + drawn[0].options[0].text);
+    }
+    CHECK(firsts.size() == 8);
+    CHECK(draw_questions(all, 9, "").size() == 4);
+}

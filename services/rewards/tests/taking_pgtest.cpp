@@ -1,0 +1,193 @@
+#include "storage/sittings/exam_clock.hpp"
+#include "storage/sittings/taking.hpp"
+#include "tests/school.hpp"
+
+#include "coursegate/testkit/openapi.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <optional>
+#include <string>
+
+using namespace coursegate;
+using namespace coursegate::rewards;
+
+namespace {
+
+// Course 5 has a certificate with an exam of two questions, one try and an hour's pause. Anna has finished the course.
+class exam_hall : public tests::school
+{
+public:
+    exam_hall()
+    {
+        sql("insert into rewards.exams (exam_id, course_id, title, draw, minutes, pass_percent, tries, pause_minutes)"
+            " values (" +
+            quoted(exam_id) +
+            ", 5, 'Final', 5, 10, 100, 1, 60);"
+            "insert into rewards.questions (question_id, exam_id, kind, text, options) select gen_random_uuid(), " +
+            quoted(exam_id) + R"(, 'text', 'Word ' || n, '[{"text": "sesame", "is_right": true}]')" +
+            " from generate_series(1, 2) n");
+        add_design("exam_id = " + quoted(exam_id));
+        finish(anna);
+    }
+
+    // Holds the answer against the description. "status" is added to it.
+    nlohmann::json api(const site::visitor& who, const std::string& method, const std::string& path,
+        const std::string& body = "")
+    {
+        static const testkit::openapi described("services/rewards/openapi.yaml");
+        const auto got = gateway.call(who, method, "/v1/me" + path, body);
+        auto out = nlohmann::json::parse(got.text);
+        CHECK(described.fault_of(method, "/v1/me" + path, got.status, out) == "");
+        out["status"] = got.status;
+        return out;
+    }
+    std::string obstacle(const site::visitor& who)
+    {
+        return api(who, "GET", page).value("obstacle", "hidden");
+    }
+    // Returns the sitting's path.
+    std::string start(const site::visitor& who)
+    {
+        return "/sittings/" + api(who, "POST", page + "/sittings").at("sitting_id").get<std::string>();
+    }
+    nlohmann::json answer(
+        const site::visitor& who, const std::string& sitting, int nth, const char* text, int version = 1)
+    {
+        return api(who, "PUT", sitting + "/answers/" + std::to_string(nth),
+            nlohmann::json{{"text", text}, {"version", version}}.dump());
+    }
+    bool shows(const site::visitor& who, const char* words)
+    {
+        return gateway.get(who, page).text.find(words) != std::string::npos;
+    }
+    void tick()
+    {
+        testkit::run(loop, [this] { return tick_exam_clock(pool); });
+    }
+    // So many seconds pass without a beat.
+    void outage(const std::string& seconds)
+    {
+        sql("update rewards.sittings set started_at = started_at - interval '" + seconds +
+            "', ends_at = ends_at - interval '" + seconds +
+            "'; update rewards.exam_clock set beat_at = now() - interval '" + seconds + "'");
+    }
+    void ends_in(const std::string& seconds)
+    {
+        sql("update rewards.sittings set ends_at = now() + interval '" + seconds +
+            "'; update rewards.exam_clock set beat_at = now()");
+    }
+
+    base::uuid exam_id = base::new_uuid();
+    std::string page = "/exams/" + base::to_string(exam_id);
+    tests::student anna = add_student();
+};
+
+} // namespace
+
+TEST_CASE("an exam is failed, bought again and passed, and no right answer leaves the server")
+{
+    exam_hall h;
+    const auto& anna = h.anna;
+    const auto boris = h.add_student("Boris");
+    CHECK(h.api(boris, "POST", h.page + "/sittings")["error"] == "courses_unfinished");
+    CHECK(h.api(boris, "GET", "/exams")["exams"].empty());
+    CHECK(h.api(anna, "GET", "/exams")["exams"].size() == 1);
+
+    const auto first = h.start(anna);
+    CHECK(h.start(anna) == first);
+    CHECK(h.shows(anna, "Word 1"));
+    CHECK_FALSE(h.shows(anna, "sesame"));
+    CHECK(h.api(anna, "GET", first).dump().find("sesame") == std::string::npos);
+    CHECK(h.answer(anna, first, 0, "newer", 7)["text"] == "newer");
+    CHECK(h.answer(anna, first, 0, "older", 6)["text"] == "newer");
+    CHECK(h.answer(anna, first, 0, "same version", 7)["text"] == "newer");
+    CHECK(h.gateway.post(anna, first + "/answers", {{"nth", "0"}, {"version", "5"}, {"text", "older"}})
+              .headers.get("Location")
+              .value_or("") == h.page + "?overtaken=1");
+    CHECK(h.answer(anna, first, 2, "x")["field"] == "nth");
+    CHECK(h.api(anna, "PUT", first + "/answers/1", R"({"version": 1, "picked": [0]})")["field"] == "picked");
+    CHECK(h.answer(boris, first, 1, "x")["status"] == 404);
+    CHECK(h.api(boris, "POST", first + "/hand-in")["status"] == 404);
+    h.answer(anna, first, 1, "Sesame");
+    h.sql(R"(update rewards.questions set options = '[{"text": "barley", "is_right": true}]')");
+    CHECK(h.api(anna, "POST", first + "/hand-in")["right_count"] == 1); // as the questions were drawn
+    CHECK(h.api(anna, "POST", first + "/hand-in")["is_passed"] == false);
+    CHECK(h.events("exam_finished") == 1);
+    CHECK(h.answer(anna, first, 0, "sesame", 8)["error"] == "sitting_over");
+    CHECK_FALSE(h.shows(anna, "Word"));
+    CHECK(h.shows(anna, "Ask the author for another try"));
+
+    const auto refunded = h.sell(anna, h.exam_id);
+    CHECK(h.obstacle(anna) == "pause");
+    h.refund(anna, refunded);
+    CHECK(h.obstacle(anna) == "no_try_left");
+    const auto order = h.sell(anna, h.exam_id);
+    h.sql("update rewards.sittings set handed_in_at = handed_in_at - interval '1 hour'");
+    h.gateway.post(anna, h.page + "/start", {{"after", ""}}); // the form of the first try, sent again
+    CHECK(h.obstacle(anna) == "none");
+    const auto second = h.start(anna);
+    CHECK(h.number("select count(*) from rewards.sittings where order_id = " + h.quoted(order)) == 1);
+    h.answer(anna, second, 0, "barley");
+    h.answer(anna, second, 1, "barley");
+    CHECK(h.number("select count(*) from rewards.certificates where state = 'issued'") == 0);
+    h.gateway.post(anna, second + "/hand-in", {});
+    h.work();
+    CHECK(h.number("select count(*) from rewards.certificates where state = 'issued'") == 1);
+    CHECK(h.obstacle(anna) == "passed");
+
+    h.sql("update rewards.designs set is_on = false");
+    CHECK(h.obstacle(boris) == "hidden");
+    for (int trial = 0; trial < 2; ++trial)
+        CHECK(h.api(h.clara, "POST", h.start(h.clara) + "/hand-in")["is_trial"] == true);
+    CHECK(h.shows(h.clara, "Word 2"));
+    CHECK(h.events("exam_finished") == 2);
+    CHECK(h.number("select count(*) from rewards.sittings where is_trial") == 1);
+
+    const std::string own = "select count(*) from rewards.v_personal_data where data::text like ";
+    CHECK(h.number(own + "'%newer%' and data::text not like '%sesame%'") == 1);
+    h.in([&](db::transaction& tx) { join_sittings(tx, anna.user_id, boris.user_id); });
+    CHECK(h.obstacle(boris) == "passed");
+    h.in([&](db::transaction& tx) { forget_sittings(tx, boris.user_id); });
+    CHECK(h.number("select count(*) from rewards.answers") == 0);
+}
+
+TEST_CASE("an outage gives its time back once, and the clock hands in after the grace")
+{
+    exam_hall h;
+    const auto& anna = h.anna;
+    auto as_gateway = h.settings_as("web-gateway");
+    as_gateway.application_name = "web-gateway";
+    std::optional<db::session> gateway(std::in_place, as_gateway);
+    const auto sitting = h.start(anna);
+    const auto given_back = [&] {
+        return h.number("select extract(epoch from given_back)::int / 100 from rewards.sittings");
+    };
+
+    h.outage("1000");
+    CHECK(h.answer(anna, sitting, 0, "sesame")["status"] == 200); // before the first beat
+    for (int beat = 0; beat < 2; ++beat) {
+        h.tick();
+        CHECK(given_back() == 10);
+    }
+    CHECK(h.api(anna, "GET", sitting)["ms_left"] > 590'000);
+    CHECK(h.shows(anna, "data-note=\"back\">"));
+
+    h.sql("select pg_terminate_backend(pid, 30000) from pg_stat_activity"
+          " where datname = current_database() and application_name = 'web-gateway'");
+    h.outage("2000");
+    h.tick();
+    CHECK(given_back() == 10); // this outage still goes on
+    gateway.emplace(as_gateway);
+    h.tick();
+    CHECK(given_back() == 30);
+
+    h.ends_in("-1");
+    h.tick();
+    CHECK(h.answer(anna, sitting, 1, "wrong")["status"] == 200);
+    h.ends_in("-6");
+    CHECK(h.answer(anna, sitting, 1, "sesame", 2)["error"] == "sitting_over");
+    h.tick();
+    CHECK(h.number("select coalesce(right_count, -1) from rewards.sittings") == 1);
+    CHECK(h.shows(anna, "The time ran out"));
+}

@@ -1,0 +1,46 @@
+"""Taking an exam: with the script and a network that fails, without JavaScript, and in the Mini App until the time ends."""
+import hashlib
+import hmac
+import json
+import time
+import urllib.parse
+
+from exams import add_exam
+from world import BOT_TOKEN, Failed, eventually
+
+QUESTIONS = [("one", "Что напечатает программа?\n\nfor n in range(2):\n    print(n, end='')", ["01"], ["12", "012"]),
+             ("several", "Какие типы изменяемые?", ["list", "dict"], ["tuple", "<b>str</b>"]),
+             ("text", "Какое дерево наряжают зимой?", ["ёлка"], []),
+             ("number", "Чему равно 7 / 2?", ["3.5"], [])]
+
+
+def launch_of(telegram_id):
+    """What Telegram tells the Mini App of this person."""
+    fields = {"auth_date": str(int(time.time())), "user": json.dumps({"id": telegram_id, "first_name": "Anna"})}
+    key = hmac.digest(b"WebAppData", BOT_TOKEN.encode(), hashlib.sha256)
+    signed = "\n".join(f"{name}={value}" for name, value in fields.items())
+    return urllib.parse.urlencode({**fields, "hash": hmac.digest(key, signed.encode(), hashlib.sha256).hex()})
+
+
+def check(school):
+    world = school.world
+    exam = add_exam(world, QUESTIONS, "Итоговый экзамен", tries=3)
+    student = school.enrol(locale="ru")
+    world.sql("update accounts.users set telegram_id = 7700, telegram_proved_at = now() where id = %s", student["id"])
+    school.finish(student)
+    state = "select state from rewards.certificates c join rewards.designs d using (design_id) where c.user_id = %s and d.exam_id = %s"
+    eventually(30, "the certificate waits for the exam", lambda: world.sql(state, student["id"], exam))
+    # The second sitting, that of the Mini App, is short.
+    world.sql(f"""create function rewards.hurry() returns trigger language plpgsql as $$ begin
+                      if new.exam_id = '{exam}' and (select count(*) from rewards.sittings where exam_id = new.exam_id) = 1 then
+                          new.ends_at = now() + interval '6 seconds';
+                      end if;
+                      return new;
+                  end $$;
+                  create trigger hurry before insert on rewards.sittings for each row execute function rewards.hurry()""")
+    school.browse("rewards_exam.mjs", exam=exam, email=student["email"], launch=launch_of(7700))
+    world.sql("drop function rewards.hurry() cascade")
+    results = [right for right, in world.sql("select right_count from rewards.sittings where exam_id = %s order by started_at", exam)]
+    if results != [2, 1, 4]:
+        raise Failed(f"right answers without JavaScript, in the Mini App and with the script: {results}")
+    eventually(30, "the certificate is issued", lambda: world.sql(state, student["id"], exam) == [("issued",)])
