@@ -1,0 +1,186 @@
+#include "domain/gifts/planner.hpp"
+
+#include <algorithm>
+#include <limits>
+#include <numeric>
+#include <set>
+#include <tuple>
+#include <utility>
+
+namespace coursegate::rewards::gifts {
+namespace {
+
+constexpr auto unbounded = std::numeric_limits<std::int64_t>::max();
+
+auto rank_of(const gift& g)
+{
+    return std::tuple<std::int64_t, std::int64_t, std::string_view>(
+        g.total.value_or(unbounded), -g.stars, g.gift_id);
+}
+
+bool is_in_ranges(const rule& r, const gift& g)
+{
+    if (g.stars < r.stars_from.value_or(0) || g.stars > r.stars_to.value_or(unbounded))
+        return false;
+    if (!r.total_from && !r.total_to)
+        return true;
+    return g.total && *g.total >= r.total_from.value_or(0) && *g.total <= r.total_to.value_or(unbounded);
+}
+
+bool applies_to(const rule& r, const occasion& o)
+{
+    return r.occasion == o.kind() && (!r.course_id || std::ranges::count(o.courses, *r.course_id) > 0) &&
+           std::ranges::count(o.closed_for, r.channel.value_or("")) == 0;
+}
+
+spending spending_on(const rule& r, const occasion& o, const gift& g)
+{
+    const auto person = o.user_id ? base::to_string(*o.user_id) : std::string();
+    return {r.rule_id, person, r.channel.value_or(person), g.gift_id, g.stars};
+}
+
+std::optional<reason> fault_of_gift(const ledger& spent, const rule& r, const occasion& o, const gift& g)
+{
+    const auto agreed = o.seen ? std::optional(o.seen->stars) : r.gift_id ? r.stars_to : std::nullopt;
+    if (agreed && *agreed != g.stars)
+        return reason{"price_changed", g.stars, agreed};
+    if (!is_in_ranges(r, g) || r.gift_id.value_or(g.gift_id) != g.gift_id ||
+        (!o.user_id && o.id != g.gift_id))
+        return reason{"no_gift_fits"};
+    if (r.channel && g.total)
+        return reason{"limited_for_channel"};
+    if (g.remaining && *g.remaining <= spent.open_gifts(g.gift_id))
+        return reason{"sold_out"};
+    return std::nullopt;
+}
+
+std::optional<reason> fault_of_budget(const world& w, const ledger& spent, const rule& r, const spending& s)
+{
+    if (const auto n = spent.gifts_of_rule(r.rule_id, s.person) + 1;
+        !s.person.empty() && n > r.gifts_a_person.value_or(unbounded))
+        return reason{"over_person_limit", n, r.gifts_a_person};
+    if (const auto n = spent.stars_of_rule(r.rule_id, base::time_point::min()) + s.stars;
+        n > r.stars_in_all.value_or(unbounded))
+        return reason{"over_total_limit", n, r.stars_in_all};
+    if (const auto n = spent.stars_of_rule(r.rule_id, w.now - one_day) + s.stars;
+        n > r.stars_a_day.value_or(unbounded))
+        return reason{"over_day_limit", n, r.stars_a_day};
+    if (const auto n = spent.stars_of_bot(w.now - one_day) + s.stars; n > w.stars_a_day)
+        return reason{"over_limit", n, w.stars_a_day};
+    const auto for_rule = free_stars(w, spent, r);
+    if (!for_rule)
+        return reason{"balance_unknown"};
+    if (const auto by_hand = free_stars(w, spent, rule{}).value_or(0); s.stars > by_hand)
+        return reason{"not_enough_stars", s.stars, by_hand};
+    if (s.stars > *for_rule)
+        return reason{"kept_for_refunds", s.stars, for_rule};
+    return std::nullopt;
+}
+
+std::optional<reason> fault_of_occasion(const world& w, const rule& r, const occasion& o)
+{
+    if (r.stopped_by)
+        return reason{"rule_stopped"};
+    if (o.at < r.since)
+        return reason{"before_rule"};
+    if (!r.asks_first && o.failed_at && *o.failed_at > w.now - one_day)
+        return reason{"tried_recently"};
+    if (w.catalogue.empty())
+        return reason{"catalogue_unknown"};
+    return std::nullopt;
+}
+
+// `ranked` is the catalogue in the order of rank_of(). If no gift is allowed, the cheapest says why.
+decision decide(const world& w, const std::vector<const gift*>& ranked, const ledger& spent, const rule& r,
+    const occasion& o)
+{
+    if (auto why = fault_of_occasion(w, r, o))
+        return {.why_not = std::move(why)};
+    const auto named = o.seen ? o.seen->gift_id : o.user_id ? r.gift_id : o.id;
+    decision out{.why_not = reason{named ? "gone" : "no_gift_fits"}};
+    for (const auto* g : ranked) {
+        if (named ? *named != g->gift_id : !is_in_ranges(r, *g))
+            continue;
+        const auto s = spending_on(r, o, *g);
+        auto why = fault_of_gift(spent, r, o, *g);
+        if (!why)
+            why = fault_of_budget(w, spent, r, s);
+        // These two come last: they promise that the gift follows once they are over.
+        if (!why && spent.is_open(s.gift_id, s.receiver))
+            return {.what = *g, .why_not = reason{"earlier_unsettled"}};
+        if (!why && !r.channel && !o.has_met)
+            return {.what = *g, .why_not = reason{"never_met"}};
+        if (!why)
+            return {.what = *g};
+        if (!out.what || g->stars <= out.what->stars)
+            out = {.what = *g, .why_not = std::move(why)};
+    }
+    return out;
+}
+
+std::vector<std::size_t> turns_of(
+    const std::vector<occasion>& occasions, const std::vector<const gift*>& ranked)
+{
+    const auto key_of = [&](std::size_t i) {
+        const auto& o = occasions[i];
+        const auto is_it = [&o](const gift* g) { return g->gift_id == o.id; };
+        const auto rank =
+            o.user_id ? 0 : std::find_if(ranked.begin(), ranked.end(), is_it) - ranked.begin() + 1;
+        return std::tuple(rank, o.at, std::string_view(o.id));
+    };
+    std::vector<std::size_t> out(occasions.size());
+    std::iota(out.begin(), out.end(), 0);
+    std::sort(out.begin(), out.end(), [&](std::size_t a, std::size_t b) { return key_of(a) < key_of(b); });
+    return out;
+}
+
+} // namespace
+
+planned plan(
+    const world& w, ledger spent, const std::vector<rule>& rules, const std::vector<occasion>& occasions)
+{
+    std::vector<const gift*> ranked;
+    for (const auto& g : w.catalogue)
+        ranked.push_back(&g);
+    std::sort(
+        ranked.begin(), ranked.end(), [](const gift* a, const gift* b) { return rank_of(*a) < rank_of(*b); });
+    const auto turns = turns_of(occasions, ranked);
+
+    planned out{{}, std::move(spent)};
+    std::set<std::pair<std::size_t, std::optional<std::string>>> served; // occasion and channel
+    for (std::size_t nth = 0; nth < rules.size(); ++nth)
+        for (const auto turn : turns) {
+            const auto& r = rules[nth];
+            const auto& o = occasions[turn];
+            if (!applies_to(r, o) || served.contains({turn, r.channel}))
+                continue;
+            auto& d = out.decisions.emplace_back(decide(w, ranked, out.spent, r, o));
+            d.occasion = turn;
+            d.rule = nth;
+            if (d.what && !d.why_not) {
+                out.spent.add(spending_on(r, o, *d.what));
+                served.emplace(turn, r.channel);
+            }
+        }
+    return out;
+}
+
+std::optional<gift> cheapest_for(const rule& r, const std::vector<gift>& catalogue)
+{
+    const auto key_of = [](const gift& g) { return std::tuple(g.stars, g.total.has_value()); };
+    std::optional<gift> out;
+    for (const auto& g : catalogue)
+        if (r.gift_id.value_or(g.gift_id) == g.gift_id && is_in_ranges(r, g) &&
+            (!out || key_of(g) < key_of(*out)))
+            out = g;
+    return out;
+}
+
+std::optional<std::int64_t> free_stars(const world& w, const ledger& spent, const rule& r)
+{
+    if (!w.balance)
+        return std::nullopt;
+    return std::max<std::int64_t>(0, *w.balance - spent.open_stars() - (r.asks_first ? 0 : w.reserve));
+}
+
+} // namespace coursegate::rewards::gifts

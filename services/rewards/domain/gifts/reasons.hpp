@@ -1,0 +1,28 @@
+// Why a gift is not given. Pages, notices and the API all take the sentence from here.
+#pragma once
+
+#include "coursegate/texts/phrase.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace coursegate::rewards::gifts {
+
+struct reason
+{
+    std::string code; // one of reason_codes(); Telegram's refusals are those of events::gift_reason
+    // The values that were compared. In Stars, but in gifts for `over_person_limit`.
+    std::optional<std::int64_t> needed{}, allowed{};
+
+    bool operator==(const reason&) const = default;
+};
+
+std::vector<std::string_view> reason_codes();
+
+// An unknown code is told as `refused_by_telegram`.
+texts::phrase sentence_of(const reason& why);
+
+} // namespace coursegate::rewards::gifts

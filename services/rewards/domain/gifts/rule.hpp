@@ -1,0 +1,55 @@
+// A gift of Telegram's catalogue, and the rule that says on which occasion whom to give which gift.
+#pragma once
+
+#include "coursegate/base/clock.hpp"
+#include "coursegate/base/uuid.hpp"
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace coursegate::rewards::gifts {
+
+// How long an occasion waits for its gift, how far a back-test looks, and how long a payment is kept for a refund.
+inline constexpr std::chrono::hours thirty_days{24 * 30};
+inline constexpr std::chrono::hours one_day{24};
+
+inline constexpr std::string_view on_certificate = "certificate";
+inline constexpr std::string_view on_new_gift = "new_gift";
+
+struct gift
+{
+    std::string gift_id; // Telegram's: a decimal number
+    std::string emoji;
+    std::int64_t stars = 0;
+    std::optional<std::int64_t> remaining{}; // nullopt: unlimited
+    std::optional<std::int64_t> total{};
+
+    bool operator==(const gift&) const = default;
+};
+
+// A bound or a limit that is nullopt allows everything. Bounds include their ends.
+struct rule
+{
+    base::uuid rule_id{}; // nil: giving by hand
+    std::string bot{};
+    std::string occasion{on_certificate};
+    std::optional<std::int64_t> course_id{}; // certificates for this course only
+    std::optional<std::string> gift_id{}; // this gift only; the bounds are then the price that the author saw
+    std::optional<std::int64_t> stars_from{}, stars_to{};
+    std::optional<std::int64_t> total_from{}, total_to{}; // with either, unlimited gifts are left out
+    std::optional<std::string> channel{};                 // "@name" or "-100…"; nullopt: the student
+    std::string text{};
+    std::optional<std::int64_t> stars_a_day{}; // within any 24 hours
+    std::optional<std::int64_t> gifts_a_person{};
+    std::optional<std::int64_t> stars_in_all{};
+    bool asks_first = true;
+    base::time_point since{}; // earlier occasions get nothing
+    int version = 1;
+    std::optional<std::string> stopped_by{}; // a reason code
+    std::optional<base::uuid> author_id{};
+};
+
+} // namespace coursegate::rewards::gifts

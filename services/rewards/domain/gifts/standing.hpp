@@ -1,0 +1,41 @@
+// Everything that the planner needs to know of one bot, and the dry run that pages, the API and Today show.
+#pragma once
+
+#include "domain/gifts/planner.hpp"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::rewards::gifts {
+
+struct standing
+{
+    world now;
+    ledger spent;
+    std::vector<rule> rules; // automatic ones first, then the oldest
+    std::vector<occasion> occasions;
+};
+
+// Giving by hand is a rule without limits of its own, for whoever finished in the last 30 days.
+inline rule by_hand(const world& w, std::optional<std::string> gift_id = {})
+{
+    return {.gift_id = std::move(gift_id), .since = w.now - thirty_days};
+}
+
+struct dry_run
+{
+    std::vector<rule> rules; // the standing's, and by_hand() last
+    std::vector<decision> decisions;
+
+    // By hand the gift is `gift_id`, or else the cheapest.
+    explicit dry_run(const standing& s, std::optional<std::string> gift_id = {}) : rules(s.rules)
+    {
+        if (const auto cheapest = cheapest_for({}, s.now.catalogue); cheapest && !gift_id)
+            gift_id = cheapest->gift_id;
+        rules.push_back(by_hand(s.now, std::move(gift_id)));
+        decisions = plan(s.now, s.spent, rules, s.occasions).decisions;
+    }
+};
+
+} // namespace coursegate::rewards::gifts
