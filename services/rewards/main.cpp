@@ -1,6 +1,7 @@
 // rewards: certificates, their exams, gifts in Telegram, and places in a course. Wiring only.
 #include "handlers/certificates/certificate_worker.hpp"
 #include "handlers/context.hpp"
+#include "handlers/gifts/worker.hpp"
 #include "handlers/places/places.hpp"
 #include "storage/accounts.hpp"
 #include "storage/certificates/due.hpp"
@@ -17,22 +18,26 @@ try {
 
     site::inner_settings inner;
     std::string site_url;
+    std::int64_t gift_stars_a_day = 0;
     runtime::slice_daemon daemon{argc, argv, "rewards",
         "Certificates, their exams, gifts in Telegram, and places in a course.",
         [&](runtime::environment& env) {
             inner = site::read_inner_settings(env);
             site_url = env.url("APP_URL", "where people reach the site");
+            gift_stars_a_day = env.integer("GIFTS_STARS_A_DAY",
+                "most Stars that one bot spends on gifts in a day, whatever authors set", 0, 10'000'000, 500);
         }};
     auto& db = daemon.database();
     runtime::follow_accounts(daemon, {.join = join_accounts, .forget = forget_account, .changed = mark_due});
     keep_standings(daemon);
 
     const site::pages pages;
-    const context d{db, daemon.keys(), pages, site_url};
+    const context d{db, daemon.keys(), pages, site_url, gift_stars_a_day};
     certificate_worker certificates{daemon, d};
     daemon.every(std::chrono::seconds(1), "exam-clock", [&db] { return tick_exam_clock(db); });
+    const auto giving = gifts::make_worker(daemon, gift_stars_a_day);
     site::inner_server server{daemon, inner, pages, routes(d)};
-    return daemon.run({certificates.listener, certificates.loop}, {server});
+    return daemon.run({certificates.listener, certificates.loop, *giving}, {server});
 }
 catch (const std::exception& e) {
     return coursegate::runtime::report_fatal(e);

@@ -1,5 +1,7 @@
 # The JSON API of rewards, behind web-gateway; proto-schemas/http/merge puts it beside that of the others.
 tags:
+  - name: gifts
+    description: Gifts in Telegram for students who finish a course, paid with a bot's Stars.
   - {name: sittings, description: Taking an exam.}
   - name: certificates
     description: What students get for finishing a course.
@@ -11,6 +13,372 @@ tags:
     description: Points and the ranking of the month in a course, without names.
 
 paths:
+  /v1/gifts:
+    get:
+      tags: [gifts]
+      operationId: listGiftBots
+      x-scope: gifts
+      summary: The bots whose Stars one may spend, with their catalogues and rules
+      description: >-
+        An author may spend the Stars of a bot that serves only that author's courses, an admin those of any bot.
+      responses:
+        '200':
+          description: Bots of particular courses come first.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [bots]
+                properties:
+                  bots: {type: array, items: {$ref: '#/components/schemas/GiftBot'}}
+              example: {bots: []}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/gifts/plan:
+    get:
+      tags: [gifts]
+      operationId: planGifts
+      x-scope: gifts
+      summary: Who would get which gift now, and why the others would not
+      description: >-
+        A dry run of the bot's rules, and then of giving by hand. It changes nothing.
+      parameters:
+        - {name: bot, in: query, description: 'Left out: the first of `GET /v1/gifts`.', schema: {type: string}}
+        - {name: gift_id, in: query, description: 'By hand. Left out: the cheapest.', schema: {type: string}}
+      responses:
+        '200':
+          description: In the order in which the gifts would be bought.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [decisions]
+                properties:
+                  decisions: {type: array, items: {$ref: '#/components/schemas/GiftDecision'}}
+              example: {decisions: []}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/gifts/purchases:
+    get:
+      tags: [gifts]
+      operationId: listGiftPurchases
+      x-scope: gifts
+      summary: What was given, and what was not
+      parameters:
+        - {name: bot, in: query, description: 'Left out: the first of `GET /v1/gifts`.', schema: {type: string}}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 500, default: 100}}
+        - {name: cursor, in: query, schema: {type: string}}
+      responses:
+        '200':
+          description: The newest first.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [purchases, next_cursor]
+                properties:
+                  purchases: {type: array, items: {$ref: '#/components/schemas/GiftPurchase'}}
+                  next_cursor: {type: string, nullable: true}
+              example: {purchases: [], next_cursor: null}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+    post:
+      tags: [gifts]
+      operationId: giveGifts
+      x-scope: gifts
+      summary: Give gifts; this spends the bot's Stars
+      description: >-
+        Buys all of the gifts at the prices that the request names, or none. An occasion that has had its gift is left
+        out, so a repeated request buys nothing more.
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [gifts]
+              additionalProperties: false
+              properties:
+                bot: {type: string, description: 'Left out: the first of `GET /v1/gifts`.'}
+                rule_id: {type: string, format: uuid, description: 'Left out: by hand.'}
+                text: {type: string, maxLength: 128, description: By hand. Everybody can read it.}
+                gifts:
+                  type: array
+                  minItems: 1
+                  maxItems: 200
+                  items:
+                    type: object
+                    required: [occasion_id, gift_id, stars]
+                    additionalProperties: false
+                    properties:
+                      occasion_id: {type: string, description: From `GET /v1/gifts/plan`.}
+                      gift_id: {type: string}
+                      stars: {type: integer}
+            example: {gifts: [{occasion_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e96, gift_id: '5170145012310081615', stars: 15}]}
+      responses:
+        '200':
+          description: The bot has been asked. `GET /v1/gifts/purchases` has the outcomes.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [purchase_ids]
+                properties:
+                  purchase_ids: {type: array, items: {type: string, format: uuid}}
+              example: {purchase_ids: [018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e96]}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409':
+          description: '`outdated`, with the message of a `GiftReason`; or `idempotency_key_reused`.'
+          content:
+            application/json:
+              schema: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Error'}
+              example: {error: outdated, message: The gift now costs 25 ⭐ instead of 15 ⭐., field: gifts}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/gifts/skips:
+    post:
+      tags: [gifts]
+      operationId: skipGifts
+      x-scope: gifts
+      summary: Leave occasions without a gift
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [gifts]
+              additionalProperties: false
+              properties:
+                bot: {type: string, description: 'Left out: the first of `GET /v1/gifts`.'}
+                rule_id: {type: string, format: uuid, description: 'Left out: by hand.'}
+                gifts:
+                  type: array
+                  minItems: 1
+                  maxItems: 200
+                  items:
+                    type: object
+                    required: [occasion_id]
+                    additionalProperties: false
+                    properties:
+                      occasion_id: {type: string}
+            example: {gifts: [{occasion_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e96}]}
+      responses:
+        '200':
+          description: How many occasions were open.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [skipped]
+                properties:
+                  skipped: {type: integer}
+              example: {skipped: 1}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/gifts/sightings:
+    get:
+      tags: [gifts]
+      operationId: listGiftSightings
+      x-scope: gifts
+      summary: The changes in Telegram's catalogue, as the bot saw them
+      parameters:
+        - {name: bot, in: query, description: 'Left out: the first of `GET /v1/gifts`.', schema: {type: string}}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 500, default: 100}}
+        - {name: cursor, in: query, schema: {type: string}}
+      responses:
+        '200':
+          description: The newest first; of 90 days.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [sightings, next_cursor]
+                properties:
+                  sightings: {type: array, items: {$ref: '#/components/schemas/GiftSighting'}}
+                  next_cursor: {type: string, nullable: true}
+              example: {sightings: [], next_cursor: null}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/gifts/rules/{id}:
+    parameters:
+      - {name: id, in: path, required: true, description: The caller chooses the id of a new rule., schema: {type: string, format: uuid}}
+    put:
+      tags: [gifts]
+      operationId: saveGiftRule
+      x-scope: gifts
+      summary: Add or change a rule
+      description: >-
+        A saved rule asks first, and a stopped rule runs again. Only a person with a fresh sign-in makes a rule
+        automatic, on the rule's page.
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/GiftRuleInput'}
+            example: {occasion: certificate, stars_to: 25, text: 'Well done!', stars_a_day: 150, gifts_a_person: 1}
+      responses:
+        '200':
+          description: The rule.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/GiftRule'}
+              example:
+                rule_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e96
+                bot: dev
+                occasion: certificate
+                stars_to: 25
+                text: Well done!
+                stars_a_day: 150
+                gifts_a_person: 1
+                asks_first: true
+                since: '2026-01-02T03:04:05.678901Z'
+                version: 1
+                stopped_by: null
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409':
+          description: '`limit_reached`: the bot has 20 rules; or `idempotency_key_reused`.'
+          content:
+            application/json:
+              schema: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Error'}
+              example: {error: limit_reached, message: A bot has at most 20 rules. Delete one first., field: bot}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+    delete:
+      tags: [gifts]
+      operationId: deleteGiftRule
+      x-scope: gifts
+      summary: Delete a rule
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      responses:
+        '204': {description: Its purchases stay.}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/gifts/backtests:
+    post:
+      tags: [gifts]
+      operationId: backtestGiftRule
+      x-scope: gifts
+      summary: What a rule would have cost in the last 30 days
+      description: >-
+        Changes nothing. The rule's limits and the school's hold; the balance does not.
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/GiftRuleInput'}
+            example: {occasion: certificate, stars_to: 25, text: 'Well done!', stars_a_day: 150, gifts_a_person: 1}
+      responses:
+        '200':
+          description: The sums.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [occasions, gifts, stars, balance, not_given]
+                properties:
+                  occasions: {type: integer}
+                  gifts: {type: integer}
+                  stars: {type: integer}
+                  balance: {type: integer, nullable: true}
+                  not_given:
+                    type: array
+                    items:
+                      type: object
+                      required: [occasions, why_not]
+                      properties:
+                        occasions: {type: integer}
+                        why_not: {$ref: '#/components/schemas/GiftReason'}
+              example: {occasions: 23, gifts: 23, stars: 345, balance: 210, not_given: []}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/gifts/watch:
+    put:
+      tags: [gifts]
+      operationId: watchGifts
+      x-scope: gifts
+      summary: Be told of new gifts, or no longer
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [is_on]
+              additionalProperties: false
+              properties:
+                bot: {type: string, description: 'Left out: the first of `GET /v1/gifts`.'}
+                is_on: {type: boolean}
+            example: {is_on: true}
+      responses:
+        '200':
+          description: The setting.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [is_on]
+                properties:
+                  is_on: {type: boolean}
+              example: {is_on: true}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/me/exams:
     get:
       tags: [sittings]
@@ -715,6 +1083,126 @@ paths:
 
 components:
   schemas:
+    Gift:
+      nullable: true
+      type: object
+      required: [gift_id, emoji, stars, remaining, total]
+      properties:
+        gift_id: {type: string}
+        emoji: {type: string}
+        stars: {type: integer}
+        remaining: {type: integer, nullable: true, description: 'Null: unlimited.'}
+        total: {type: integer, nullable: true}
+    GiftSighting:
+      type: object
+      required: [sighting_id, seen_at, is_listed, is_new, gift_id, emoji, stars]
+      properties:
+        sighting_id: {type: integer}
+        seen_at: {type: string, format: date-time}
+        is_listed: {type: boolean, description: 'False: the gift has left the catalogue.'}
+        is_new: {type: boolean, description: The bot had never seen this id.}
+        gift_id: {type: string}
+        emoji: {type: string}
+        stars: {type: integer}
+        remaining: {type: integer, nullable: true, description: 'Null: unlimited.'}
+        total: {type: integer, nullable: true}
+    GiftReason:
+      nullable: true
+      type: object
+      required: [code, needed, allowed, message]
+      properties:
+        code:
+          type: string
+          enum: [refused_by_telegram, rule_stopped, before_rule, tried_recently, catalogue_unknown, gone,
+            no_gift_fits, price_changed, limited_for_channel, sold_out, earlier_unsettled, over_person_limit,
+            over_total_limit, over_day_limit, over_limit, balance_unknown, not_enough_stars, kept_for_refunds,
+            never_met, bot_limit_reached, receiver_declines, not_in_their_country, not_in_channel, text_refused,
+            unknown, not_sent, not_your_stars]
+        needed: {type: integer, nullable: true, description: 'The values that were compared: Stars, or gifts for `over_person_limit`.'}
+        allowed: {type: integer, nullable: true}
+        message: {type: string, description: 'As on the page, in English.'}
+    GiftRuleInput:
+      type: object
+      required: [occasion]
+      additionalProperties: false
+      properties:
+        bot: {type: string, description: 'Left out: the first of `GET /v1/gifts`.'}
+        occasion: {type: string, enum: [certificate, new_gift]}
+        course_id: {type: integer, format: int64, nullable: true}
+        gift_id: {type: string, nullable: true, description: 'One gift: `stars_from` and `stars_to` are then both its price. Null: the rarest, then the dearest within the ranges.'}
+        stars_from: {type: integer, minimum: 1, nullable: true}
+        stars_to: {type: integer, minimum: 1, nullable: true}
+        total_from: {type: integer, minimum: 1, nullable: true, description: Of a limited gift's edition.}
+        total_to: {type: integer, minimum: 1, nullable: true}
+        stars_a_day: {type: integer, minimum: 1, nullable: true, description: Within any 24 hours.}
+        gifts_a_person: {type: integer, minimum: 1, nullable: true}
+        stars_in_all: {type: integer, minimum: 1, nullable: true}
+        channel: {type: string, nullable: true, description: '`@name` or `-100…`. Null: the student. `new_gift` needs a channel.'}
+        text: {type: string, maxLength: 128}
+    GiftRule:
+      type: object
+      required: [rule_id, bot, occasion, text, asks_first, since, version, stopped_by]
+      properties:
+        rule_id: {type: string, format: uuid}
+        bot: {type: string}
+        occasion: {type: string, enum: [certificate, new_gift]}
+        course_id: {type: integer, format: int64, nullable: true}
+        gift_id: {type: string, nullable: true, description: 'One gift: `stars_from` and `stars_to` are then both its price. Null: the rarest, then the dearest within the ranges.'}
+        stars_from: {type: integer, minimum: 1, nullable: true}
+        stars_to: {type: integer, minimum: 1, nullable: true}
+        total_from: {type: integer, minimum: 1, nullable: true, description: Of a limited gift's edition.}
+        total_to: {type: integer, minimum: 1, nullable: true}
+        stars_a_day: {type: integer, minimum: 1, nullable: true, description: Within any 24 hours.}
+        gifts_a_person: {type: integer, minimum: 1, nullable: true}
+        stars_in_all: {type: integer, minimum: 1, nullable: true}
+        channel: {type: string, nullable: true, description: '`@name` or `-100…`. Null: the student. `new_gift` needs a channel.'}
+        text: {type: string, maxLength: 128}
+        asks_first: {type: boolean}
+        since: {type: string, format: date-time, description: Earlier occasions get nothing.}
+        version: {type: integer}
+        stopped_by: {$ref: '#/components/schemas/GiftReason'}
+        author_id: {type: string, format: uuid, nullable: true, description: Gets the rule's notices.}
+    GiftBot:
+      type: object
+      required: [bot, username, courses, balance, reserve, spent_in_24_hours, stars_a_day, tells_of_new_gifts, catalogue, rules]
+      properties:
+        bot: {type: string}
+        username: {type: string}
+        courses: {type: array, items: {type: integer, format: int64}}
+        balance: {type: integer, nullable: true, description: 'Null: not known, and nothing is bought.'}
+        reserve: {type: integer, description: What buyers paid in the last 30 days. Automatic rules leave it for refunds.}
+        spent_in_24_hours: {type: integer, description: Unknown outcomes count.}
+        stars_a_day: {type: integer, description: The operator's limit.}
+        tells_of_new_gifts: {type: boolean}
+        catalogue: {type: array, items: {$ref: '#/components/schemas/Gift'}}
+        rules: {type: array, items: {$ref: '#/components/schemas/GiftRule'}}
+    GiftDecision:
+      type: object
+      required: [rule_id, occasion, occasion_id, user_id, name, gift, why_not]
+      properties:
+        rule_id: {type: string, format: uuid, nullable: true, description: 'Null: by hand.'}
+        occasion: {type: string, enum: [certificate, new_gift]}
+        occasion_id: {type: string}
+        user_id: {type: string, format: uuid, nullable: true}
+        name: {type: string, description: 'The student''s name, or the new gift''s emoji.'}
+        gift: {$ref: '#/components/schemas/Gift'}
+        why_not: {$ref: '#/components/schemas/GiftReason'}
+    GiftPurchase:
+      type: object
+      required: [purchase_id, rule_id, user_id, name, channel, gift_id, emoji, stars, state, reason, detail, asked_at]
+      properties:
+        purchase_id: {type: string, format: uuid}
+        rule_id: {type: string, format: uuid, nullable: true}
+        user_id: {type: string, format: uuid, nullable: true}
+        name: {type: string}
+        channel: {type: string, nullable: true}
+        gift_id: {type: string}
+        emoji: {type: string}
+        stars: {type: integer}
+        state: {type: string, enum: [asked, unknown, done, refused, not_done, skipped]}
+        reason: {$ref: '#/components/schemas/GiftReason'}
+        detail: {type: string, description: Telegram's words.}
+        asked_at: {type: string, format: date-time}
     OwnExam:
       type: object
       required: [exam_id, course_id, title, question_count, minutes, pass_percent, tries_left, pause_until, obstacle, sittings]

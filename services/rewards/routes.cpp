@@ -1,3 +1,4 @@
+#include "handlers/gifts/routes.hpp"
 #include "handlers/certificates/credential_routes.hpp"
 #include "handlers/certificates/holder.hpp"
 #include "handlers/certificates/staff.hpp"
@@ -16,6 +17,9 @@ std::vector<site::inner_route> routes(const context& d)
         out.insert(out.end(), std::make_move_iterator(some.begin()), std::make_move_iterator(some.end()));
     };
     add(credential_routes(d));
+    add(gifts::giving_pages(d));
+    add(gifts::rule_pages(d));
+    add(gifts::api(d));
     add(place_routes(d));
     add(holder_page_routes(d));
     add(public_certificate_routes(d));

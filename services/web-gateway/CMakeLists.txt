@@ -20,10 +20,11 @@ if(NOT asset_names STREQUAL distinct_names)
   message(FATAL_ERROR "Two files in services/*/pages/assets have the same name: ${asset_names}")
 endif()
 list(FILTER daemon_assets EXCLUDE REGEX "/services/web-gateway/pages/assets/[^/]*$")
+get_property(built_assets GLOBAL PROPERTY built_assets) # of daemons whose folders sort before this one
 
 coursegate_service(web-gateway
   LIBS coursegate_runtime coursegate_http coursegate_db coursegate_outbox coursegate_events coursegate_amqp
     coursegate_site coursegate_slices coursegate_faults coursegate_courses coursegate_images coursegate_stepik coursegate_texts coursegate_input coursegate_mail
     coursegate_log coursegate_metrics nlohmann_json::nlohmann_json OpenSSL::Crypto PkgConfig::sodium
     ${oath}
-  ASSETS ${openapi} ${daemon_assets})
+  ASSETS ${openapi} ${daemon_assets} ${built_assets})

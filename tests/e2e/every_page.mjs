@@ -20,12 +20,14 @@ const notPages = [
   /^\/shop\/\{product\}\/pictures\//, // tests/e2e/shop
   /^\/(posters|covers|school)\//, // pictures and a stylesheet
   /^\/certificates\/(signatures\/|.*\.pdf$)/, // files; tests/e2e/rewards
+  /^\/admin\/gifts\/stickers\//, // pictures; tests/e2e/rewards
   /^\/app(\/|$)/, // inside Telegram; tests/e2e/mini_app
   /^\/login\/(google|telegram|stepik)/, // off without their settings; tests/e2e/identities
   /^\/(assets\/|openapi\.yaml|healthz|me$|profile\/data$|dashboard\/courses$)/,
 ];
 const filled = { '{course_id}': course, '{lesson_id}': lesson, '{id}': { lessons: lesson, students: student, letters: letter }, '{redrive_id}': redrive, '{provider}': 'transfer' };
 filled['{code}'] = certificate;
+filled['{id}'].rules = JSON.parse(what).giftRule;
 const queries = {
   '/admin/trouble/failures': `course=${course}&for=itself&reason=`,
   '/admin/trouble/buyers': `course=${course}`,

@@ -1,0 +1,16 @@
+// Runs keep_up() for every bot: each minute, and at once when an event or a page says that something has changed.
+#pragma once
+
+#include "coursegate/async/loop.hpp"
+#include "coursegate/runtime/slice_daemon.hpp"
+
+#include <cstdint>
+#include <memory>
+
+namespace coursegate::rewards::gifts {
+
+// Subscribes, and returns the loop for daemon.run(). Events only wake the loop: after a crash the first pass
+// finds what they told of.
+std::unique_ptr<async::loop> make_worker(runtime::slice_daemon& daemon, std::int64_t stars_a_day);
+
+} // namespace coursegate::rewards::gifts

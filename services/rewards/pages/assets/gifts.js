@@ -1,0 +1,30 @@
+// A gift moves when its picture is tapped. The player (168 KB) is loaded at the first tap. Without this script, or
+// without the player, the pictures stay still.
+const shelf = document.querySelector('.gift-shelf');
+let player;
+
+async function animationIn(button) {
+  player ??= import(shelf.dataset.player);
+  const [answer] = await Promise.all([fetch(button.dataset.animation), player]);
+  const animationData = await answer.json();
+  button.replaceChildren();
+  return window.lottie.loadAnimation({ container: button, renderer: 'svg', loop: false, autoplay: false, animationData });
+}
+
+for (const picture of shelf?.dataset.player ? shelf.querySelectorAll('[data-animation]') : []) {
+  const button = document.createElement('button');
+  button.type = 'button';
+  button.className = picture.className;
+  button.dataset.animation = picture.dataset.animation;
+  button.setAttribute('aria-label', `${shelf.dataset.play} ${picture.querySelector('img')?.alt ?? picture.textContent}`);
+  button.append(...picture.childNodes);
+  picture.replaceWith(button);
+  let animation;
+  button.addEventListener('click', async () => {
+    try {
+      (await (animation ??= animationIn(button))).goToAndPlay(0);
+    } catch {
+      animation = player = undefined; // the next tap tries again
+    }
+  });
+}

@@ -1,0 +1,14 @@
+// What becomes of purchases and rules when accounts are joined or end.
+#pragma once
+
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+
+namespace coursegate::rewards::gifts {
+
+void join_accounts(db::transaction& tx, const base::uuid& from, const base::uuid& to);
+
+// Purchases stay without the person, because they count against limits. The person's rules ask first again.
+void forget_account(db::transaction& tx, const base::uuid& user_id);
+
+} // namespace coursegate::rewards::gifts

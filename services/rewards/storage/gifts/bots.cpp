@@ -1,0 +1,84 @@
+#include "storage/gifts/bots.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/site/refused.hpp"
+#include "coursegate/site/role.hpp"
+
+#include <algorithm>
+#include <set>
+
+namespace coursegate::rewards::gifts {
+
+BOOST_DESCRIBE_STRUCT(bot, (), (name, username, courses))
+
+namespace {
+
+constexpr db::statement select_bots{"gifts.bots", R"(
+    select b.name, coalesce(nullif(b.username, ''), b.name) as username,
+        coalesce(nullif(b.courses, '{}'), array(select course_id from catalog.v_course_heads order by 1)) as courses
+    from telegram.v_bots b
+    order by b.named_at < now() - interval '25 minutes', b.courses = '{}', b.name)"};
+
+constexpr db::statement select_spender_roles{
+    "gifts.roles", "select role, course_id from accounts.v_roles where user_id = $1"};
+
+constexpr db::statement insert_bot{
+    "gifts.add_bot", "insert into rewards.gift_bots (bot) values ($1) on conflict do nothing"};
+
+constexpr db::statement select_bot_locked{
+    "gifts.lock_bot", "select from rewards.gift_bots where bot = $1 for no key update"};
+
+} // namespace
+
+bool may_spend(const site::staff_rights& may, const bot& b)
+{
+    const auto is_own = [&may](std::int64_t course_id) { return may.changes(course_id); };
+    return may.changes_all || (!b.courses.empty() && std::ranges::all_of(b.courses, is_own));
+}
+
+bool may_spend(db::transaction& tx, const base::uuid& user_id, const bot& b)
+{
+    std::set<std::string> roles;
+    std::set<std::int64_t> authors_of;
+    for (const auto& row : tx.exec(select_spender_roles, user_id)) {
+        const auto& role = *roles.insert(db::get<std::string>(row, "role")).first;
+        if (role == site::role::author)
+            authors_of.insert(db::get<std::int64_t>(row, "course_id"));
+    }
+    return may_spend(site::rights_of(roles, authors_of), b);
+}
+
+std::vector<bot> all_bots(db::transaction& tx)
+{
+    return db::read_all<bot>(tx.exec(select_bots));
+}
+
+std::vector<bot> own_bots(db::transaction& tx, const site::staff_rights& may)
+{
+    auto out = all_bots(tx);
+    std::erase_if(out, [&may](const bot& b) { return !may_spend(may, b); });
+    return out;
+}
+
+bot own_bot(db::transaction& tx, const site::staff_rights& may, const std::optional<std::string>& name)
+{
+    for (const auto& b : own_bots(tx, may))
+        if (name.value_or(b.name) == b.name)
+            return b;
+    throw site::not_found("There is no such bot whose Stars you may spend.", "bot");
+}
+
+void lock_bot(db::transaction& tx, const bot& b)
+{
+    if (!tx.exec(select_bot_locked, b.name).empty())
+        return;
+    tx.exec(insert_bot, b.name);
+    tx.exec(select_bot_locked, b.name);
+}
+
+std::string audit_target(const bot& b)
+{
+    return (b.courses.size() == 1 ? "course/" + std::to_string(b.courses[0]) + "/" : "") + "gifts/" + b.name;
+}
+
+} // namespace coursegate::rewards::gifts

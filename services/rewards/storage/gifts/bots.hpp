@@ -1,0 +1,38 @@
+// The bots that can give gifts, and who may spend their Stars.
+#pragma once
+
+#include "coursegate/db/pool.hpp"
+#include "coursegate/site/staff.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::rewards::gifts {
+
+struct bot
+{
+    std::string name;
+    std::string username;              // without "@"; `name` until Telegram has told it
+    std::vector<std::int64_t> courses; // that it speaks of
+};
+
+// Stars can't be told apart by seller. So they belong to whoever may change every course of the bot.
+bool may_spend(const site::staff_rights& may, const bot& b);
+// The same by an account's roles, for rules and notices.
+bool may_spend(db::transaction& tx, const base::uuid& user_id, const bot& b);
+
+// Bots of particular courses come before the school's bot.
+std::vector<bot> all_bots(db::transaction& tx);
+std::vector<bot> own_bots(db::transaction& tx, const site::staff_rights& may);
+// Without `name`, the first own bot. Throws `refused` (not_found) naming "bot", also for somebody else's bot.
+bot own_bot(db::transaction& tx, const site::staff_rights& may, const std::optional<std::string>& name);
+
+// Until COMMIT nobody else spends this bot's Stars or changes its rules.
+void lock_bot(db::transaction& tx, const bot& b);
+
+// "course/5/gifts/dev": a bot's rows in the audit log.
+std::string audit_target(const bot& b);
+
+} // namespace coursegate::rewards::gifts

@@ -1,0 +1,155 @@
+#include "storage/gifts/purchases.hpp"
+
+#include "storage/gifts/rules.hpp"
+#include "storage/gifts/standings.hpp"
+#include "storage/gifts/upkeep.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/events/gift_wanted.hpp"
+#include "coursegate/outbox/outbox.hpp"
+#include "coursegate/site/audit.hpp"
+#include "coursegate/site/input.hpp"
+#include "coursegate/site/json_of.hpp"
+#include "coursegate/site/refused.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace coursegate::rewards::gifts {
+
+BOOST_DESCRIBE_STRUCT(outcome, (), (rule_id, state, reason, was_asked))
+
+namespace {
+
+constexpr db::statement select_purchases{"gifts.purchases", R"(
+    select p.*, coalesce(nullif(trim(concat_ws(' ', n.first_name, n.last_name)), ''),
+        (select max(c.name) from rewards.certificates c join rewards.designs d using (design_id)
+         where c.user_id = p.user_id and d.courses <@ p.courses), '') as name
+    from rewards.purchases p left join accounts.v_names n using (user_id)
+    where p.bot = $1 and ($2 or p.courses <@ $3) and ($4::uuid is null or p.purchase_id < $4)
+    order by p.purchase_id desc limit $5)"};
+
+constexpr db::statement insert_purchase{"gifts.add_purchase", R"(
+    insert into rewards.purchases (purchase_id, bot, rule_id, user_id, courses, new_gift_id, occasion_at, channel,
+        gift_id, emoji, stars, state)
+    values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12) on conflict do nothing returning purchase_id)"};
+
+// Telegram may still pay for a call that counted as not done. Another try can't help a receiver who takes no gifts.
+constexpr db::statement update_outcomes{"gifts.note_outcomes", R"(
+    update rewards.purchases p set state = c.state, stars = c.stars, detail = c.detail,
+        reason = case when c.state <> 'done' then nullif(c.reason, '') end,
+        answered_at = coalesce(c.settled_at, now()),
+        holds_occasion = p.holds_occasion
+            and (c.state in ('done', 'unknown') or c.reason in ('receiver_declines', 'not_in_their_country'))
+    from telegram.v_gift_calls c, rewards.purchases old
+    where p.bot = $1 and p.state in ('asked', 'unknown', 'not_done') and c.purchase_id = p.purchase_id
+        and old.purchase_id = p.purchase_id and c.state not in ('waiting', 'asked', p.state)
+    returning p.rule_id, p.state, p.reason, old.state = 'asked' as was_asked)"};
+
+std::optional<base::uuid> add_purchase(db::transaction& tx, const bot& b, const rule& r, const occasion& o,
+    const gift& g, std::string_view state)
+{
+    const auto rule_id = r.rule_id.is_nil() ? std::nullopt : std::optional(r.rule_id);
+    const auto new_gift_id = o.user_id ? std::nullopt : std::optional(o.id);
+    return db::get_first<base::uuid>(
+        tx.exec(insert_purchase, base::new_uuid(), b.name, rule_id, o.user_id, o.courses, new_gift_id, o.at,
+            r.channel, g.gift_id, g.emoji, g.stars, state),
+        "purchase_id");
+}
+
+// Locks the bot, and returns its standing with only the approval's rule and the wished occasions.
+standing standing_for(db::transaction& tx, const bot& b, std::int64_t stars_a_day, const approval& a)
+{
+    if (a.wishes.empty() || a.wishes.size() > most_wishes)
+        throw site::invalid("gifts", input::sentence{std::string(texts::say("Choose 1 to {most} receivers.")),
+                                         {{"most", std::to_string(most_wishes)}}});
+    lock_bot(tx, b);
+    auto s = standing_of(tx, b, stars_a_day);
+    std::erase_if(s.rules, [&a](const rule& r) { return r.rule_id != a.rule_id; });
+    if (!a.rule_id) {
+        s.rules.push_back(by_hand(s.now));
+        s.rules[0].text = site::checked_line(a.text, "text", longest_text);
+    }
+    if (s.rules.empty())
+        throw site::not_found("There is no such rule.", "rule_id");
+    for (const auto& w : a.wishes) {
+        const auto found = std::ranges::find(s.occasions, w.occasion_id, &occasion::id);
+        if (found == s.occasions.end() || found->kind() != s.rules[0].occasion)
+            throw site::invalid("gifts",
+                input::sentence{std::string(
+                    texts::say("The list of those who wait for a gift has changed. Look at it again."))});
+        found->seen = gift{w.gift_id, "", w.stars};
+    }
+    std::erase_if(s.occasions, [](const occasion& o) { return !o.seen; });
+    wake_worker(tx);
+    return s;
+}
+
+site::refused refusal_for(const reason& why)
+{
+    const auto told = sentence_of(why);
+    site::refused out(site::refusal::conflict, site::slug::outdated, texts::in_english(told), "gifts");
+    out.explain({told.text, {told.values.begin(), told.values.end()}});
+    return out;
+}
+
+} // namespace
+
+std::vector<purchase> purchases_of(db::transaction& tx, const site::staff_rights& may, const bot& b,
+    const std::optional<base::uuid>& before, int most)
+{
+    return db::read_all<purchase>(
+        tx.exec(select_purchases, b.name, may.changes_all, b.courses, before, most));
+}
+
+std::optional<base::uuid> ask_for(
+    db::transaction& tx, const bot& b, const rule& r, const occasion& o, const gift& g)
+{
+    const auto purchase_id = add_purchase(tx, b, r, o, g, "asked");
+    if (!purchase_id)
+        return std::nullopt;
+    const events::gift_wanted e{*purchase_id, b.name, r.channel ? std::nullopt : o.user_id, r.channel,
+        g.gift_id, g.stars, r.text.empty() ? std::nullopt : std::optional(r.text)};
+    outbox::add(tx, "rewards", e);
+    return purchase_id;
+}
+
+std::vector<base::uuid> give(
+    db::transaction& tx, const site::actor& by, const bot& b, std::int64_t stars_a_day, const approval& a)
+{
+    const auto s = standing_for(tx, b, stars_a_day, a);
+    std::vector<base::uuid> out;
+    std::int64_t stars = 0;
+    for (const auto& d : plan(s.now, s.spent, s.rules, s.occasions).decisions) {
+        if (d.why_not)
+            throw refusal_for(*d.why_not);
+        if (const auto purchase_id = ask_for(tx, b, s.rules[0], s.occasions[d.occasion], d.what.value())) {
+            out.push_back(*purchase_id);
+            stars += d.what->stars;
+        }
+    }
+    if (!out.empty())
+        site::write_audit(tx, "rewards", by, "gift.give", audit_target(b), nullptr,
+            {{"purchases", site::json_of(out)}, {"stars", stars}, {"rule_id", site::json_of(a.rule_id)}});
+    return out;
+}
+
+std::int64_t skip(db::transaction& tx, const site::actor& by, const bot& b, const approval& a)
+{
+    const auto s = standing_for(tx, b, 0, a);
+    std::int64_t n = 0;
+    for (const auto& d : plan(s.now, s.spent, s.rules, s.occasions).decisions)
+        if (add_purchase(tx, b, s.rules[0], s.occasions[d.occasion], {}, "skipped"))
+            ++n;
+    if (n > 0)
+        site::write_audit(tx, "rewards", by, "gift.skip", audit_target(b), nullptr, {{"occasions", n}});
+    return n;
+}
+
+std::vector<outcome> note_outcomes(db::transaction& tx, const bot& b)
+{
+    return db::read_all<outcome>(tx.exec(update_outcomes, b.name));
+}
+
+} // namespace coursegate::rewards::gifts

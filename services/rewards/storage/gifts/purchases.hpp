@@ -1,0 +1,82 @@
+// Purchases: the intent to buy a gift, and what came of it.
+//
+// A purchase and its event gift_wanted are one transaction, which holds the bot's lock. A crash before COMMIT
+// buys nothing. After COMMIT the purchase counts as spent until telegram.v_gift_calls says that it was not paid.
+#pragma once
+
+#include "domain/gifts/planner.hpp"
+#include "storage/gifts/bots.hpp"
+
+#include "coursegate/site/principal.hpp"
+
+#include <boost/describe/class.hpp>
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::rewards::gifts {
+
+struct purchase
+{
+    base::uuid purchase_id{};
+    std::optional<base::uuid> rule_id, user_id;
+    std::string name; // the student's; empty for a new gift, or once the account has ended
+    std::optional<std::string> channel;
+    std::string gift_id, emoji;
+    std::int64_t stars = 0;
+    std::string state; // asked, unknown, done, refused, not_done, skipped
+    std::optional<std::string> reason;
+    std::string detail; // Telegram's words
+    base::time_point asked_at{};
+};
+BOOST_DESCRIBE_STRUCT(purchase, (),
+    (purchase_id, rule_id, user_id, name, channel, gift_id, emoji, stars, state, reason, detail, asked_at))
+
+// The newest first. Purchases for courses that the bot no longer serves are left out, unless `may` covers all.
+std::vector<purchase> purchases_of(db::transaction& tx, const site::staff_rights& may, const bot& b,
+    const std::optional<base::uuid>& before, int most);
+
+// Asks telegram-bot for a gift that plan() has decided on. Returns nullopt if another bot has just served the
+// occasion.
+std::optional<base::uuid> ask_for(
+    db::transaction& tx, const bot& b, const rule& r, const occasion& o, const gift& g);
+
+// What an author agrees to: for this occasion this gift, at the price that the author saw.
+struct wish
+{
+    std::string occasion_id, gift_id;
+    std::int64_t stars = 0;
+};
+
+inline constexpr std::size_t most_wishes = 200; // at once
+
+struct approval
+{
+    std::optional<base::uuid> rule_id{}; // nullopt: by hand
+    std::string text{};                  // by hand; a rule has its own
+    std::vector<wish> wishes{};
+};
+
+// Buys all that is wished, or nothing. Occasions that are closed already are left out, so a second press gives
+// nothing more. Returns the purchases' ids. Throws `refused` naming "gifts": outdated with the
+// reason's sentence, or invalid_value; not_found naming "rule_id".
+std::vector<base::uuid> give(
+    db::transaction& tx, const site::actor& by, const bot& b, std::int64_t stars_a_day, const approval& a);
+
+// Closes the wished occasions without a gift. Returns how many were open. Throws as give() does, but no conflict.
+std::int64_t skip(db::transaction& tx, const site::actor& by, const bot& b, const approval& a);
+
+// A purchase whose state has changed.
+struct outcome
+{
+    std::optional<base::uuid> rule_id;
+    std::string state;
+    std::optional<std::string> reason;
+    bool was_asked = false; // false: it was unknown or not done
+};
+
+// Takes the outcomes from telegram.v_gift_calls. The caller has locked the bot.
+std::vector<outcome> note_outcomes(db::transaction& tx, const bot& b);
+
+} // namespace coursegate::rewards::gifts

@@ -1,0 +1,18 @@
+// The members of gifts, rules and sightings that are columns. The API answers with the same members.
+#pragma once
+
+#include "domain/gifts/backtest.hpp"
+#include "domain/gifts/rule.hpp"
+
+#include <boost/describe/class.hpp>
+
+namespace coursegate::rewards::gifts {
+
+BOOST_DESCRIBE_STRUCT(gift, (), (gift_id, emoji, stars, remaining, total))
+BOOST_DESCRIBE_STRUCT(rule, (),
+    (rule_id, bot, occasion, course_id, gift_id, stars_from, stars_to, total_from, total_to, channel, text,
+        stars_a_day, gifts_a_person, stars_in_all, asks_first, since, version, stopped_by, author_id))
+BOOST_DESCRIBE_STRUCT(
+    sighting, (), (sighting_id, seen_at, is_listed, is_new, gift_id, emoji, stars, remaining, total))
+
+} // namespace coursegate::rewards::gifts

@@ -1,0 +1,157 @@
+#include "storage/gifts/rules.hpp"
+
+#include "storage/gifts/upkeep.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/site/audit.hpp"
+#include "coursegate/site/input.hpp"
+#include "coursegate/site/json_of.hpp"
+#include "coursegate/site/limit_reached.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <tuple>
+
+namespace coursegate::rewards::gifts {
+namespace {
+
+using texts::say;
+
+constexpr db::statement select_rules{
+    "gifts.rules", "select * from rewards.gift_rules where bot = $1 order by asks_first, since, rule_id"};
+
+constexpr db::statement select_rule{"gifts.rule", "select * from rewards.gift_rules where rule_id = $1"};
+
+constexpr db::statement upsert_rule{"gifts.save_rule", R"(
+    insert into rewards.gift_rules as r (rule_id, bot, occasion, course_id, gift_id, stars_from, stars_to, total_from,
+        total_to, channel, text, stars_a_day, gifts_a_person, stars_in_all, author_id)
+    values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15)
+    on conflict (rule_id) do update set occasion = $3, course_id = $4, gift_id = $5, stars_from = $6, stars_to = $7,
+        total_from = $8, total_to = $9, channel = $10, text = $11, stars_a_day = $12, gifts_a_person = $13,
+        stars_in_all = $14, author_id = coalesce($15, r.author_id), asks_first = true, stopped_by = null,
+        version = r.version + 1, changed_at = now()
+    where r.bot = $2
+    returning *)"};
+
+constexpr db::statement update_asking{"gifts.set_asking", R"(
+    update rewards.gift_rules set asks_first = $2, author_id = $3, stopped_by = null, changed_at = now()
+    where rule_id = $1 returning *)"};
+
+constexpr db::statement remove_rule{"gifts.delete_rule", "delete from rewards.gift_rules where rule_id = $1"};
+
+std::optional<rule> find_rule(db::transaction& tx, const base::uuid& rule_id)
+{
+    return db::read_first<rule>(tx.exec(select_rule, rule_id));
+}
+
+site::refused wrong_in(const char* field, std::string_view sentence)
+{
+    return site::invalid(field, input::sentence{std::string(sentence)});
+}
+
+// Telegram ignores the case of a name, and a purchase must know its receiver by one spelling.
+std::string checked_channel(std::string text)
+{
+    for (auto& c : text)
+        c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+    for (const std::string_view front : {"https://t.me/", "t.me/"})
+        if (text.starts_with(front))
+            text.replace(0, front.size(), "@");
+    const char* allowed = text.starts_with('@') ? "abcdefghijklmnopqrstuvwxyz0123456789_" : "0123456789";
+    const bool is_long_enough = text.size() >= 5 && text.size() <= (text.starts_with('@') ? 33U : 19U);
+    if (!is_long_enough || !(text.starts_with('@') || text.starts_with("-100")) ||
+        text.find_first_not_of(allowed, 1) != std::string::npos)
+        throw wrong_in("channel", say("Write the channel as @name, or as its number that begins with -100."));
+    return text;
+}
+
+} // namespace
+
+std::vector<rule> rules_of(db::transaction& tx, const bot& b)
+{
+    return db::read_all<rule>(tx.exec(select_rules, b.name));
+}
+
+std::pair<bot, rule> own_rule(db::transaction& tx, const site::staff_rights& may, const base::uuid& rule_id)
+{
+    if (const auto r = find_rule(tx, rule_id))
+        for (const auto& b : own_bots(tx, may))
+            if (b.name == r->bot)
+                return {b, *r};
+    throw site::not_found("There is no such rule.", "id");
+}
+
+rule checked_rule(rule r, const bot& b)
+{
+    r.bot = b.name;
+    if (r.occasion != on_certificate && r.occasion != on_new_gift)
+        throw site::invalid("occasion", "The occasion is certificate or new_gift.");
+    if (r.course_id && std::ranges::count(b.courses, *r.course_id) == 0)
+        throw wrong_in("course_id", say("This bot does not serve that course."));
+    if (r.gift_id)
+        r.gift_id = site::checked_key(*r.gift_id, "gift_id", 32);
+    if (r.gift_id && (!r.stars_to || r.stars_from != r.stars_to))
+        throw site::invalid("stars_to", "With gift_id, stars_from and stars_to are both the gift's price.");
+    for (const auto& [from, to, field] :
+        {std::tuple(r.stars_from, r.stars_to, "stars_to"), std::tuple(r.total_from, r.total_to, "total_to")})
+        if (from && to && *to < *from)
+            throw wrong_in(field, say("A range can't end below its beginning."));
+    if (r.channel)
+        r.channel = checked_channel(*r.channel);
+    if (r.occasion == on_new_gift) {
+        if (!r.channel)
+            throw wrong_in("channel", say("A new gift has no student: name the channel that gets it."));
+        if (r.gift_id)
+            throw wrong_in("gift_id", say("A new gift is not in the catalogue yet: choose it by ranges."));
+        r.course_id.reset();
+    }
+    r.text = site::checked_line(r.text, "text", longest_text);
+    return r;
+}
+
+rule save_rule(db::transaction& tx, const site::actor& by, const bot& b, const rule& r)
+{
+    if (r.rule_id.is_nil())
+        throw site::invalid("id", "The id must not be all zeros.");
+    lock_bot(tx, b);
+    const auto before = find_rule(tx, r.rule_id);
+    if (!before && std::ssize(rules_of(tx, b)) >= most_rules)
+        throw site::limit_reached(
+            "bot", {std::string(say("A bot has at most {most} rules. Delete one first.")),
+                       {{"most", std::to_string(most_rules)}}});
+    const auto saved = db::read_first<rule>(tx.exec(upsert_rule, r.rule_id, b.name, r.occasion, r.course_id,
+        r.gift_id, r.stars_from, r.stars_to, r.total_from, r.total_to, r.channel, r.text, r.stars_a_day,
+        r.gifts_a_person, r.stars_in_all, r.author_id));
+    if (!saved)
+        throw site::not_found("There is no such rule.", "id");
+    site::write_audit(
+        tx, "rewards", by, "gift.rule_save", audit_target(b), site::json_of(before), site::json_of(*saved));
+    wake_worker(tx);
+    return *saved;
+}
+
+void set_asking(db::transaction& tx, const site::actor& by, const bot& b, const rule& seen, bool asks_first)
+{
+    lock_bot(tx, b);
+    const auto before = find_rule(tx, seen.rule_id);
+    if (!before || before->version != seen.version)
+        throw wrong_in("version", say("The rule has been changed meanwhile. Look at it again."));
+    if (!asks_first && (!before->stars_a_day || !before->stars_in_all))
+        throw wrong_in("version", say("An automatic rule needs a limit for a day and a limit in all."));
+    const auto changed = db::read<rule>(tx.exec(update_asking, seen.rule_id, asks_first, seen.author_id)[0]);
+    site::write_audit(tx, "rewards", by, asks_first ? "gift.rule_ask_first" : "gift.rule_automatic",
+        audit_target(b), site::json_of(before), site::json_of(changed));
+    wake_worker(tx);
+}
+
+void delete_rule(db::transaction& tx, const site::actor& by, const bot& b, const rule& r)
+{
+    lock_bot(tx, b);
+    tx.exec(remove_rule, r.rule_id);
+    site::write_audit(tx, "rewards", by, "gift.rule_delete", audit_target(b), site::json_of(r), nullptr);
+    wake_worker(tx);
+}
+
+} // namespace coursegate::rewards::gifts

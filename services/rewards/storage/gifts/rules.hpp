@@ -1,0 +1,36 @@
+// The rules of a bot. Each change is written into the audit log and wakes the worker.
+#pragma once
+
+#include "storage/gifts/bots.hpp"
+#include "storage/gifts/rows.hpp"
+
+#include "coursegate/site/principal.hpp"
+
+#include <utility>
+#include <vector>
+
+namespace coursegate::rewards::gifts {
+
+inline constexpr std::int64_t most_rules = 20;          // of one bot
+inline constexpr std::int64_t most_stars = 100'000'000; // in any bound or limit
+inline constexpr std::size_t longest_text = 128;        // Telegram's limit
+
+// Automatic ones first, then the oldest.
+std::vector<rule> rules_of(db::transaction& tx, const bot& b);
+// Throws `refused` (not_found), also for a rule of somebody else's bot.
+std::pair<bot, rule> own_rule(db::transaction& tx, const site::staff_rights& may, const base::uuid& rule_id);
+
+// Returns the rule as it is kept. Throws `refused` (invalid_value) naming the member at fault.
+rule checked_rule(rule r, const bot& b);
+
+// Adds or changes a checked rule. A saved rule asks first and is not stopped. Throws `refused`: limit_reached,
+// or not_found if another bot has a rule with this id.
+rule save_rule(db::transaction& tx, const site::actor& by, const bot& b, const rule& r);
+
+// Lets the rule run on, with or without asking. `seen.version` is the version that `seen.author_id` looked at. Throws `refused` (invalid_value) if the rule has changed since, or would be
+// automatic without limits.
+void set_asking(db::transaction& tx, const site::actor& by, const bot& b, const rule& seen, bool asks_first);
+
+void delete_rule(db::transaction& tx, const site::actor& by, const bot& b, const rule& r);
+
+} // namespace coursegate::rewards::gifts

@@ -1,0 +1,18 @@
+// Reads the planner's input from the database.
+#pragma once
+
+#include "domain/gifts/backtest.hpp"
+#include "domain/gifts/standing.hpp"
+#include "storage/gifts/bots.hpp"
+
+#include <cstdint>
+
+namespace coursegate::rewards::gifts {
+
+// `stars_a_day` is the operator's limit. Whoever buys by this standing has locked the bot before.
+standing standing_of(db::transaction& tx, const bot& b, std::int64_t stars_a_day);
+
+// What the rule would have bought in the 30 days before the standing.
+backtest backtest_of(db::transaction& tx, const bot& b, const standing& s, const rule& r);
+
+} // namespace coursegate::rewards::gifts

@@ -1,0 +1,21 @@
+// The worker's pass over one bot. It reads states, not events, so a lost or doubled event changes nothing.
+#pragma once
+
+#include "storage/gifts/bots.hpp"
+
+#include <cstdint>
+#include <string_view>
+
+namespace coursegate::rewards::gifts {
+
+inline constexpr std::string_view worker_topic = "gifts"; // for db::pool::on_commit
+
+// Asks for a pass after COMMIT.
+void wake_worker(db::transaction& tx);
+
+// Locks the bot, notes its catalogue and its purchases' outcomes, stops rules that fail, lets automatic rules buy,
+// tells people, and notes for Today what waits. An automatic rule has one purchase under way at a time, so that
+// it can be stopped after any. A crash before COMMIT leaves all of this to the next pass.
+void keep_up(db::transaction& tx, const bot& b, std::int64_t stars_a_day);
+
+} // namespace coursegate::rewards::gifts

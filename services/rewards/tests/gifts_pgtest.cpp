@@ -1,0 +1,226 @@
+// Gifts from the page and by rules. The tests write what telegram-bot would: its readings and its calls' outcomes.
+#include "storage/accounts.hpp"
+#include "storage/gifts/purchases.hpp"
+#include "storage/gifts/upkeep.hpp"
+#include "tests/school.hpp"
+
+#include "coursegate/site/refused.hpp"
+
+#include <catch2/catch.hpp>
+#include <nlohmann/json.hpp>
+
+#include <atomic>
+#include <map>
+#include <thread>
+
+namespace coursegate::rewards::gifts {
+namespace {
+
+using Catch::Contains;
+
+// Clara's bot "own" has 100 Stars. The school's bot "all" serves both courses.
+struct gift_school : tests::school
+{
+    gift_school()
+    {
+        sql("insert into telegram.bots (name, bot_id, username, courses) values ('own', 1, 'own_bot', '{5}'), ('all', 2, 'all_bot', '{}');"
+            "insert into telegram.gift_lists values ('own', null, 100, now())");
+        add_design();
+        lists({{"1", 15}, {"2", 50}});
+    }
+    void keep()
+    {
+        in([](db::transaction& tx) { keep_up(tx, all_bots(tx).at(0), 500); });
+    }
+    void lists(const std::map<std::string, int>& prices)
+    {
+        auto all = nlohmann::json::array();
+        for (const auto& [id, stars] : prices)
+            all.push_back({{"gift_id", id}, {"stars", stars}, {"emoji", "💝"}});
+        sql("update telegram.gift_lists set read_at = now(), gifts = '" + all.dump() + "'");
+        keep();
+    }
+    tests::student finisher(bool has_met = true, const std::string& at = "now()")
+    {
+        const auto who = add_student();
+        const auto id = std::to_string(who.stepik_user_id);
+        if (has_met)
+            sql("update accounts.users set telegram_id = " + id +
+                ", telegram_proved_at = now() where stepik_user_id = " + id +
+                "; insert into telegram.chats (bot, chat_id) values ('own', " + id + ")");
+        finish(who, 5, at);
+        return who;
+    }
+    // Every purchase that is asked gets this outcome.
+    void answers(const std::string& state, const std::string& code = "")
+    {
+        sql("insert into telegram.gift_calls (purchase_id, bot, gift_id, stars, message, state, reason) select purchase_id,"
+            " bot, gift_id, stars, '', '" +
+            state + "', '" + code + "' from rewards.purchases where state = 'asked'");
+        keep();
+    }
+    std::int64_t count(const std::string& what) { return number("select count(*) from rewards." + what); }
+    std::int64_t told(const std::string& words) { return count("outbox where body like '%" + words + "%'"); }
+    std::string page() { return gateway.get(clara, "/admin/gifts").text; }
+    std::string tick(const tests::student& who)
+    {
+        return "for-" + base::to_string(certificate_of(who).certificate_id) + "_1_15";
+    }
+};
+
+TEST_CASE("by hand a student gets one gift at the price that was seen, from the author's own Stars")
+{
+    gift_school s;
+    const auto anna = s.finisher(), boris = s.finisher(), vera = s.finisher();
+    s.finisher(false);
+    s.finisher(true, "now() - interval '31 days'");
+    s.keep();
+    CHECK(s.number(
+              "select sum(amount) from rewards.v_today where kind = 'gift_finishers' and courses = '{5}'") ==
+          45);
+    CHECK_THAT(s.page(),
+        Contains("3 students have finished") && Contains("has not opened the bot") && !Contains("all_bot"));
+
+    const testkit::played_gateway::fields form{{"bot", "own"}, {s.tick(anna), "on"}, {s.tick(boris), "on"}};
+    auto rival = s.clara;
+    rival.authors_of = {6};
+    CHECK(s.gateway.post(rival, "/admin/gifts", form).status == 404);
+    CHECK(s.gateway.get(s.clara, "/admin/gifts?bot=all").status == 404);
+    CHECK_THAT(
+        s.gateway.get(rival, "/admin/gifts").text, Contains("only an admin may spend") && !Contains("100"));
+    s.lists({{"1", 25}});
+    CHECK_THAT(
+        s.gateway.post(s.clara, "/admin/gifts", form).text, Contains("now costs 25 ⭐ instead of 15 ⭐"));
+    s.lists({{"1", 15}, {"2", 50}});
+    s.sql("update telegram.gift_lists set balance = 29");
+    CHECK_THAT(s.gateway.post(s.clara, "/admin/gifts", form).text, Contains("the bot has 14 ⭐ left"));
+    CHECK(s.count("purchases") == 0);
+    s.sql("update telegram.gift_lists set balance = 44");
+    for (int press = 0; press < 2; ++press)
+        CHECK(s.gateway.post(s.clara, "/admin/gifts", form).status == 303);
+    CHECK(s.events("gift_wanted") == 2);
+
+    // Unknown counts as spent, and the page and the API say so in the same words.
+    s.answers("unknown", "unknown");
+    const auto why =
+        nlohmann::json::parse(s.gateway.get(s.clara, "/v1/gifts/plan").text)["decisions"][0]["why_not"];
+    CHECK(why["code"] == "not_enough_stars");
+    CHECK(why["allowed"] == 14);
+    CHECK_THAT(s.page(), Contains(why["message"].get<std::string>()));
+    s.sql("update telegram.gift_calls set state = 'done'; update telegram.gift_lists set balance = 100");
+    s.keep();
+
+    // A second design, a joined account, and leaving and coming back give nothing more.
+    s.add_design();
+    s.look_at(anna);
+    s.in([&](db::transaction& tx) { rewards::join_accounts(tx, boris.user_id, vera.user_id); });
+    s.in([&](db::transaction& tx) { rewards::forget_account(tx, anna.user_id); });
+    CHECK(s.count("v_personal_data where user_id = " + s.quoted(anna.user_id)) == 0);
+    s.look_at(anna);
+    CHECK(s.certificate_of(anna).code != "");
+    CHECK_THAT(s.page(), !Contains("name=\"for-") && Contains("Gift given"));
+
+    // Two instances give to different students at once, and the balance has room for one.
+    s.sql("update telegram.gift_lists set balance = 15");
+    std::atomic<int> inside = 0, refusals = 0;
+    const auto press = [&](const base::uuid& certificate_id) {
+        db::session own(s.settings_as("rewards"));
+        for (++inside; inside < 2;)
+            std::this_thread::yield();
+        try {
+            own.transact([&](db::transaction& tx) {
+                give(tx, s.somebody(), all_bots(tx).at(0), 500,
+                    {.wishes = {{base::to_string(certificate_id), "1", 15}}});
+                tx.exec_script("select pg_sleep(0.3)");
+            });
+        }
+        catch (const site::refused&) {
+            ++refusals;
+        }
+    };
+    const auto one = s.certificate_of(s.finisher()).certificate_id,
+               other = s.certificate_of(s.finisher()).certificate_id;
+    std::thread second(press, other);
+    press(one);
+    second.join();
+    CHECK(refusals == 1);
+    CHECK(s.events("gift_wanted") == 3);
+}
+
+TEST_CASE("an automatic rule gives one gift at a time, keeps the reserve, and stops when it fails")
+{
+    gift_school s;
+    s.finisher();
+    const auto path = "/admin/gifts/rules/" + base::to_string(base::new_uuid());
+    testkit::played_gateway::fields form{{"bot", "own"}, {"occasion", "certificate"}, {"gift_id", "1_15"}};
+    const auto automatic = [&](const char* version) {
+        return s.gateway.post(s.clara, path + "/automatic", {{"version", version}});
+    };
+    CHECK(s.gateway.post(s.clara, path, form).status == 303);
+    CHECK_THAT(automatic("1").text, Contains("needs a limit") && Contains("1 student finished: 15 ⭐"));
+    form.insert(form.end(), {{"stars_a_day", "200"}, {"stars_in_all", "200"}});
+    s.gateway.post(s.clara, path, form);
+    CHECK_THAT(automatic("1").text, Contains("has been changed meanwhile"));
+    for (int n = 0; n < 6; ++n)
+        s.finisher(n > 0);
+    s.keep();
+    CHECK(s.count("purchases") == 0);
+
+    s.sql("insert into telegram.star_payments (charge_id, bot, telegram_id, payment_id, stars, paid_at)"
+          " values ('c', 'own', 1, gen_random_uuid(), 90, now())");
+    CHECK(automatic("2").status == 303);
+    for (int pass = 0; pass < 2; ++pass)
+        s.keep();
+    CHECK_THAT(s.gateway.get(s.clara, path).text,
+        Contains("may spend 10 ⭐: the rest is kept") && Contains("before the rule"));
+    CHECK(s.told("are running out") == 1);
+    s.sql("update accounts.users set telegram_id = 1, telegram_proved_at = now() where id = " +
+          s.quoted(s.clara.user_id));
+    for (int pass = 0; pass < 2; ++pass)
+        s.keep();
+    CHECK(s.count("purchases") == 1); // Clara's own payment is no reserve
+    CHECK(s.told("would like to give you a gift") == 1);
+    for (int refusal = 0; refusal < 4; ++refusal)
+        s.answers("refused", "sold_out");
+    CHECK(s.count("purchases") == 3);
+    CHECK(s.told("has stopped%The gift is sold out.") + s.told("The gift is sold out.%has stopped") == 1);
+    CHECK(s.count("v_today where kind = 'gift_rules'") == 1);
+
+    automatic("2");
+    s.keep();
+    s.answers("unknown", "unknown");
+    CHECK(s.count("purchases") == 4);
+    CHECK(s.count("gift_rules where stopped_by = 'unknown'") == 1);
+    automatic("2");
+    s.sql("update telegram.bots set courses = '{5,6}' where name = 'own'");
+    s.keep();
+    CHECK(s.count("purchases") == 4);
+    CHECK(s.count("gift_rules where stopped_by = 'not_your_stars'") == 1);
+}
+
+TEST_CASE(
+    "a gift is new once: not in the first catalogue, not after a failed reading, not when it comes back")
+{
+    gift_school s;
+    const auto saved = s.gateway.call(s.clara, "PUT", "/v1/gifts/rules/" + base::to_string(base::new_uuid()),
+        R"({"occasion": "new_gift", "channel": "t.me/School", "stars_to": 30})");
+    CHECK_THAT(saved.text, Contains(R"("asks_first":true)") && Contains("@school"));
+    s.lists({{"1", 15}, {"3", 99}});
+    CHECK(s.told("A new gift") == 0);
+    s.gateway.post(s.clara, "/admin/gifts/watch", {{"bot", "own"}, {"is_on", "on"}});
+    s.sql("update telegram.gift_lists set gifts = null");
+    s.keep();
+    for (int pass = 0; pass < 2; ++pass)
+        s.lists({{"1", 15}, {"2", 50}, {"3", 99}, {"4", 25}});
+    CHECK(s.count("sightings") == 6);
+    CHECK(s.count("sightings where is_new") == 2);
+    CHECK(s.told("A new gift") == 1);
+    CHECK(s.number("select sum(amount) from rewards.v_today where kind = 'gift_news'") == 25);
+    const auto rule_id = nlohmann::json::parse(saved.text)["rule_id"].get<std::string>();
+    for (int press = 0; press < 2; ++press)
+        s.gateway.post(s.clara, "/admin/gifts", {{"bot", "own"}, {"rule_id", rule_id}, {"for-4_4_25", "on"}});
+    CHECK(s.count("purchases where channel = '@school' and stars = 25") == 1);
+}
+
+} // namespace
+} // namespace coursegate::rewards::gifts
