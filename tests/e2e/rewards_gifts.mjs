@@ -1,0 +1,81 @@
+// rewards_gifts.mjs SITE PICTURES ASKED: the browser's part of rewards_gifts.py. The author reads Russian.
+import assert from 'node:assert/strict';
+import { chromium } from 'playwright-core';
+import { assertAccessibleOn } from './axe.mjs';
+import { flags, screens } from './browser.mjs';
+
+const [site, pictures, given] = process.argv.slice(2);
+const browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: flags });
+const complaints = [];
+
+async function open(options) {
+  const page = await (await browser.newContext({ ...screens.desk, locale: 'ru-RU', ...options })).newPage();
+  page.on('console', (m) => m.type() === 'error' && !/status of 422/.test(m.text()) && complaints.push(m.text()));
+  page.on('pageerror', (e) => complaints.push(e.message));
+  return page;
+}
+
+async function look(page, name) {
+  await assertAccessibleOn('desk', page, name);
+  await page.screenshot({ path: `${pictures}/gifts-${name}-desk.png`, fullPage: true });
+  await page.setViewportSize({ width: 320, height: 700 });
+  assert.ok(await page.evaluate(() => document.scrollingElement.scrollWidth <= 320), `${name} is wider than 320 px`);
+  await page.screenshot({ path: `${pictures}/gifts-${name}-phone.png`, fullPage: true });
+  await page.setViewportSize(screens.desk.viewport);
+}
+
+async function tapGift(page) {
+  const players = [];
+  page.on('request', (r) => r.url().includes('lottie') && players.push(r.url()));
+  await page.goto(`${site}/admin/gifts`);
+  await look(page, 'offer');
+  assert.equal(await page.locator('.gift-picture img').first().evaluate((img) => img.decode().then(() => img.naturalWidth > 0)), true);
+  assert.equal(players.length, 0);
+  await page.getByRole('button', { name: /Показать анимацию/ }).first().click();
+  const drawing = page.locator('.gift-picture svg');
+  const first = await drawing.innerHTML();
+  await page.waitForFunction((before) => document.querySelector('.gift-picture svg').innerHTML !== before, first);
+  assert.equal(players.length, 1);
+}
+
+async function giveByHand(page) {
+  await page.goto(`${site}/admin`);
+  await page.locator('li', { hasText: /3 ученика закончили курс.*45/ }).getByRole('link', { name: /Подарить/ }).click();
+  await page.getByRole('button', { name: /Подарить каждому .*15/ }).click();
+  await page.getByText('Отправляем 3 подарка.').waitFor();
+}
+
+async function makeRule(page) {
+  await page.getByRole('link', { name: 'Создать правило' }).click();
+  await page.getByText('За последние 30 дней курс закончил').waitFor();
+  await page.getByLabel('Лимит звёзд на сутки').fill('10');
+  await page.getByRole('button', { name: 'Пересчитать стоимость' }).click();
+  await page.getByText('а его лимит — 10 ⭐').waitFor();
+  await page.getByLabel('Лимит звёзд на сутки').fill('150');
+  await page.getByText('Цена и тираж, канал').click();
+  await page.getByLabel('Канал, который').fill('not a channel');
+  await page.getByRole('button', { name: 'Сохранить' }).click();
+  assert.equal(await page.getByLabel('Канал, который').getAttribute('aria-invalid'), 'true');
+  await look(page, 'new-rule');
+  await page.getByLabel('Канал, который').fill('');
+  await page.getByRole('button', { name: 'Сохранить' }).click();
+  await page.getByRole('button', { name: 'Дарить автоматически' }).click();
+  await page.getByText('Правило дарит автоматически.').waitFor();
+  await look(page, 'rule');
+  await page.goto(`${site}/admin/gifts/history`);
+  await page.getByText('Изменения в каталоге').click();
+  await look(page, 'history');
+}
+
+try {
+  const page = await open();
+  await page.goto(site + JSON.parse(given).link);
+  await page.locator('main button').first().click();
+  await page.waitForURL((url) => !url.pathname.startsWith('/login'));
+  await tapGift(page);
+  await giveByHand(await open({ javaScriptEnabled: false, storageState: await page.context().storageState() }));
+  await makeRule(page);
+  assert.deepEqual(complaints, []);
+} finally {
+  await browser.close();
+}

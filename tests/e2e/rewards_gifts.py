@@ -1,0 +1,38 @@
+"""An author goes from Today to three gifts in two clicks, without JavaScript, and makes a rule automatic; the next student who finishes
+gets a gift through the bot. The player is loaded only when a gift is tapped."""
+from phone import OFFSET, Phone, link_account
+from world import COURSE, Failed, eventually
+
+NAMES = (("Анна", "Петрова"), ("Борис", "Ли"), ("Мария-Магдалена", "Римская-Корсакова"), ("Глеб", "Орлов"), ("Дина", "Ким"))
+
+
+def check(school):
+    world = school.world
+    earlier = [{"occasion_id": d["occasion_id"]} for d in world.gateway("GET", "/v1/gifts/plan")["decisions"]]
+    if earlier:  # the finishers of other parts
+        world.gateway("POST", "/v1/gifts/skips", {"gifts": earlier})
+    author = world.gateway("POST", "/v1/users", {"email": "giver@example.org", "first_name": "Клара", "locale": "ru"})
+    world.gateway("PUT", f"/v1/users/{author['id']}/roles", {"role": "author", "course_id": COURSE})
+    world.control("PUT", "/telegram/balance", {"stars": 210})
+    *met, stranger, later = [school.enrol(*name, "ru") for name in NAMES]
+    for student in (*met, later):
+        link_account(world, student["user"], student["id"])
+        Phone(world, student["user"] + OFFSET).send("/start")
+    eventually(60, "the bot has met them", lambda: len(world.sql(
+        "select from telegram.v_met_people where telegram_id = any (%s)", [s["user"] + OFFSET for s in (*met, later)])) == 4)
+    world.sql("""
+        with d as (insert into rewards.designs (design_id, courses, language, title, text, signer, signer_role, is_on, since)
+          values (gen_random_uuid(), %s, 'ru', 'Python', 'за прохождение курса', 'Клара', 'Автор', true, now()) returning design_id),
+        c as (insert into rewards.certificates (certificate_id, design_id, user_id, code, state, earned_at)
+          select gen_random_uuid(), design_id, id, right(id::text, 12), 'earned', now() from d, unnest(%s::uuid[]) id returning design_id, user_id)
+        insert into rewards.due (design_id, user_id, is_bulk) select design_id, user_id, false from c; notify rewards_due""",
+              [COURSE], [student["id"] for student in (*met, stranger)])
+    eventually(60, "three gifts wait", lambda: len(world.sql("select from rewards.v_today where kind = 'gift_finishers'")) == 3)
+
+    print(school.browse("rewards_gifts.mjs", link=school.sign_in_link("giver@example.org")), end="")
+    school.finish(later)
+    eventually(60, "the rule has given its gift", lambda: len(world.sql("select from rewards.purchases where state = 'done'")) == 4)
+    theirs = world.control("GET", "/telegram/gifts")
+    if sorted(gift["to"] for gift in theirs["sent"]) != sorted(s["user"] + OFFSET for s in (*met, later)) or theirs["balance"] != 150:
+        raise Failed(f"Telegram has {theirs['balance']} Stars left, and has sent {theirs['sent']}")
+    world.sql("delete from rewards.gift_rules")
