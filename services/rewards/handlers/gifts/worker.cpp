@@ -2,6 +2,7 @@
 
 #include "events/certificate_issued.hpp"
 #include "storage/gifts/catalogue.hpp"
+#include "storage/gifts/rules.hpp"
 #include "storage/gifts/upkeep.hpp"
 
 #include "coursegate/events/gift_answered.hpp"
@@ -48,6 +49,8 @@ std::unique_ptr<async::loop> make_worker(runtime::slice_daemon& daemon, std::int
     daemon.subscriptions().on<events::gift_answered>("rewards.gifts", "gifts_on_answer", wakes);
     daemon.subscriptions().on<events::gift_list_changed>("rewards.gifts", "gifts_on_list", wakes);
     daemon.every(one_day, "old-sightings", [&db] { return db.transact(forget_old_sightings); });
+    daemon.every(
+        std::chrono::hours(1), "gone-bots", [&db] { return db.transact(forget_rules_of_gone_bots); });
     return out;
 }
 

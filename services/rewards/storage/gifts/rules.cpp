@@ -41,6 +41,9 @@ constexpr db::statement update_asking{"gifts.set_asking", R"(
 
 constexpr db::statement remove_rule{"gifts.delete_rule", "delete from rewards.gift_rules where rule_id = $1"};
 
+constexpr db::statement delete_orphans{"gifts.forget_rules",
+    "delete from rewards.gift_rules where bot not in (select name from telegram.v_bots)"};
+
 std::optional<rule> find_rule(db::transaction& tx, const base::uuid& rule_id)
 {
     return db::read_first<rule>(tx.exec(select_rule, rule_id));
@@ -152,6 +155,11 @@ void delete_rule(db::transaction& tx, const site::actor& by, const bot& b, const
     tx.exec(remove_rule, r.rule_id);
     site::write_audit(tx, "rewards", by, "gift.rule_delete", audit_target(b), site::json_of(r), nullptr);
     wake_worker(tx);
+}
+
+void forget_rules_of_gone_bots(db::transaction& tx)
+{
+    tx.exec(delete_orphans);
 }
 
 } // namespace coursegate::rewards::gifts

@@ -33,4 +33,7 @@ void set_asking(db::transaction& tx, const site::actor& by, const bot& b, const 
 
 void delete_rule(db::transaction& tx, const site::actor& by, const bot& b, const rule& r);
 
+// A bot that later takes the name of a bot that is gone must not spend by the old rules.
+void forget_rules_of_gone_bots(db::transaction& tx);
+
 } // namespace coursegate::rewards::gifts
