@@ -1,4 +1,4 @@
-#include "encoding.hpp"
+#include "coursegate/input/encoding.hpp"
 
 #include <iconv.h>
 #include <utf8proc.h>

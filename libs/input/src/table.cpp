@@ -1,6 +1,6 @@
 #include "coursegate/input/table.hpp"
 
-#include "encoding.hpp"
+#include "coursegate/input/encoding.hpp"
 
 #include "coursegate/base/text.hpp"
 #include "coursegate/texts/catalogue.hpp"
