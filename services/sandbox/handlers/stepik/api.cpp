@@ -107,6 +107,15 @@ struct stepik_api::impl
         return list(r, w.settings, "steps", all, print);
     }
 
+    http::response step_sources(const http::request& r, const caller& c) const
+    {
+        if (c.account == 0)
+            return not_authenticated();
+        const auto print = [&](std::int64_t id) { return objects.step_source(id, c); };
+        auto out = by_id(r, w.settings, "step-sources", print);
+        return out ? std::move(*out) : not_permitted();
+    }
+
     http::response users(const http::request& r) const
     {
         const auto print = [&](std::int64_t id) { return objects.user(id); };
@@ -310,6 +319,8 @@ struct stepik_api::impl
             return lessons(r, *c);
         if (object == "steps")
             return steps(r, *c);
+        if (object == "step-sources")
+            return step_sources(r, *c);
         if (object == "members")
             return members(r, *c);
         if (object == "groups")

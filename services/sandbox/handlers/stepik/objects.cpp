@@ -3,6 +3,7 @@
 #include "domain/text.hpp"
 #include "embedded.hpp"
 #include "handlers/pictures/drawn.hpp"
+#include "handlers/stepik/step_source.hpp"
 
 #include <algorithm>
 
@@ -267,6 +268,19 @@ std::optional<json> stepik_objects::step(std::int64_t id, const caller& c) const
         out["discussion_threads"] = json::array({"77-" + text + "-1"});
         return out;
     }
+    return std::nullopt;
+}
+
+std::optional<json> stepik_objects::step_source(std::int64_t id, const caller& c) const
+{
+    for (const auto& room : w_.classrooms())
+        if (const auto place = room->course.find_step(id); place.step != nullptr && is_staff(c, room->course))
+        {
+            auto out = step(id, c).value();
+            out["cost"] = place.step->worth;
+            out["block"].update(source_of_step(*place.step));
+            return out;
+        }
     return std::nullopt;
 }
 

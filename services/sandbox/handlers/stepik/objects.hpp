@@ -44,6 +44,8 @@ public:
     std::optional<json> unit(std::int64_t id) const;
     std::optional<json> lesson(std::int64_t id, const caller& c) const;
     std::optional<json> step(std::int64_t id, const caller& c) const;
+    // For the course's staff alone.
+    std::optional<json> step_source(std::int64_t id, const caller& c) const;
     std::optional<json> user(std::int64_t id) const;
     json klass(std::int64_t id, const sandbox::course& of, std::int64_t students) const;
 
