@@ -3,6 +3,7 @@
 #include "config.hpp"
 #include "coursegate/runtime/slice_daemon.hpp"
 #include "handlers/on_course_connected.hpp"
+#include "handlers/on_questions_wanted.hpp"
 #include "handlers/on_structure_sync_due.hpp"
 #include "handlers/on_sweep_page_due.hpp"
 #include "handlers/on_sync_requested.hpp"
@@ -52,6 +53,8 @@ try {
         on_structure_sync_due{stepik, structure, watch, keys});
     subscriptions.on<events::course_connected>(
         "stepik-sync.work", "stepik_sync.on_course_connected", on_course_connected{structure});
+    subscriptions.on<events::questions_wanted>(
+        "stepik-sync.work", "stepik_sync.on_questions_wanted", on_questions_wanted{stepik, database, keys});
 
     work_brake brake{budget, sweeps};
     const timed ticks{sweeps, watch, people, students, emails};

@@ -476,6 +476,21 @@ base::result<list_answer<step_answer>> parse_steps(std::string& body)
     });
 }
 
+base::result<list_answer<step_source_answer>> parse_step_sources(std::string& body)
+{
+    return parse_objects<step_source_answer>(
+        body, "step-sources", [](step_source_answer& s, std::string_view key, od::value& v) {
+            constexpr std::size_t largest_block = 64 * 1024;
+            if (key == "id")
+                s.id = read_id(v).value_or(0);
+            else if (key == "block" && must(v.type()) == json_type::object) {
+                const std::string_view raw = must(must(v.get_object()).raw_json());
+                if (raw.size() <= largest_block)
+                    s.block = raw.substr(0, raw.rfind('}') + 1);
+            }
+        });
+}
+
 base::result<token_answer> parse_token(const std::string& body)
 {
     const auto j = nlohmann::json::parse(body, nullptr, false);

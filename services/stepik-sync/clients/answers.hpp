@@ -82,6 +82,14 @@ struct step_answer
     std::string block;
 };
 
+// An object of /api/step-sources: a step as its editors see it, with the right answers.
+struct step_source_answer
+{
+    std::int64_t id = 0;
+    std::string
+        block; // JSON as Stepik sent it; empty if it is larger than 64 KB, as a pasted picture makes it
+};
+
 template <class T>
 struct list_answer
 {
@@ -96,6 +104,7 @@ base::result<list_answer<section_answer>> parse_sections(std::string& body);
 base::result<list_answer<unit_answer>> parse_units(std::string& body);
 base::result<list_answer<lesson_answer>> parse_lessons(std::string& body);
 base::result<list_answer<step_answer>> parse_steps(std::string& body);
+base::result<list_answer<step_source_answer>> parse_step_sources(std::string& body);
 
 struct token_answer
 {

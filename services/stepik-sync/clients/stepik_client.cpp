@@ -500,4 +500,10 @@ async::task<base::result<objects<step_answer>>> stepik_client::steps(
     co_return co_await by_ids<step_answer>(app, "steps", std::move(ids), parse_steps);
 }
 
+async::task<base::result<objects<step_source_answer>>> stepik_client::step_sources(
+    const application& app, std::vector<std::int64_t> ids)
+{
+    co_return co_await by_ids<step_source_answer>(app, "step-sources", std::move(ids), parse_step_sources);
+}
+
 } // namespace coursegate::stepik_sync

@@ -94,6 +94,9 @@ public:
         const application& app, std::vector<std::int64_t> ids);
     async::task<base::result<objects<step_answer>>> steps(
         const application& app, std::vector<std::int64_t> ids);
+    // Stepik shows these only to an application whose owner may edit the lessons.
+    async::task<base::result<objects<step_source_answer>>> step_sources(
+        const application& app, std::vector<std::int64_t> ids);
 
 private:
     struct token_entry;

@@ -1,0 +1,27 @@
+// questions_wanted: read the steps of a course that can become exam questions, with their right answers.
+//
+// Reads the steps (one call for each hundred), and saves them in one transaction with the outcome. After a crash
+// in between, the message is redelivered and the steps are read again. A request that was answered, or that a later
+// one has overtaken, calls nothing. A failure is an outcome like any other: the author sees it and may ask again.
+// It says nothing about the course's health, because keys that read grades need not have the right to edit.
+#pragma once
+
+#include "clients/stepik_client.hpp"
+#include "coursegate/base/keyring.hpp"
+#include "coursegate/db/pool.hpp"
+#include "coursegate/events/questions_wanted.hpp"
+#include "coursegate/events/subscriptions.hpp"
+
+namespace coursegate::stepik_sync {
+
+struct on_questions_wanted
+{
+    stepik_client& stepik;
+    db::pool& db;
+    const base::keyring& keys;
+
+    async::task<events::verdict> operator()(
+        const events::questions_wanted& e, events::message_context& context) const;
+};
+
+} // namespace coursegate::stepik_sync

@@ -1,0 +1,31 @@
+// learning.step_readings and learning.step_sources: steps with their right answers, as last read for an exam.
+#pragma once
+
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+#include "storage/course_row.hpp"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::stepik_sync {
+
+struct steps_to_read
+{
+    course_row course;
+    std::vector<std::int64_t>
+        step_ids; // the course's first 1,000 steps of the kinds choice, string and number
+};
+
+// Nullopt if this request or a later one was answered.
+std::optional<steps_to_read> find_steps_to_read(
+    db::transaction& tx, std::int64_t course_id, const base::uuid& request_id);
+
+// Replaces the course's reading, unless this request or a later one was answered. `blocks` are by step.
+void save_step_sources(db::transaction& tx, std::int64_t course_id, const base::uuid& request_id,
+    const std::string& outcome, const std::map<std::int64_t, std::string>& blocks);
+
+} // namespace coursegate::stepik_sync
