@@ -9,6 +9,8 @@ tags:
     description: A student's own certificates.
   - name: signatures
     description: The signatures of certificates, and the keys that make them.
+  - name: exams
+    description: Exams, their questions and their results, for the staff.
   - name: places
     description: Points and the ranking of the month in a course, without names.
 
@@ -966,6 +968,469 @@ paths:
         '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/exams:
+    get:
+      tags: [exams]
+      operationId: listExams
+      x-scope: rewards
+      summary: The exams of one's own courses
+      responses:
+        '200':
+          description: The oldest first.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [exams]
+                properties:
+                  exams: {type: array, items: {$ref: '#/components/schemas/Exam'}}
+              example: {exams: []}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+    post:
+      tags: [exams]
+      operationId: makeExam
+      x-scope: rewards
+      summary: Make an exam
+      description: Settings that are left out are those of the example's answer.
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [course_id, title]
+              additionalProperties: false
+              properties:
+                course_id: {type: integer, format: int64, minimum: 1}
+                title: {type: string, minLength: 1, maxLength: 150}
+                draw: {type: integer, minimum: 1, maximum: 100, description: 'Questions in a sitting; all of them if the exam has fewer.'}
+                minutes: {type: integer, minimum: 1, maximum: 600}
+                pass_percent: {type: integer, minimum: 1, maximum: 100}
+                tries: {type: integer, minimum: 1, maximum: 100, description: That each student has without buying any.}
+                pause_minutes: {type: integer, minimum: 0, maximum: 43200, description: Between two sittings of one person.}
+            example: {course_id: 247644, title: Final exam}
+      responses:
+        '201':
+          description: The exam.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Exam'}
+              example: {exam_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ea1, course_id: 247644, title: Final exam, draw: 20, minutes: 30, pass_percent: 70, tries: 3, pause_minutes: 60, question_count: 0}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/CourseNotFound'}
+        '409':
+          description: '`limit_reached`: the course has 20 exams; or `idempotency_key_reused`.'
+          content:
+            application/json:
+              schema: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Error'}
+              example: {error: limit_reached, message: A course has at most 20 exams.}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/exams/{id}:
+    parameters:
+      - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+    get:
+      tags: [exams]
+      operationId: getExam
+      x-scope: rewards
+      summary: An exam with its questions and their right answers
+      description: Only for those who may change the course.
+      responses:
+        '200':
+          description: The exam.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Exam'}
+              example: {exam_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ea1, course_id: 247644, title: Final exam, draw: 20, minutes: 30, pass_percent: 70, tries: 3, pause_minutes: 60, question_count: 0, questions: []}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+    patch:
+      tags: [exams]
+      operationId: changeExam
+      x-scope: rewards
+      summary: Change an exam's title or settings
+      description: Sittings that have begun, and earlier results, don't change.
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                title: {type: string, minLength: 1, maxLength: 150}
+                draw: {type: integer, minimum: 1, maximum: 100, description: 'Questions in a sitting; all of them if the exam has fewer.'}
+                minutes: {type: integer, minimum: 1, maximum: 600}
+                pass_percent: {type: integer, minimum: 1, maximum: 100}
+                tries: {type: integer, minimum: 1, maximum: 100, description: That each student has without buying any.}
+                pause_minutes: {type: integer, minimum: 0, maximum: 43200, description: Between two sittings of one person.}
+            example: {minutes: 30}
+      responses:
+        '200':
+          description: The exam.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Exam'}
+              example: {exam_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ea1, course_id: 247644, title: Final exam, draw: 20, minutes: 30, pass_percent: 70, tries: 3, pause_minutes: 60, question_count: 0}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+    delete:
+      tags: [exams]
+      operationId: deleteExam
+      x-scope: rewards
+      summary: Delete an exam with its questions and results
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      responses:
+        '204': {description: Done.}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409':
+          description: '`exam_in_use`: a certificate requires the exam, or somebody is sitting it; or `idempotency_key_reused`.'
+          content:
+            application/json:
+              schema: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Error'}
+              example: {error: exam_in_use, message: Somebody is sitting this exam right now.}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/exams/{id}/questions:
+    parameters:
+      - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+    post:
+      tags: [exams]
+      operationId: addExamQuestion
+      x-scope: rewards
+      summary: Add a question
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/ExamQuestionWish'}
+            example: {kind: one, text: 'What is 2 + 2?', options: [{text: '4', is_right: true}, {text: '5', is_right: false}]}
+      responses:
+        '201':
+          description: The question.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ExamQuestion'}
+              example: {question_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ea2, step_id: null, kind: one, text: 'What is 2 + 2?', options: [{text: '4', is_right: true}, {text: '5', is_right: false}]}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409':
+          description: '`duplicate`; `limit_reached`: the exam has 500 questions; or `idempotency_key_reused`.'
+          content:
+            application/json:
+              schema: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Error'}
+              example: {error: duplicate, message: The exam has this question already.}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/exams/{id}/questions/{question}:
+    parameters:
+      - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+      - {name: question, in: path, required: true, schema: {type: string, format: uuid}}
+    put:
+      tags: [exams]
+      operationId: changeExamQuestion
+      x-scope: rewards
+      summary: Replace a question
+      description: Its statistics begin anew.
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/ExamQuestionWish'}
+            example: {kind: one, text: 'What is 2 + 2?', options: [{text: '4', is_right: true}, {text: '5', is_right: false}]}
+      responses:
+        '200':
+          description: The question.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ExamQuestion'}
+              example: {question_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ea2, step_id: null, kind: one, text: 'What is 2 + 2?', options: [{text: '4', is_right: true}, {text: '5', is_right: false}]}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409':
+          description: '`duplicate`; or `idempotency_key_reused`.'
+          content:
+            application/json:
+              schema: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Error'}
+              example: {error: duplicate, message: The exam has this question already.}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+    delete:
+      tags: [exams]
+      operationId: deleteExamQuestion
+      x-scope: rewards
+      summary: Delete a question
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      responses:
+        '204': {description: Done.}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409':
+          description: '`exam_in_use`: it is the last question of an exam that a certificate requires; or `idempotency_key_reused`.'
+          content:
+            application/json:
+              schema: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Error'}
+              example: {error: exam_in_use, message: This is the last question of an exam that a certificate requires.}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/exams/{id}/imports:
+    parameters:
+      - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+    post:
+      tags: [exams]
+      operationId: importExamQuestions
+      x-scope: rewards
+      summary: Add the questions of a text
+      description: GIFT, numbered questions with options (Aiken too), or a table. Good questions are added and bad ones get a reason; the same text sent again adds nothing.
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [text]
+              additionalProperties: false
+              properties:
+                text: {type: string, description: 'At most 10,000 lines.'}
+                dry_run: {type: boolean, description: Changes nothing.}
+            example: {text: 'What is 2 + 2? {=4 ~5}'}
+      responses:
+        '200':
+          description: Each question of the text.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [format, added, questions]
+                properties:
+                  format: {type: string, enum: [gift, lines, table]}
+                  added: {type: integer, description: '0 in a dry run.'}
+                  questions: {type: array, items: {$ref: '#/components/schemas/ExamDraft'}}
+              example: {format: gift, added: 1, questions: [{state: new, reason: null, line: 1, question_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ea2, step_id: null, kind: one, text: 'What is 2 + 2?', options: [{text: '4', is_right: true}, {text: '5', is_right: false}]}]}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/exams/{id}/stepik:
+    parameters:
+      - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+    get:
+      tags: [exams]
+      operationId: listStepikQuestions
+      x-scope: rewards
+      summary: The course's steps on Stepik as questions
+      responses:
+        '200':
+          description: What the last request has found.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [state, read_at, questions]
+                properties:
+                  state: {type: string, enum: [not_asked, waiting, read, refused, failed], description: '`refused`: Stepik does not show right answers to the keys of the course.'}
+                  read_at: {type: string, nullable: true, format: date-time}
+                  questions: {type: array, items: {$ref: '#/components/schemas/ExamDraft'}}
+              example: {state: waiting, read_at: null, questions: []}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+    post:
+      tags: [exams]
+      operationId: askStepikForQuestions
+      x-scope: rewards
+      summary: Have the course's steps read from Stepik
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      responses:
+        '204': {description: The steps are being read or were read a moment ago.}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/exams/{id}/stepik/take:
+    parameters:
+      - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+    post:
+      tags: [exams]
+      operationId: takeStepikQuestions
+      x-scope: rewards
+      summary: Add steps that were read as questions
+      description: Steps that are not offered in the state `new` are left out.
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [step_ids]
+              additionalProperties: false
+              properties:
+                step_ids: {type: array, minItems: 1, maxItems: 500, items: {type: integer, format: int64}}
+            example: {step_ids: [7679036]}
+      responses:
+        '200':
+          description: How many were added.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [added]
+                properties:
+                  added: {type: integer}
+              example: {added: 1}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/exams/{id}/statistics:
+    parameters:
+      - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+    get:
+      tags: [exams]
+      operationId: getExamStatistics
+      x-scope: rewards
+      summary: Which questions are bad
+      description: Each person's first answer in the newest 1,000 sittings counts, since the question's last change. No answer is a wrong one.
+      responses:
+        '200':
+          description: The bad questions first.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [takers, passed, questions]
+                properties:
+                  takers: {type: integer}
+                  passed: {type: integer}
+                  questions: {type: array, items: {$ref: '#/components/schemas/ExamQuestionResults'}}
+              example: {takers: 0, passed: 0, questions: []}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/exams/{id}/takers:
+    parameters:
+      - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+    get:
+      tags: [exams]
+      operationId: listExamTakers
+      x-scope: rewards
+      summary: Who sat an exam
+      parameters:
+        - {name: q, in: query, description: A part of a name or an e-mail., schema: {type: string, maxLength: 100}}
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/Limit'
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/Cursor'
+      responses:
+        '200':
+          description: The latest first.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [takers, next_cursor]
+                properties:
+                  takers: {type: array, items: {$ref: '#/components/schemas/ExamTaker'}}
+                  next_cursor: {type: string, nullable: true}
+              example: {takers: [], next_cursor: null}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/exams/{id}/takers/{user}/tries:
+    parameters:
+      - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+      - {name: user, in: path, required: true, schema: {type: string, format: uuid}}
+    post:
+      tags: [exams]
+      operationId: giveExamTry
+      x-scope: rewards
+      summary: Give a taker another try
+      description: The student is told, and need not wait for the end of the pause.
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      responses:
+        '200':
+          description: The tries that the student has now.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [tries_left]
+                properties:
+                  tries_left: {type: integer}
+              example: {tries_left: 1}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409':
+          description: '`limit_reached`: the person was given 20 tries; or `idempotency_key_reused`.'
+          content:
+            application/json:
+              schema: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Error'}
+              example: {error: limit_reached, message: One person can be given at most 20 tries.}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/me/places:
     get:
       tags: [places]
@@ -1360,6 +1825,81 @@ components:
         pem: {type: string, description: The same key for openssl.}
         created_at: {type: string, format: date-time}
         stolen_at: {type: string, format: date-time, nullable: true}
+    Exam:
+      type: object
+      required: [exam_id, course_id, title, draw, minutes, pass_percent, tries, pause_minutes, question_count]
+      properties:
+        exam_id: {type: string, format: uuid}
+        course_id: {type: integer, format: int64}
+        title: {type: string, minLength: 1, maxLength: 150}
+        draw: {type: integer, minimum: 1, maximum: 100, description: 'Questions in a sitting; all of them if the exam has fewer.'}
+        minutes: {type: integer, minimum: 1, maximum: 600}
+        pass_percent: {type: integer, minimum: 1, maximum: 100}
+        tries: {type: integer, minimum: 1, maximum: 100, description: That each student has without buying any.}
+        pause_minutes: {type: integer, minimum: 0, maximum: 43200, description: Between two sittings of one person.}
+        question_count: {type: integer}
+        questions: {type: array, description: Only where one exam is read., items: {$ref: '#/components/schemas/ExamQuestion'}}
+    ExamOption:
+      type: object
+      required: [text]
+      additionalProperties: false
+      properties:
+        text: {type: string, description: 'An option; of `text` and `number` questions an accepted answer, which is always right.'}
+        is_right: {type: boolean}
+        tolerance: {type: string, description: 'Of `number` questions: how far an answer may be off.'}
+    ExamQuestionWish:
+      type: object
+      required: [kind, text, options]
+      additionalProperties: false
+      properties:
+        kind: {type: string, enum: [one, several, text, number]}
+        text: {type: string, maxLength: 4000, description: Plain text with line breaks.}
+        options: {type: array, items: {$ref: '#/components/schemas/ExamOption'}}
+    ExamQuestion:
+      type: object
+      required: [question_id, kind, text, options, step_id]
+      properties:
+        question_id: {type: string, format: uuid}
+        kind: {type: string, enum: [one, several, text, number]}
+        text: {type: string}
+        options: {type: array, items: {$ref: '#/components/schemas/ExamOption'}}
+        step_id: {type: integer, nullable: true, format: int64, description: The step on Stepik that it was taken from.}
+    ExamDraft:
+      type: object
+      required: [state, reason, question_id, kind, text, options, step_id]
+      properties:
+        state: {type: string, enum: [new, known, bad]}
+        reason: {type: string, nullable: true, description: 'Why it is bad, in the language of the caller.'}
+        question_id: {type: string, nullable: true, format: uuid, description: Set if this call has added it.}
+        kind: {type: string, enum: [one, several, text, number]}
+        text: {type: string}
+        options: {type: array, items: {$ref: '#/components/schemas/ExamOption'}}
+        step_id: {type: integer, nullable: true, format: int64, description: The step on Stepik that it was taken from.}
+        line: {type: integer, description: 'Of a text: where the question begins, from 1.'}
+        lesson_id: {type: integer, format: int64, description: Of a step.}
+    ExamQuestionResults:
+      type: object
+      required: [question_id, text, asked, right, verdict, chosen]
+      properties:
+        question_id: {type: string, format: uuid}
+        text: {type: string}
+        asked: {type: integer}
+        right: {type: integer}
+        verdict: {type: string, enum: [wrong_answer_wins, best_takers_fail, nearly_nobody_right, everybody_right, fine, too_few]}
+        chosen: {type: object, additionalProperties: {type: integer}, description: 'How many chose each option, or typed each frequent wrong answer.'}
+    ExamTaker:
+      type: object
+      required: [user_id, name, email, sittings, best_percent, is_passed, is_sitting, tries_left, last_started_at]
+      properties:
+        user_id: {type: string, format: uuid}
+        name: {type: string}
+        email: {type: string, nullable: true}
+        sittings: {type: integer}
+        best_percent: {type: integer, nullable: true}
+        is_passed: {type: boolean}
+        is_sitting: {type: boolean}
+        tries_left: {type: integer}
+        last_started_at: {type: string, format: date-time}
     OwnPlace:
       type: object
       required: [course_id, title, points, month_points, is_hidden, place, around, medals]

@@ -3,6 +3,7 @@
 #include "handlers/certificates/holder.hpp"
 #include "handlers/certificates/staff.hpp"
 #include "handlers/context.hpp"
+#include "handlers/exams/author_routes.hpp"
 #include "handlers/places/places.hpp"
 #include "handlers/sittings/taking_routes.hpp"
 
@@ -20,6 +21,7 @@ std::vector<site::inner_route> routes(const context& d)
     add(gifts::giving_pages(d));
     add(gifts::rule_pages(d));
     add(gifts::api(d));
+    add(exam_author_routes(d));
     add(place_routes(d));
     add(holder_page_routes(d));
     add(public_certificate_routes(d));

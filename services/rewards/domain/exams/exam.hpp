@@ -3,8 +3,6 @@
 
 #include "coursegate/base/uuid.hpp"
 
-#include <boost/describe/class.hpp>
-
 #include <algorithm>
 #include <cstdint>
 #include <string>
@@ -27,8 +25,5 @@ struct exam
     // The questions in one sitting. With 0 nobody can sit the exam.
     int drawn() const { return std::min(draw, question_count); }
 };
-// Its columns, and members of the API's answer.
-BOOST_DESCRIBE_STRUCT(
-    exam, (), (exam_id, course_id, title, draw, minutes, pass_percent, tries, pause_minutes, question_count))
 
 } // namespace coursegate::rewards

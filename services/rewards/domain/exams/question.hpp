@@ -3,8 +3,6 @@
 
 #include "coursegate/base/uuid.hpp"
 
-#include <nlohmann/json_fwd.hpp>
-
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -43,15 +41,6 @@ struct question
 
     bool has_choice() const { return kind == question_kind::one || kind == question_kind::several; }
 };
-
-// The column questions.options: [{"text": …, "is_right": …}], with "tolerance" where an option has one.
-nlohmann::json json_of_options(const std::vector<option>& options);
-std::vector<option> options_from(const nlohmann::json& stored);
-
-// {"question_id", "kind", "text", "options", "step_id"}. It has the right answers, so it is never for a student.
-nlohmann::json json_of(const question& q);
-// Reads what json_of() wrote. Throws for anything else.
-question question_from(const nlohmann::json& stored);
 
 // A number as authors and students type it: "3.14", "3,14", "−2", "1 000", "1e-3". Nullopt for anything else.
 std::optional<double> decimal_in(std::string_view text);

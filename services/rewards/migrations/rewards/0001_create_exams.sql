@@ -16,13 +16,14 @@ create index exams_by_course on exams (course_id);
 create table questions (
     question_id uuid primary key,
     exam_id     uuid not null references exams on delete cascade,
-    kind        text not null check (kind in ('one', 'several', 'text', 'number')),
+    kind        text not null check (kind in ('one', 'several', 'number', 'text')),
     text        text not null, -- plain text with line breaks, never HTML
     -- one, several: [{"text": …, "is_right": …}]. text: the accepted answers, [{"text": …, "is_right": true}].
     -- number: [{"text": "3.14", "is_right": true, "tolerance": "0.01"}].
     options     jsonb not null,
     step_id     bigint, -- the Stepik step that the question was taken from
     position    bigint generated always as identity, -- the order in which the author added them
+    changed_at  timestamptz not null default now(), -- answers of earlier sittings say nothing about it
     created_at  timestamptz not null default now()
 );
 create index questions_by_exam on questions (exam_id);

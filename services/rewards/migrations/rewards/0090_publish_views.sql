@@ -4,6 +4,7 @@ create view v_personal_data as
     select * from certificates_personal_data
     union all select * from sittings_personal_data
     union all select * from gifts_personal_data
+    union all select * from given_tries_personal_data
     union all select * from places_personal_data;
 
 create view v_faults as

@@ -216,6 +216,13 @@ design save_design(db::transaction& tx, const site::actor& by, const site::visit
             {std::string(texts::say("A course may have {most} certificates. Change or delete one of them.")),
                 {{"most", std::to_string(most_designs_of_course)}}});
 
+    if (wanted.is_on && wanted.exam_id && find_exam(tx, *wanted.exam_id).value().drawn() == 0)
+        throw site::invalid("exam_id",
+            input::sentence{
+                std::string(texts::say("This exam has no questions yet. Add them first, or students "
+                                       "could not earn the certificate.")),
+                {}});
+
     const auto before = saved ? design_content(*saved) : nlohmann::json();
     if (const auto after = design_content(wanted); before != after) {
         tx.exec(upsert_design, id, wanted.courses, wanted.exam_id, wanted.language, wanted.title, wanted.text,

@@ -1,5 +1,7 @@
 #include "storage/exams/exams.hpp"
 
+#include "storage/exams/question_json.hpp"
+
 #include "coursegate/db/rows.hpp"
 
 #include <nlohmann/json.hpp>

@@ -6,11 +6,17 @@
 
 #include "coursegate/db/pool.hpp"
 
+#include <boost/describe/class.hpp>
+
 #include <cstdint>
 #include <optional>
 #include <vector>
 
 namespace coursegate::rewards {
+
+// The columns of an exam, and members of the API's answer.
+BOOST_DESCRIBE_STRUCT(
+    exam, (), (exam_id, course_id, title, draw, minutes, pass_percent, tries, pause_minutes, question_count))
 
 std::optional<exam> find_exam(db::transaction& tx, const base::uuid& exam_id);
 

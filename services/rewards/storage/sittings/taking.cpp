@@ -3,6 +3,7 @@
 #include "events/exam_finished.hpp"
 #include "storage/certificates/due.hpp"
 #include "storage/exams/exams.hpp"
+#include "storage/exams/question_json.hpp"
 #include "storage/sittings/exam_clock.hpp"
 
 #include "coursegate/base/encoding.hpp"

@@ -1,0 +1,213 @@
+#include "domain/exams/gift_format.hpp"
+
+#include "domain/exams/html_text.hpp"
+#include "domain/exams/text_parts.hpp"
+
+#include "coursegate/base/text.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+
+namespace coursegate::rewards {
+namespace {
+
+using base::trimmed;
+using texts::say;
+
+// The first of `characters` at or after `from` that has no backslash before it.
+std::size_t find_unescaped(std::string_view text, std::string_view characters, std::size_t from = 0)
+{
+    for (auto at = from; at < text.size(); ++at)
+        if (text[at] == '\\')
+            ++at;
+        else if (characters.find(text[at]) != characters.npos)
+            return at;
+    return text.npos;
+}
+
+std::string without_escapes(std::string_view text)
+{
+    std::string out;
+    for (std::size_t at = 0; at < text.size(); ++at) {
+        const bool is_escape = text[at] == '\\' && at + 1 < text.size() &&
+                               std::string_view("~=#{}:\\n").find(text[at + 1]) != text.npos;
+        at += is_escape ? 1 : 0;
+        out += is_escape && text[at] == 'n' ? '\n' : text[at];
+    }
+    return out;
+}
+
+std::string_view without_feedback(std::string_view answer)
+{
+    return trimmed(answer.substr(0, find_unescaped(answer, "#")));
+}
+
+struct gift_answer
+{
+    std::string_view text;
+    double percent = 0;
+    bool is_tilde = false;
+};
+
+// "=right#feedback ~wrong ~%50%half". Text before the first sign is a right answer.
+std::vector<gift_answer> gift_answers_in(std::string_view inside)
+{
+    std::vector<gift_answer> out;
+    while (!inside.empty()) {
+        gift_answer a;
+        a.is_tilde = take_prefix(inside, "~");
+        if (!a.is_tilde)
+            take_prefix(inside, "=");
+        const auto end = std::min(find_unescaped(inside, "=~"), inside.size());
+        a.text = without_feedback(inside.substr(0, end));
+        inside.remove_prefix(end);
+        a.percent = a.is_tilde ? 0 : 100;
+        if (const auto close = a.text.find('%', 1); a.text.starts_with('%') && close != a.text.npos)
+            if (const auto percent = decimal_in(a.text.substr(1, close - 1))) {
+                a.percent = *percent;
+                a.text.remove_prefix(close + 1);
+            }
+        out.push_back(a);
+    }
+    return out;
+}
+
+std::string rounded_decimal(double value)
+{
+    std::array<char, 32> digits{};
+    return {digits.data(),
+        std::to_chars(digits.begin(), digits.end(), value, std::chars_format::general, 12).ptr};
+}
+
+// "3.14", "3.14:0.01" or "1..5".
+option gift_number(std::string_view text)
+{
+    if (const auto ends = split(text, ".."); ends.size() == 2)
+        if (const auto low = decimal_in(ends[0]), high = decimal_in(ends[1]); low && high)
+            return {rounded_decimal((*low + *high) / 2), true, rounded_decimal((*high - *low) / 2)};
+    const auto colon = text.find(':');
+    return {std::string(text.substr(0, colon)), true,
+        colon == text.npos ? "" : std::string(text.substr(colon + 1))};
+}
+
+class gift_question
+{
+public:
+    gift_question(draft& d, const truth_words& words) : d_(d), words_(words) {}
+
+    void read(std::string_view text)
+    {
+        std::string_view name;
+        if (const auto end = text.find("::", 2); text.starts_with("::") && end != text.npos) {
+            name = text.substr(2, end - 2);
+            text = trimmed(text.substr(end + 2));
+        }
+        is_html_ = text.starts_with("[html]");
+        const auto open = find_unescaped(text, "{");
+        const auto close = find_unescaped(text, "}", open);
+        const auto before = text.substr(0, open);
+        const auto after = close == text.npos ? "" : text.substr(close + 1);
+        // Answers in the middle of a sentence leave a gap.
+        d_.read.text = plain(trimmed(after).empty() ? std::string(trimmed(before).empty() ? name : before)
+                                                    : std::string(before) + "_____" + std::string(after));
+        if (open == text.npos)
+            d_.wrong = because(say("The answers in curly braces are missing."));
+        else if (close == text.npos)
+            d_.wrong = because(say("The closing brace is missing."));
+        else if (find_unescaped(text, "{", open + 1) != text.npos)
+            d_.wrong =
+                because(say("There is more than one pair of braces. Put an empty line between questions, "
+                            "and a backslash before a brace in the text."));
+        else
+            read_answers(trimmed(text.substr(open + 1, close - open - 1)));
+    }
+
+private:
+    std::string plain(std::string_view text)
+    {
+        text = trimmed(text);
+        bool is_html = is_html_;
+        for (const std::string_view format : {"[html]", "[markdown]", "[plain]", "[moodle]"})
+            if (take_prefix(text, format))
+                is_html = format == "[html]";
+        return is_html ? text_of_html(without_escapes(text), d_.wrong) : without_escapes(text);
+    }
+
+    void read_answers(std::string_view inside)
+    {
+        inside = trimmed(inside.substr(0, inside.find("####"))); // feedback on the whole question
+        const auto word = base::lowered(without_feedback(inside));
+        const bool is_true = word == "t" || word == "true";
+        if (inside.empty())
+            d_.wrong =
+                because(say("This is an essay. Exams have only questions that are graded automatically."));
+        else if (is_true || word == "f" || word == "false")
+            d_.read.options = {{words_.yes, is_true}, {words_.no, !is_true}};
+        else if (take_prefix(inside, "#")) {
+            d_.read.kind = question_kind::number;
+            for (const auto& a : gift_answers_in(trimmed(inside)))
+                if (a.percent >= 100)
+                    d_.read.options.push_back(gift_number(a.text));
+        }
+        else
+            read_options(gift_answers_in(inside));
+    }
+
+    void read_options(const std::vector<gift_answer>& answers)
+    {
+        auto& q = d_.read;
+        if (std::ranges::any_of(answers, &gift_answer::is_tilde)) {
+            const bool has_whole =
+                std::ranges::any_of(answers, [](const auto& a) { return a.percent >= 100; });
+            for (const auto& a : answers)
+                q.options.push_back({plain(a.text), has_whole ? a.percent >= 100 : a.percent > 0});
+            if (std::ranges::count(q.options, true, &option::is_right) > 1)
+                q.kind = question_kind::several;
+            return;
+        }
+        q.kind = question_kind::text;
+        for (const auto& a : answers)
+            if (a.percent >= 100)
+                q.options.push_back({without_escapes(a.text), true});
+        if (answers.size() > 1 &&
+            std::ranges::all_of(answers, [](const auto& a) { return a.text.find("->") != a.text.npos; }))
+            d_.wrong = because(say("Exams have no questions in which pairs are matched."));
+    }
+
+    draft& d_;
+    const truth_words& words_;
+    bool is_html_ = false;
+};
+
+} // namespace
+
+std::vector<draft> read_gift(std::string_view text, const truth_words& words)
+{
+    std::vector<draft> out;
+    int number = 0;
+    bool has_gap = true;
+    bool is_in_braces = false;
+    for (const auto line : split(text, "\n")) {
+        ++number;
+        const auto said = trimmed(line);
+        has_gap = has_gap || said.empty();
+        if (said.empty() || said.starts_with("//") || said.starts_with("$CATEGORY:"))
+            continue;
+        // People leave empty lines between answers, too.
+        if (has_gap && !(is_in_braces && std::string_view("=~}#").find(said[0]) != said.npos)) {
+            out.emplace_back().line = number;
+            is_in_braces = false;
+        }
+        has_gap = false;
+        out.back().source.append(line).append("\n");
+        for (auto at = find_unescaped(line, "{}"); at != line.npos; at = find_unescaped(line, "{}", at + 1))
+            is_in_braces = line[at] == '{';
+    }
+    for (auto& d : out)
+        gift_question(d, words).read(trimmed(d.source));
+    return out;
+}
+
+} // namespace coursegate::rewards

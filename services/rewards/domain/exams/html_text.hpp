@@ -1,0 +1,15 @@
+// Turns the HTML of a Stepik step or a Moodle export into the plain text of a question.
+#pragma once
+
+#include "coursegate/input/sentence.hpp"
+
+#include <string>
+#include <string_view>
+
+namespace coursegate::rewards {
+
+// Paragraphs, list items and table rows become lines, and <pre> keeps its line breaks and indentation. x<sup>2</sup>
+// becomes x^2. Sets `wrong` if the HTML has a picture, a video or a frame, which plain text would lose.
+std::string text_of_html(std::string_view html, input::sentence& wrong);
+
+} // namespace coursegate::rewards

@@ -1,0 +1,372 @@
+#include "domain/exams/question_lines.hpp"
+
+#include "domain/exams/right_answer.hpp"
+#include "domain/exams/text_parts.hpp"
+
+#include "coursegate/base/text.hpp"
+#include "coursegate/input/cleaned.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <optional>
+
+namespace coursegate::rewards {
+namespace {
+
+using base::trimmed;
+
+// Words before a colon, as input::folded() writes them.
+constexpr auto answer_words = std::to_array<std::string_view>(
+    {"answer", "answers", "correct", "correct answer", "correct answers", "right answer", "key", "answer key",
+        "ответ", "ответы", "правильный ответ", "правильные ответы", "верный ответ", "верные ответы", "ключ",
+        "відповідь", "відповіді", "правильна відповідь", "правильні відповіді"});
+constexpr auto remark_words = std::to_array<std::string_view>(
+    {"explanation", "feedback", "пояснение", "объяснение", "комментарий", "пояснення", "коментар"});
+constexpr auto question_words = std::to_array<std::string_view>({"Question", "QUESTION", "Вопрос", "ВОПРОС",
+    "Задание", "Питання", "ПИТАННЯ", "Запитання", "Завдання", "Q"});
+
+enum class line_kind
+{
+    empty,
+    plain,
+    numbered, // a question or an option
+    lettered,
+    bulleted,
+    answer,
+    remark,
+};
+
+struct pasted_line
+{
+    std::string_view source;
+    line_kind kind = line_kind::plain;
+    std::string label{}; // "2", "б"
+    char sign = 0;       // after the label, or the bullet; 'Q' after "Question 2"
+    bool is_marked = false;
+    std::string text{};
+};
+
+// Chats write "## 1. Why?" and "**Answer:** b".
+std::string without_markdown(std::string line)
+{
+    if (line.starts_with("##"))
+        line = std::string(trimmed(std::string_view(line).substr(std::min(line.find(' '), line.size()))));
+    if (const auto end = line.find("**", 3); line.starts_with("**") && end != line.npos)
+        line.erase(end, 2).erase(0, 2);
+    return line;
+}
+
+bool read_named_line(std::string_view said, pasted_line& out)
+{
+    for (const std::string_view sign : {":", " - ", " — ", " – ", "\n"}) {
+        const auto at = std::min(said.find(sign), said.size());
+        const auto word = at < 60 ? input::folded(said.substr(0, at)) : "";
+        if (std::ranges::count(answer_words, word) + std::ranges::count(remark_words, word) == 0)
+            continue;
+        out.kind = std::ranges::count(answer_words, word) > 0 ? line_kind::answer : line_kind::remark;
+        out.text = trimmed(said.substr(std::min(at + sign.size(), said.size())));
+        return true;
+    }
+    return false;
+}
+
+bool read_labelled_line(std::string_view said, pasted_line& out)
+{
+    const bool is_named = std::ranges::any_of(question_words, [&](auto w) { return take_prefix(said, w); });
+    said = trimmed(said);
+    const bool has_number_sign = take_prefix(said, "№");
+    said = trimmed(said);
+    const bool is_in_brackets = take_prefix(said, "(");
+    auto label = take_digits(said);
+    const bool is_number = !label.empty() && label.size() < 5;
+    if (label.empty() && !is_named && !has_number_sign)
+        take_prefix(said, label = first_character(said));
+    const char sign = said.empty() ? '\0' : said[0];
+    const bool has_sign = sign == ')' || (!is_in_brackets && (sign == '.' || (sign == ':' && is_named)));
+    said.remove_prefix(has_sign ? 1 : 0);
+    const bool is_glued = !said.empty() && said[0] != ' '; // "3.14" and "a.sort()" are no labels
+    if (is_named || has_number_sign ? !is_number && sign != ':' : !has_sign)
+        return false;
+    if (sign == '.' && is_glued && static_cast<unsigned char>(said[0]) < 0x80 &&
+        !(is_number && said[0] >= 'A' && said[0] <= 'Z'))
+        return false;
+    const auto key = input::folded(label);
+    if (!is_number && !is_named && !place_of_letter(key))
+        return false;
+    out.kind = is_number || is_named ? line_kind::numbered : line_kind::lettered;
+    out.label = key;
+    out.sign = is_named || has_number_sign ? 'Q' : sign;
+    out.text = trimmed(said);
+    return true;
+}
+
+pasted_line read_pasted_line(std::string_view source)
+{
+    pasted_line out{source};
+    auto line = input::cleaned(source);
+    const bool is_bold = line.starts_with("**") && line.ends_with("**");
+    const bool is_marked = take_clear_mark(line);
+    line = without_markdown(line);
+    std::string_view said = line;
+    if (said.find_first_not_of("-_=") == said.npos) // nothing, or a rule between questions
+        out.kind = line_kind::empty;
+    else if (!read_named_line(said, out) && !read_labelled_line(said, out))
+        for (const std::string_view bullet : {"+", "*", "-", "•", "–", "—", "[ ]"}) {
+            if (said.starts_with("++") || said.starts_with("--") || !take_prefix(said, bullet))
+                continue;
+            said = trimmed(said);
+            out.is_marked = bullet == "+" || bullet == "*";
+            if (!read_labelled_line(said, out)) {
+                out.kind = line_kind::bulleted;
+                out.sign = bullet[0];
+                take_prefix(said, "[ ]");
+                out.text = said;
+            }
+            break;
+        }
+    if (is_marked && out.kind == line_kind::plain) {
+        out.kind = line_kind::bulleted;
+        out.text = said;
+    }
+    out.is_marked = out.is_marked || is_marked || (is_bold && out.kind == line_kind::lettered);
+    return out;
+}
+
+// "a) one  b) two  c) three" is three options. The b) of "a) max(a, b)" is not.
+void add_lettered(std::vector<pasted_line>& options, pasted_line line)
+{
+    const std::string all = line.text;
+    std::size_t begin = 0;
+    int depth = 0;
+    for (std::size_t at = 0; at < all.size() && line.sign == ')'; ++at) {
+        depth = std::max(0, depth + (all[at] == '(') - (all[at] == ')'));
+        if (all[at] != ' ' || depth > 0)
+            continue;
+        const auto rest = std::string_view(all).substr(at + 1);
+        const auto letter = first_character(rest);
+        if (!rest.substr(letter.size()).starts_with(") "))
+            continue;
+        const auto label = input::folded(letter);
+        if (place_of_letter(label) != place_of_letter(line.label).value_or(0) + 1)
+            continue;
+        line.text = trimmed(std::string_view(all).substr(begin, at - begin), " ;,");
+        options.push_back(line);
+        line.label = label;
+        line.is_marked = false;
+        begin = at + letter.size() + 2;
+    }
+    line.text = trimmed(std::string_view(all).substr(begin));
+    options.push_back(std::move(line));
+}
+
+struct typed_question
+{
+    int line = 0;
+    std::string source{};
+    std::string number{};
+    char sign = 0; // after the number
+    std::string text{};
+    std::vector<pasted_line> options{};
+    std::optional<std::string> answer{};
+};
+
+draft draft_of_typed(typed_question typed)
+{
+    draft out;
+    out.line = typed.line;
+    out.source = std::move(typed.source);
+    auto& q = out.read;
+    q.text = std::move(typed.text);
+    std::vector<std::string> labels;
+    // A star before every option is a bullet.
+    const bool are_bullets = std::ranges::all_of(typed.options, &pasted_line::is_marked);
+    for (auto& o : typed.options) {
+        const bool is_right = take_clear_mark(o.text) || (o.is_marked && !are_bullets);
+        q.options.push_back({o.text, is_right});
+        if (!o.label.empty())
+            labels.push_back(o.label);
+    }
+    if (q.options.empty() && typed.answer)
+        accept_answer(out, *typed.answer);
+    else if (q.options.empty())
+        out.wrong =
+            because(texts::say("Neither options such as “a) …” nor a line “Answer: …” follow this text."));
+    else if (typed.answer) {
+        const auto means = read_answer(*typed.answer, q.options, labels);
+        const bool is_own_label = std::ranges::count(labels, input::folded(*typed.answer)) > 0;
+        for (auto& o : q.options)
+            o.is_right = false;
+        mark_right(
+            out, is_own_label || means.by_text.empty() ? means.by_place : means.by_text, *typed.answer);
+    }
+    else if (std::ranges::none_of(q.options, &option::is_right))
+        take_stars(q.options);
+    if (q.has_choice() && std::ranges::count(q.options, true, &option::is_right) > 1)
+        q.kind = question_kind::several;
+    return out;
+}
+
+// "1-б, 2-а", "1. b 2. a, c": the answers by their questions' numbers. Empty unless the text is such a key.
+std::map<std::string, std::string> answer_key_in(std::string_view text)
+{
+    std::map<std::string, std::string> out;
+    std::string* answer = nullptr;
+    const auto all = input::folded(text);
+    for (std::string_view rest = all; !(rest = trimmed(rest, " ,;.:)-")).empty();) {
+        const auto letter = first_character(rest);
+        if (const auto number = take_digits(rest); !number.empty())
+            answer = &out[std::string(number)];
+        else if (answer == nullptr || !place_of_letter(letter) || !take_prefix(rest, letter))
+            return {};
+        else
+            answer->append(answer->empty() ? "" : ", ").append(letter);
+    }
+    const bool is_whole = std::ranges::none_of(out, [](const auto& one) { return one.second.empty(); });
+    return is_whole && out.size() > 1 ? out : std::map<std::string, std::string>();
+}
+
+class line_reader
+{
+public:
+    explicit line_reader(std::string_view text)
+    {
+        bool is_code = false;
+        for (const auto source : split(text, "\n")) {
+            const bool is_fence = trimmed(source).starts_with("```");
+            is_code = is_code != is_fence;
+            lines_.push_back(is_fence  ? pasted_line{source, line_kind::empty}
+                             : is_code ? pasted_line{source}
+                                       : read_pasted_line(source));
+        }
+        const auto key = take_key(text);
+        for (; at_ < lines_.size(); ++at_) {
+            take(lines_[at_]);
+            if (!questions.empty())
+                questions.back().source.append(lines_[at_].source).append("\n");
+        }
+        for (auto& q : questions)
+            if (const auto found = key.find(q.number); found != key.end() && !q.answer) {
+                q.answer = found->second;
+                q.source = std::string(trimmed(q.source)) + "\nAnswer: " + found->second;
+            }
+    }
+
+    std::vector<typed_question> questions;
+
+private:
+    std::map<std::string, std::string> take_key(std::string_view text)
+    {
+        const auto last = std::find_if(
+            lines_.rbegin(), lines_.rend(), [](const auto& l) { return l.kind == line_kind::answer; });
+        if (last == lines_.rend())
+            return {};
+        const auto end = static_cast<std::size_t>(last->source.data() + last->source.size() - text.data());
+        auto key = answer_key_in(last->text + " " + input::cleaned(text.substr(end)));
+        if (!key.empty())
+            lines_.erase(last.base() - 1, lines_.end());
+        return key;
+    }
+
+    const pasted_line* next_line() const
+    {
+        for (auto n = at_ + 1; n < lines_.size(); ++n)
+            if (lines_[n].kind != line_kind::empty)
+                return &lines_[n];
+        return nullptr;
+    }
+
+    bool is_numbered_option(const typed_question& q, const pasted_line& l) const
+    {
+        const auto* next = next_line();
+        if (l.sign == 'Q' || l.label != std::to_string(q.options.size() + 1))
+            return false;
+        if (q.options.empty())
+            return next != nullptr && next->label == "2" && next->sign == l.sign;
+        // Question 3 may follow the options 1 and 2.
+        const bool may_be_question = l.sign == q.sign && (lines_[at_ - 1].kind == line_kind::empty ||
+                                                             l.text.ends_with('?') || l.text.ends_with(':'));
+        return q.options[0].kind == line_kind::numbered && q.options[0].sign == l.sign && !may_be_question;
+    }
+
+    void begin_question(const pasted_line& l)
+    {
+        auto& q = questions.emplace_back();
+        q.line = static_cast<int>(at_) + 1;
+        is_in_remark_ = false;
+        if (l.kind != line_kind::numbered) {
+            q.text = without_markdown(input::cleaned(l.source));
+            return;
+        }
+        q.number = l.label;
+        q.sign = l.sign;
+        q.text = l.text;
+    }
+
+    void take(const pasted_line& l)
+    {
+        const bool is_over = questions.empty() || questions.back().answer || is_in_remark_;
+        const bool follows_gap = at_ == 0 || lines_[at_ - 1].kind == line_kind::empty;
+        if (l.kind == line_kind::empty) {
+            if (!is_over && questions.back().options.empty())
+                questions.back().text += '\n';
+        }
+        else if (l.kind == line_kind::remark && !questions.empty())
+            is_in_remark_ = true;
+        else if (is_in_remark_ && !follows_gap && l.kind == line_kind::plain)
+            return;
+        else if (l.kind == line_kind::answer && !questions.empty() && !questions.back().answer) {
+            if (!l.text.empty()) // "Answers:" may stand above the options
+                questions.back().answer = l.text;
+        }
+        else if (is_over || !continues(questions.back(), l, follows_gap))
+            begin_question(l);
+    }
+
+    // Adds the line to `q`, unless the line begins another question.
+    bool continues(typed_question& q, const pasted_line& l, bool follows_gap)
+    {
+        const bool is_first_letter = l.kind == line_kind::lettered && place_of_letter(l.label) == 0U;
+        const bool has_letters = !q.options.empty() && q.options[0].kind == line_kind::lettered;
+        const auto* next = next_line();
+        if (is_first_letter && !has_letters) {
+            for (const auto& o : q.options) // these were a list in the question's text
+                q.text.append("\n").append(o.source);
+            q.options.clear();
+            add_lettered(q.options, l);
+        }
+        else if (l.kind == line_kind::lettered && has_letters && !is_first_letter)
+            add_lettered(q.options, l);
+        else if (l.kind == line_kind::numbered && !is_numbered_option(q, l))
+            return false;
+        else if (l.kind == line_kind::numbered || (l.kind == line_kind::bulleted && !has_letters))
+            q.options.push_back(l);
+        else if (q.options.empty())
+            q.text.append("\n").append(l.source);
+        else if (has_letters && !is_first_letter && !follows_gap &&
+                 (next == nullptr ||
+                     (next->kind != line_kind::bulleted && place_of_letter(next->label) != 0U)))
+            q.options.back().text.append("\n").append(l.source);
+        else
+            return false;
+        return true;
+    }
+
+    std::vector<pasted_line> lines_;
+    std::size_t at_ = 0;
+    bool is_in_remark_ = false;
+};
+
+} // namespace
+
+std::vector<draft> read_question_lines(std::string_view text)
+{
+    line_reader read(text);
+    std::vector<draft> out;
+    for (auto& typed : read.questions)
+        out.push_back(draft_of_typed(std::move(typed)));
+    return out;
+}
+
+} // namespace coursegate::rewards

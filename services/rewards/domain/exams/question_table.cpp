@@ -1,0 +1,232 @@
+#include "domain/exams/question_table.hpp"
+
+#include "domain/exams/right_answer.hpp"
+#include "domain/exams/text_parts.hpp"
+
+#include "coursegate/base/text.hpp"
+#include "coursegate/input/cleaned.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <algorithm>
+#include <initializer_list>
+#include <optional>
+
+namespace coursegate::rewards {
+namespace {
+
+enum class column_role
+{
+    other,
+    text,
+    option,
+    wrong_option, // the right answer is then one more option
+    answer,
+};
+
+column_role role_of_heading(std::string_view cell)
+{
+    const auto name = input::unpunctuated(cell);
+    const auto has = [&](std::initializer_list<std::string_view> words) {
+        return std::ranges::any_of(words, [&](auto word) { return name.find(word) != name.npos; });
+    };
+    const bool is_answer = has({"answer", "ответ", "відповід"});
+    if (cell.find('?') != cell.npos || has({"type", "тип", "номер", "number", "time", "время", "explanation",
+                                           "feedback", "пояснен", "коммент", "комент"}))
+        return column_role::other;
+    if (has({"wrong", "incorrect", "distractor", "неправильн", "неверн", "невірн", "хибн"}))
+        return column_role::wrong_option;
+    if (has({"correct", "right", "key", "правильн", "верн", "вірн", "ключ"}))
+        return column_role::answer;
+    if (name == "answer" || name == "ответ" || name == "відповідь")
+        return column_role::answer;
+    if (is_answer || has({"option", "choice", "вариант", "варіант"}) || place_of_letter(name) ||
+        (name.size() == 1 && decimal_in(name)))
+        return column_role::option;
+    return has({"question", "text", "вопрос", "питання", "задание", "завдання", "текст"}) &&
+                   cell.find("№") == cell.npos
+               ? column_role::text
+               : column_role::other;
+}
+
+// Empty if the row is no heading. A heading's cells are short, and name the question and something else.
+std::vector<column_role> roles_of_heading(const input::table_row& row)
+{
+    std::vector<column_role> out;
+    for (const auto& cell : row.cells)
+        out.push_back(cell.empty() && !out.empty() ? out.back() // a merged cell
+                      : cell.size() > 120          ? column_role::other
+                                                   : role_of_heading(cell));
+    const auto count = [&](column_role role) { return std::ranges::count(out, role); };
+    const auto text = std::find(out.begin(), out.end(), column_role::text);
+    if (text == out.end() || count(column_role::option) + count(column_role::answer) == 0 ||
+        std::ranges::count(row.cells[static_cast<std::size_t>(text - out.begin())], ' ') > 1)
+        return {};
+    if (out.back() == column_role::option || out.back() == column_role::wrong_option)
+        out.resize(out.size() + most_options, out.back());
+    return out;
+}
+
+struct question_row
+{
+    std::string text{};
+    std::vector<option> options{}; // empty cells too, because a letter names a column
+    std::string answer{};
+    answer_readings means{};
+};
+
+question_row row_by_heading(const input::table_row& row, const std::vector<column_role>& roles)
+{
+    question_row out;
+    bool are_wrong = false;
+    for (std::size_t n = 0; n < std::min(roles.size(), row.cells.size()); ++n)
+        if (roles[n] == column_role::text && out.text.empty())
+            out.text = row.cells[n];
+        else if (roles[n] == column_role::answer && !row.cells[n].empty())
+            out.answer += (out.answer.empty() ? "" : " | ") + row.cells[n];
+        else if (roles[n] == column_role::option || roles[n] == column_role::wrong_option) {
+            out.options.push_back({row.cells[n]});
+            are_wrong = are_wrong || (roles[n] == column_role::wrong_option && !row.cells[n].empty());
+        }
+    while (!out.options.empty() && out.options.back().text.empty())
+        out.options.pop_back();
+    for (const std::string_view separator : {"\n", ";", "|"})
+        if (out.options.size() == 1) { // all options in one cell
+            const auto cell = std::move(out.options[0].text);
+            out.options.clear();
+            for (const auto piece : split(cell, separator))
+                out.options.push_back({std::string(base::trimmed(piece))});
+        }
+    if (are_wrong) {
+        for (const auto right : split(out.answer, " | "))
+            out.options.push_back({std::string(right), true});
+        out.answer.clear();
+    }
+    out.means = read_answer(out.answer, out.options, {});
+    return out;
+}
+
+enum class answer_cell
+{
+    last,
+    second,
+    none,
+};
+
+question_row row_without_heading(const input::table_row& row, std::size_t first, answer_cell where)
+{
+    question_row out{row.cell(first)};
+    for (auto n = first + 1; n < row.cells.size(); ++n)
+        out.options.push_back({row.cells[n]});
+    const auto filled = std::ranges::count_if(out.options, [](const option& o) { return !o.text.empty(); });
+    if (filled == 1) {
+        out.answer = out.options.back().text;
+        out.options.clear();
+    }
+    else if (filled > 1 && where != answer_cell::none) {
+        const auto at = where == answer_cell::last ? out.options.end() - 1 : out.options.begin();
+        out.answer = at->text;
+        out.options.erase(at);
+    }
+    out.means = read_answer(out.answer, out.options, {});
+    return out;
+}
+
+bool take_marks(std::vector<option>& options)
+{
+    for (auto& o : options)
+        o.is_right = take_clear_mark(o.text) || o.is_right;
+    if (std::ranges::none_of(options, &option::is_right))
+        take_stars(options);
+    return std::ranges::any_of(options, &option::is_right);
+}
+
+// Tries each place of the right answer, and keeps the one that fits most rows.
+std::vector<question_row> rows_without_heading(const input::table& table)
+{
+    const bool has_numbers = std::ranges::all_of(
+        table.rows, [](const auto& row) { return row.cells.size() > 2 && decimal_in(row.cell(0)); });
+    std::vector<question_row> best;
+    std::ptrdiff_t most = -1;
+    for (const auto where : {answer_cell::none, answer_cell::last, answer_cell::second}) {
+        std::vector<question_row> rows;
+        for (const auto& row : table.rows)
+            rows.push_back(row_without_heading(row, has_numbers ? 1 : 0, where));
+        const auto fit = std::ranges::count_if(rows, [&](question_row row) {
+            return where == answer_cell::none ? take_marks(row.options)
+                                              : !row.means.by_place.empty() || !row.means.by_text.empty();
+        });
+        if (fit > most) {
+            most = fit;
+            best = std::move(rows);
+        }
+    }
+    return best;
+}
+
+std::string source_of_row(const input::table_row& row)
+{
+    std::string out;
+    for (const auto& cell : row.cells) {
+        const bool is_quoted = cell.find_first_of("\t\n\",;|") != cell.npos;
+        out += is_quoted ? "\"" : "";
+        for (const char c : cell)
+            out.append(c == '"' ? 2 : 1, c);
+        out += is_quoted ? "\"\t" : "\t";
+    }
+    out.back() = '\n';
+    return out;
+}
+
+// `places` and `texts`: other rows of the table name their answers in this way.
+draft draft_of_row(question_row row, bool places, bool texts)
+{
+    draft out;
+    out.read.text = std::move(row.text);
+    out.read.options = std::move(row.options);
+    const auto& [by_place, by_text] = row.means;
+    if (out.read.options.empty())
+        accept_answer(out, row.answer);
+    else if (row.answer.empty())
+        take_marks(out.read.options);
+    else if (by_place.empty() || by_text.empty() || by_place == by_text)
+        mark_right(out, by_place.empty() ? by_text : by_place, row.answer);
+    else if (places != texts)
+        mark_right(out, places ? by_place : by_text, row.answer);
+    else
+        out.wrong = {
+            std::string(texts::say("The answer “{answer}” is both the text of one option and the place "
+                                   "of another. Put * before the right option, and empty this cell.")),
+            {{"answer", input::cleaned(row.answer)}}};
+    if (out.read.has_choice() && std::ranges::count(out.read.options, true, &option::is_right) > 1)
+        out.read.kind = question_kind::several;
+    return out;
+}
+
+} // namespace
+
+question_table read_question_table(const input::table& table)
+{
+    question_table out;
+    const auto roles = table.rows.empty() ? std::vector<column_role>() : roles_of_heading(table.rows[0]);
+    const std::size_t first = roles.empty() ? 0 : 1;
+    std::vector<question_row> rows;
+    if (roles.empty())
+        rows = rows_without_heading(table);
+    else {
+        out.heading = source_of_row(table.rows[0]);
+        for (auto n = first; n < table.rows.size(); ++n)
+            rows.push_back(row_by_heading(table.rows[n], roles));
+    }
+    const bool places = std::ranges::any_of(
+        rows, [](const auto& row) { return !row.means.by_place.empty() && row.means.by_text.empty(); });
+    const bool texts = std::ranges::any_of(
+        rows, [](const auto& row) { return row.means.by_place.empty() && !row.means.by_text.empty(); });
+    for (std::size_t n = 0; n < rows.size(); ++n) {
+        auto& d = out.drafts.emplace_back(draft_of_row(std::move(rows[n]), places, texts));
+        d.line = table.rows[first + n].line;
+        d.source = source_of_row(table.rows[first + n]);
+    }
+    return out;
+}
+
+} // namespace coursegate::rewards

@@ -1,0 +1,155 @@
+#include "domain/exams/right_answer.hpp"
+
+#include "domain/exams/text_parts.hpp"
+
+#include "coursegate/base/text.hpp"
+#include "coursegate/input/cleaned.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace coursegate::rewards {
+namespace {
+
+using base::trimmed;
+
+constexpr auto clear_marks = std::to_array<std::string_view>({"✓", "✔️", "✔", "✅", "☑", "[x]", "[X]",
+    "[х]", "(+)", "(*)", "(correct)", "(right)", "(верно)", "(верный)", "(верный ответ)", "(правильно)",
+    "(правильный)", "(правильный ответ)", "(правильна)", "(правильна відповідь)"});
+
+std::optional<std::size_t> place_of_label(std::string_view label, const std::vector<std::string>& labels)
+{
+    if (const auto own = std::find(labels.begin(), labels.end(), label); own != labels.end())
+        return static_cast<std::size_t>(own - labels.begin());
+    // B and В look alike, but one is the second letter and the other the third.
+    const bool has_letters = !labels.empty() && place_of_letter(labels[0]);
+    if (has_letters && (label == "b" || label == "в"))
+        return std::nullopt;
+    auto rest = label;
+    if (const auto digits = take_digits(rest); rest.empty() && !digits.empty() && digits.size() < 3)
+        return static_cast<std::size_t>(std::stoi(std::string(digits)) - 1);
+    return place_of_letter(label);
+}
+
+std::vector<std::size_t> places_in(
+    std::string said, std::size_t count, const std::vector<std::string>& labels)
+{
+    const auto lead = said.substr(0, said.find_first_of(" ).:"));
+    std::ranges::replace_if(
+        said, [](char c) { return std::string_view(",;.()").find(c) != std::string_view::npos; }, ' ');
+    std::vector<std::size_t> out;
+    for (const auto word : split(said, " ")) {
+        if (word.empty() || word == "и" || word == "і" || word == "та" || word == "and")
+            continue;
+        const auto place = place_of_label(word, labels).value_or(count);
+        if (place < count) {
+            out.push_back(place);
+            continue;
+        }
+        // "b) Paris": the label counts, and the rest repeats the option.
+        const bool is_label = out.size() == 1 && said.starts_with(lead + "  ") && word.size() > 2;
+        return is_label ? out : std::vector<std::size_t>();
+    }
+    return out;
+}
+
+std::vector<std::size_t> texts_in(std::string_view answer, const std::vector<option>& options)
+{
+    const auto find = [&](std::string_view text) {
+        auto found = std::ranges::find(options, text, &option::text);
+        const auto key = input::folded(trimmed(text, " .;"));
+        if (found == options.end())
+            found = std::ranges::find(
+                options, key, [](const option& o) { return input::folded(trimmed(o.text, " .;")); });
+        return text.empty() ? options.size() : static_cast<std::size_t>(found - options.begin());
+    };
+    for (const std::string_view separator : {"\n", ";", "|", ", "}) {
+        const auto pieces = split(answer, separator);
+        std::vector<std::size_t> out;
+        if (pieces.size() <= options.size())
+            for (const auto piece : pieces)
+                out.push_back(find(trimmed(piece)));
+        if (!out.empty() && std::ranges::count(out, options.size()) == 0)
+            return out;
+    }
+    return {};
+}
+
+} // namespace
+
+std::optional<std::size_t> place_of_letter(std::string_view letter)
+{
+    constexpr auto cyrillic = std::to_array<std::string_view>({"а", "б", "в", "г", "д", "е", "ж", "з"});
+    if (letter.size() == 1 && letter[0] >= 'a' && letter[0] <= 'l')
+        return static_cast<std::size_t>(letter[0] - 'a');
+    if (letter == "с") // typed for the Latin c
+        return 2;
+    const auto found = std::ranges::find(cyrillic, letter);
+    return found == cyrillic.end() ? std::nullopt : std::optional<std::size_t>(found - cyrillic.begin());
+}
+
+bool take_clear_mark(std::string& text)
+{
+    for (const auto mark : clear_marks) {
+        const std::string_view all = text;
+        // "a[x]" is code, so a mark in brackets stands apart.
+        const std::string gap = mark[0] == '[' || mark[0] == '(' ? " " : "";
+        const bool is_first = all.starts_with(std::string(mark) + gap);
+        if (all.size() > mark.size() && (is_first || all.ends_with(gap + std::string(mark)))) {
+            text = std::string(trimmed(all.substr(is_first ? mark.size() : 0, all.size() - mark.size())));
+            return true;
+        }
+    }
+    return false;
+}
+
+void take_stars(std::vector<option>& options)
+{
+    auto marked = options;
+    for (auto& o : marked) {
+        const std::string text = o.text;
+        const auto size = text.size();
+        const auto is_sign = [](char c) { return c == '*' || c == '+'; };
+        if (size > 4 && text.starts_with("**") && text.ends_with("**"))
+            o = {text.substr(2, size - 4), true};
+        else if (size > 1 && is_sign(text[0]) && text[1] != text[0])
+            o = {text.substr(1), true};
+        else if (size > 1 && is_sign(text.back()) && text[size - 2] != text.back()) // not C++
+            o = {text.substr(0, size - 1), true};
+    }
+    if (!std::ranges::all_of(marked, &option::is_right))
+        options = std::move(marked);
+}
+
+answer_readings read_answer(
+    std::string_view answer, const std::vector<option>& options, const std::vector<std::string>& labels)
+{
+    if (options.size() >
+        2 * most_options) // the question is refused anyway, and comparing all texts takes long
+        return {};
+    return {places_in(input::folded(answer), options.size(), labels), texts_in(answer, options)};
+}
+
+void mark_right(draft& d, const std::vector<std::size_t>& right, std::string_view answer)
+{
+    for (const auto place : right)
+        d.read.options[place].is_right = true;
+    const bool is_b =
+        input::folded(answer) == "b" || (input::folded(answer) == "в" && d.read.options.size() > 2);
+    if (right.empty())
+        d.wrong = {
+            std::string(
+                is_b ? texts::say("The answer “{answer}” may be the Latin B or the Cyrillic В. Write it "
+                                  "as the option has it.")
+                     : texts::say("The answer “{answer}” names none of the options.")),
+            {{"answer", input::cleaned(answer)}}};
+}
+
+void accept_answer(draft& d, std::string_view answer)
+{
+    const auto pieces = split(answer, " | ");
+    accept_typed(d.read, {pieces.begin(), pieces.end()});
+}
+
+} // namespace coursegate::rewards

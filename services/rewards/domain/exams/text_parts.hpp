@@ -1,0 +1,47 @@
+// Cuts texts into pieces, for the readers of pasted questions.
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+namespace coursegate::rewards {
+
+// The pieces between the occurrences of `separator`, empty ones included. They point into `text`.
+inline std::vector<std::string_view> split(std::string_view text, std::string_view separator)
+{
+    std::vector<std::string_view> out;
+    for (auto at = text.find(separator); at != text.npos; at = text.find(separator)) {
+        out.push_back(text.substr(0, at));
+        text.remove_prefix(at + separator.size());
+    }
+    out.push_back(text);
+    return out;
+}
+
+// Removes `prefix` if `text` begins with it.
+inline bool take_prefix(std::string_view& text, std::string_view prefix)
+{
+    const bool is_there = text.starts_with(prefix);
+    if (is_there)
+        text.remove_prefix(prefix.size());
+    return is_there;
+}
+
+// Removes the digits that `text` begins with, and returns them.
+inline std::string_view take_digits(std::string_view& text)
+{
+    const auto out = text.substr(0, text.find_first_not_of("0123456789"));
+    text.remove_prefix(out.size());
+    return out;
+}
+
+// The first character of UTF-8 text.
+inline std::string_view first_character(std::string_view text)
+{
+    std::size_t size = 1;
+    while (size < text.size() && (static_cast<unsigned char>(text[size]) & 0xC0) == 0x80)
+        ++size;
+    return text.substr(0, size);
+}
+
+} // namespace coursegate::rewards

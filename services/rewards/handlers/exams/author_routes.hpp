@@ -1,0 +1,27 @@
+// The routes by which the staff make exams, fill them with questions, and see the results.
+//
+// Each form and each write of the API is one transaction: a crash before COMMIT changes nothing. Sent again after
+// COMMIT, it changes nothing more.
+#pragma once
+
+#include "handlers/context.hpp"
+
+#include <vector>
+
+namespace coursegate::rewards {
+
+// All of the tables below.
+std::vector<site::inner_route> exam_author_routes(const context& d);
+
+// The list of exams; one exam with its settings, and its questions with the bad ones first.
+std::vector<site::inner_route> exam_author_pages(const context& d);
+// One question, typed by hand.
+std::vector<site::inner_route> question_pages(const context& d);
+// Questions that are pasted, or taken from Stepik.
+std::vector<site::inner_route> question_import_pages(const context& d);
+// Who sat an exam; another try.
+std::vector<site::inner_route> exam_taker_pages(const context& d);
+// All of this for programs; openapi.yaml describes it.
+std::vector<site::inner_route> exam_author_api(const context& d);
+
+} // namespace coursegate::rewards

@@ -1,0 +1,65 @@
+// Makes and changes exams and their questions. A sitting that has begun keeps its questions, time and pass mark.
+//
+// Each change is one transaction together with its audit row, which never has a right answer. Changes of one exam
+// wait for each other on its row. All functions throw `refused`.
+#pragma once
+
+#include "domain/exams/exam.hpp"
+#include "domain/exams/question_check.hpp"
+
+#include "coursegate/db/pool.hpp"
+#include "coursegate/site/principal.hpp"
+#include "coursegate/site/staff.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <array>
+#include <string_view>
+#include <vector>
+
+namespace coursegate::rewards {
+
+inline constexpr int most_exams = 20; // of one course
+inline constexpr int longest_exam_title = 150;
+
+struct exam_setting
+{
+    const char* name; // in the form and in the API
+    int exam::*member;
+    int least;
+    int most;
+};
+inline constexpr std::array<exam_setting, 5> exam_settings{{{"draw", &exam::draw, 1, 100},
+    {"minutes", &exam::minutes, 1, 600}, {"pass_percent", &exam::pass_percent, 1, 100},
+    {"tries", &exam::tries, 1, 100}, {"pause_minutes", &exam::pause_minutes, 0, 30 * 24 * 60}}};
+
+// not_found for an exam of a course that the staff member does not see.
+exam seen_exam(db::transaction& tx, const site::staff_rights& may, const base::uuid& exam_id);
+// Also forbidden for staff who only look, such as support. Right answers are read only after this check.
+exam own_exam(db::transaction& tx, const site::staff_rights& may, const base::uuid& exam_id);
+// Like own_exam(), and locks the exam. The functions below take what this returns.
+exam exam_to_change(db::transaction& tx, const site::staff_rights& may, const base::uuid& exam_id);
+
+// The caller has checked the right to the course. course_not_found, limit_reached.
+exam make_exam(db::transaction& tx, const site::actor& by, exam wish);
+// Takes the title and the settings from `wish`.
+void change_exam(db::transaction& tx, const site::actor& by, const exam& e, const exam& wish);
+// With its questions and results. exam_in_use while a certificate requires the exam, or somebody is sitting it.
+void delete_exam(db::transaction& tx, const site::actor& by, const exam& e);
+
+question find_question(db::transaction& tx, const exam& e, const base::uuid& question_id); // not_found
+
+// Compares the drafts with the exam, stores the new ones and gives them their ids. Returns how many.
+int add_drafts(db::transaction& tx, const site::actor& by, const exam& e, std::vector<draft>& drafts);
+// Adds the question if its id is nil, and else replaces the one with this id. Returns it as it is stored.
+// invalid_value naming "text" or "options", duplicate, not_found.
+question save_question(db::transaction& tx, const site::actor& by, const exam& e, question q);
+// exam_in_use for the last question of an exam that a certificate requires: nobody could earn that any more.
+void delete_question(
+    db::transaction& tx, const site::actor& by, const exam& e, const base::uuid& question_id);
+
+// Writes a row about `e` into the audit log of its course.
+void audit_exam(db::transaction& tx, const site::actor& by, std::string_view what, const exam& e,
+    const nlohmann::json& before, const nlohmann::json& after);
+
+} // namespace coursegate::rewards

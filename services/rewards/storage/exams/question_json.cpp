@@ -1,0 +1,45 @@
+#include "storage/exams/question_json.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::rewards {
+
+nlohmann::json json_of_options(const std::vector<option>& options)
+{
+    auto out = nlohmann::json::array();
+    for (const auto& o : options) {
+        out.push_back({{"text", o.text}, {"is_right", o.is_right}});
+        if (!o.tolerance.empty())
+            out.back()["tolerance"] = o.tolerance;
+    }
+    return out;
+}
+
+std::vector<option> options_from(const nlohmann::json& stored)
+{
+    std::vector<option> out;
+    for (const auto& o : stored)
+        out.push_back({o.at("text"), o.at("is_right"), o.value("tolerance", "")});
+    return out;
+}
+
+nlohmann::json json_of(const question& q)
+{
+    return {{"question_id", base::to_string(q.question_id)}, {"kind", to_string(q.kind)}, {"text", q.text},
+        {"options", json_of_options(q.options)},
+        {"step_id", q.step_id ? nlohmann::json(*q.step_id) : nlohmann::json()}};
+}
+
+question question_from(const nlohmann::json& stored)
+{
+    question out;
+    out.question_id = base::parse_uuid(stored.at("question_id").get<std::string>()).value();
+    out.kind = question_kind_named(stored.at("kind").get<std::string>()).value();
+    out.text = stored.at("text");
+    out.options = options_from(stored.at("options"));
+    if (const auto step = stored.find("step_id"); step != stored.end() && !step->is_null())
+        out.step_id = step->get<std::int64_t>();
+    return out;
+}
+
+} // namespace coursegate::rewards

@@ -1,0 +1,143 @@
+#include "storage/exams/results.hpp"
+
+#include "storage/exams/authoring.hpp"
+#include "storage/exams/exams.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/outbox/outbox.hpp"
+#include "coursegate/site/audit.hpp"
+#include "coursegate/site/limit_reached.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <map>
+
+namespace coursegate::rewards {
+namespace {
+
+using texts::say;
+
+// `rest` is the share of right answers to the sitting's other questions. Of typed answers only the wrong ones that
+// three people gave are read, so that nobody's own words are shown.
+constexpr db::statement select_question_results{"rewards.question_results", R"(
+    with met as materialized (
+      select distinct on (q.question_id, s.user_id) q.question_id, d.drawn -> 'options' as options, a.given,
+        coalesce(a.is_right, false)::int as is_right,
+        (s.right_count - coalesce(a.is_right, false)::int)::float8 / nullif(s.size - 1, 0) as rest
+      from (select *, jsonb_array_length(questions) as size from rewards.sittings
+            where exam_id = $1 and handed_in_at is not null and not is_trial order by started_at desc limit 1000) s
+      cross join jsonb_array_elements(s.questions) with ordinality as d (drawn, n)
+      join rewards.questions q on q.question_id = (d.drawn ->> 'question_id')::uuid and q.changed_at <= s.started_at
+      left join rewards.answers a on a.sitting_id = s.sitting_id and a.nth = d.n - 1
+      order by q.question_id, s.user_id, s.started_at),
+    chosen as (
+      select question_id, options -> picked::int ->> 'text' as text, count(*) as n
+      from met, jsonb_array_elements_text(case when jsonb_typeof(given) = 'array' then given end) as picked
+      group by 1, 2
+      union all
+      select question_id, lower(trim(given #>> '{}')), count(*) from met
+      where jsonb_typeof(given) = 'string' and is_right = 0 group by 1, 2 having count(*) > 2)
+    select question_id, asked, right_count, correlation, coalesce(chosen, '{}')::text as chosen
+    from (select question_id, count(*) as asked, sum(is_right) as right_count, corr(is_right, rest) as correlation
+          from met group by 1) counted
+    left join (select question_id, jsonb_object_agg(text, n) as chosen from chosen where text <> '' group by 1) c
+      using (question_id))"};
+
+constexpr db::statement select_exam_totals{"rewards.exam_totals", R"(
+    select count(distinct user_id) as takers, count(distinct user_id) filter (where is_passed) as passed
+    from rewards.sittings where exam_id = $1 and not is_trial)"};
+
+constexpr db::statement select_exam_takers{"rewards.exam_takers", R"(
+    select page.*, rewards.tries_left($1, user_id) as tries_left from (
+      select t.*, p.name, p.email from (
+        select user_id, count(*) as sittings, max(100 * right_count / jsonb_array_length(questions)) as best_percent,
+          bool_or(is_passed is true) as is_passed, bool_or(handed_in_at is null) as is_sitting,
+          max(started_at) as last_started_at
+        from rewards.sittings where exam_id = $1 and not is_trial group by user_id) t
+      join (select user_id, trim(n.first_name || ' ' || n.last_name) as name,
+              case when e.email not like '%.invalid' then e.email end as email
+            from accounts.v_names n join accounts.v_emails e using (user_id)) p using (user_id)
+      where strpos(lower(p.name || ' ' || coalesce(p.email, '')), lower($2)) > 0
+      order by last_started_at desc, user_id offset $3 limit $4) page
+    order by last_started_at desc, user_id)"};
+
+constexpr db::statement upsert_given_try{"rewards.give_try", R"(
+    insert into rewards.given_tries as g (exam_id, user_id, tries)
+    select $1, $2, 1 where exists (select from rewards.sittings where exam_id = $1 and user_id = $2 and not is_trial)
+    on conflict (exam_id, user_id) do update set tries = g.tries + 1, given_at = now()
+    returning tries)"};
+
+constexpr db::statement select_tries_after_gift{
+    "rewards.tries_after_gift", "select rewards.tries_left($1, $2) as tries"};
+
+constexpr db::statement move_given_tries{"rewards.join_given_tries", R"(
+    insert into rewards.given_tries as g (exam_id, user_id, tries, given_at)
+    select exam_id, $2, tries, given_at from rewards.given_tries where user_id = $1
+    on conflict (exam_id, user_id) do update
+    set tries = g.tries + excluded.tries, given_at = greatest(g.given_at, excluded.given_at))"};
+
+constexpr db::statement delete_given_tries{
+    "rewards.forget_given_tries", "delete from rewards.given_tries where user_id = $1"};
+
+} // namespace
+
+std::vector<judged_question> judged_questions(db::transaction& tx, const base::uuid& exam_id)
+{
+    std::map<base::uuid, question_results> results;
+    for (const auto& row : tx.exec(select_question_results, exam_id))
+        results[db::get<base::uuid>(row, "question_id")] = {db::get<int>(row, "asked"),
+            db::get<int>(row, "right_count"), db::get_optional<double>(row, "correlation"),
+            nlohmann::json::parse(db::get<std::string>(row, "chosen")).get<std::map<std::string, int>>()};
+    std::vector<judged_question> out;
+    for (const auto& q : questions_of(tx, exam_id))
+        out.push_back(judge_question(q, results[q.question_id]));
+    std::stable_sort(out.begin(), out.end(), is_worse);
+    return out;
+}
+
+exam_totals totals_of_exam(db::transaction& tx, const base::uuid& exam_id)
+{
+    return db::read<exam_totals>(tx.exec(select_exam_totals, exam_id)[0]);
+}
+
+std::vector<taker_result> exam_takers(
+    db::transaction& tx, const base::uuid& exam_id, const std::string& search, int skip, int limit)
+{
+    return db::read_all<taker_result>(tx.exec(select_exam_takers, exam_id, search, skip, limit));
+}
+
+int give_try(db::transaction& tx, const site::actor& by, const exam& e, const base::uuid& user_id)
+{
+    const auto given = db::get_first<int>(tx.exec(upsert_given_try, e.exam_id, user_id), "tries");
+    if (!given)
+        throw site::not_found("This person has not sat the exam.", "user");
+    if (*given > most_given_tries)
+        throw site::limit_reached(
+            "user", because(say("One person can be given at most {most} tries."), most_given_tries));
+    const auto id = base::to_string(e.exam_id);
+    events::notice_wanted n(user_id, "exam/" + id + "/try/" + std::to_string(*given),
+        say("You have another try"), say("The author has given you one more try at the exam “{exam}”."),
+        {{"exam", e.title}});
+    n.leads_to("/exams/" + id, say("To the exam"));
+    n.course_id = e.course_id;
+    n.sender_course_id = e.course_id;
+    outbox::add(tx, "rewards", n, site::cause_of(by));
+    audit_exam(tx, by, "exam.give_try", e, nullptr, {{"user_id", base::to_string(user_id)}});
+    return db::get<int>(tx.exec(select_tries_after_gift, e.exam_id, user_id)[0], "tries");
+}
+
+void join_given_tries(db::transaction& tx, const base::uuid& from, const base::uuid& to)
+{
+    tx.exec(move_given_tries, from, to);
+    forget_given_tries(tx, from);
+}
+
+void forget_given_tries(db::transaction& tx, const base::uuid& user_id)
+{
+    tx.exec(delete_given_tries, user_id);
+}
+
+} // namespace coursegate::rewards

@@ -1,0 +1,62 @@
+// What the sittings of an exam say about its questions and its takers. Trials by the staff count nowhere.
+#pragma once
+
+#include "domain/exams/exam.hpp"
+#include "domain/exams/question_verdict.hpp"
+
+#include "coursegate/base/clock.hpp"
+#include "coursegate/db/pool.hpp"
+#include "coursegate/site/principal.hpp"
+
+#include <boost/describe/class.hpp>
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::rewards {
+
+inline constexpr int most_given_tries = 20; // to one person for one exam
+
+// The bad ones first, the others as they were added. Judged by the newest 1,000 sittings, and for each question
+// only by those that began after its last change.
+std::vector<judged_question> judged_questions(db::transaction& tx, const base::uuid& exam_id);
+
+struct exam_totals
+{
+    int takers = 0;
+    int passed = 0;
+};
+BOOST_DESCRIBE_STRUCT(exam_totals, (), (takers, passed))
+exam_totals totals_of_exam(db::transaction& tx, const base::uuid& exam_id);
+
+struct taker_result
+{
+    base::uuid user_id{};
+    std::string name{};                 // may be empty
+    std::optional<std::string> email{}; // nothing: the account has none
+    int sittings = 0;
+    std::optional<int> best_percent{}; // nothing: the only sitting is open
+    bool is_passed = false;
+    bool is_sitting = false;
+    int tries_left = 0;
+    base::time_point last_started_at{};
+};
+// Its columns, and members of the API's answer.
+BOOST_DESCRIBE_STRUCT(taker_result, (),
+    (user_id, name, email, sittings, best_percent, is_passed, is_sitting, tries_left, last_started_at))
+
+// The latest first. `search` is a part of a name or an e-mail; empty: everybody.
+std::vector<taker_result> exam_takers(
+    db::transaction& tx, const base::uuid& exam_id, const std::string& search, int skip, int limit);
+
+// Gives a taker one more try, ends the pause, and tells them. Returns the tries that are left. One transaction
+// with the notice and the audit row. Throws `refused`: not_found for somebody who has not sat the exam,
+// limit_reached.
+int give_try(db::transaction& tx, const site::actor& by, const exam& e, const base::uuid& user_id);
+
+// Two accounts were merged: their given tries add up. The account has ended.
+void join_given_tries(db::transaction& tx, const base::uuid& from, const base::uuid& to);
+void forget_given_tries(db::transaction& tx, const base::uuid& user_id);
+
+} // namespace coursegate::rewards

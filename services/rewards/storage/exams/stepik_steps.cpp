@@ -1,0 +1,77 @@
+#include "storage/exams/stepik_steps.hpp"
+
+#include "storage/exams/authoring.hpp"
+#include "storage/exams/exams.hpp"
+#include "storage/exams/step_draft.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/events/questions_wanted.hpp"
+#include "coursegate/outbox/outbox.hpp"
+#include "coursegate/site/audit.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::rewards {
+
+BOOST_DESCRIBE_STRUCT(step_place, (), (lesson_id, lesson_title, position))
+BOOST_DESCRIBE_STRUCT(step_offer, (), (state, read_at))
+
+namespace {
+
+constexpr db::statement select_step_request{"rewards.step_request", R"(
+    select coalesce(r.outcome, case when q.asked_at > now() - interval '2 minutes' then 'waiting' else 'failed' end)
+      as state, r.read_at
+    from rewards.step_requests q left join learning.v_step_readings r using (course_id, request_id)
+    where q.course_id = $1)"};
+
+constexpr db::statement select_step_sources{"rewards.step_sources", R"(
+    select step_id, block, lesson_id, lesson_title, position from learning.v_step_sources where course_id = $1
+    order by module_position, lesson_position, position)"};
+
+constexpr db::statement upsert_step_request{"rewards.ask_for_steps", R"(
+    insert into rewards.step_requests as q (course_id, request_id) values ($1, $2)
+    on conflict (course_id) do update set request_id = $2, asked_at = now()
+    where q.asked_at <= now() - interval '2 minutes' or q.asked_at <= now() - interval '5 seconds'
+      and exists (select from learning.v_step_readings r where r.course_id = $1 and r.request_id = q.request_id))"};
+
+step_offer steps_as_read(db::transaction& tx, std::int64_t course_id)
+{
+    auto out = db::read_first<step_offer>(tx.exec(select_step_request, course_id)).value_or(step_offer());
+    if (out.state == "read")
+        for (const auto& row : tx.exec(select_step_sources, course_id)) {
+            out.drafts.push_back(
+                draft_of_step(db::get<std::int64_t>(row, "step_id"), db::get<std::string>(row, "block")));
+            out.places.push_back(db::read<step_place>(row));
+        }
+    return out;
+}
+
+} // namespace
+
+step_offer offer_of_steps(db::transaction& tx, const exam& e)
+{
+    auto out = steps_as_read(tx, e.course_id);
+    compare_with_exam(out.drafts, questions_of(tx, e.exam_id));
+    return out;
+}
+
+void ask_for_steps(db::transaction& tx, const site::actor& by, const exam& e)
+{
+    events::questions_wanted wanted;
+    wanted.course_id = e.course_id;
+    wanted.request_id = base::new_uuid();
+    if (tx.exec(upsert_step_request, e.course_id, wanted.request_id).affected_rows() == 0)
+        return;
+    outbox::add(tx, "rewards", wanted, site::cause_of(by));
+    audit_exam(tx, by, "exam.ask_stepik", e, nullptr, nlohmann::json::object());
+}
+
+int take_steps(db::transaction& tx, const site::actor& by, const exam& e,
+    const std::optional<std::set<std::int64_t>>& step_ids)
+{
+    auto drafts = steps_as_read(tx, e.course_id).drafts;
+    std::erase_if(drafts, [&](const draft& d) { return step_ids && !step_ids->contains(*d.read.step_id); });
+    return add_drafts(tx, by, e, drafts);
+}
+
+} // namespace coursegate::rewards

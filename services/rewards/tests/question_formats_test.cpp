@@ -1,0 +1,145 @@
+#include "domain/exams/pasted.hpp"
+#include "domain/exams/question_verdict.hpp"
+#include "storage/exams/step_draft.hpp"
+
+#include <catch2/catch.hpp>
+
+using namespace coursegate;
+using namespace coursegate::rewards;
+
+namespace {
+
+// "one Why? =right ~wrong", or the line and the beginning of the reason.
+std::string in_short(const draft& d)
+{
+    if (!d.wrong.empty())
+        return std::to_string(d.line) + "! " + d.wrong.text.substr(0, 20); // bytes
+    auto out = std::string(to_string(d.read.kind)) + " " + d.read.text;
+    for (const auto& o : d.read.options)
+        out += (o.is_right ? " =" : " ~") + o.text + (o.tolerance.empty() ? "" : "±" + o.tolerance);
+    return out;
+}
+
+std::string in_short(std::string_view text)
+{
+    const auto found = read_pasted(text);
+    if (!found.value)
+        return found.wrong.text;
+    auto out = found.value->format;
+    for (const auto& d : found.value->drafts)
+        out += " | " + in_short(d);
+    return out;
+}
+
+using examples = std::initializer_list<std::pair<const char*, const char*>>;
+
+} // namespace
+
+TEST_CASE("pasted questions are read in whatever format they have")
+{
+    for (const auto& [text, expected] :
+        examples{
+            // GIFT
+            {"// c\r\n$CATEGORY: a/b\r\n\r\n::n::Q?{=a#yes ~b#no ####all}\r\n\r\nR{T}\n\nS{FALSE#no}",
+                "gift | one Q? =a ~b | one R =True ~False | one S ~True =False"},
+            {"Q {\n~%50%a\n\n~%50%b\n~%-100%c\n}\n\nR{=a ~%50%b}", "gift | several Q =a =b ~c | one R =a ~b"},
+            {R"(a \= \{1\}\: {=x\~ ~\#y} b\nc)", "gift | one a = {1}: _____ b\nc =x~ ~#y"},
+            {"[html]<p>a&lt;b</p>{=<b>x</b> ~y}\n\n[markdown]Q{=two =2 =%50%too}",
+                "gift | one a<b =x ~y | text Q =two =2"},
+            {"P{#3.14:0.01}\n\nQ{#1..2}\n\nR{#\n=1822:0\n=%50%1822:2}",
+                "gift | number P =3.14±0.01 | number Q =1.5±0.5 | number R =1822"},
+            {"E{}\n\nM{=a -> 1 =b -> 2}\n\nD\n\nU{=a ~b\n\nN{~a ~b}\n\nA{T}\nB{F}\n\nX{#y}",
+                "gift | 1! This is an essay. Ex | 3! Exams have no questi | 5! The answers in curly"
+                " | 7! The closing brace is | 9! No option is marked  | 11! There is more than o"
+                " | 14! “{answer}” is no"},
+            // Lines
+            {"Q?\nA. x\nB. y\nANSWER: B\nR?\nA) x\nB) y\nANSWER: A", "lines | one Q? ~x =y | one R? =x ~y"},
+            {"Тест\n\n1.\tЧто?\nа)\tраз\nб)\tдва\nв)\tтри\nОтвет: Б\n\nВопрос 2: Кто?\nА) я\nБ) ты\nВ) он\n"
+             "Правильные ответы — А и В\nПояснение: так\nи так",
+                "lines | 1! Neither options such | one Что? ~раз =два ~три | several Кто? =я ~ты =он"},
+            {"1) Q\n*a) x\nb) y\n2) R\na) C++\nb) z +\n3) S\na) x ✅\nb) y (верно)\n\nT\n+ 4\n- 5\n\nU\n* x\n* y\nAnswer: y",
+                "lines | one Q =x ~y | one R ~C++ =z | several S =x =y | one T =4 ~5 | one U ~x =y"},
+            {"1. Q\n1) 2\n2) 4\nAnswer: 2\n2. R\na) 3\nb) 1\nc) 5\nAnswer: 3\n3. S\na) char*\nb) int\nAnswer: b) int",
+                "lines | one Q ~2 =4 | one R =3 ~1 ~5 | one S ~char* =int"},
+            {"**1. Q**\n```c\nif (a) {\n\t- b;\n}\n```\na) max(a, b) + 1  b) 2\n**Answer:** a",
+                "lines | one Q\n\nif (a) {\n    - b;\n} =max(a, b) + 1 ~2"},
+            {"1. Q\n1. p\n2. q\na) only 1\nb) both\nAnswer: b", "lines | one Q\n1. p\n2. q ~only 1 =both"},
+            {"1. Q\nа) x\nб) y\n2. R\nа) x\nб) y\n\nОтветы:\n1-б, 2-а", "lines | one Q ~x =y | one R =x ~y"},
+            {"1. Pi?\nОтвет: 3,14 +- 0,01\n2. Who?\nВідповідь: Ann | Anna",
+                "lines | number Pi? =3,14±0,01 | text Who? =Ann =Anna"},
+            {"1. Q\na) x\nb) y\n\n2. R\na) x\nb) y\nc) z\nОтвет: В\n3. S\na) x\nb) x\nAnswer: a\n4. T\n+ x",
+                "lines | 1! No option is marked  | 5! The answer “{answe | 10! The option “{optio | 14! A question needs at "},
+            // Tables
+            {"Q?\tx\ty\tz\tБ\nR?\tx\ty\t\t1\nS?\tx\ty\tz\ta, c\nT?\t\t\t\t42",
+                "table | one Q? ~x =y ~z | one R? =x ~y | several S? =x ~y =z | number T? =42"},
+            {"№;Правильный ответ;Вопрос;Вариант 1;Вариант 2;Баллы\n1;да;\"Так;\nли?\";нет;Да;5\n2;x;Q;y;z;1",
+                "table | one Так;\nли? ~нет =Да | 4! The answer “{answe"},
+            {"Question,Correct,Wrong 1,Wrong 2\nQ,x,y,z", "table | one Q ~y ~z =x"},
+            {"1;Q;*x;y\n2;R;x;+y", "table | one Q =x ~y | one R ~x =y"},
+            {"Q;y;x;y\nR;b;x;y", "table | one Q ~x =y | one R ~x =y"},
+            {"Q\t3\t4\t5\t3\nR\t7\t8\t9\t9", "table | one Q =3 ~4 ~5 | one R ~7 ~8 =9"},
+            {"Q\t3\t4\t5\t3", "table | 1! The answer “{answe"},
+            {"Capital of France\tParis\n2 + 2\t4", "table | text Capital of France =Paris | number 2 + 2 =4"},
+            {" \n", "Paste the questions or choose a file first."},
+        })
+        CHECK(in_short(text) == expected);
+
+    CHECK(in_short(*text_of_upload("\xC2\xEE\xEF\xF0\xEE\xF1;\xCE\xF2\xE2\xE5\xF2\r\n\xCA\xF2\xEE?;\xEE\xED")
+                        .value) == "table | text Кто? =он");
+    CHECK_FALSE(text_of_upload("PK\x03\x04...").value);
+    CHECK(read_pasted("Question;A;B;Answer\nQ;x;y;a\n\"R, \"\"r\"\"\";x;y;d").value->rest() ==
+          "Question\tA\tB\tAnswer\n\"R, \"\"r\"\"\"\tx\ty\td\n");
+}
+
+TEST_CASE("a question is added once, and an exam has a limit")
+{
+    auto drafts = read_pasted("Q{=a ~b}\n\nQ{~b =a}\n\nQ{~a =b}\n\nQ{=a ~c}\n\nR{T}").value->drafts;
+    compare_with_exam(drafts, std::vector<question>(most_questions - 2));
+    std::string states;
+    for (const auto& d : drafts)
+        states += d.is_new() ? "new; " : d.is_known ? "known; " : in_short(d) + "; ";
+    CHECK(states == "new; known; 5! This question is the; new; 9! An exam has at most ; ");
+}
+
+TEST_CASE("a step of Stepik becomes a question, or says why not")
+{
+    for (const auto& [block, expected] :
+        examples{
+            {R"({"name":"choice","text":"<p>Q&nbsp;2<sup>n-1</sup>\n &#x44F;</p><pre><code>if a &lt; 1:\n    b</code></pre><ol><li>x</li></ol>",
+                  "source":{"options":[{"is_correct":true,"text":"<i>a</i>"},{"is_correct":true,"text":"b"},{"text":"c"}]}})",
+                "one Q 2^(n-1) я\nif a < 1:\n    b\n1. x =a ~c"},
+            {R"({"name":"choice","text":"Q","source":{"is_multiple_choice":true,"is_html_enabled":false,
+                  "options":[{"is_correct":true,"text":"<a>"},{"is_correct":true,"text":"b"}]}})",
+                "several Q =<a> =b"},
+            {R"({"name":"string","text":"Q","source":{"pattern":"a","code":"# def check():\n"}})",
+                "text Q =a"},
+            {R"({"name":"number","text":"Q","source":{"options":[{"answer":"1.5","max_error":0.1}]}})",
+                "number Q =1.5±0.1"},
+            {R"({"name":"choice","text":"Q","source":{"is_always_correct":true}})",
+                "0! This is a survey: ev"},
+            {R"({"name":"string","text":"Q","source":{"pattern":"a+","use_re":true}})",
+                "0! On Stepik a regular "},
+            {R"({"name":"string","text":"Q","source":{"pattern":"a","code":"def check(r): 1"}})",
+                "0! On Stepik a program "},
+            {R"({"name":"number","text":"Q<img alt=\">\" src=x>","source":{"options":[{"answer":"1"}]}})",
+                "0! This question has a "},
+            {R"({"name":"number","text":"Q","source":7})", "0! The right answer is "},
+            {"", "0! Stepik did not give "},
+        })
+        CHECK(in_short(draft_of_step(1, block)) == expected);
+}
+
+TEST_CASE("a question is judged only by enough answers")
+{
+    question q;
+    q.options = {{"a", true}, {"b", false}, {"c", false}};
+    const auto verdict = [&](question_results r) {
+        return to_string(judge_question(q, std::move(r)).verdict);
+    };
+    CHECK(verdict({9, 0, {}, {{"b", 9}}}) == "too_few");
+    CHECK(verdict({10, 4, {}, {{"a", 4}, {"b", 5}}}) == "wrong_answer_wins");
+    CHECK(verdict({10, 5, -0.5, {{"a", 5}, {"b", 5}}}) == "fine");
+    CHECK(verdict({20, 10, -0.5, {{"a", 10}}}) == "best_takers_fail");
+    CHECK(verdict({10, 0, {}, {{"b", 1}}}) == "nearly_nobody_right");
+    CHECK(verdict({10, 10, {}, {{"a", 10}}}) == "everybody_right");
+}

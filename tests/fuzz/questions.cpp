@@ -1,0 +1,38 @@
+#include "coursegate/site/input.hpp"
+
+#include "target.hpp"
+
+#include "domain/exams/html_text.hpp"
+#include "domain/exams/pasted.hpp"
+
+#include <algorithm>
+
+using namespace coursegate;
+using namespace coursegate::rewards;
+
+namespace {
+
+bool can_be_stored(const std::string& text)
+{
+    return site::is_utf8(text) && text.find('\0') == text.npos;
+}
+
+} // namespace
+
+// Exam questions as somebody uploads them, and the HTML of a step.
+void fuzz(std::string_view bytes)
+{
+    const auto text = text_of_upload(bytes).value.value_or("");
+    input::sentence ignored;
+    must(can_be_stored(text_of_html(text, ignored)), "HTML becomes text");
+    const auto found = read_pasted(text).value.value_or(pasted());
+    must(can_be_stored(found.rest()), "what stays in the field is text");
+    for (const auto& d : found.drafts) {
+        must(d.line > 0 && can_be_stored(d.read.text), "a question has a line and a text");
+        for (const auto& o : d.read.options)
+            must(can_be_stored(o.text) && can_be_stored(o.tolerance), "an option is text");
+        must(!d.wrong.empty() || std::any_of(d.read.options.begin(), d.read.options.end(),
+                                     [](const option& o) { return o.is_right; }),
+            "a question that is taken has a right answer");
+    }
+}
