@@ -8,7 +8,7 @@ import { walkForms, walkRefusals } from './dead_ends.mjs';
 import { signIn } from './sign_in.mjs';
 
 const [site, pictures, what] = process.argv.slice(2);
-const { email, code, course, lesson, student, other, redrive, routes, notices, letter, others, certificate } = JSON.parse(what);
+const { email, code, course, lesson, student, other, redrive, routes, notices, letter, others, rewards } = JSON.parse(what);
 await mkdir(pictures, { recursive: true });
 
 // What answers with something else than a page of its own.
@@ -19,15 +19,14 @@ const notPages = [
   /^\/free\//, // needs a ticked lesson; tests/e2e/course
   /^\/shop\/\{product\}\/pictures\//, // tests/e2e/shop
   /^\/(posters|covers|school)\//, // pictures and a stylesheet
-  /^\/certificates\/(signatures\/|.*\.pdf$)/, // files; tests/e2e/rewards
-  /^\/admin\/gifts\/stickers\//, // pictures; tests/e2e/rewards
+  /\/(signatures|stickers)\/|\.pdf$/, // files; tests/e2e/rewards
   /^\/app(\/|$)/, // inside Telegram; tests/e2e/mini_app
   /^\/login\/(google|telegram|stepik)/, // off without their settings; tests/e2e/identities
   /^\/(assets\/|openapi\.yaml|healthz|me$|profile\/data$|dashboard\/courses$)/,
 ];
 const filled = { '{course_id}': course, '{lesson_id}': lesson, '{id}': { lessons: lesson, students: student, letters: letter }, '{redrive_id}': redrive, '{provider}': 'transfer' };
-filled['{code}'] = certificate;
-filled['{id}'].rules = JSON.parse(what).giftRule;
+Object.assign(filled, { '{code}': rewards.code, '{question}': rewards.question });
+Object.assign(filled['{id}'], rewards.ids);
 const queries = {
   '/admin/trouble/failures': `course=${course}&for=itself&reason=`,
   '/admin/trouble/buyers': `course=${course}`,

@@ -13,12 +13,14 @@ import signal
 import subprocess
 import sys
 import time
+import uuid
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
 from build import build  # noqa: E402
 from care import Care  # noqa: E402
 from door import open_door  # noqa: E402
 from drill import Drill  # noqa: E402
+from exams import add_exam  # noqa: E402
 import losses  # noqa: E402
 from processes import Trouble, call, say, step, take_port  # noqa: E402
 from system import System  # noqa: E402
@@ -30,12 +32,14 @@ FOLDER = services.ROOT / ".local" / os.environ.get("DEMO_FOLDER", "demo")
 LOGS = FOLDER / "log"
 CTL = FOLDER / "ctl.json"  # what `deploy/demo ctl` has to know; there while the demo runs
 PEOPLE = {"author": "author@example.org", "student": "ann@example.org", "graduate": "maria@example.org"}  # as coursegate-ctl demo makes them
+GRADUATE_IN_TELEGRAM = 6_900_000_299
 
 WHERE = """
 It runs. Open in a browser:
   as the author      {door}/author     then see README, "Your first day as an author"
   as a student       {door}/student    Ann; in a private window you are both at once
-  as a graduate      {door}/graduate   Maria has finished the course, and has its certificate
+  as a graduate      {door}/graduate   Maria has finished the course: her certificate, an exam, her place
+                     {site}/admin/gifts   the author can thank her with a gift in Telegram
   as a buyer         {site}/shop          Ann buys the course at "YooKassa": its videos open at once
                      {site}/work          homework reviews; the author does them in {site}/admin/work
   letters            {letters}
@@ -105,6 +109,24 @@ def fill_shop(system, author, student):
         raise Trouble(f"the shop did not open: {why}") from None
 
 
+def add_rewards(system):
+    """Beside the certificate that `coursegate-ctl demo` has given Maria: a second one that waits for an exam, places, and a gift that waits
+    for the author."""
+    def api(method, path, body):
+        status, answer = call(method, system.place("url", "web-gateway") + path, body, system.secret("ADMIN_API_TOKEN"))
+        if status not in (200, 201):
+            raise Trouble(f"the rewards were not set up: {method} {path} answered {status} {answer}")
+        return answer
+
+    exam, _ = add_exam(api, losses.COURSE)
+    api("PUT", f"/v1/certificate-designs/{uuid.uuid4()}", {
+        "courses": [losses.COURSE], "exam_id": exam, "language": "en", "title": "Python Basics, with the exam", "signer": "Vera Ivanova",
+        "signer_role": "Author of the course", "is_on": True})
+    api("PUT", f"/v1/places/{losses.COURSE}", {"is_on": True})
+    system.control("PUT", "telegram/balance", {"stars": 210})
+    system.control("POST", "telegram/send", {"user": GRADUATE_IN_TELEGRAM, "text": "/start"})  # a bot gives only to whom it has met
+
+
 def show_ways_in(system):
     site, sandbox, token = system.place("url", "web-gateway"), system.place("url", "sandbox"), system.secret("ADMIN_API_TOKEN")
     port = take_port(8070)
@@ -114,6 +136,8 @@ def show_ways_in(system):
 
     with step("opening the sample shop"):
         fill_shop(system, make_link(PEOPLE["author"]), make_link(PEOPLE["student"]))
+    with step("adding an exam, places and Stars for gifts"):
+        add_rewards(system)
     open_door(port, PEOPLE, make_link)
     with open(os.open(CTL, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "w", encoding="ascii") as file:
         json.dump({"pid": os.getpid(), "program": str(system.ctl_program), "environment": system.ctl_settings()}, file)

@@ -1,0 +1,20 @@
+"""A small exam for the sample course, made through the API."""
+
+QUESTIONS = """What does len("cat") return? {#3}
+
+Which keyword defines a function? {=def ~func ~function ~fn}
+
+Which of these types can be changed in place? {~%50%list ~%50%dict ~%-100%tuple ~%-100%str}
+
+Which built-in function writes text to the screen? {=print =print()}
+
+What does 7 // 2 give? {=3 ~3.5 ~4 ~1}
+"""
+
+
+def add_exam(api, course):
+    """`api(method, path, body)` returns the answer's JSON. Returns the ids of the exam and of its first question."""
+    exam = api("POST", "/v1/exams", {"course_id": course, "title": "Python Basics: final exam", "minutes": 10, "pass_percent": 60,
+                                     "pause_minutes": 0})["exam_id"]
+    added = api("POST", f"/v1/exams/{exam}/imports", {"text": QUESTIONS})
+    return exam, added["questions"][0]["question_id"]
