@@ -1,6 +1,7 @@
 // The form of a design beside its paper. The form says how many certificates a change gives before it is saved.
 #include "handlers/certificates/paper_view.hpp"
 #include "handlers/certificates/staff.hpp"
+#include "handlers/sales/sale_box.hpp"
 #include "handlers/staff_tabs.hpp"
 #include "storage/certificates/candidates.hpp"
 #include "storage/certificates/design_changes.hpp"
@@ -35,13 +36,15 @@ struct typed_design
     std::string title, text, language, signer, signer_role, exam_id;
     std::string tells;   // "on": whoever has finished already is told
     std::string counted; // how many certificates the page has announced
+    std::string is_sold; // "on"
     std::vector<std::int64_t> courses;
 };
-BOOST_DESCRIBE_STRUCT(typed_design, (), (title, text, language, signer, signer_role, exam_id, tells, counted))
+BOOST_DESCRIBE_STRUCT(
+    typed_design, (), (title, text, language, signer, signer_role, exam_id, tells, counted, is_sold))
 
 typed_design read_typed_design(site::form& f)
 {
-    auto out = site::read_fields<typed_design>(f, {"exam_id", "tells", "counted"});
+    auto out = site::read_fields<typed_design>(f, {"exam_id", "tells", "counted", "is_sold"});
     for (const auto& id : f.ticked("courses-"))
         out.courses.push_back(site::checked_stepik_id(id, "courses"));
     f.finish();
@@ -74,7 +77,8 @@ typed_design design_typed_again(db::transaction& tx, const context& d, const des
 {
     return {saved.title == default_title(tx, saved) ? "" : saved.title,
         saved.text == default_text(d.pages.words(), saved) ? "" : saved.text, saved.language, saved.signer,
-        saved.signer_role, saved.exam_id ? base::to_string(*saved.exam_id) : "", "", "", saved.courses};
+        saved.signer_role, saved.exam_id ? base::to_string(*saved.exam_id) : "", "", "",
+        saved.is_sold ? "on" : "", saved.courses};
 }
 
 design understood_design(
@@ -89,6 +93,7 @@ design understood_design(
     out.text = typed.text;
     out.signer = typed.signer;
     out.signer_role = typed.signer_role;
+    out.is_sold = typed.is_sold == "on";
     out.tells_earlier = typed.tells == "on";
     return checked_design(tx, d.pages.words(), site::rights_of(who), std::move(out));
 }
@@ -132,6 +137,7 @@ struct design_view
     std::vector<site::course_title> courses;
     std::vector<exam> exams;
     std::vector<design> others;
+    item_offer offer;
     bool is_unused = false;
 };
 
@@ -148,6 +154,7 @@ design_view read_design_view(db::transaction& tx, const context& d, const visito
     out.courses = site::course_titles(tx, may.changed_courses());
     out.exams = exams_of(tx, may.changed_courses());
     out.others = designs_seen_by(tx, may);
+    out.offer = offer_of(tx, id);
     out.is_unused = out.saved && is_unused_design(tx, id);
     if (!sent)
         out.preview = preview_of_design(tx, d, who, *out.saved);
@@ -225,6 +232,9 @@ http::response draw_design(const context& d, const visitor& who, const base::uui
         {"is_saved", view.saved.has_value()}, {"is_on", view.saved && view.saved->is_on},
         {"has_signature", view.saved && view.saved->signature}, {"is_unused", view.is_unused},
         {"asks_again", asks_again}, {"counted", view.typed.counted}});
+    data["may_sell"] = site::rights_of(who, site::right::sales).changes_any();
+    if (view.saved)
+        data["sale"] = sale_box(view.offer, who, view.saved->courses.front(), true);
     if (const auto& p = view.preview)
         data.update({{"paper", paper_data(d.pages.words(), p->sample, d.site_url)},
             {"forecast", forecast_data(words, view)}, {"counted", std::to_string(p->would.at_once)},

@@ -3,6 +3,7 @@
 #include "handlers/certificates/paper_view.hpp"
 #include "storage/certificates/certificates.hpp"
 #include "storage/certificates/holdings.hpp"
+#include "storage/sales/offers.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/days.hpp"
@@ -12,6 +13,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <map>
 
 namespace coursegate::rewards {
 namespace {
@@ -53,7 +55,14 @@ nlohmann::json steps_to(const prospect& p, const site::page_words& words)
 async::task<http::response> show_own_certificates(
     const context& d, http::request& request, const visitor& who, const refused_name& wrong)
 {
-    auto read = [&](db::transaction& tx) { return own_certificates_of(tx, who.user_id); };
+    std::map<std::string, std::string> shop_paths; // by the codes of refunded certificates
+    auto read = [&](db::transaction& tx) {
+        auto out = own_certificates_of(tx, who.user_id);
+        for (const auto& c : out.held)
+            if (c.is_refunded())
+                shop_paths[c.code] = offer_of(tx, c.design_id).shop_path();
+        return out;
+    };
     const auto found = co_await d.db.snapshot(read);
     const site::page_words words(d.pages, who);
     nlohmann::json data{{"is_empty", found.held.empty() && found.prospects.empty()}};
@@ -62,6 +71,8 @@ async::task<http::response> show_own_certificates(
         one["paper_title"] = c.newest->title;
         if (!c.withdrawn_at)
             one["paper"] = paper_data(d.pages.words(), *c.newest, d.site_url);
+        one["shop_path"] = shop_paths[c.code];
+        one["order_id"] = c.order_id ? base::to_string(*c.order_id) : "";
         one["is_second"] = data.contains("held");
         data["held"].push_back(std::move(one));
     }

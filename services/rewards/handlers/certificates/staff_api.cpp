@@ -63,6 +63,7 @@ async::task<http::response> put_design_route(const context& d, http::request& re
     sent.signer_role = body.optional_text("signer_role").value_or("");
     sent.tells_earlier = body.optional_flag("tells_earlier").value_or(false);
     const auto is_on = body.optional_flag("is_on");
+    const auto is_sold = body.optional_flag("is_sold");
     const bool is_dry = body.optional_flag("dry_run").value_or(false);
     body.finish();
     const auto by = who.acting(request);
@@ -71,7 +72,7 @@ async::task<http::response> put_design_route(const context& d, http::request& re
         const auto saved = find_own_design(tx, may, sent.design_id).value_or(design());
         auto wanted = checked_design(tx, d.pages.words(), may, sent);
         wanted.is_on = is_on.value_or(saved.is_on);
-        wanted.is_sold = saved.is_sold;
+        wanted.is_sold = is_sold.value_or(saved.is_sold);
         wanted.signature = saved.signature;
         wanted.since = saved.since;
         if (!is_dry)

@@ -120,6 +120,17 @@ void must_own_to_move(
             texts::say("This certificate is in use. Only the author of all its courses can change them."));
 }
 
+void must_sell_all(const site::visitor& who, const std::vector<std::int64_t>& courses)
+{
+    const auto may = site::rights_of(who, site::right::sales);
+    if (!std::ranges::all_of(courses, [&](auto id) { return may.changes(id); }))
+        throw site::invalid("is_sold",
+            input::sentence{
+                std::string(texts::say(
+                    "Only those who run the sales of all its courses decide whether a certificate costs money.")),
+                {}});
+}
+
 } // namespace
 
 nlohmann::json design_json(const design& d)
@@ -210,6 +221,8 @@ design save_design(db::transaction& tx, const site::actor& by, const site::visit
     const auto saved = find_own_design(tx, site::rights_of(who), id);
     if (saved)
         must_own_to_move(tx, who, *saved, wanted);
+    if (wanted.is_sold != (saved && saved->is_sold))
+        must_sell_all(who, wanted.courses);
     if ((!saved || saved->courses != wanted.courses) &&
         !tx.exec(select_full_course, id, wanted.courses, most_designs_of_course).empty())
         throw site::limit_reached("courses",
