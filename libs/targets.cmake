@@ -35,6 +35,11 @@ function(coursegate_use_precompiled target)
   if(TARGET coursegate_precompiled${ARGN})
     target_precompile_headers(${target} REUSE_FROM coursegate_precompiled${ARGN})
     target_link_libraries(${target} PRIVATE coursegate_precompiled)
+    # Before all archives: else the linker may take an instantiation from a member of Boost's, with all that this member defines.
+    get_target_property(type ${target} TYPE)
+    if(type STREQUAL EXECUTABLE)
+      target_sources(${target} PRIVATE $<TARGET_OBJECTS:coursegate_precompiled>)
+    endif()
   endif()
 endfunction()
 
