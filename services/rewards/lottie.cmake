@@ -1,5 +1,6 @@
 # lottie_light.js, the player that makes gifts move, from npm's lottie-web (Debian has none). Sets `lottie_player` to
-# the file. Without npm or its registry the build goes on, and gifts keep their still pictures.
+# the file. Without the registry the build goes on, and gifts keep their still pictures.
+set(NPM_REGISTRY https://registry.npmjs.org CACHE STRING "Where the build fetches lottie-web")
 set(lottie_version 5.13.0)
 set(lottie_sha256 00f306a9b5669abf9622c418b549681d1b858e0b7fa7ea6adc0772ca57c3fd4f)
 set(lottie_folder ${CMAKE_CURRENT_BINARY_DIR}/lottie-${lottie_version})
@@ -7,11 +8,10 @@ set(lottie_player ${lottie_folder}/lottie_light.js)
 set(lottie_archive ${lottie_folder}/lottie-web-${lottie_version}.tgz)
 
 if(NOT EXISTS ${lottie_player})
-  file(MAKE_DIRECTORY ${lottie_folder})
-  execute_process(COMMAND npm pack --silent --ignore-scripts lottie-web@${lottie_version}
-    WORKING_DIRECTORY ${lottie_folder} TIMEOUT 60 OUTPUT_QUIET RESULT_VARIABLE lottie_failure)
-  if(lottie_failure)
-    message(WARNING "npm could not fetch lottie-web (${lottie_failure}): gifts will not move.")
+  file(DOWNLOAD ${NPM_REGISTRY}/lottie-web/-/lottie-web-${lottie_version}.tgz ${lottie_archive}
+    TIMEOUT 60 TLS_VERIFY ON STATUS lottie_status)
+  if(NOT lottie_status MATCHES "^0;")
+    message(WARNING "lottie-web could not be fetched from ${NPM_REGISTRY} (${lottie_status}): gifts will not move.")
     set(lottie_player "")
     return()
   endif()
