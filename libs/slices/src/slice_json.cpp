@@ -326,7 +326,8 @@ slice read_slice(const std::string& file, const std::string& folder, std::string
     const members m(file, "", json);
     m.are_among({"service", "schemas", "reads", "append_only", "publishes", "works", "queues", "routes",
         "navigation", "scopes", "entitles", "reserves", "goods", "personal_data", "faults", "fault_kinds",
-        "boxes", "redrives", "speaks_for", "calls", "audits", "today", "today_lines"});
+        "boxes", "redrives", "speaks_for", "calls", "audits", "today", "today_lines", "goods_terms",
+        "goods_standings", "used_goods"});
     slice out;
     out.service = m.text("service", service_form);
     if (out.service != folder)
