@@ -36,6 +36,7 @@ constexpr db::statement insert_purchase{"gifts.add_purchase", R"(
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12) on conflict do nothing returning purchase_id)"};
 
 // Telegram may still pay for a call that counted as not done. Another try can't help a receiver who takes no gifts.
+// The transaction of a call that is done may show another price than the list did.
 constexpr db::statement update_outcomes{"gifts.note_outcomes", R"(
     update rewards.purchases p set state = c.state, stars = c.stars, detail = c.detail,
         reason = case when c.state <> 'done' then nullif(c.reason, '') end,
@@ -43,8 +44,9 @@ constexpr db::statement update_outcomes{"gifts.note_outcomes", R"(
         holds_occasion = p.holds_occasion
             and (c.state in ('done', 'unknown') or c.reason in ('receiver_declines', 'not_in_their_country'))
     from telegram.v_gift_calls c, rewards.purchases old
-    where p.bot = $1 and p.state in ('asked', 'unknown', 'not_done') and c.purchase_id = p.purchase_id
-        and old.purchase_id = p.purchase_id and c.state not in ('waiting', 'asked', p.state)
+    where p.bot = $1 and c.purchase_id = p.purchase_id and old.purchase_id = p.purchase_id
+        and (p.state in ('asked', 'unknown', 'not_done') or p.state = 'done' and p.answered_at > now() - interval '25 hours')
+        and c.state not in ('waiting', 'asked') and (c.state, c.stars) <> (p.state, p.stars)
     returning p.rule_id, p.state, p.reason, old.state = 'asked' as was_asked)"};
 
 std::optional<base::uuid> add_purchase(db::transaction& tx, const bot& b, const rule& r, const occasion& o,
