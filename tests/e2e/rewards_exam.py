@@ -5,7 +5,7 @@ import json
 import time
 import urllib.parse
 
-from exams import add_exam
+from exam_rows import add_exam
 from world import BOT_TOKEN, Failed, eventually
 
 QUESTIONS = [("one", "Что напечатает программа?\n\nfor n in range(2):\n    print(n, end='')", ["01"], ["12", "012"]),

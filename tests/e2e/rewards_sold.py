@@ -2,7 +2,7 @@
 certificate by card, and the certificate with Stars in the Mini App. Refunds take an unused try away and withdraw the certificate."""
 import re
 
-from exams import add_exam
+from exam_rows import add_exam
 from phone import OFFSET, link_account
 from world import BOT_TOKEN, COURSE, Failed, eventually
 from shop import SHOP, TERMS  # after world, which makes it importable
