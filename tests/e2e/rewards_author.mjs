@@ -61,6 +61,7 @@ try {
 
   await page.getByLabel('Название').press('Enter');
   await page.getByText('Сохранён, но выключен').waitFor();
+  await page.getByText('Изменения сохранены').waitFor();
   await page.getByText('Изображение подписи').click();
   await page.locator('#picture').setInputFiles(await drawSignature(page));
   await page.getByRole('button', { name: 'Загрузить подпись' }).click();
@@ -71,6 +72,7 @@ try {
   assert.match(printed, /Python с нуля/);
   assert.match(printed, /Образец, недействителен/);
 
+  assert.equal(await page.getByText('Изменения сохранены').isVisible(), false);
   const announced = (await page.getByText(/^После включения сразу/).textContent()).match(/\d+/)[0];
   await page.getByLabel('Уведомить и тех').check();
   if (docs) await page.screenshot({ path: `${docs}/design-desk.png` });

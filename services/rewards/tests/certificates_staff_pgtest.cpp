@@ -25,6 +25,7 @@ struct staffed_school : school
     {
         typed.insert({{"title", ""}, {"text", ""}, {"language", "en"}, {"signer", "Clara"},
             {"signer_role", ""}, {"courses-5", "on"}});
+        std::erase_if(typed, [](const auto& field) { return field.second == "unticked"; });
         return gateway.post(who, page, testkit::played_gateway::fields(typed.begin(), typed.end()));
     }
     // Checks the status, and that the description promises the answer.
@@ -67,7 +68,7 @@ TEST_CASE("a design says how many certificates it gives, and never gives more th
     CHECK_THAT(
         s.send_design(s.clara, {{"what", "preview"}, {"language", "ru"}}).text, Contains("окончил(а) курс"));
     CHECK(s.send_design(s.clara, {{"title", std::string(201, 'x')}}).status == 422);
-    CHECK(s.send_design(s.clara, {{"courses-5", ""}}).status == 422);
+    CHECK(s.send_design(s.clara, {{"courses-5", "unticked"}}).status == 422);
     CHECK(s.number("select count(*) from rewards.designs") == 0);
 
     // Nobody has finished both courses. Dropping one is a change that gives certificates.
@@ -129,6 +130,7 @@ TEST_CASE("the staff find, correct and withdraw the certificates of their own co
     CHECK_THAT(list("?q=timer"), Contains("Old Timer") && !Contains("Anna Geheim"));
     CHECK_THAT(list("?student=" + base::to_string(anna.user_id)), Contains(page) && !Contains("Old Timer"));
     CHECK_THAT(list("/csv"), Contains("Anna Geheim," + anna.email + ",Course 5,issued"));
+    CHECK(s.number("select count(*) from rewards.outbox o where o::text like '%certificate.download%'") == 1);
     CHECK(s.number("select count(*) from rewards.v_today where kind = 'certificate_without_name'") == 1);
     const auto first = s.ask(s.clara, "GET", "/v1/certificates?limit=2", 200);
     const auto cursor = base::percent_encode(first["next_cursor"].get<std::string>());

@@ -19,6 +19,8 @@
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_words.hpp"
 #include "coursegate/site/reading.hpp"
+#include "coursegate/site/role.hpp"
+#include "coursegate/site/school.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -239,7 +241,9 @@ http::response draw_design(const context& d, const visitor& who, const base::uui
         data.update({{"paper", paper_data(d.pages.words(), p->sample, d.site_url)},
             {"forecast", forecast_data(words, view)}, {"counted", std::to_string(p->would.at_once)},
             {"sample", design_path(id) + "/sample.pdf" + query_of_design(view.typed)},
-            {"default_title", p->default_title}, {"default_text", default_text(d.pages.words(), p->wanted)}});
+            {"lacks_school", p->sample.school == site::name_of_school()},
+            {"is_admin", who.has_role(site::role::admin)}, {"default_title", p->default_title},
+            {"default_text", default_text(d.pages.words(), p->wanted)}});
     auto part = d.pages.draw("design", data, site::reader_of(who));
     part.is_wide = true;
     part.scripts = {d.pages.asset("design.js")};
@@ -330,7 +334,7 @@ async::task<http::response> save_design_form(const context& d, http::request& re
     const auto error = co_await site::fault_in(d.pages, who, d.db.transact(body));
     if (!is_saved)
         co_return co_await show_design(d, who, id, typed, error, error.empty() && what != "preview");
-    co_return http::response::redirect(design_path(id));
+    co_return http::response::redirect(design_path(id) + (what == "on" ? "" : "#saved"));
 }
 
 async::task<http::response> design_sample(const context& d, http::request& request, const visitor& who)

@@ -7,6 +7,7 @@
 #include "storage/certificates/holders.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/site/audit.hpp"
 #include "coursegate/site/csv_answer.hpp"
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/list_answer.hpp"
@@ -19,6 +20,7 @@
 #include <algorithm>
 #include <chrono>
 #include <memory>
+#include <set>
 
 namespace coursegate::rewards {
 namespace {
@@ -109,7 +111,8 @@ nlohmann::json holder_overview(
         const bool may_change =
             std::ranges::all_of(one.courses, [&](auto id) { return of_course.changes(id); });
         out["designs"].push_back({{"design_title", one.title}, {"is_on", one.is_on},
-            {"path", may_change ? design_path(one.design_id) : ""}, {"issued", words.number(n.issued)}});
+            {"path", may_change ? design_path(one.design_id) : ""}, {"issued", words.number(n.issued)},
+            {"design_id", base::to_string(one.design_id)}});
         sum = {{}, sum.issued + n.issued, sum.earned + n.earned, sum.withdrawn + n.withdrawn,
             sum.recent + n.recent};
     }
@@ -191,6 +194,16 @@ async::task<http::response> holders_csv(const context& d, http::request& request
     auto may = site::rights_of(who);
     const auto of_students = site::rights_of(who, site::right::students);
     std::erase_if(may.own, [&](auto id) { return !of_students.sees(id); });
+    const auto by = who.acting(request);
+    auto note = [&](db::transaction& tx) {
+        std::set<std::int64_t> courses;
+        for (const auto& one : designs_seen_by(tx, may))
+            courses.insert(one.courses.begin(), one.courses.end());
+        for (const auto id : courses)
+            site::write_audit(tx, "rewards", by, "certificate.download", "course/" + std::to_string(id),
+                nullptr, {{"table", "certificates"}});
+    };
+    co_await d.db.transact(note); // before the first byte, so that no download goes unrecorded
     const site::csv_writer csv(who.language);
     const auto head = csv.row({"name", "email", "title", "state", "missing", "earned_at", "issued_at",
         "withdrawn_at", "withdrawn_reason", "url"});

@@ -18,10 +18,12 @@ async function redraw() {
     form.querySelector('#forecast').replaceChildren();
     return;
   }
+  const tells = form.elements.tells?.checked; // it may have been ticked since the request left
   for (const id of ['#preview', '#forecast']) {
     const [old, drawn] = [document.querySelector(id), page.querySelector(id)];
     if (!old.isEqualNode(drawn)) old.replaceChildren(...drawn.childNodes); // a screen reader hears only changes
   }
+  if (form.elements.tells) form.elements.tells.checked = Boolean(tells);
   for (const id of ['#title', '#text']) form.querySelector(id).placeholder = page.querySelector(id).placeholder;
 }
 

@@ -104,6 +104,7 @@ constexpr auto audit_words = std::to_array<std::pair<std::string_view, std::stri
     {"broadcast.send", say("A message to students was sent")},
     {"broadcast.automate", say("An automatic letter was changed")},
     {"broadcast.stop", say("A message to students was stopped")},
+    {"certificate.download", say("The list of certificates was downloaded")},
     {"design.create", say("A certificate was designed")},
     {"design.change", say("A certificate's design was changed")},
     {"design.delete", say("A certificate's design was deleted")},
