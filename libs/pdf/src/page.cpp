@@ -112,7 +112,9 @@ page::page(double width, double height, const std::string& title, const std::str
 {
     d_->surface.reset(cairo_pdf_surface_create_for_stream(keep_bytes, &d_->bytes, width, height));
     const std::unique_ptr<char, ends_with<g_free>> valid_title(g_utf8_make_valid(title.c_str(), -1));
-    const auto date = base::to_iso8601(made_at);
+    const auto exact = base::to_iso8601(made_at);
+    const auto date =
+        exact.substr(0, exact.find('.')) + "Z"; // Cairo garbles a date with fractions of a second
     cairo_pdf_surface_set_metadata(d_->surface.get(), CAIRO_PDF_METADATA_TITLE, valid_title.get());
     cairo_pdf_surface_set_metadata(d_->surface.get(), CAIRO_PDF_METADATA_CREATE_DATE, date.c_str());
     d_->on.reset(cairo_create(d_->surface.get()));
@@ -139,11 +141,13 @@ double page::write(const box& into, const std::string& text, const lettering& ho
         pango_layout_set_attributes(layout, all.get());
     }
     const std::unique_ptr<char, ends_with<g_free>> valid(g_utf8_make_valid(text.c_str(), -1));
+    const bool has_height = into.height > 0;
+    if (has_height) // Pango gives each paragraph a line, whatever the height
+        g_strdelimit(valid.get(), "\r\n", ' ');
     pango_layout_set_text(layout, valid.get(), -1);
     if (pango_layout_get_unknown_glyphs_count(layout) > 0)
         pango_layout_set_text(layout, drawable_part(valid.get(), d_->context.get(), font.get()).c_str(), -1);
 
-    const bool has_height = into.height > 0;
     if (has_height)
         shrink_to(into.height, layout, font.get());
     if (has_height ? height_of(layout) > into.height : pango_layout_get_line_count(layout) > how.lines) {
@@ -180,6 +184,8 @@ void page::outline(const std::vector<ellipse>& all, const box& within, colour in
     auto* on = d_->on.get();
     cairo_save(on);
     clip_to(on, within);
+    cairo_set_tolerance(
+        on, 100); // only for Cairo's estimate of the bounds: the file gets the curves themselves
     for (const auto& e : all) {
         cairo_save(on);
         cairo_translate(on, e.centre.x, e.centre.y);
@@ -201,14 +207,17 @@ void page::outline(const std::vector<ellipse>& all, const box& within, colour in
 
 void page::squares(const box& into, const std::vector<bool>& is_black, int side)
 {
-    const surface_ptr image(cairo_image_surface_create(CAIRO_FORMAT_RGB24, side, side));
-    auto* pixel = cairo_image_surface_get_data(image.get());
-    if (pixel == nullptr || std::ssize(is_black) != std::ptrdiff_t{side} * side)
+    constexpr std::size_t scale = 4; // pixels to a square's side: viewers blur a picture of single pixels
+    constexpr std::size_t square_bytes = scale * 4;
+    const auto pixels = side * static_cast<int>(scale);
+    const surface_ptr image(cairo_image_surface_create(CAIRO_FORMAT_RGB24, pixels, pixels));
+    auto* to = cairo_image_surface_get_data(image.get());
+    const auto count = static_cast<std::size_t>(side);
+    if (to == nullptr || is_black.size() != count * count)
         throw std::runtime_error("the squares of a page make no picture");
-    for (const bool black : is_black) { // rows of four-byte pixels have no padding
-        std::memset(pixel, black ? 0 : 0xff, 4);
-        pixel += 4;
-    }
+    for (std::size_t y = 0; y < count * scale; ++y) // rows of four-byte pixels have no padding
+        for (std::size_t x = 0; x < count; ++x, to += square_bytes)
+            std::memset(to, is_black[y / scale * count + x] ? 0 : 0xff, square_bytes);
     cairo_surface_mark_dirty(image.get());
     stretch_over(d_->on.get(), into, image.get(), CAIRO_FILTER_NEAREST);
 }

@@ -59,9 +59,9 @@ public:
     page(const page&) = delete;
     page& operator=(const page&) = delete;
 
-    // Writes UTF-8 from the top of the box, and returns the text's height. In a box with a height the letters
-    // shrink until the text fits, down to 5 points. A text that is still too long ends with "…". A character
-    // that no installed font has is left out.
+    // Writes UTF-8 from the top of the box, and returns the text's height. In a box with a height, line breaks
+    // are blanks, and the letters shrink until the text fits, down to 5 points. A text that is still too long
+    // ends with "…". A character that no installed font has is left out.
     double write(const box& into, const std::string& text, const lettering& how);
 
     void fill(const box& b, colour ink);
