@@ -93,8 +93,8 @@ TEST_CASE_METHOD(school, "a student reads what is still missing, and the one but
     CHECK_THAT(gateway.get(clara, "/certificates").text, Contains("no certificates"));
     finish(anna);
     pass(anna, 61);
-    CHECK_THAT(list(),
-        Contains("1 of 3") && Contains("#course-6") && !Contains("#course-5") && !Contains("/exams/"));
+    CHECK_THAT(list(), Contains("1 of 3") && !Contains("plain") && Contains("#course-6") &&
+                           !Contains("#course-5") && !Contains("/exams/"));
     CHECK(by_api()["prospects"][0]["missing"].dump() == R"(["lessons","exam","purchase","name"])");
     CHECK(in_navigation() == 0);
     finish(anna, 6);

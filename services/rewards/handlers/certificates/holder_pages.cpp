@@ -79,11 +79,12 @@ async::task<http::response> show_own_certificates(
     for (const auto& p : found.prospects) {
         const bool is_refused = !wrong.error.empty() && p.code == request.path_parameters["code"];
         const bool asks_name = p.code && (is_refused || p.missing == std::vector{requirement::name});
-        data["prospects"].push_back({{"design_id", base::to_string(p.wanted.design_id)},
-            {"paper_title", p.wanted.title}, {"steps", steps_to(p, words)}, {"code", p.code.value_or("")},
-            {"asks_name", asks_name}, {"typed", is_refused ? wrong.typed : ""},
-            {"error", is_refused ? wrong.error : ""}, {"is_coming", p.missing.empty()},
-            {"is_second", data.contains("held") || data.contains("prospects")}});
+        const bool is_second = data.contains("held") || data.contains("prospects");
+        data["prospects"].push_back(
+            {{"design_id", base::to_string(p.wanted.design_id)}, {"paper_title", p.wanted.title},
+                {"steps", steps_to(p, words)}, {"code", p.code.value_or("")}, {"asks_name", asks_name},
+                {"typed", is_refused ? wrong.typed : ""}, {"error", is_refused ? wrong.error : ""},
+                {"is_coming", p.missing.empty()}, {"is_second", is_second}});
     }
     co_return site::answer_of(
         d.pages.draw("certificates", data, words.seen_by), wrong.error.empty() ? 200 : 422);

@@ -53,8 +53,9 @@ paper_words words_of_paper(const texts::catalogue& words, const paper& p, const 
         v.text(say("Scan to verify")), site_url + "/certificates/" + p.code};
     const auto add = [&](const std::string& text) { out.done += (out.done.empty() ? "" : " · ") + text; };
     for (const auto& c : p.courses)
-        add((p.courses.size() > 1 ? c.title + ": " : "") +
-            v.plural(say("{n} lesson passed"), say("{n} lessons passed"), c.lessons));
+        add((p.courses.size() > 1 ? c.title + ": " : "") + v.plural(say("All tasks of {n} lesson are solved"),
+                                                               say("All tasks of {n} lessons are solved"),
+                                                               c.lessons));
     if (p.exam)
         add(v.text(say("Exam: {percent}% right answers"), {{"percent", std::to_string(p.exam->percent)}}));
     return out;
@@ -113,7 +114,7 @@ void draw_statement(pdf::page& page, const paper& p, const paper_words& w)
     page.fill({left, y, 64, 2}, gold);
     y += 18;
     y += page.write({left, y, width, 36}, p.text, {"DejaVu Sans 14px", slate}) + 8;
-    y += page.write({left, y, width, 60}, p.title, {"DejaVu Serif Bold 25px", navy}) + 12;
+    y += page.write({left, y, width, 60}, p.title, {"DejaVu Serif 25px", navy}) + 12;
     page.write({left, y, width, 44}, w.done, {"DejaVu Sans 11px", slate});
 }
 
@@ -198,7 +199,7 @@ nlohmann::json paper_data(const texts::catalogue& words, const paper& p, const s
     return {{"paper_language", p.language}, {"paper_school", p.school}, {"heading", w.heading},
         {"holder", p.name}, {"holder_step", length_step(p.name, {18, 25, 50, 110})}, {"paper_text", p.text},
         {"text_step", length_step(p.text, {110})}, {"paper_title", p.title},
-        {"title_step", length_step(p.title, {48, 110})}, {"done", w.done},
+        {"title_step", length_step(p.title, {58, 130})}, {"done", w.done},
         {"done_step", length_step(w.done, {220})}, {"date", w.date}, {"date_label", w.date_label},
         {"signer", p.signer}, {"signer_role", p.signer_role}, {"signature", p.signature.value_or("")},
         {"is_signed", !p.signer.empty() || p.signature}, {"code", p.code}, {"address", w.address},
