@@ -48,10 +48,10 @@ TEST_CASE("pasted questions are read in whatever format they have")
                 "gift | one a<b =x ~y | text Q =two =2"},
             {"P{#3.14:0.01}\n\nQ{#1..2}\n\nR{#\n=1822:0\n=%50%1822:2}",
                 "gift | number P =3.14±0.01 | number Q =1.5±0.5 | number R =1822"},
-            {"E{}\n\nM{=a -> 1 =b -> 2}\n\nD\n\nU{=a ~b\n\nN{~a ~b}\n\nA{T}\nB{F}\n\nX{#y}",
+            {"E{}\n\nM{=a -> 1 =b -> 2}\n\nD\n\nU{=a ~b\n\nN{~a ~b}\n\nA{T} B{F}\n\nW{T}\nX{#y}",
                 "gift | 1! This is an essay. Ex | 3! Exams have no questi | 5! The answers in curly"
                 " | 7! The closing brace is | 9! No option is marked  | 11! There is more than o"
-                " | 14! “{answer}” is no"},
+                " | one W =True ~False | 14! “{answer}” is no"},
             // Lines
             {"Q?\nA. x\nB. y\nANSWER: B\nR?\nA) x\nB) y\nANSWER: A", "lines | one Q? ~x =y | one R? =x ~y"},
             {"Тест\n\n1.\tЧто?\nа)\tраз\nб)\tдва\nв)\tтри\nОтвет: Б\n\nВопрос 2: Кто?\nА) я\nБ) ты\nВ) он\n"
@@ -69,7 +69,10 @@ TEST_CASE("pasted questions are read in whatever format they have")
                 "lines | number Pi? =3,14±0,01 | text Who? =Ann =Anna"},
             {"1. Q\na) x\nb) y\n\n2. R\na) x\nb) y\nc) z\nОтвет: В\n3. S\na) x\nb) x\nAnswer: a\n4. T\n+ x",
                 "lines | 1! No option is marked  | 5! The answer “{answe | 10! The option “{optio | 14! A question needs at "},
+            {"1. Q? а) x б) y\nОтвет: б\n2. R\nА x\nБ y\nВідповідь:\nА\n3. S\na) 2;\nb) 1.\nAnswer: b) 1",
+                "lines | one Q? ~x =y | one R =x ~y | one S ~2 =1"},
             // Tables
+            {"| Вопрос | A | B | Ответ |\n|---|---|---|---|\n| Q | x | y | B |", "table | one Q ~x =y"},
             {"Q?\tx\ty\tz\tБ\nR?\tx\ty\t\t1\nS?\tx\ty\tz\ta, c\nT?\t\t\t\t42",
                 "table | one Q? ~x =y ~z | one R? =x ~y | several S? =x ~y =z | number T? =42"},
             {"№;Правильный ответ;Вопрос;Вариант 1;Вариант 2;Баллы\n1;да;\"Так;\nли?\";нет;Да;5\n2;x;Q;y;z;1",

@@ -55,7 +55,7 @@ struct gift_answer
 std::vector<gift_answer> gift_answers_in(std::string_view inside)
 {
     std::vector<gift_answer> out;
-    while (!inside.empty()) {
+    while (!inside.empty() && out.size() < most_options_read) {
         gift_answer a;
         a.is_tilde = take_prefix(inside, "~");
         if (!a.is_tilde)
@@ -195,8 +195,12 @@ std::vector<draft> read_gift(std::string_view text, const truth_words& words)
         has_gap = has_gap || said.empty();
         if (said.empty() || said.starts_with("//") || said.starts_with("$CATEGORY:"))
             continue;
-        // People leave empty lines between answers, too.
-        if (has_gap && !(is_in_braces && std::string_view("=~}#").find(said[0]) != said.npos)) {
+        // People leave empty lines between answers, and none between short questions.
+        const bool follows_question = !is_in_braces && !out.empty() &&
+                                      trimmed(out.back().source).ends_with('}') &&
+                                      (said.starts_with("::") || find_unescaped(said, "{") != said.npos);
+        if (follows_question ||
+            (has_gap && !(is_in_braces && std::string_view("=~}#").find(said[0]) != said.npos))) {
             out.emplace_back().line = number;
             is_in_braces = false;
         }

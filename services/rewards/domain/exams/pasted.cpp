@@ -16,6 +16,8 @@ namespace {
 
 using texts::say;
 
+constexpr std::size_t most_drafts = 2 * most_questions; // headings and bad questions count, too
+
 std::string with_plain_line_ends(std::string_view text)
 {
     take_prefix(text, "\xEF\xBB\xBF");
@@ -53,10 +55,15 @@ pasted read_in_its_format(std::string_view text, const truth_words& words)
         lines.drafts, [](const draft& d) { return std::ranges::any_of(d.read.options, &option::is_right); });
     input::table cells;
     try {
-        cells = input::read_table(text, most_pasted_lines);
+        cells = input::read_table(text, most_pasted_lines, most_options_read);
     }
     catch (const input::table_fault&) { // too wide to be a table of questions
     }
+    std::erase_if(cells.rows, [](const input::table_row& row) { // the rule below a heading in Markdown
+        return std::ranges::all_of(
+            row.cells, [](const auto& cell) { return base::trimmed(cell, "-: ").empty(); });
+    });
+    cells.rows.resize(std::min(cells.rows.size(), most_drafts + 2)); // enough to be refused
     auto table = read_question_table(cells);
     const bool is_from_sheet = cells.separator == '\t' && most_rows_have(cells, 3);
     if (table.heading.empty() && !is_from_sheet) {
@@ -99,7 +106,7 @@ input::understood<pasted> read_pasted(std::string_view text, const truth_words& 
     auto out = read_in_its_format(plain, words);
     if (out.drafts.empty())
         return {{}, because(say("Paste the questions or choose a file first."))};
-    if (out.drafts.size() > 2 * most_questions)
+    if (out.drafts.size() > most_drafts)
         return {{}, because(say("An exam has at most {most} questions."), most_questions)};
     for (auto& d : out.drafts)
         if (auto fault = check_question(d.read); d.wrong.empty())

@@ -14,6 +14,7 @@ namespace coursegate::rewards {
 
 inline constexpr std::size_t most_questions = 500;    // of one exam
 inline constexpr std::size_t most_options = 20;       // of one question
+inline constexpr std::size_t most_options_read = 50;  // readers stop here: the question is refused anyway
 inline constexpr std::size_t longest_question = 4000; // characters
 inline constexpr std::size_t longest_option = 500;
 inline constexpr std::size_t longest_accepted_answer = 200;

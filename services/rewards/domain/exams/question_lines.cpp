@@ -45,13 +45,14 @@ struct pasted_line
     std::string label{}; // "2", "б"
     char sign = 0;       // after the label, or the bullet; 'Q' after "Question 2"
     bool is_marked = false;
+    bool has_star = false; // a mark, unless all options have it
     std::string text{};
 };
 
-// Chats write "## 1. Why?" and "**Answer:** b".
+// Chats write "## 1. Why?" and "**Answer:** b", and some test programs "? Why".
 std::string without_markdown(std::string line)
 {
-    if (line.starts_with("##"))
+    if (line.starts_with("##") || line.starts_with("? "))
         line = std::string(trimmed(std::string_view(line).substr(std::min(line.find(' '), line.size()))));
     if (const auto end = line.find("**", 3); line.starts_with("**") && end != line.npos)
         line.erase(end, 2).erase(0, 2);
@@ -117,7 +118,8 @@ pasted_line read_pasted_line(std::string_view source)
             if (said.starts_with("++") || said.starts_with("--") || !take_prefix(said, bullet))
                 continue;
             said = trimmed(said);
-            out.is_marked = bullet == "+" || bullet == "*";
+            out.is_marked = bullet == "+";
+            out.has_star = bullet == "*";
             if (!read_labelled_line(said, out)) {
                 out.kind = line_kind::bulleted;
                 out.sign = bullet[0];
@@ -154,7 +156,7 @@ void add_lettered(std::vector<pasted_line>& options, pasted_line line)
         line.text = trimmed(std::string_view(all).substr(begin, at - begin), " ;,");
         options.push_back(line);
         line.label = label;
-        line.is_marked = false;
+        line.is_marked = line.has_star = false;
         begin = at + letter.size() + 2;
     }
     line.text = trimmed(std::string_view(all).substr(begin));
@@ -172,18 +174,57 @@ struct typed_question
     std::optional<std::string> answer{};
 };
 
+// Options that were taken for the question's text: "Why? a) one b) two", and lines "A one", "B two".
+void take_options_from_text(typed_question& q)
+{
+    for (const std::string letter : {"a", "A", "а", "А"}) {
+        std::vector<pasted_line> found;
+        const auto at = std::min(q.text.find(" " + letter + ") "), q.text.find("\n" + letter + " "));
+        if (at == q.text.npos)
+            continue;
+        const auto rest = trimmed(std::string_view(q.text).substr(at));
+        if (q.text[at] == ' ')
+            add_lettered(found, read_pasted_line(rest));
+        else
+            for (const auto line : split(rest, "\n")) {
+                const auto label = first_character(line);
+                found.push_back(
+                    read_pasted_line(std::string(label) + ")" + std::string(line.substr(label.size()))));
+                if (place_of_letter(found.back().label) != found.size() - 1 ||
+                    input::folded(label) == label || !line.substr(label.size()).starts_with(' '))
+                    return;
+            }
+        if (found.size() > 1) {
+            q.options = std::move(found);
+            q.text.erase(at);
+            return;
+        }
+    }
+}
+
+// In "a) one; b) two." the full stop would give the last option away.
+void drop_list_punctuation(std::vector<pasted_line>& options)
+{
+    if (options.size() > 1 && options.back().text.ends_with('.') &&
+        std::all_of(options.begin(), options.end() - 1, [](const auto& o) { return o.text.ends_with(';'); }))
+        for (auto& o : options)
+            o.text.pop_back();
+}
+
 draft draft_of_typed(typed_question typed)
 {
+    if (typed.options.empty())
+        take_options_from_text(typed);
+    drop_list_punctuation(typed.options);
     draft out;
     out.line = typed.line;
     out.source = std::move(typed.source);
     auto& q = out.read;
     q.text = std::move(typed.text);
     std::vector<std::string> labels;
-    // A star before every option is a bullet.
-    const bool are_bullets = std::ranges::all_of(typed.options, &pasted_line::is_marked);
+    const bool are_bullets = std::ranges::all_of(typed.options, &pasted_line::has_star);
     for (auto& o : typed.options) {
-        const bool is_right = take_clear_mark(o.text) || (o.is_marked && !are_bullets);
+        const bool is_right = take_clear_mark(o.text) || o.is_marked || (o.has_star && !are_bullets);
         q.options.push_back({o.text, is_right});
         if (!o.label.empty())
             labels.push_back(o.label);
@@ -317,9 +358,12 @@ private:
         else if (is_in_remark_ && !follows_gap && l.kind == line_kind::plain)
             return;
         else if (l.kind == line_kind::answer && !questions.empty() && !questions.back().answer) {
-            if (!l.text.empty()) // "Answers:" may stand above the options
+            if (!l.text.empty()) // "Answers:" may stand above the options, or above the answer
                 questions.back().answer = l.text;
         }
+        else if (!is_over && !follows_gap && lines_[at_ - 1].kind == line_kind::answer &&
+                 (l.kind == line_kind::plain || !questions.back().options.empty()))
+            questions.back().answer = input::cleaned(l.source);
         else if (is_over || !continues(questions.back(), l, follows_gap))
             begin_question(l);
     }

@@ -58,8 +58,9 @@ std::vector<column_role> roles_of_heading(const input::table_row& row)
                                                    : role_of_heading(cell));
     const auto count = [&](column_role role) { return std::ranges::count(out, role); };
     const auto text = std::find(out.begin(), out.end(), column_role::text);
-    if (text == out.end() || count(column_role::option) + count(column_role::answer) == 0 ||
-        std::ranges::count(row.cells[static_cast<std::size_t>(text - out.begin())], ' ') > 1)
+    const auto answers = count(column_role::option) + count(column_role::answer);
+    if (text == out.end() || answers == 0 ||
+        (answers < 3 && std::ranges::count(row.cells[static_cast<std::size_t>(text - out.begin())], ' ') > 1))
         return {};
     if (out.back() == column_role::option || out.back() == column_role::wrong_option)
         out.resize(out.size() + most_options, out.back());
@@ -94,7 +95,8 @@ question_row row_by_heading(const input::table_row& row, const std::vector<colum
             const auto cell = std::move(out.options[0].text);
             out.options.clear();
             for (const auto piece : split(cell, separator))
-                out.options.push_back({std::string(base::trimmed(piece))});
+                if (out.options.size() < most_options_read)
+                    out.options.push_back({std::string(base::trimmed(piece))});
         }
     if (are_wrong) {
         for (const auto right : split(out.answer, " | "))

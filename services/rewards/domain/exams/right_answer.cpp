@@ -33,23 +33,23 @@ std::optional<std::size_t> place_of_label(std::string_view label, const std::vec
 }
 
 std::vector<std::size_t> places_in(
-    std::string said, std::size_t count, const std::vector<std::string>& labels)
+    std::string said, const std::vector<option>& options, const std::vector<std::string>& labels)
 {
-    const auto lead = said.substr(0, said.find_first_of(" ).:"));
+    const auto count = options.size();
+    // "b) Paris" repeats the option after its label.
+    const auto end = std::min(said.find_first_of(" ).:"), said.size());
+    if (const auto place = place_of_label(said.substr(0, end), labels).value_or(count);
+        place < count && input::unpunctuated(said.substr(end)) == input::unpunctuated(options[place].text))
+        return {place};
     std::ranges::replace_if(
         said, [](char c) { return std::string_view(",;.()").find(c) != std::string_view::npos; }, ' ');
     std::vector<std::size_t> out;
     for (const auto word : split(said, " ")) {
         if (word.empty() || word == "и" || word == "і" || word == "та" || word == "and")
             continue;
-        const auto place = place_of_label(word, labels).value_or(count);
-        if (place < count) {
-            out.push_back(place);
-            continue;
-        }
-        // "b) Paris": the label counts, and the rest repeats the option.
-        const bool is_label = out.size() == 1 && said.starts_with(lead + "  ") && word.size() > 2;
-        return is_label ? out : std::vector<std::size_t>();
+        out.push_back(place_of_label(word, labels).value_or(count));
+        if (out.back() >= count)
+            return {};
     }
     return out;
 }
@@ -126,9 +126,9 @@ answer_readings read_answer(
     std::string_view answer, const std::vector<option>& options, const std::vector<std::string>& labels)
 {
     if (options.size() >
-        2 * most_options) // the question is refused anyway, and comparing all texts takes long
+        most_options_read) // the question is refused anyway, and comparing all texts takes long
         return {};
-    return {places_in(input::folded(answer), options.size(), labels), texts_in(answer, options)};
+    return {places_in(input::folded(answer), options, labels), texts_in(answer, options)};
 }
 
 void mark_right(draft& d, const std::vector<std::size_t>& right, std::string_view answer)
