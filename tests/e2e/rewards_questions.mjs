@@ -44,6 +44,7 @@ async function fill() {
   const address = page.url();
   await press('Взять со Stepik');
   await page.getByRole('checkbox').nth(0).check({ timeout: 60_000 });
+  await page.locator('main summary').nth(1).click();
   await page.getByRole('checkbox').nth(1).check();
   await press('Взять отмеченные');
   await sees('Добавлено 2 вопроса');
@@ -79,6 +80,8 @@ async function fill() {
 }
 
 async function judge() {
+  await page.goto(exams);
+  await look('list');
   await page.goto(`${exams}/${asked.exam}/stepik`);
   await look('stepik');
   await page.goto(`${exams}/${asked.exam}/paste`);

@@ -22,16 +22,20 @@ def check(school):
     author = world.gateway("POST", "/v1/users", {"email": email, "first_name": "Вера", "locale": "ru"})
     world.gateway("PUT", f"/v1/users/{author['id']}/roles", {"role": "author", "course_id": COURSE})
     exam_id = world.gateway("POST", "/v1/exams", {"course_id": COURSE, "title": "Пробный"})["exam_id"]
-    world.control("POST", "/faults", {"target": "stepik", "kind": "status_403", "path": "/api/step-sources"})
-    world.gateway("POST", f"/v1/exams/{exam_id}/stepik")
+    world.control("POST", "/faults", {"target": "stepik", "kind": "status_403", "share": 1, "path": "/api/step-sources"})
+    world.gateway("POST", f"/v1/exams/{exam_id}/stepik", expect=(204,))
     eventually(60, "Stepik's refusal is noted", lambda: world.gateway("GET", f"/v1/exams/{exam_id}/stepik")["state"] == "refused")
     world.control("DELETE", "/faults")
     world.sql("update rewards.step_requests set asked_at = asked_at - interval '10 seconds'")
 
     filled = school.browse("rewards_questions.mjs", step="fill", link=school.sign_in_link(email), exam=exam_id).strip()
     offered = world.gateway("GET", f"/v1/exams/{filled}/stepik")["questions"]
-    reasons = {step["reason"] for step in offered if step["state"] == "bad"}
-    if len(reasons) != 4 or sum(step["state"] == "known" for step in offered) != 2:
-        raise Failed(f"two steps were taken, and a survey, a pattern, a checker and a picture each have a reason: {reasons}")
+    reasons = " ".join({step["reason"] for step in offered if step["state"] == "bad"})
+    if not all(word in reasons for word in ("опрос", "регулярному", "программа", "картинка")):
+        raise Failed(f"a survey, a pattern, a checker and a picture each have a reason: {reasons}")
+    if not any(step["state"] == "new" and "\nif x > 1:\n    x += 1\n" in step["text"] for step in offered):
+        raise Failed("no step has kept the lines of its code")
+    if world.gateway("POST", f"/v1/exams/{filled}/stepik/take", {"step_ids": [s["step_id"] for s in offered if s["state"] != "new"]})["added"]:
+        raise Failed("a step was taken twice, or a bad one was taken")
     sit(school, filled, 10)
     school.browse("rewards_questions.mjs", step="judge", link=school.sign_in_link(email), exam=filled)

@@ -111,6 +111,7 @@ nlohmann::json holder_overview(
         const bool may_change =
             std::ranges::all_of(one.courses, [&](auto id) { return of_course.changes(id); });
         out["designs"].push_back({{"design_title", one.title}, {"is_on", one.is_on},
+            {"exam_id", one.exam_id ? base::to_string(*one.exam_id) : ""},
             {"path", may_change ? design_path(one.design_id) : ""}, {"issued", words.number(n.issued)},
             {"design_id", base::to_string(one.design_id)}});
         sum = {{}, sum.issued + n.issued, sum.earned + n.earned, sum.withdrawn + n.withdrawn,

@@ -119,11 +119,11 @@ void describe_sitting(nlohmann::json& data, const site::page_words& words, const
 {
     const int needed = (e.drawn() * e.pass_percent + 99) / 100;
     data["rules"] =
+        words.plural(say("{n} minute"), say("{n} minutes"), e.minutes) + ", " +
+        words.plural(say("{n} try"), say("{n} tries"), e.tries) + ". " +
         words.text(say("Questions in a sitting: {drawn} of {all}. Right answers to pass: {needed}."),
             {{"drawn", std::to_string(e.drawn())}, {"all", std::to_string(e.question_count)},
-                {"needed", std::to_string(needed)}}) +
-        " " + words.plural(say("{n} minute"), say("{n} minutes"), e.minutes) + ", " +
-        words.plural(say("{n} try"), say("{n} tries"), e.tries) + ".";
+                {"needed", std::to_string(needed)}});
     data["is_short"] = e.question_count > 0 && e.question_count <= e.draw && e.tries > 1;
     data["is_empty"] = e.question_count == 0;
     data["settings"] = site::json_of(e);
