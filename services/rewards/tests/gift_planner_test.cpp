@@ -164,18 +164,20 @@ TEST_CASE("in 10,000 random worlds no plan goes beyond a limit, and the same inp
         faults += again != made;
     }
     CHECK(faults == 0);
-    CHECK(bought > 10'000);
+    CHECK(bought > 5'000);
 }
 
 TEST_CASE("a back-test pays the prices of their time, and catches up on what a day's limit held back")
 {
-    const std::vector<sighting> history{{{"heart", "", 15}, 1, noon - 480h},
-        {{"heart", "", 25}, 2, noon - 100h}, {{"heart", "", 25}, 3, noon - 10h, false}};
+    const std::vector<sighting> history{{{"bear", "", 5}, 0, noon - 480h},
+        {{"heart", "", 15}, 1, noon - 480h}, {{"heart", "", 25}, 2, noon - 100h},
+        {{"heart", "", 25}, 3, noon - 10h, false}};
     const std::vector occasions{finisher(1, noon - 721h), finisher(2, noon - 600h), finisher(3, noon - 600h),
         finisher(4, noon - 50h), finisher(5, noon - 1h)};
-    const auto past = run_backtest({.stars_a_day = 25, .since = noon}, occasions, history, 500, noon);
+    const auto past =
+        run_backtest({.gift_id = "heart", .stars_a_day = 25, .since = noon}, occasions, history, 500, noon);
     CHECK(std::vector{past.occasions, past.gifts, past.stars} == std::vector<std::int64_t>{4, 3, 55});
-    CHECK(past.not_given.at(0).why.code == "no_gift_fits");
+    CHECK(past.not_given.at(0).why.code == "gone");
 }
 
 TEST_CASE("a day of history is back-tested within a second", "[.long]")

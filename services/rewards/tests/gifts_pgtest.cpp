@@ -111,7 +111,7 @@ TEST_CASE("by hand a student gets one gift at the price that was seen, from the 
     s.keep();
 
     // A second design, a joined account, and leaving and coming back give nothing more.
-    s.add_design();
+    const auto second_design = s.add_design();
     s.look_at(anna);
     s.in([&](db::transaction& tx) { rewards::join_accounts(tx, boris.user_id, vera.user_id); });
     s.in([&](db::transaction& tx) { rewards::forget_account(tx, anna.user_id); });
@@ -121,7 +121,9 @@ TEST_CASE("by hand a student gets one gift at the price that was seen, from the 
     CHECK_THAT(s.page(), !Contains("name=\"for-") && Contains("Gift given"));
 
     // Two instances give to different students at once, and the balance has room for one.
-    s.sql("update telegram.gift_lists set balance = 15");
+    s.sql(
+        "update telegram.gift_lists set balance = 15; update rewards.designs set is_on = false where design_id = " +
+        s.quoted(second_design));
     std::atomic<int> inside = 0, refusals = 0;
     const auto press = [&](const base::uuid& certificate_id) {
         db::session own(s.settings_as("rewards"));
