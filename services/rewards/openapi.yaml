@@ -950,8 +950,19 @@ paths:
                   description: >-
                     True: the older keys are no longer served, and every certificate gets a new version under its old
                     address. This can't be undone.
+                dry_run: {type: boolean, default: false, description: Changes nothing.}
             example: {stolen: false}
       responses:
+        '200':
+          description: A dry run.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [keys_to_retire]
+                properties:
+                  keys_to_retire: {type: integer, description: How many keys would count as stolen.}
+              example: {keys_to_retire: 1}
         '201':
           description: The new key.
           content:

@@ -18,12 +18,9 @@
 namespace coursegate::rewards {
 namespace {
 
-// Validators that run in a browser read these documents from other sites.
 http::response open_document(std::string json)
 {
-    auto out = http::response::text(200, std::move(json), "application/json");
-    out.headers.set("Access-Control-Allow-Origin", "*");
-    return out;
+    return http::response::text(200, std::move(json), "application/json");
 }
 
 http::response badge_document(const nlohmann::ordered_json& members)
@@ -134,9 +131,12 @@ async::task<http::response> new_key_route(const context& d, http::request& reque
             site::refusal::forbidden, site::slug::forbidden, "Only an admin changes the signing key.");
     site::body_reader sent(request);
     const bool is_stolen = sent.flag("stolen");
+    const bool is_dry = sent.optional_flag("dry_run").value_or(false);
     sent.finish();
     const auto by = who.acting(request);
     auto work = [&](db::transaction& tx) {
+        if (is_dry)
+            return site::json_response(200, {{"keys_to_retire", is_stolen ? public_keys(tx).size() : 0U}});
         return site::json_response(201, public_key_json(d, add_signing_key(tx, d.keys, by, is_stolen)));
     };
     co_return co_await site::write(d.db, d.keys, request, by, work);
