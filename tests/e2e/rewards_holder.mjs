@@ -49,10 +49,25 @@ async function learn() {
   await look(page, 'phone', 'missing');
 }
 
+async function giveName() {
+  const page = await visitor('phone', asked.nameless, { javaScriptEnabled: false });
+  await page.getByRole('link', { name: 'Получить сертификат' }).click();
+  for (const name of ['Вера 007', 'Вера Ким']) {
+    await page.getByLabel('Ваше имя').fill(name);
+    await page.getByRole('button', { name: 'Получить сертификат' }).click();
+    await page.locator(name === 'Вера Ким' ? '.paper' : `[aria-invalid=true][value="${name}"]`).waitFor();
+  }
+  await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Скачать PDF' }).click()]);
+}
+
 async function hold() {
   const page = await visitor('desk', asked.holder);
   assert.equal(await inNavigation(page), 1);
   await look(page, 'desk', 'dashboard');
+  const { courses } = await page.evaluate(async () => (await fetch('/v1/me/dashboard')).json());
+  assert.deepEqual([courses[0].certificate.state, site + courses[0].certificate.path], ['issued', address]);
+  await page.getByRole('link', { name: 'Посмотреть итог' }).click();
+  await look(page, 'desk', 'finished');
   await page.getByRole('link', { name: 'Открыть сертификат' }).click();
   await look(page, 'desk', 'own');
   const [file] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Скачать PDF' }).click()]);
@@ -100,7 +115,7 @@ async function doubt() {
 }
 
 try {
-  for (const visit of [learn, hold, holdInMiniApp, doubt]) await visit();
+  for (const visit of [learn, giveName, hold, holdInMiniApp, doubt]) await visit();
   assert.deepEqual(complaints, []);
 } finally {
   await browser.close();
