@@ -184,8 +184,9 @@ void page::outline(const std::vector<ellipse>& all, const box& within, colour in
     auto* on = d_->on.get();
     cairo_save(on);
     clip_to(on, within);
-    cairo_set_tolerance(
-        on, 100); // only for Cairo's estimate of the bounds: the file gets the curves themselves
+    // The file gets the curves themselves, and the tolerance only speeds up Cairo's estimate of their bounds. From
+    // twice the thickness on, Cairo leaves the lines out.
+    cairo_set_tolerance(on, thickness);
     for (const auto& e : all) {
         cairo_save(on);
         cairo_translate(on, e.centre.x, e.centre.y);

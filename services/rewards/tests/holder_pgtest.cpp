@@ -1,6 +1,7 @@
 // What a student and a stranger see of certificates.
 #include "tests/school.hpp"
 
+#include "coursegate/testkit/openapi.hpp"
 #include "coursegate/testkit/pdf_text.hpp"
 
 #include <catch2/catch.hpp>
@@ -86,7 +87,12 @@ TEST_CASE_METHOD(school, "a student reads what is still missing, and the one but
     const auto design_id = add_design("is_sold = true, courses = '{5,6}', exam_id = " + quoted(exam));
     const auto anna = add_student("", "");
     const auto list = [&] { return gateway.get(anna, "/certificates").text; };
-    const auto by_api = [&] { return nlohmann::json::parse(gateway.get(anna, "/v1/me/certificates").text); };
+    const testkit::openapi described("services/rewards/openapi.yaml");
+    const auto by_api = [&] {
+        auto out = nlohmann::json::parse(gateway.get(anna, "/v1/me/certificates").text);
+        CHECK(described.fault_of("GET", "/v1/me/certificates", 200, out) == "");
+        return out;
+    };
     const auto in_navigation = [&] {
         return number("select count(*) from accounts.v_student_pages where path = '/certificates'");
     };
