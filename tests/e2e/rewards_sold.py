@@ -31,7 +31,8 @@ def open_first_shop(world, seller, design):
 
 def check(school):
     world = school.world
-    exam = add_exam(world, [("text", "Сколько будет 2 + 2?", ["четыре"], [])], "Итоговый экзамен", tries=1)
+    exam = add_exam(world, [("text", "Сколько будет 2 + 2?", ["четыре"], [])], "Итоговый экзамен")
+    world.sql("update rewards.exams set tries = 1 where exam_id = %s", exam)
     (design,), = world.sql("update rewards.designs set language = 'ru' where exam_id = %s returning design_id::text", exam)
     author = world.gateway("POST", "/v1/users", {"email": SELLER, "first_name": "Вера", "locale": "ru"})
     world.gateway("PUT", f"/v1/users/{author['id']}/roles", {"role": "author", "course_id": COURSE})

@@ -21,7 +21,7 @@ export async function inBrowser(part, visits) {
     const page = await blank(screen, options);
     await page.goto(site + link);
     await page.locator('main button').first().click();
-    await page.waitForURL(/\/(dashboard|admin)/);
+    await page.waitForURL((url) => url.pathname !== '/login/link');
     return page;
   }
   // What the app tells Telegram is in the page's `told`, by the event's type.
