@@ -58,7 +58,7 @@ async function sit(page, answer) {
 
 async function refund(author, order, warning, look) {
   await author.goto(`${site}/admin/sales/orders/${order}`);
-  await author.locator('details:has([name=amount]) summary').click();
+  await author.locator('details:has([name=closes]) summary').click();
   await author.getByText(warning).waitFor();
   await author.locator('#reason').fill('передумала');
   await look?.(author, 'refund');

@@ -16,6 +16,14 @@ def expect(is_so, what):
         raise Failed(f"not so: {what}")
 
 
+def refusal(seller, page, **fields):
+    try:
+        seller.send(page, page, **fields)
+    except Refused as e:
+        return str(e)
+    raise Failed(f"{page} took {fields}")
+
+
 def open_first_shop(world, seller, design):
     """The way from the design's page leads through “Start selling” to the certificate's product."""
     page = f"/admin/rewards/designs/{design}"
@@ -31,8 +39,7 @@ def open_first_shop(world, seller, design):
 
 def check(school):
     world = school.world
-    exam = add_exam(world, [("text", "Сколько будет 2 + 2?", ["четыре"], [])], "Итоговый экзамен")
-    world.sql("update rewards.exams set tries = 1 where exam_id = %s", exam)
+    exam = add_exam(world, [("text", "Сколько будет 2 + 2?", ["четыре"], [])], "Итоговый экзамен", tries=1)
     (design,), = world.sql("update rewards.designs set language = 'ru' where exam_id = %s returning design_id::text", exam)
     author = world.gateway("POST", "/v1/users", {"email": SELLER, "first_name": "Вера", "locale": "ru"})
     world.gateway("PUT", f"/v1/users/{author['id']}/roles", {"role": "author", "course_id": COURSE})
@@ -45,7 +52,7 @@ def check(school):
     print(school.browse("rewards_sold.mjs", author=school.sign_in_link(SELLER), student=school.sign_in_link(student["email"]), design=design,
                         exam=exam, sandbox=world.sandbox_url, bot=BOT_TOKEN, telegram=student["telegram"]), end="")
 
-    expect(not world.sql("select from access.v_reserved_courses"), "the course stays free")
+    expect(not world.sql("select 1 from access.v_reserved_courses"), "the course stays free")
     orders = world.sql("select contents -> 0 ->> 'item_id' = %s, currency, state from billing.orders where user_id = %s order by number", design, student["id"])
     expect(orders == [(False, "RUB", "paid"), (False, "RUB", "refunded"), (False, "RUB", "paid"), (True, "RUB", "refunded"), (True, "XTR", "paid")], orders)
 
@@ -54,20 +61,14 @@ def check(school):
     page = f"/admin/sales/orders/{used}"
     expect("уже воспользовался" in seller.get(page), "the seller reads that the try is used")
     seller.send(page, f"{page}/refund", reason="по доброй воле")
-    eventually(30, "the used try is refunded", lambda: world.sql("select from billing.orders where order_id = %s and state = 'refunded'", used))
+    eventually(30, "the used try is refunded", lambda: world.sql("select 1 from billing.orders where order_id = %s and state = 'refunded'", used))
 
     products = dict(world.sql("select item_id::text, product_id::text from billing.v_item_offers"))
     for item in (design, exam):
         expect("Платить больше не нужно" in world.visitor(student["email"]).get(f"/shop/{products[item]}"), "nothing useless is sold")
     page = f"/admin/sales/products/{products[exam]}"
-    for who, form, action, fields, refusal in ((seller, page, page, {"term": "month"}, "нет срока действия"),
-                                               (seller, "/admin/sales/orders", "/admin/sales/orders",
-                                                {"email": student["email"], "product": products[design]}, "уже")):
-        try:
-            answer = who.send(form, action, **fields)
-        except Refused as e:
-            answer = str(e)
-        expect(refusal in answer, f"{fields} is refused: {answer[:300]}")
+    expect("нет срока действия" in refusal(seller, page, term="month"), "a try is not sold for a month")
+    expect("уже" in refusal(seller, "/admin/sales/orders", email=student["email"], product=products[design]), "nobody gets a second certificate")
     expect(products[design] in seller.get("/shop"), "the shop has the certificate")
     seller.send(f"/admin/rewards/designs/{design}", f"/admin/rewards/designs/{design}/off")
     expect(not any(product in seller.get("/shop") for product in products.values()), "goods of a design that is off leave the shop")
