@@ -350,7 +350,7 @@ class World:
         try:
             with self._connection.cursor() as cursor:
                 cursor.execute(text, params or None)
-                return cursor.fetchall() if cursor.description else []
+                return cursor.fetchall() if cursor.description is not None else []
         except psycopg2.Error:
             with contextlib.suppress(psycopg2.Error):
                 self._connection.close()
