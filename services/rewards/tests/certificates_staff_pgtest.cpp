@@ -149,6 +149,15 @@ TEST_CASE("the staff find, correct and withdraw the certificates of their own co
     s.ask(rival, "POST", api + "/withdraw", 404, R"({"reason": "x"})");
     s.ask(rival, "PUT", s.api, 409, R"({"courses": [6]})");
     s.ask(rival, "PUT", s.api, 409, R"({"courses": [5, 6]})");
+    // A price needs the right `sales`. A certificate that is sold without a product is an error on its page.
+    const std::string sold = R"({"courses": [5], "is_sold": true})";
+    s.ask(rival, "PUT", s.api, 400, sold);
+    s.ask(s.clara, "PUT", s.api, 200, sold);
+    const auto for_member = s.gateway.get(rival, s.page).text;
+    CHECK_THAT(for_member, Contains("nobody can buy it") && Contains(R"(name="is_sold" value="on")"));
+    CHECK_THAT(for_member, !Contains("/admin/sales"));
+    s.ask(rival, "PUT", s.api, 400, R"({"courses": [5], "is_sold": false})");
+    s.ask(s.clara, "PUT", s.api, 200, R"({"courses": [5], "is_sold": false})");
     rival.teams.clear();
     s.ask(rival, "PUT", s.api, 404, R"({"courses": [6]})");
     const auto own = "/v1/certificate-designs/" + base::to_string(base::new_uuid());
