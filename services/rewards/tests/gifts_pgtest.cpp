@@ -4,13 +4,17 @@
 #include "storage/gifts/upkeep.hpp"
 #include "tests/school.hpp"
 
+#include "coursegate/events/gift_answered.hpp"
+#include "coursegate/site/mustache.hpp"
 #include "coursegate/site/refused.hpp"
 
 #include <catch2/catch.hpp>
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <atomic>
 #include <map>
+#include <set>
 #include <thread>
 
 namespace coursegate::rewards::gifts {
@@ -158,6 +162,8 @@ TEST_CASE("an automatic rule gives one gift at a time, keeps the reserve, and st
     const auto automatic = [&](const char* version) {
         return s.gateway.post(s.clara, path + "/automatic", {{"version", version}});
     };
+    CHECK(std::ranges::any_of(slices::find("rewards").routes,
+        [](const auto& r) { return r.fresh && r.path == "/admin/gifts/rules/{id}/automatic"; }));
     CHECK(s.gateway.post(s.clara, path, form).status == 303);
     CHECK_THAT(automatic("1").text, Contains("needs a limit") && Contains("1 student finished: 15 ⭐"));
     form.insert(form.end(), {{"stars_a_day", "200"}, {"stars_in_all", "200"}});
@@ -222,6 +228,23 @@ TEST_CASE(
     for (int press = 0; press < 2; ++press)
         s.gateway.post(s.clara, "/admin/gifts", {{"bot", "own"}, {"rule_id", rule_id}, {"for-4_4_25", "on"}});
     CHECK(s.count("purchases where channel = '@school' and stars = 25") == 1);
+
+    // Each of telegram-bot's reasons has its own sentence, the same on the page and in the API.
+    using namespace events::gift_reason;
+    std::set<std::string> sentences;
+    for (const auto code : {not_enough_stars, sold_out, bot_limit_reached, gone, receiver_declines,
+             not_in_their_country, never_met, not_in_channel, price_changed, text_refused,
+             refused_by_telegram, over_limit, unknown, not_sent})
+    {
+        s.sql("update rewards.purchases set state = 'refused', reason = '" + std::string(code) + "'");
+        const auto why = nlohmann::json::parse(
+            s.gateway.get(s.clara, "/v1/gifts/purchases").text)["purchases"][0]["reason"];
+        const auto message = why["message"].get<std::string>();
+        std::string in_html;
+        site::append_html(in_html, message);
+        CHECK(sentences.insert(message).second);
+        CHECK_THAT(s.gateway.get(s.clara, "/admin/gifts/history").text, Contains(in_html));
+    }
 }
 
 } // namespace

@@ -154,6 +154,8 @@ void add_standing(
         }
     data["reasons"] = reasons_of(words, s, run, run.rules.size() - 1);
     data["has_reasons"] = !data["reasons"].empty();
+    data["has_strangers"] = std::ranges::any_of(
+        run.decisions, [](const decision& d) { return d.why_not == reason{"never_met"}; });
     data["nobody_waits"] = !data.contains("offers") && data["reasons"].empty();
     data["purchases"] = purchase_rows(words, v.latest);
     data["has_purchases"] = !v.latest.empty();
