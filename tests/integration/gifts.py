@@ -20,7 +20,7 @@ class Giving:
         world.sql("insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_box) values (5, 'Drawing', 'admin', 'x', 'x');"
                   "insert into rewards.designs (design_id, courses, language, title, text, signer, signer_role)"
                   " values (gen_random_uuid(), '{5}', 'en', 'Drawing', '', '', '')")
-        eventually(30, "the bot has read its gifts", lambda: world.sql("select from telegram.v_gift_lists where gifts is not null"))
+        eventually(30, "the bot has read its gifts", lambda: world.sql("select 1 from telegram.v_gift_lists where gifts is not null"))
         self.people = []  # Telegram ids
 
     def add_finishers(self, count):

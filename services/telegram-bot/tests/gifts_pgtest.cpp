@@ -166,12 +166,13 @@ TEST_CASE("lists, stickers and the reasons why a gift is refused", "[gifts]")
         16);
     CHECK(s.give(s.wish(ann, "8")) == "done");
     CHECK(s.number("select balance from telegram.v_gift_lists") == 985);
+    const auto changes = s.told("gift_list_changed");
     s.fail_once("empty_body", "getAvailableGifts");
     s.fail_once("status_500", "getMyStarBalance");
     s.read_lists();
     CHECK(
         s.number("select count(*) from telegram.v_gift_lists where gifts is null and balance is null") == 1);
-    CHECK(s.told("gift_list_changed") == 2);
+    CHECK(s.told("gift_list_changed") == changes + 1);
 
     CHECK(s.give(s.wish(ann, "8")) == "refused gone");
     s.offer("9", {{"stars", 16}});
