@@ -1,7 +1,7 @@
 // certificate_withdrawn: the staff or a refund has withdrawn a certificate. Published as certificate_issued is.
 #pragma once
 
-#include "events/certificate_issued.hpp"
+#include "certificate_issued.hpp"
 
 namespace coursegate::rewards {
 
