@@ -32,6 +32,7 @@ channels:
     x-published-by: [billing, guest-list, monitor, web-gateway]
     x-read-by:
       - {service: boomstream-grant, queue: boomstream-grant.changes}
+      - {service: rewards, queue: rewards.certificates}
       - {service: web-gateway, queue: web-gateway.feed}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
@@ -67,7 +68,7 @@ channels:
   notice_wanted.v1:
     description: >-
       A person shall be told something, once, in the right channel and hour.
-    x-published-by: [billing, fulfilment, guest-list, web-gateway, webhook-sender]
+    x-published-by: [billing, fulfilment, guest-list, rewards, web-gateway, webhook-sender]
     x-read-by:
       - {service: telegram-bot, queue: telegram-bot.notices}
       - {service: web-gateway, queue: web-gateway.feed}
@@ -86,7 +87,7 @@ channels:
   audit_noted.v1:
     description: >-
       A person has changed something in a daemon that does not keep the audit log itself. web-gateway writes it there, once.
-    x-published-by: [billing, fulfilment, guest-list, telegram-bot, webhook-sender]
+    x-published-by: [billing, fulfilment, guest-list, rewards, telegram-bot, webhook-sender]
     x-read-by:
       - {service: web-gateway, queue: web-gateway.audit}
     bindings:
@@ -301,6 +302,97 @@ channels:
             - $ref: '../proto-schemas/events/envelope.v1.schema.json'
             - properties:
                 data: {$ref: '../proto-schemas/events/sync_requested.v1.schema.json'}
+  exam_finished.v1:
+    description: >-
+      A student's sitting of an exam was handed in and graded.
+    x-published-by: [rewards]
+    x-read-by:
+      - {service: web-gateway, queue: web-gateway.feed}
+    bindings:
+      amqp: {$ref: '#/components/channelBindings/events'}
+    subscribe:
+      operationId: receive_exam_finished
+      message:
+        name: exam_finished
+        schemaFormat: application/schema+json;version=draft-07
+        payload:
+          allOf:
+            - $ref: '../proto-schemas/events/envelope.v1.schema.json'
+            - properties:
+                data: {$ref: '../services/rewards/events/exam_finished.v1.schema.json'}
+  certificate_issued.v1:
+    description: >-
+      A student has got a certificate, or has it back after a withdrawal. Once for each of its courses.
+    x-published-by: [rewards]
+    x-read-by:
+      - {service: rewards, queue: rewards.gifts}
+      - {service: web-gateway, queue: web-gateway.feed}
+    bindings:
+      amqp: {$ref: '#/components/channelBindings/events'}
+    subscribe:
+      operationId: receive_certificate_issued
+      message:
+        name: certificate_issued
+        schemaFormat: application/schema+json;version=draft-07
+        payload:
+          allOf:
+            - $ref: '../proto-schemas/events/envelope.v1.schema.json'
+            - properties:
+                data: {$ref: '../services/rewards/events/certificate_issued.v1.schema.json'}
+  certificate_withdrawn.v1:
+    description: >-
+      The staff or a refund has withdrawn a certificate. Once for each of its courses.
+    x-published-by: [rewards]
+    x-read-by:
+      - {service: web-gateway, queue: web-gateway.feed}
+    bindings:
+      amqp: {$ref: '#/components/channelBindings/events'}
+    subscribe:
+      operationId: receive_certificate_withdrawn
+      message:
+        name: certificate_withdrawn
+        schemaFormat: application/schema+json;version=draft-07
+        payload:
+          allOf:
+            - $ref: '../proto-schemas/events/envelope.v1.schema.json'
+            - properties:
+                data: {$ref: '../services/rewards/events/certificate_withdrawn.v1.schema.json'}
+  gift_wanted.v1:
+    description: >-
+      A bot is to buy one gift and send it to a person or a channel. It pays at most once for a purchase.
+    x-published-by: [rewards]
+    x-read-by:
+      - {service: telegram-bot, queue: telegram-bot.gifts}
+    bindings:
+      amqp: {$ref: '#/components/channelBindings/events'}
+    subscribe:
+      operationId: receive_gift_wanted
+      message:
+        name: gift_wanted
+        schemaFormat: application/schema+json;version=draft-07
+        payload:
+          allOf:
+            - $ref: '../proto-schemas/events/envelope.v1.schema.json'
+            - properties:
+                data: {$ref: '../proto-schemas/events/gift_wanted.v1.schema.json'}
+  questions_wanted.v1:
+    description: >-
+      An author wants to take exam questions from a course's steps. The steps and their right answers never travel in an event.
+    x-published-by: [rewards]
+    x-read-by:
+      - {service: stepik-sync, queue: stepik-sync.work}
+    bindings:
+      amqp: {$ref: '#/components/channelBindings/events'}
+    subscribe:
+      operationId: receive_questions_wanted
+      message:
+        name: questions_wanted
+        schemaFormat: application/schema+json;version=draft-07
+        payload:
+          allOf:
+            - $ref: '../proto-schemas/events/envelope.v1.schema.json'
+            - properties:
+                data: {$ref: '../proto-schemas/events/questions_wanted.v1.schema.json'}
   course_structure_synced.v1:
     description: >-
       The course's modules, lessons and steps were read from Stepik and differ from what was known (or were read for the first time).
@@ -308,6 +400,8 @@ channels:
     x-read-by:
       - {service: billing, queue: billing.courses}
       - {service: boomstream-grant, queue: boomstream-grant.changes}
+      - {service: rewards, queue: rewards.certificates}
+      - {service: rewards, queue: rewards.places}
       - {service: web-gateway, queue: web-gateway.feed}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
@@ -384,6 +478,8 @@ channels:
     x-published-by: [stepik-sync]
     x-read-by:
       - {service: boomstream-grant, queue: boomstream-grant.passes}
+      - {service: rewards, queue: rewards.certificates}
+      - {service: rewards, queue: rewards.places}
       - {service: telegram-bot, queue: telegram-bot.notices}
       - {service: web-gateway, queue: web-gateway.feed}
     bindings:
@@ -507,6 +603,44 @@ channels:
             - $ref: '../proto-schemas/events/envelope.v1.schema.json'
             - properties:
                 data: {$ref: '../proto-schemas/events/stars_answered.v1.schema.json'}
+  gift_answered.v1:
+    description: >-
+      A wanted gift is done, refused, unknown or not done. The outcome stands in the slice's views; the event only says that it is worth looking.
+    x-published-by: [telegram-bot]
+    x-read-by:
+      - {service: rewards, queue: rewards.gifts}
+      - {service: web-gateway, queue: web-gateway.feed}
+    bindings:
+      amqp: {$ref: '#/components/channelBindings/events'}
+    subscribe:
+      operationId: receive_gift_answered
+      message:
+        name: gift_answered
+        schemaFormat: application/schema+json;version=draft-07
+        payload:
+          allOf:
+            - $ref: '../proto-schemas/events/envelope.v1.schema.json'
+            - properties:
+                data: {$ref: '../proto-schemas/events/gift_answered.v1.schema.json'}
+  gift_list_changed.v1:
+    description: >-
+      The gifts that a bot can buy, or its balance, differ from the last reading. They stand in the slice's views; the event only says that it is worth looking.
+    x-published-by: [telegram-bot]
+    x-read-by:
+      - {service: rewards, queue: rewards.gifts}
+      - {service: web-gateway, queue: web-gateway.feed}
+    bindings:
+      amqp: {$ref: '#/components/channelBindings/events'}
+    subscribe:
+      operationId: receive_gift_list_changed
+      message:
+        name: gift_list_changed
+        schemaFormat: application/schema+json;version=draft-07
+        payload:
+          allOf:
+            - $ref: '../proto-schemas/events/envelope.v1.schema.json'
+            - properties:
+                data: {$ref: '../proto-schemas/events/gift_list_changed.v1.schema.json'}
   course_connected.v1:
     description: >-
       An author connected a course or changed its keys, or the gateway started with a course in its environment.
@@ -574,6 +708,7 @@ channels:
       - {service: boomstream-grant, queue: boomstream-grant.changes}
       - {service: fulfilment, queue: fulfilment.accounts}
       - {service: guest-list, queue: guest-list.accounts}
+      - {service: rewards, queue: rewards.accounts}
       - {service: telegram-bot, queue: telegram-bot.accounts}
       - {service: web-gateway, queue: web-gateway.feed}
       - {service: webhook-sender, queue: webhook-sender.accounts}
