@@ -16,17 +16,21 @@ def sit(school, exam_id, count):
             from s, jsonb_array_elements(questions) with ordinality as drawn (q, n)""", student["id"], exam_id)
 
 
+def ask_in_vain(world, exam_id, fault, state):
+    world.control("POST", "/faults", {"target": "stepik", "path": "/api/step-sources", "kind": fault, "share": 1})
+    world.gateway("POST", f"/v1/exams/{exam_id}/stepik", expect=(204,))
+    eventually(60, f"the request is {state}", lambda: world.gateway("GET", f"/v1/exams/{exam_id}/stepik")["state"] == state)
+    world.control("DELETE", "/faults")
+    world.sql("update rewards.step_requests set asked_at = asked_at - interval '10 seconds'")  # may be asked again at once
+
+
 def check(school):
     world = school.world
     email = "examiner@example.org"
     author = world.gateway("POST", "/v1/users", {"email": email, "first_name": "Вера", "locale": "ru"})
     world.gateway("PUT", f"/v1/users/{author['id']}/roles", {"role": "author", "course_id": COURSE})
     exam_id = world.gateway("POST", "/v1/exams", {"course_id": COURSE, "title": "Пробный"})["exam_id"]
-    world.control("POST", "/faults", {"target": "stepik", "kind": "status_403", "share": 1, "path": "/api/step-sources"})
-    world.gateway("POST", f"/v1/exams/{exam_id}/stepik", expect=(204,))
-    eventually(60, "Stepik's refusal is noted", lambda: world.gateway("GET", f"/v1/exams/{exam_id}/stepik")["state"] == "refused")
-    world.control("DELETE", "/faults")
-    world.sql("update rewards.step_requests set asked_at = asked_at - interval '10 seconds'")
+    ask_in_vain(world, exam_id, "status_403", "refused")
 
     filled = school.browse("rewards_questions.mjs", step="fill", link=school.sign_in_link(email), exam=exam_id).strip()
     offered = world.gateway("GET", f"/v1/exams/{filled}/stepik")["questions"]
@@ -35,7 +39,15 @@ def check(school):
         raise Failed(f"a survey, a pattern, a checker and a picture each have a reason: {reasons}")
     if not any(step["state"] == "new" and "\nif x > 1:\n    x += 1\n" in step["text"] for step in offered):
         raise Failed("no step has kept the lines of its code")
-    if world.gateway("POST", f"/v1/exams/{filled}/stepik/take", {"step_ids": [s["step_id"] for s in offered if s["state"] != "new"]})["added"]:
+    taken = [step for step in world.gateway("GET", f"/v1/exams/{filled}")["questions"] if step["step_id"]]
+    again = [step["step_id"] for step in taken + [step for step in offered if step["state"] == "bad"]]
+    if len(taken) != 2 or world.gateway("POST", f"/v1/exams/{filled}/stepik/take", {"step_ids": again})["added"]:
         raise Failed("a step was taken twice, or a bad one was taken")
     sit(school, filled, 10)
     school.browse("rewards_questions.mjs", step="judge", link=school.sign_in_link(email), exam=filled)
+
+    world.sql("delete from rewards.step_requests")
+    ask_in_vain(world, exam_id, "status_500", "failed")
+    school.finish(school.enrol(), but=len(school.lessons) - 1)
+    if world.sql("select 1 from learning.v_course_health h where h::text like '%circuit open%'"):
+        raise Failed("the errors of step-sources have stopped the reading of results")

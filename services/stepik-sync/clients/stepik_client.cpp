@@ -232,6 +232,8 @@ async::task<base::result<stepik_client::raw_answer>> stepik_client::attempt(
         request.headers.set("Accept", "application/json");
         request.deadline = settings_.deadline;
         request.max_response_bytes = settings_.max_response_bytes;
+        if (path.starts_with("/api/step-sources")) // its errors must not open the circuit of the sweeps
+            request.upstream = "stepik-step-sources";
         auto answer = co_await web_.send(std::move(request));
         if (!answer.has_value()) {
             const bool is_wrong =
