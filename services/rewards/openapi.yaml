@@ -1316,7 +1316,7 @@ paths:
       operationId: takeStepikQuestions
       x-scope: rewards
       summary: Add steps that were read as questions
-      description: Steps that are not offered in the state `new` are left out.
+      description: Bad steps, and those that the exam has already, are left out.
       parameters:
         - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
       requestBody:

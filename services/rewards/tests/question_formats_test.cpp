@@ -142,6 +142,7 @@ TEST_CASE("a question is judged only by enough answers")
     CHECK(verdict({9, 0, {}, {{"b", 9}}}) == "too_few");
     CHECK(verdict({10, 4, {}, {{"a", 4}, {"b", 5}}}) == "wrong_answer_wins");
     CHECK(verdict({10, 5, -0.5, {{"a", 5}, {"b", 5}}}) == "fine");
+    CHECK(verdict({1000, 500, -0.1, {{"a", 500}}}) == "fine");
     CHECK(verdict({20, 10, -0.5, {{"a", 10}}}) == "best_takers_fail");
     CHECK(verdict({10, 0, {}, {{"b", 1}}}) == "nearly_nobody_right");
     CHECK(verdict({10, 10, {}, {{"a", 10}}}) == "everybody_right");

@@ -43,8 +43,9 @@ judged_question judge_question(question q, question_results results)
     if (r.asked < fewest_to_judge)
         return out;
     out.rival = winning_wrong_answer(out.asks, r);
-    // Chance alone gives a correlation this far below 0 to one question in forty.
-    const bool misleads = r.correlation.value_or(0) * std::sqrt(r.asked) < -2;
+    // Chance alone gives a correlation this far below 0 to one question in forty. Among many people a
+    // slight one passes that test, and still tells the author nothing.
+    const bool misleads = r.correlation.value_or(0) < std::min(-0.15, -2 / std::sqrt(r.asked));
     out.verdict = !out.rival.empty()       ? question_verdict::wrong_answer_wins
                   : misleads               ? question_verdict::best_takers_fail
                   : r.right * 5 <= r.asked ? question_verdict::nearly_nobody_right
