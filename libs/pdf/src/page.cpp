@@ -223,10 +223,10 @@ void page::squares(const box& into, const std::vector<bool>& is_black, int side)
     stretch_over(d_->on.get(), into, image.get(), CAIRO_FILTER_NEAREST);
 }
 
-void page::jpeg(const box& into, std::string_view file, int width, int height)
+void page::jpeg(const box& into, std::string_view file)
 {
-    // Cairo takes the file in place of the blank pixels, and frees the copy.
-    const surface_ptr image(cairo_image_surface_create(CAIRO_FORMAT_RGB24, width, height));
+    // Cairo takes the file in place of the blank pixel, and frees the copy.
+    const surface_ptr image(cairo_image_surface_create(CAIRO_FORMAT_RGB24, 1, 1));
     cairo_surface_mark_dirty(image.get()); // else Cairo knows that the picture is blank, and may skip it
     auto* copy = static_cast<unsigned char*>(g_memdup2(file.data(), file.size()));
     if (cairo_surface_set_mime_data(image.get(), CAIRO_MIME_TYPE_JPEG, copy, file.size(), g_free, copy) !=

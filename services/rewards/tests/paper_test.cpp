@@ -71,7 +71,7 @@ TEST_CASE_METHOD(
         CHECK_THAT(said, Catch::Contains(text));
     CHECK_THAT(said, !Catch::Contains("Error") && !Catch::Contains("Warning"));
     const auto shades_of_seal = tools_say_of(file(),
-        R"(pdftoppm -r 72 -x 60 -y 75 -W 120 -H 30 -gray "$0" | od -An -v -w1 -j20 | sort -u | wc -l)");
+        R"(pdftoppm -r 72 -x 60 -y 75 -W 120 -H 30 -gray "$0" | od -An -tu1 -w1 -j20 | sort -u | wc -l)");
     CHECK(std::stoi(shades_of_seal) > 5);
     CHECK(file(png) == file(png));
     CHECK(file("no picture") == file());

@@ -1,4 +1,5 @@
-// pages/assets/paper.css repeats the lengths and colours of this file.
+// pages/assets/paper.css repeats the lengths and colours of this file. The paper has one typeface, because embedding
+// a second one takes a fifth of the time.
 #include "handlers/certificates/paper_view.hpp"
 
 #include "coursegate/images/images.hpp"
@@ -99,23 +100,23 @@ void draw_band(pdf::page& page, const paper& p, const paper_words& w)
     page.line({{111, 146}, {121, 156}, {138, 136}}, gold, 3.5);
     const auto code = images::qr_code_of(w.address);
     page.squares({68, 390, 112, 112}, code.is_black, code.side);
-    page.write({34, 512, 180, 12}, w.qr_label, {"DejaVu Sans 9px", white, 1, true});
-    page.write({34, 526, 180, 12}, p.code, {"DejaVu Sans 9px", gold, 1, true});
+    page.write({34, 512, 180, 12}, w.qr_label, {"DejaVu Serif 9px", white, 1, true});
+    page.write({34, 526, 180, 12}, p.code, {"DejaVu Serif 9px", gold, 1, true});
 }
 
 // The heights add up to less than the room above the signature, so no text can reach another.
 void draw_statement(pdf::page& page, const paper& p, const paper_words& w)
 {
     using namespace paper_layout;
-    page.write({left, 66, 340, 38}, p.school, {"DejaVu Sans 15px", navy});
+    page.write({left, 66, 340, 38}, p.school, {"DejaVu Serif 15px", navy});
     page.write({left, 126, width, 30}, w.heading, {"DejaVu Serif 22px", dark_gold, 1, false, 7});
     double y = 182;
     y += page.write({left, y, width, 66}, p.name, {"DejaVu Serif 42px", navy}) + 12;
     page.fill({left, y, 64, 2}, gold);
     y += 18;
-    y += page.write({left, y, width, 36}, p.text, {"DejaVu Sans 14px", slate}) + 8;
+    y += page.write({left, y, width, 36}, p.text, {"DejaVu Serif 14px", slate}) + 8;
     y += page.write({left, y, width, 60}, p.title, {"DejaVu Serif 25px", navy}) + 12;
-    page.write({left, y, width, 44}, w.done, {"DejaVu Sans 11px", slate});
+    page.write({left, y, width, 44}, w.done, {"DejaVu Serif 11px", slate});
 }
 
 struct printable_signature
@@ -148,14 +149,14 @@ void draw_signature(pdf::page& page, const printable_signature& s)
         return;
     const auto scale = std::min(room.width / s.width, room.height / s.height);
     const pdf::box place{room.x, room.y + room.height - s.height * scale, s.width * scale, s.height * scale};
-    page.jpeg(place, s.jpeg, s.width, s.height);
+    page.jpeg(place, s.jpeg);
 }
 
 void draw_foot(pdf::page& page, const paper& p, const paper_words& w)
 {
     using namespace paper_layout;
-    constexpr pdf::lettering plain{"DejaVu Sans 11px", navy};
-    constexpr pdf::lettering small{"DejaVu Sans 9px", slate};
+    constexpr pdf::lettering plain{"DejaVu Serif 11px", navy};
+    constexpr pdf::lettering small{"DejaVu Serif 9px", slate};
     page.fill({left, 501, 180, 0.7}, gold);
     page.write({left, 509, 180, 14}, w.date, plain);
     page.write({left, 525, 180, 12}, w.date_label, small);
@@ -164,7 +165,7 @@ void draw_foot(pdf::page& page, const paper& p, const paper_words& w)
         page.write({signature.x, 509, 270, 14}, p.signer, plain);
         page.write({signature.x, 525, 270, 22}, p.signer_role, small);
     }
-    page.write({left, 552, width, 10}, w.address, {"DejaVu Sans 7.5px", slate});
+    page.write({left, 552, width, 10}, w.address, {"DejaVu Serif 7.5px", slate});
 }
 
 nlohmann::json lines_json(const std::vector<pdf::ellipse>& all)

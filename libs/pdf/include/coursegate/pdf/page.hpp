@@ -70,8 +70,8 @@ public:
     void outline(const std::vector<ellipse>& all, const box& within, colour ink, double thickness);
     // Fills the box with `side` × `side` black and white squares. `is_black` lists them row by row.
     void squares(const box& into, const std::vector<bool>& is_black, int side);
-    // Fills the box with a JPEG of `width` × `height` pixels, which goes into the file as it is.
-    void jpeg(const box& into, std::string_view file, int width, int height);
+    // Fills the box with a JPEG, which goes into the file as it is.
+    void jpeg(const box& into, std::string_view file);
 
     // Returns the bytes of the file; call it once, last. Throws std::runtime_error when Cairo has failed.
     std::string finish();
