@@ -234,7 +234,9 @@ http::response draw_design(const context& d, const visitor& who, const base::uui
         {"is_saved", view.saved.has_value()}, {"is_on", view.saved && view.saved->is_on},
         {"has_signature", view.saved && view.saved->signature}, {"is_unused", view.is_unused},
         {"asks_again", asks_again}, {"counted", view.typed.counted}});
-    data["may_sell"] = site::rights_of(who, site::right::sales).changes_any();
+    const auto of_sales = site::rights_of(who, site::right::sales);
+    data["may_sell"] =
+        std::ranges::all_of(view.typed.courses, [&](auto course_id) { return of_sales.changes(course_id); });
     if (view.saved)
         data["sale"] = sale_box(view.offer, who, view.saved->courses.front(), true);
     if (const auto& p = view.preview)
