@@ -463,6 +463,12 @@ TEST_CASE("what another daemon gives is bought as often as somebody likes, one a
     small_shop s;
     s.sell("reviews", "'days', 30", 20000, "5, null, null, '01890a5d-ac96-774b-bcce-b302099a8057'");
     const auto anna = s.add_buyer();
+    CHECK_THROWS_WITH(
+        s.placed(anna, "reviews"), Catch::Contains("was refused")); // no daemon has the item yet
+    s.sql(
+        "create or replace view billing.v_goods as select text 'fulfilment' as slice,"
+        " uuid '01890a5d-ac96-774b-bcce-b302099a8057' as item_id, 5::bigint as course_id, text 'Reviews' as title,"
+        " text '/work' as path");
     const auto first = s.placed(anna, "reviews");
     s.buy(first);
     s.buy(s.placed(anna, "reviews"));
@@ -475,4 +481,5 @@ TEST_CASE("what another daemon gives is bought as often as somebody likes, one a
 
     s.in([&](db::transaction& tx) { take_back(tx, first.order_id, {}); });
     CHECK(s.one(days) == "60");
+    CHECK(s.one("select count(*) from billing.outbox where type like '%entitlement_changed%'") == "3");
 }
