@@ -122,6 +122,9 @@ TEST_CASE("an exam is failed, bought again and passed, and no right answer leave
     CHECK(h.obstacle(anna) == "pause");
     h.refund(anna, refunded);
     CHECK(h.obstacle(anna) == "no_try_left");
+    h.sql("insert into rewards.given_tries select exam_id, user_id, 1 from rewards.sittings");
+    CHECK(h.obstacle(anna) == "none"); // a try from the staff ends the pause
+    h.sql("delete from rewards.given_tries");
     const auto order = h.sell(anna, h.exam_id);
     h.sql("update rewards.sittings set handed_in_at = handed_in_at - interval '1 hour'");
     h.gateway.post(anna, h.page + "/start", {{"after", ""}}); // the form of the first try, sent again
