@@ -135,6 +135,14 @@ TEST_CASE("switching a design on gives certificates to those who have finished, 
     s.sweep(id);
     CHECK(s.state_of(unlinked) == "issued");
 
+    // A Stepik account that moves on to a friend earns no second certificate.
+    const auto borrower = s.add_student("Eve");
+    s.sql("update accounts.users set stepik_user_id = null where id = " + s.quoted(unlinked.user_id) +
+          ";update accounts.users set stepik_user_id = " + std::to_string(unlinked.stepik_user_id) +
+          " where id = " + s.quoted(borrower.user_id));
+    s.look_at(borrower);
+    CHECK(s.state_of(borrower) == "(none)");
+
     // A batch that is told goes at a pace, and a live pass goes first.
     s.sql(
         "insert into accounts.users (id, email, first_name, stepik_user_id) select gen_random_uuid(), n || '@example.org', 'Old', n"

@@ -118,6 +118,16 @@ TEST_CASE("an exam is failed, bought again and passed, and no right answer leave
     CHECK_FALSE(h.shows(anna, "Word"));
     CHECK(h.shows(anna, "Ask the author for another try"));
 
+    const auto move_stepik_id = [&](const site::visitor& from, const site::visitor& to) {
+        h.sql("update accounts.users set stepik_user_id = null where id = " + h.quoted(from.user_id) +
+              ";update accounts.users set stepik_user_id = " + std::to_string(anna.stepik_user_id) +
+              " where id = " + h.quoted(to.user_id));
+    };
+    const auto second_account = h.add_student();
+    move_stepik_id(anna, second_account);
+    CHECK(h.api(second_account, "GET", h.page)["tries_left"] == 0);
+    move_stepik_id(second_account, anna);
+
     const auto refunded = h.sell(anna, h.exam_id);
     CHECK(h.obstacle(anna) == "pause");
     h.refund(anna, refunded);

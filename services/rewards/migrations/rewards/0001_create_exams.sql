@@ -42,11 +42,13 @@ create table sittings (
     is_passed    boolean,     -- null: open
     is_trial     boolean not null default false, -- staff tried the exam: the sitting counts nowhere
     order_id     uuid,        -- the purchase of this try; null: one of the exam's own tries
+    stepik_user_id bigint,    -- at the start: the free try is used for each account that links this id later
     given_back   interval not null default '0' -- the time of outages, which ends_at includes
 );
 create unique index sittings_by_order on sittings (order_id, exam_id) where order_id is not null;
 create unique index sittings_open on sittings (exam_id, user_id) where handed_in_at is null;
 create index sittings_by_user on sittings (user_id, exam_id);
+create index sittings_by_stepik_id on sittings (stepik_user_id, exam_id);
 
 create table answers (
     sitting_id  uuid not null references sittings on delete cascade,

@@ -31,6 +31,7 @@ create table certificates (
     state            text not null check (state in ('earned', 'issued', 'withdrawn')),
     missing          text[] not null default '{}', -- what an earned one waits for: exam, purchase, name
     courses          bigint[] not null default '{}', -- that the person had finished at `earned_at`
+    stepik_user_id   bigint,               -- whose passes earned it
     earned_at        timestamptz not null, -- when the last lesson was passed
     is_earlier       boolean not null default false, -- finished before the design was on, or the course connected
     issued_at        timestamptz,          -- of the first version
@@ -45,6 +46,7 @@ create table certificates (
     unique (design_id, user_id)
 );
 create index certificates_by_user on certificates (user_id);
+create index certificates_by_stepik_id on certificates (stepik_user_id, design_id);
 
 -- The keys that sign. The highest number signs; the others still verify.
 create table keys (

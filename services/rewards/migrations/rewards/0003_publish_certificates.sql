@@ -25,7 +25,7 @@ create view v_certificates as
 create view certificates_personal_data as
     select c.user_id, jsonb_strip_nulls(jsonb_build_object('certificate', d.title, 'code', c.code, 'state', c.state,
         'earned_at', c.earned_at, 'name', c.name, 'shared_at', c.shared_at, 'withdrawn_at', c.withdrawn_at,
-        'withdrawn_reason', c.withdrawn_reason,
+        'withdrawn_reason', c.withdrawn_reason, 'stepik_user_id', c.stepik_user_id,
         'versions', (select jsonb_agg(i.paper || jsonb_build_object('jws', i.jws) order by i.version)
             from issues i where i.certificate_id = c.certificate_id))) as data,
         null::bigint[] as courses

@@ -13,7 +13,8 @@ create function free_tries_left(exam uuid, person uuid) returns integer language
     select greatest(0, e.tries
         + coalesce((select g.tries from rewards.given_tries g where g.exam_id = exam and g.user_id = person), 0)
         - (select count(*)::integer from rewards.sittings s
-        where s.exam_id = exam and s.user_id = person and s.order_id is null and not s.is_trial))
+        where s.exam_id = exam and s.order_id is null and not s.is_trial and (s.user_id = person
+            or s.stepik_user_id = (select a.stepik_user_id from accounts.v_students a where a.user_id = person))))
     from rewards.exams e where e.exam_id = exam
 $$;
 

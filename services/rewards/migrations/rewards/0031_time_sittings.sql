@@ -37,6 +37,7 @@ create view timed_sittings as
 create view sittings_personal_data as
     select s.user_id, jsonb_build_object('exam', e.title, 'started_at', s.started_at, 'handed_in_at', s.handed_in_at,
         'questions', jsonb_array_length(s.questions), 'right', s.right_count, 'is_passed', s.is_passed,
+        'stepik_user_id', s.stepik_user_id,
         'answers', (
             select jsonb_agg(jsonb_build_object('question', s.questions -> a.nth -> 'text',
                 'answer', case when jsonb_typeof(a.given) = 'string' then a.given else (

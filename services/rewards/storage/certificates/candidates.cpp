@@ -16,7 +16,8 @@ constexpr db::statement select_design_lessons{"rewards.lessons_of_design", R"(
 
 // $1: the design, $2: its courses, $3: its exam. $4 and $5: course and id of each lesson that counts. $6: the
 // people; null: everybody. An order counts, too, while billing and this daemon follow a joined account at
-// different moments.
+// different moments. A Stepik account can be unlinked and linked to a friend's account, so whoever has passes that
+// have earned another account's valid certificate is left out.
 constexpr db::statement select_certificate_cases{"rewards.certificate_cases", R"(
     with people as (
       select user_id, stepik_user_id from accounts.v_students where user_id = any($6::uuid[])
@@ -26,7 +27,10 @@ constexpr db::statement select_certificate_cases{"rewards.certificate_cases", R"
       union
       select user_id, s.stepik_user_id from rewards.certificates c join accounts.v_students s using (user_id)
       where $6 is null and c.design_id = $1::uuid)
-    select p.user_id, coalesce(p.stepik_user_id in (select * from rewards.left_out($2)), false) as is_left_out,
+    select p.user_id, coalesce(p.stepik_user_id in (select * from rewards.left_out($2)), false)
+        or exists (select from rewards.certificates o where o.stepik_user_id in (p.stepik_user_id, c.stepik_user_id)
+          and (o.design_id = $1) is true -- so that no plan reads all of the design's rows for each person
+          and o.state = 'issued' and o.user_id is distinct from p.user_id) as is_left_out,
       done.passed, done.last_passed_at, done.is_backfill,
       coalesce(c.name, (select n.first_name || ' ' || n.last_name from accounts.v_names n where n.user_id = p.user_id), '') as name,
       x.title as exam_title, x.percent, x.pass_percent, x.handed_in_at,

@@ -21,10 +21,12 @@ constexpr db::statement lock_certificates_of_people{"rewards.lock_certificates",
 
 constexpr db::statement upsert_earned_certificate{"rewards.note_earned", R"(
     insert into rewards.certificates as c
-      (certificate_id, design_id, user_id, code, state, missing, courses, earned_at, is_earlier)
-    values ($1, $2, $3, $4, 'earned', $5, $6, coalesce($7, now()), $8)
+      (certificate_id, design_id, user_id, code, state, missing, courses, earned_at, is_earlier, stepik_user_id)
+    values ($1, $2, $3, $4, 'earned', $5, $6, coalesce($7, now()), $8,
+      (select stepik_user_id from accounts.v_students where user_id = $3))
     on conflict (design_id, user_id) do update set missing = excluded.missing, courses = excluded.courses,
-      earned_at = case when c.courses = excluded.courses then c.earned_at else excluded.earned_at end
+      earned_at = case when c.courses = excluded.courses then c.earned_at else excluded.earned_at end,
+      stepik_user_id = case when c.courses = excluded.courses then c.stepik_user_id else excluded.stepik_user_id end
     returning certificate_id)"};
 
 constexpr db::statement delete_earned_certificate{

@@ -52,8 +52,10 @@ constexpr db::statement insert_sitting{"rewards.start_sitting", R"(
         select null::uuid as order_id where $7 or rewards.free_tries_left($2, $3) > 0
         union all select order_id from rewards.bought_tries($2, $3)
         order by order_id nulls first limit 1)
-    insert into rewards.sittings (sitting_id, exam_id, user_id, questions, pass_percent, ends_at, is_trial, order_id)
-    select $1, $2, $3, $4, $5, now() + make_interval(mins => $6), $7, order_id from try
+    insert into rewards.sittings
+        (sitting_id, exam_id, user_id, questions, pass_percent, ends_at, is_trial, order_id, stepik_user_id)
+    select $1, $2, $3, $4, $5, now() + make_interval(mins => $6), $7, order_id,
+        (select stepik_user_id from accounts.v_students where user_id = $3) from try
     returning sitting_id)"};
 
 constexpr db::statement select_own_sitting{"rewards.own_sitting", R"(
