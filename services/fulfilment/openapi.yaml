@@ -344,7 +344,7 @@ paths:
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
         '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
         '409':
-          description: Somebody has bought more units a day, or the package belongs to another course.
+          description: Somebody has bought more units a day, or the id belongs to another course or to other goods.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/TaskError'}

@@ -35,6 +35,10 @@ constexpr db::statement count_packages{
 constexpr db::statement select_bought{"fulfilment.is_bought",
     "select from billing.v_bought_goods where item_id = $1 and (until is null or until > now()) limit 1"};
 
+// The caller chooses a package's id, and billing knows goods by their id alone.
+constexpr db::statement select_other_goods{
+    "fulfilment.other_goods", "select from billing.v_goods where item_id = $1 and slice <> 'fulfilment'"};
+
 constexpr db::statement upsert_package{"fulfilment.save_package", R"(
     insert into fulfilment.packages (package_id, course_id, title, about, category, units_a_day, features, ranges, address_kinds,
       takes_file, fields, lease_seconds, most_tries, retry_seconds, due_seconds)
@@ -134,6 +138,9 @@ package save_package(
         must_keep_what_was_sold(tx, old, p);
         before = audited(old);
     }
+    else if (!tx.exec(select_other_goods, p.package_id).empty())
+        throw site::refused(site::refusal::conflict, site::slug::duplicate,
+            "Something else has this id. Take a new one.", "package_id");
     else if (db::get<std::int64_t>(tx.exec(count_packages, p.course_id)[0], "packages") >= most_packages)
         throw site::limit_reached("course_id",
             {std::string(

@@ -168,6 +168,10 @@ TEST_CASE("the staff find, correct and withdraw the certificates of their own co
         s.id + "', 5, 'Final', 1, 1, 1, 1, 0)");
     CHECK(s.ask(rival, "PUT", own, 400, R"({"courses": [6], "exam_id": ")" + s.id + "\"}")["field"] ==
           "exam_id");
+    // A design with the id of Clara's exam would let the rival sell its tries.
+    s.sql("update rewards.exams set exam_id = gen_random_uuid()");
+    s.ask(rival, "PUT", "/v1/certificate-designs/" + s.one("select exam_id from rewards.exams"), 409,
+        R"({"courses": [6], "is_sold": true})");
     auto support = school::stranger();
     support.user_id = base::new_uuid();
     support.roles = {"support"};

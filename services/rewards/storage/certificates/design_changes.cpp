@@ -31,6 +31,11 @@ constexpr db::statement select_full_course{"rewards.course_full_of_designs", R"(
     select from rewards.designs d, unnest(d.courses) as course
     where d.design_id <> $1 and course = any ($2::bigint[]) group by course having count(*) >= $3 limit 1)"};
 
+// The caller chooses a design's id, and billing knows goods by their id alone.
+constexpr db::statement select_other_use_of_id{"rewards.other_use_of_design_id", R"(
+    select from rewards.exams where exam_id = $1
+    union all select from billing.v_goods where item_id = $1 and slice <> 'rewards')"};
+
 constexpr db::statement upsert_design{"rewards.save_design", R"(
     insert into rewards.designs (design_id, courses, exam_id, language, title, text, signer, signer_role, is_sold)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9)
@@ -223,6 +228,9 @@ design save_design(db::transaction& tx, const site::actor& by, const site::visit
         must_own_to_move(tx, who, *saved, wanted);
     if (wanted.is_sold != (saved && saved->is_sold))
         must_sell_all(who, wanted.courses);
+    if ((!saved || (wanted.is_sold && !saved->is_sold)) && !tx.exec(select_other_use_of_id, id).empty())
+        throw site::refused(site::refusal::conflict, site::slug::duplicate,
+            "Something else has this id. Take a new one.", "id");
     if ((!saved || saved->courses != wanted.courses) &&
         !tx.exec(select_full_course, id, wanted.courses, most_designs_of_course).empty())
         throw site::limit_reached("courses",
