@@ -151,6 +151,9 @@ TEST_CASE("an exam is failed, bought again and passed, and no right answer leave
 
     h.sql("update rewards.designs set is_on = false");
     CHECK(h.obstacle(boris) == "hidden");
+    auto support = h.add_student();
+    support.roles = {"support"};
+    CHECK(h.obstacle(support) == "hidden");
     for (int trial = 0; trial < 2; ++trial)
         CHECK(h.api(h.clara, "POST", h.start(h.clara) + "/hand-in")["is_trial"] == true);
     CHECK(h.shows(h.clara, "Word 2"));

@@ -158,7 +158,7 @@ exam_taker find_taker(db::transaction& tx, const site::visitor& who, const base:
     out.has_finished = db::get<bool>(facts[0], "has_finished");
     out.tries_left = db::get<int>(facts[0], "tries_left");
     out.pause_until = db::get_optional<base::time_point>(facts[0], "pause_until");
-    out.is_staff = !out.has_finished && rights_of(who, site::right::course).sees(out.of.course_id);
+    out.is_staff = !out.has_finished && rights_of(who, site::right::course).changes(out.of.course_id);
     if (!out.is_offered && !out.is_staff && out.sittings.empty())
         throw site::not_found("There is no such exam.", "id");
     return out;
