@@ -21,11 +21,12 @@ namespace {
 
 constexpr std::int64_t most_designs_of_course = 20;
 
-// The first lock also holds for a design that does not exist yet.
+// The first lock also holds for a design that does not exist yet. The second one lets the worker add certificates:
+// the worker holds rows of `due` meanwhile, for which a change of the design may wait.
 constexpr db::statement lock_design_id{"rewards.lock_design_id",
     "select pg_advisory_xact_lock(hashtextextended('rewards.design/' || $1::uuid, 0))"};
 constexpr db::statement lock_design_row{
-    "rewards.lock_design_row", "select from rewards.designs where design_id = $1 for update"};
+    "rewards.lock_design_row", "select from rewards.designs where design_id = $1 for no key update"};
 
 constexpr db::statement select_full_course{"rewards.course_full_of_designs", R"(
     select from rewards.designs d, unnest(d.courses) as course
