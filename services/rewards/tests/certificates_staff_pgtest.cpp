@@ -90,6 +90,7 @@ TEST_CASE("a design says how many certificates it gives, and never gives more th
     CHECK(s.ask(s.clara, "PUT", s.api + "/signature", 400, R"({"picture": "AAAA"})")["field"] == "picture");
     CHECK(s.ask(s.clara, "GET", s.api, 200)["has_signature"] == true);
     CHECK(s.gateway.get(s.clara, s.page + "/sample.pdf").text.starts_with("%PDF"));
+    CHECK(s.gateway.get(s.stranger(), "/certificates/signatures/%FF").status < 500);
     s.ask(s.clara, "PUT", s.api + "/signature", 204, R"({"picture": ""})");
     CHECK(s.number("select count(*) from rewards.signature_pictures") == 0);
 
