@@ -1986,7 +1986,7 @@ components:
             withdrawn_at: null
             withdrawn_reason: null
     CertificateConflict:
-      description: '`invalid_value` where the present state forbids the change, `limit_reached`, `idempotency_key_reused`.'
+      description: '`invalid_value` where the present state forbids the change, `duplicate`, `limit_reached`, `idempotency_key_reused`.'
       content:
         application/json:
           schema: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Error'}
