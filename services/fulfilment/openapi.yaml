@@ -653,7 +653,7 @@ components:
       type: object
       required: [error, message]
       properties:
-        error: {type: string, enum: [lease_lost, task_state, invalid_value]}
+        error: {type: string, enum: [lease_lost, task_state, invalid_value, duplicate]}
         message: {type: string}
         field: {type: string}
       example: {error: lease_lost, message: 'This lease is over: somebody else has the task, or will have it.', field: token}
