@@ -2,6 +2,7 @@
 #include "handlers/certificates/holder.hpp"
 #include "handlers/certificates/paper_view.hpp"
 #include "storage/certificates/certificates.hpp"
+#include "storage/certificates/due.hpp"
 #include "storage/certificates/holdings.hpp"
 #include "storage/sales/offers.hpp"
 
@@ -61,9 +62,12 @@ async::task<http::response> show_own_certificates(
         for (const auto& c : out.held)
             if (c.is_refunded())
                 shop_paths[c.code] = offer_of(tx, c.design_id).shop_path();
+        // No event tells of a name that was typed in the profile.
+        if (std::ranges::any_of(out.prospects, [](const prospect& p) { return p.missing.empty(); }))
+            mark_due(tx, who.user_id);
         return out;
     };
-    const auto found = co_await d.db.snapshot(read);
+    const auto found = co_await d.db.transact(read);
     const site::page_words words(d.pages, who);
     nlohmann::json data{{"is_empty", found.held.empty() && found.prospects.empty()}};
     for (const auto& c : found.held) {
