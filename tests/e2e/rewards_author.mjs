@@ -50,7 +50,7 @@ try {
   await page.getByLabel('Язык', { exact: true }).selectOption('en');
   await paper.getByText('finished the course').waitFor();
   await page.getByLabel('Язык', { exact: true }).selectOption('ru');
-  await paper.getByText('окончил(а) курс').waitFor();
+  await paper.getByText('за окончание курса').waitFor();
   await look(page, 'design');
 
   const plain = await (await browser.newContext({ javaScriptEnabled: false, storageState: await context.storageState() })).newPage();

@@ -45,7 +45,7 @@ async function withoutJavaScript(storageState) {
   }
   await photograph(page, 'without-script');
   await press(page, 'Завершить экзамен'); // the browser asks for the tick first
-  await page.getByLabel('Есть вопросы без ответа').check();
+  await page.getByLabel('хотя есть вопросы без ответа').check();
   await press(page, 'Завершить экзамен');
   await page.getByText('Верных ответов: 2 из 4').waitFor();
   await photograph(page, 'failed');

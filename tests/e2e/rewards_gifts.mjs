@@ -40,14 +40,14 @@ async function tapGift(page) {
 
 async function giveByHand(page) {
   await page.goto(`${site}/admin`);
-  await page.locator('li', { hasText: /3 ученика закончили курс.*45/ }).getByRole('link', { name: /Подарить/ }).click();
+  await page.locator('li', { hasText: /3 ученика окончили курс.*45/ }).getByRole('link', { name: /Подарить/ }).click();
   await page.getByRole('button', { name: /Подарить каждому .*15/ }).click();
   await page.getByText('Отправляем 3 подарка.').waitFor();
 }
 
 async function makeRule(page) {
   await page.getByRole('link', { name: 'Создать правило' }).click();
-  await page.getByText('За последние 30 дней курс закончил').waitFor();
+  await page.getByText('За последние 30 дней курс окончил').waitFor();
   await page.getByLabel('Лимит звёзд на сутки').fill('10');
   await page.getByRole('button', { name: 'Пересчитать стоимость' }).click();
   await page.getByText('а его лимит — 10 ⭐').waitFor();

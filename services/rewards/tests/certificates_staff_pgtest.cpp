@@ -65,8 +65,8 @@ TEST_CASE("a design says how many certificates it gives, and never gives more th
     s.finish(s.add_student("Boris", "Late")); // while the author looks at the page
     CHECK_THAT(s.send_design(s.clara, {{"what", "on"}, {"counted", "1"}}).text,
         Contains("Nothing is saved yet") && Contains("gives 2 certificates now"));
-    CHECK_THAT(
-        s.send_design(s.clara, {{"what", "preview"}, {"language", "ru"}}).text, Contains("окончил(а) курс"));
+    CHECK_THAT(s.send_design(s.clara, {{"what", "preview"}, {"language", "ru"}}).text,
+        Contains("за окончание курса"));
     CHECK(s.send_design(s.clara, {{"title", std::string(201, 'x')}}).status == 422);
     CHECK(s.send_design(s.clara, {{"courses-5", "unticked"}}).status == 422);
     CHECK(s.number("select count(*) from rewards.designs") == 0);

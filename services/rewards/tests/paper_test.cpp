@@ -66,7 +66,7 @@ TEST_CASE_METHOD(
         pdftoppm -r 100 -png "$0" | zbarimg -q --nodbus png:-)");
     for (const char* text :
         {"Pages:           1\n", "841.89 x 595.28", "2026-12-01T09:30:00", "Школа Python", "Анна Петрова",
-            "за прохождение курса", "Python с нуля", "49 уроков", "92%", "1 декабря 2026", "Клара Орлова",
+            "за прохождение курса", "Python с нуля", "49 уроков", "92 %", "1 декабря 2026", "Клара Орлова",
             "Преподаватель", "300    80  rgb", "QR-Code:https://school.example/certificates/4kX9vQ2mTz7N\n"})
         CHECK_THAT(said, Catch::Contains(text));
     CHECK_THAT(said, !Catch::Contains("Error") && !Catch::Contains("Warning"));
