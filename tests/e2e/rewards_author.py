@@ -9,8 +9,7 @@ def check(school):
     school.enrol("Анна-Мария", "Константинопольская-Преображенская", "ru")
     graduate = school.enrol("Борис", "Выпускников", "ru")
     school.finish(graduate)
-    author = world.gateway("POST", "/v1/users", {"email": "designer@example.org", "first_name": "Вера", "last_name": "Иванова", "locale": "ru"})
-    world.gateway("PUT", f"/v1/users/{author['id']}/roles", {"role": "author", "course_id": COURSE})
+    author = school.add_author("designer@example.org", first_name="Вера", last_name="Иванова")
     pictures = str(ROOT / "docs" / "pictures") if "--docs" in sys.argv else None
     print(school.browse("rewards_author.mjs", link=school.sign_in_link(author["email"]), course=COURSE, graduate=graduate["id"], docs=pictures), end="")
     told = world.sql("select d.tells_earlier, c.state from rewards.certificates c join rewards.designs d using (design_id) "

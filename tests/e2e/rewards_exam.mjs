@@ -3,10 +3,11 @@ import assert from 'node:assert/strict';
 import { chromium } from 'playwright-core';
 import { assertAccessible } from './axe.mjs';
 import { flags, screens } from './browser.mjs';
+import { initData } from './init_data.mjs';
 import { signInByLink } from './sign_in.mjs';
 
 const [site, pictures, asked] = process.argv.slice(2);
-const { exam, email, launch } = JSON.parse(asked);
+const { exam, email, bot, telegram } = JSON.parse(asked);
 const address = `${site}/exams/${exam}`;
 const browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: flags });
 const faults = [];
@@ -53,7 +54,7 @@ async function withoutJavaScript(storageState) {
 
 async function inMiniApp() {
   const page = await newPage(await browser.newContext(screens.phone));
-  await page.goto(`${site}/app/exams/${exam}#${new URLSearchParams({ tgWebAppData: launch, tgWebAppVersion: '8.0' })}`);
+  await page.goto(`${site}/app/exams/${exam}#${new URLSearchParams({ tgWebAppData: initData(bot, telegram), tgWebAppVersion: '8.0' })}`);
   await press(page, 'Пересдать экзамен');
   await page.getByLabel('01', { exact: true }).check();
   await isSaved(question(page, 'напечатает'));

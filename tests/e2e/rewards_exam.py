@@ -1,10 +1,4 @@
 """Taking an exam: with the script and a network that fails, without JavaScript, and in the Mini App until the time ends."""
-import hashlib
-import hmac
-import json
-import time
-import urllib.parse
-
 from exam_rows import add_exam
 from world import BOT_TOKEN, Failed, eventually
 
@@ -12,14 +6,6 @@ QUESTIONS = [("one", "Что напечатает программа?\n\nfor n i
              ("several", "Какие типы изменяемые?", ["list", "dict"], ["tuple", "<b>str</b>"]),
              ("text", "Какое дерево наряжают зимой?", ["ёлка"], []),
              ("number", "Чему равно 7 / 2?", ["3.5"], [])]
-
-
-def launch_of(telegram_id):
-    """What Telegram tells the Mini App of this person."""
-    fields = {"auth_date": str(int(time.time())), "user": json.dumps({"id": telegram_id, "first_name": "Anna"})}
-    key = hmac.digest(b"WebAppData", BOT_TOKEN.encode(), hashlib.sha256)
-    signed = "\n".join(f"{name}={value}" for name, value in fields.items())
-    return urllib.parse.urlencode({**fields, "hash": hmac.digest(key, signed.encode(), hashlib.sha256).hex()})
 
 
 def check(school):
@@ -38,7 +24,7 @@ def check(school):
                       return new;
                   end $$;
                   create trigger hurry before insert on rewards.sittings for each row execute function rewards.hurry()""")
-    school.browse("rewards_exam.mjs", exam=exam, email=student["email"], launch=launch_of(7700))
+    school.browse("rewards_exam.mjs", exam=exam, email=student["email"], bot=BOT_TOKEN, telegram=7700)
     world.sql("drop function rewards.hurry() cascade")
     results = [right for right, in world.sql("select right_count from rewards.sittings where exam_id = %s order by started_at", exam)]
     if results != [2, 1, 4]:

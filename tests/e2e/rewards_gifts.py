@@ -11,8 +11,7 @@ def check(school):
     earlier = [{"occasion_id": d["occasion_id"]} for d in world.gateway("GET", "/v1/gifts/plan")["decisions"]]
     if earlier:  # the finishers of other parts
         world.gateway("POST", "/v1/gifts/skips", {"gifts": earlier})
-    author = world.gateway("POST", "/v1/users", {"email": "giver@example.org", "first_name": "Клара", "locale": "ru"})
-    world.gateway("PUT", f"/v1/users/{author['id']}/roles", {"role": "author", "course_id": COURSE})
+    school.add_author("giver@example.org", first_name="Клара")
     world.control("PUT", "/telegram/balance", {"stars": 210})
     *met, stranger, later = [school.enrol(*name, "ru") for name in NAMES]
     for student in (*met, later):

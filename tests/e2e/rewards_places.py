@@ -6,8 +6,7 @@ from world import BOT_TOKEN, COURSE, eventually
 
 def check(school):
     world = school.world
-    author = world.gateway("POST", "/v1/users", {"email": "ranker@example.org", "locale": "ru"})
-    world.gateway("PUT", f"/v1/users/{author['id']}/roles", {"role": "author", "course_id": COURSE})
+    author = school.add_author("ranker@example.org")
     leader, student = school.enrol("Первый", "Отличников", "ru"), school.enrol("Анна", "Петрова", "ru")
     link_account(world, student["user"], student["id"])
     school.finish(leader)

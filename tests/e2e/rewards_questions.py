@@ -27,8 +27,7 @@ def ask_in_vain(world, exam_id, fault, state):
 def check(school):
     world = school.world
     email = "examiner@example.org"
-    author = world.gateway("POST", "/v1/users", {"email": email, "first_name": "Вера", "locale": "ru"})
-    world.gateway("PUT", f"/v1/users/{author['id']}/roles", {"role": "author", "course_id": COURSE})
+    school.add_author(email, first_name="Вера")
     exam_id = world.gateway("POST", "/v1/exams", {"course_id": COURSE, "title": "Пробный"})["exam_id"]
     ask_in_vain(world, exam_id, "status_403", "refused")
 

@@ -4,7 +4,7 @@ import re
 
 from exam_rows import add_exam
 from phone import OFFSET, link_account
-from world import BOT_TOKEN, COURSE, Failed, eventually
+from world import BOT_TOKEN, Failed, eventually
 from shop import SHOP, TERMS  # after world, which makes it importable
 from visitor import Refused
 
@@ -41,8 +41,7 @@ def check(school):
     world = school.world
     exam = add_exam(world, [("text", "Сколько будет 2 + 2?", ["четыре"], [])], "Итоговый экзамен", tries=1)
     (design,), = world.sql("update rewards.designs set language = 'ru' where exam_id = %s returning design_id::text", exam)
-    author = world.gateway("POST", "/v1/users", {"email": SELLER, "first_name": "Вера", "locale": "ru"})
-    world.gateway("PUT", f"/v1/users/{author['id']}/roles", {"role": "author", "course_id": COURSE})
+    school.add_author(SELLER, first_name="Вера")
     seller = world.visitor(SELLER)
     open_first_shop(world, seller, design)
     student = school.enrol("Анна", "Петрова", "ru")

@@ -30,6 +30,12 @@ class School:
                    "locale": locale}
         return {**student, "id": self.world.gateway("POST", "/v1/users", {k: v for k, v in account.items() if v})["id"]}
 
+    def add_author(self, email, **names):
+        """A new author of the sample course, who reads Russian. `names` are first_name and last_name. Returns the account."""
+        author = self.world.gateway("POST", "/v1/users", {"email": email, "locale": "ru", **names})
+        self.world.gateway("PUT", f"/v1/users/{author['id']}/roles", {"role": "author", "course_id": COURSE})
+        return author
+
     def finish(self, student, but=0):
         """The student passes all lessons on Stepik, except the last `but`. Returns when stepik-sync has seen the passes."""
         lessons = self.lessons[:len(self.lessons) - but]
