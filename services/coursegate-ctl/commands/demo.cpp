@@ -273,7 +273,7 @@ int run_demo(runtime::environment& env, const std::vector<std::string>& words)
             failed ? "; Boomstream refused some, see above" : "; see coursegate-ctl status");
         return 1;
     }
-    graduate_one(sandbox, gateway, lessons.size()); // last, so that her videos keep no other grant waiting
+    graduate_one(sandbox, gateway, lessons.size()); // last, so that no grant waits for the graduate's videos
     fmt::print("\n{} lessons passed, {} videos opened\n", expected, confirmed.load());
     return 0;
 }

@@ -17,7 +17,7 @@ struct standing
     std::vector<occasion> occasions;
 };
 
-// Giving by hand is a rule without limits of its own, for whoever finished in the last 30 days.
+// Giving by hand is a rule without limits of its own, for students who finished in the last 30 days.
 inline rule by_hand(const world& w, std::optional<std::string> gift_id = {})
 {
     return {.gift_id = std::move(gift_id), .since = w.now - thirty_days};

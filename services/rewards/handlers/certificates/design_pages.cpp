@@ -36,7 +36,7 @@ constexpr images::limits signature_limits{600, 162, 40 * 1024};
 struct typed_design
 {
     std::string title, text, language, signer, signer_role, exam_id;
-    std::string tells;   // "on": whoever has finished already is told
+    std::string tells;   // "on": students who have finished already get a notice
     std::string counted; // how many certificates the page has announced
     std::string is_sold; // "on"
     std::vector<std::int64_t> courses;

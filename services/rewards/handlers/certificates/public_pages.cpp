@@ -101,7 +101,7 @@ async::task<http::response> certificate_pdf(const context& d, http::request& req
     co_return out;
 }
 
-// The hash is the only key: whoever knows it has seen the paper.
+// The hash is the only key: a visitor who knows the hash has seen the paper.
 async::task<http::response> signature_picture_file(const context& d, http::request& request, const visitor&)
 {
     auto read = [&](db::transaction& tx) { return signature_png(tx, request.path_parameters.at("sha256")); };

@@ -2,7 +2,7 @@
 
 create table exams (
     exam_id       uuid primary key,
-    course_id     bigint not null,  -- whoever may change this course may change the exam
+    course_id     bigint not null,  -- staff who may change this course may change the exam
     title         text not null,
     draw          integer not null check (draw > 0), -- questions in one sitting
     minutes       integer not null check (minutes > 0),

@@ -1,4 +1,4 @@
--- Why: whoever finishes a course gets a certificate in the school's own name.
+-- Why: a student who finishes a course gets a certificate in the school's own name.
 
 -- Pictures of handwritten signatures. An issued paper names its picture, so a new one changes no old paper.
 create table signature_pictures (
@@ -19,7 +19,7 @@ create table designs (
     is_sold       boolean not null default false,
     is_on         boolean not null default false,
     since         timestamptz, -- when the design was last switched on
-    tells_earlier boolean not null default false, -- whoever had finished before `since` gets a notice, too
+    tells_earlier boolean not null default false, -- students who finished before `since` get a notice, too
     created_at    timestamptz not null default now()
 );
 

@@ -1,4 +1,4 @@
--- Why: the staff's first page tells of new certificates, and the menu has Certificates for whoever has a design.
+-- Why: the staff's first page tells of new certificates, and the menu has Certificates for staff who have a design.
 
 create index certificates_by_issue on certificates (issued_at);
 create index certificates_without_name on certificates (earned_at) where missing = '{name}';

@@ -1,6 +1,6 @@
 -- Why: an author thanks students with a gift in Telegram, by hand or by a rule, and never spends more than was allowed.
 
--- Whoever spends a bot's Stars locks the bot's row first. The other columns are the last plan, for Today.
+-- A transaction that spends Stars locks the bot's row first. The other columns are the last plan, for Today.
 create table gift_bots (
     bot           text primary key,               -- its name in telegram.v_bots
     courses       bigint[] not null default '{}', -- the Stars belong to the authors of all of these

@@ -82,7 +82,8 @@ language sql stable as $$
     where e.course_id = course and e.left_at is null
         and e.stepik_user_id not in (select stepik_user_id from rewards.left_out(array[course])) $$;
 
--- The order of this month, of those who have points in it and don't hide. Whoever reached equal points first is ahead.
+-- This month's order of the students who have points in it and have not left the ranking. Of students with equal
+-- points, the first to reach them is ahead.
 create function month_ranking(course bigint) returns table (place bigint, stepik_user_id bigint, points integer)
 language sql stable as $$
     select row_number() over (order by s.month_points desc, s.reached_at, s.stepik_user_id), s.stepik_user_id, s.month_points

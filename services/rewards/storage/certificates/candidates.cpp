@@ -16,7 +16,7 @@ constexpr db::statement select_design_lessons{"rewards.lessons_of_design", R"(
 
 // $1: the design, $2: its courses, $3: its exam. $4 and $5: course and id of each lesson that counts. $6: the
 // people; null: everybody. An order counts, too, while billing and this daemon follow a joined account at
-// different moments. A Stepik account can be unlinked and linked to a friend's account, so whoever has passes that
+// different moments. A Stepik account can be unlinked and linked to a friend's account, so a student whose passes
 // have earned another account's valid certificate is left out.
 constexpr db::statement select_certificate_cases{"rewards.certificate_cases", R"(
     with people as (

@@ -44,7 +44,7 @@ constexpr db::statement upsert_design{"rewards.save_design", R"(
       language = excluded.language, title = excluded.title, text = excluded.text, signer = excluded.signer,
       signer_role = excluded.signer_role, is_sold = excluded.is_sold)"};
 
-// Whoever meets the new requirements already has finished earlier, as on the day of switching on.
+// Students who already meet the new requirements count as earlier finishers, as on the day of switching on.
 constexpr db::statement restart_design{"rewards.restart_design",
     "update rewards.designs set since = now(), tells_earlier = $2 where design_id = $1"};
 
@@ -112,7 +112,7 @@ void check_design_courses(db::transaction& tx, const site::staff_rights& may, de
             "One of these courses is not connected here.", "courses");
 }
 
-// Whoever holds a right in all courses of a design sees its holders. So a member of one team who could move the
+// Staff with a right in all courses of a design see its holders. So a member of one team who could move the
 // design to a course of their own would take the holders along, and would shut the author out.
 void must_own_to_move(
     db::transaction& tx, const site::visitor& who, const design& saved, const design& wanted)

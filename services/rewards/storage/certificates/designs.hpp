@@ -14,11 +14,11 @@ namespace coursegate::rewards {
 std::optional<design> find_design(db::transaction& tx, const base::uuid& design_id);
 std::vector<design> all_designs(db::transaction& tx); // the oldest first
 
-// Whoever has finished gets the certificate, behind those who finish from now on. `tells_earlier`: these
-// people get a notice, too. Writes the audit log. Changes nothing if the design is on.
+// Students who have finished get the certificate, after students who finish from now on. `tells_earlier`: the
+// earlier students get a notice, too. Writes the audit log. Changes nothing if the design is on.
 void switch_design_on(
     db::transaction& tx, const site::actor& by, const base::uuid& design_id, bool tells_earlier);
-// Issued certificates stay, and so does the claim of whoever has paid. Writes the audit log.
+// Issued certificates stay, and so do the claims of students who have paid. Writes the audit log.
 void switch_design_off(db::transaction& tx, const site::actor& by, const base::uuid& design_id);
 
 } // namespace coursegate::rewards

@@ -51,7 +51,7 @@ struct holder_filter
     std::optional<std::string> cursor{}; // cursor_behind() of the row before the first
 };
 
-// Up to `most` rows; whoever finished last comes first. Earned certificates of designs that are off are left out.
+// Up to `most` rows; the latest finisher comes first. Earned certificates of designs that are off are left out.
 // Throws site::refused naming "cursor".
 std::vector<holder_row> holders(
     db::transaction& tx, const site::staff_rights& may, const holder_filter& only, int most);

@@ -1,4 +1,4 @@
-// The school's signing keys. Whoever holds a key can issue in the school's name, so the private half is sealed.
+// The school's signing keys. Anybody with a key can issue in the school's name, so the private half is sealed.
 #pragma once
 
 #include "storage/certificates/jws.hpp"

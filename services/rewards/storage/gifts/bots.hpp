@@ -18,7 +18,7 @@ struct bot
     std::vector<std::int64_t> courses; // that it speaks of
 };
 
-// Stars can't be told apart by seller. So they belong to whoever may change every course of the bot.
+// Stars can't be told apart by seller. So they belong to the staff who may change every course of the bot.
 bool may_spend(const site::staff_rights& may, const bot& b);
 // The same by an account's roles, for rules and notices.
 bool may_spend(db::transaction& tx, const base::uuid& user_id, const bot& b);

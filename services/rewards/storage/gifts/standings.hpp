@@ -9,7 +9,7 @@
 
 namespace coursegate::rewards::gifts {
 
-// `stars_a_day` is the operator's limit. Whoever buys by this standing has locked the bot before.
+// `stars_a_day` is the operator's limit. A caller that buys by this standing locks the bot first.
 standing standing_of(db::transaction& tx, const bot& b, std::int64_t stars_a_day);
 
 // What the rule would have bought in the 30 days before the standing.

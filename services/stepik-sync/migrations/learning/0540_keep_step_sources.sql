@@ -17,7 +17,7 @@ create table step_sources (
 
 create view v_step_readings as select course_id, request_id, outcome, read_at from step_readings;
 
--- Whoever reads this view must show its rows to nobody but the course's staff.
+-- A daemon that reads this view must show its rows to nobody but the course's staff.
 create view v_step_sources as
     select course_id, step_id, b.block, s.position, lesson_id, l.lesson_title, l.module_position, l.lesson_position
     from step_sources b join v_steps s using (course_id, step_id) join v_structure l using (course_id, lesson_id);
