@@ -71,6 +71,8 @@ x-logins: &logins
   AMQP_URL_GUEST_LIST: "amqp://coursegate_guest_list:${AMQP_PASSWORD:-development}@rabbitmq"
   DATABASE_URL_MONITOR: "postgresql://coursegate_monitor:${DATABASE_PASSWORD:-development}@postgres/coursegate"
   AMQP_URL_MONITOR: "amqp://coursegate_monitor:${AMQP_PASSWORD:-development}@rabbitmq"
+  DATABASE_URL_REWARDS: "postgresql://coursegate_rewards:${DATABASE_PASSWORD:-development}@postgres/coursegate"
+  AMQP_URL_REWARDS: "amqp://coursegate_rewards:${AMQP_PASSWORD:-development}@rabbitmq"
   DATABASE_URL_STEPIK_SYNC: "postgresql://coursegate_stepik_sync:${DATABASE_PASSWORD:-development}@postgres/coursegate"
   AMQP_URL_STEPIK_SYNC: "amqp://coursegate_stepik_sync:${AMQP_PASSWORD:-development}@rabbitmq"
   DATABASE_URL_TELEGRAM_BOT: "postgresql://coursegate_telegram_bot:${DATABASE_PASSWORD:-development}@postgres/coursegate"
@@ -162,6 +164,21 @@ services:
       STEPIK_URL: "${STEPIK_URL-http://sandbox.localhost:8090}"
     depends_on: {migrate: {condition: service_completed_successfully}}
 
+  rewards:
+    <<: *common
+    command: ["rewards"]
+    environment:
+      SECRET_KEY: "${SECRET_KEY:-ZGV2ZWxvcG1lbnQtb25seS1zZWNyZXQta2V5LTAwMDE=}"
+      DATABASE_URL: "postgresql://coursegate_rewards:${DATABASE_PASSWORD:-development}@postgres/coursegate"
+      AMQP_URL: "amqp://coursegate_rewards:${AMQP_PASSWORD:-development}@rabbitmq"
+      AMQP_PREFIX: "${AMQP_PREFIX:-coursegate}"
+      LOG_LEVEL: "${LOG_LEVEL:-info}"
+      INNER_PORT: "8100"
+      GATEWAY_TOKEN: "${GATEWAY_TOKEN_REWARDS:-development-gateway-token-rewards}"
+      APP_URL: "${APP_URL-http://127.0.0.1:8080}"
+      STEPIK_URL: "${STEPIK_URL-http://sandbox.localhost:8090}"
+    depends_on: {migrate: {condition: service_completed_successfully}}
+
   sandbox:
     <<: *common
     command: ["sandbox"]
@@ -218,8 +235,8 @@ services:
       LOG_LEVEL: "${LOG_LEVEL:-info}"
       PORT: "8080"
       ADMIN_API_TOKEN: "${ADMIN_API_TOKEN:-development-token-0123456789}"
-      DAEMON_TOKENS: "billing:${GATEWAY_TOKEN_BILLING:-development-gateway-token-billing},fulfilment:${GATEWAY_TOKEN_FULFILMENT:-development-gateway-token-fulfilment},guest-list:${GATEWAY_TOKEN_GUEST_LIST:-development-gateway-token-guest-list},monitor:${GATEWAY_TOKEN_MONITOR:-development-gateway-token-monitor},telegram-bot:${GATEWAY_TOKEN_TELEGRAM_BOT:-development-gateway-token-telegram-bot},webhook-sender:${GATEWAY_TOKEN_WEBHOOK_SENDER:-development-gateway-token-webhook-sender}"
-      DAEMON_URLS: "billing=http://billing:8097,fulfilment=http://fulfilment:8098,guest-list=http://guest-list:8096,monitor=http://monitor:8099,telegram-bot=http://telegram-bot:8094,webhook-sender=http://webhook-sender:8095"
+      DAEMON_TOKENS: "billing:${GATEWAY_TOKEN_BILLING:-development-gateway-token-billing},fulfilment:${GATEWAY_TOKEN_FULFILMENT:-development-gateway-token-fulfilment},guest-list:${GATEWAY_TOKEN_GUEST_LIST:-development-gateway-token-guest-list},monitor:${GATEWAY_TOKEN_MONITOR:-development-gateway-token-monitor},rewards:${GATEWAY_TOKEN_REWARDS:-development-gateway-token-rewards},telegram-bot:${GATEWAY_TOKEN_TELEGRAM_BOT:-development-gateway-token-telegram-bot},webhook-sender:${GATEWAY_TOKEN_WEBHOOK_SENDER:-development-gateway-token-webhook-sender}"
+      DAEMON_URLS: "billing=http://billing:8097,fulfilment=http://fulfilment:8098,guest-list=http://guest-list:8096,monitor=http://monitor:8099,rewards=http://rewards:8100,telegram-bot=http://telegram-bot:8094,webhook-sender=http://webhook-sender:8095"
       STEPIK_URL: "${STEPIK_URL-http://sandbox.localhost:8090}"
       BOOMSTREAM_URL: "${BOOMSTREAM_URL-http://sandbox.localhost:8090}"
       BOOMSTREAM_PLAY_URL: "${BOOMSTREAM_PLAY_URL-http://127.0.0.1:8090}"

@@ -88,6 +88,8 @@ x-logins: &logins
   AMQP_URL_GUEST_LIST: "${AMQP_URL_GUEST_LIST:?.env}"
   DATABASE_URL_MONITOR: "${DATABASE_URL_MONITOR:?.env}"
   AMQP_URL_MONITOR: "${AMQP_URL_MONITOR:?.env}"
+  DATABASE_URL_REWARDS: "${DATABASE_URL_REWARDS:?.env}"
+  AMQP_URL_REWARDS: "${AMQP_URL_REWARDS:?.env}"
   DATABASE_URL_STEPIK_SYNC: "${DATABASE_URL_STEPIK_SYNC:?.env}"
   AMQP_URL_STEPIK_SYNC: "${AMQP_URL_STEPIK_SYNC:?.env}"
   DATABASE_URL_TELEGRAM_BOT: "${DATABASE_URL_TELEGRAM_BOT:?.env}"
@@ -198,6 +200,23 @@ services:
       OTEL_EXPORTER_OTLP_ENDPOINT: "${OTEL_EXPORTER_OTLP_ENDPOINT-}"
       OTEL_EXPORTER_OTLP_HEADERS: "${OTEL_EXPORTER_OTLP_HEADERS-}"
 
+  rewards:
+    <<: *daemon
+    command: ["rewards"]
+    environment:
+      LOG_LEVEL: "${LOG_LEVEL-}"
+      DATABASE_URL: "${DATABASE_URL_REWARDS:?.env}"
+      DATABASE_CONNECTIONS: "${DATABASE_CONNECTIONS-}"
+      AMQP_URL: "${AMQP_URL_REWARDS:?.env}"
+      AMQP_PREFIX: "${AMQP_PREFIX-}"
+      AMQP_CA_FILE: "${AMQP_CA_FILE-}"
+      SECRET_KEY: "${SECRET_KEY:?.env}"
+      STEPIK_URL: "${STEPIK_URL-}"
+      INNER_PORT: "8100"
+      GATEWAY_TOKEN: "${GATEWAY_TOKEN_REWARDS:?.env}"
+      APP_URL: "${APP_URL:?.env}"
+      GIFTS_STARS_A_DAY: "${GIFTS_STARS_A_DAY-}"
+
   stepik-sync:
     <<: *daemon
     command: ["stepik-sync"]
@@ -229,6 +248,7 @@ services:
       GATEWAY_TOKEN: "${GATEWAY_TOKEN_TELEGRAM_BOT:?.env}"
       MAIL_FROM: "${MAIL_FROM-}"
       GATEWAY_URL: "http://web-gateway:8080"
+      GIFTS_STARS_A_DAY: "${GIFTS_STARS_A_DAY-}"
       SMTP_CA_FILE: "${SMTP_CA_FILE-}"
       TELEGRAM_API_URL: "${TELEGRAM_API_URL-}"
       TELEGRAM_BOT_TOKEN: "${TELEGRAM_BOT_TOKEN-}"
@@ -242,6 +262,7 @@ services:
       TELEGRAM_MESSAGES_PER_SECOND: "${TELEGRAM_MESSAGES_PER_SECOND-}"
       TELEGRAM_CHAT_MESSAGES_PER_SECOND: "${TELEGRAM_CHAT_MESSAGES_PER_SECOND-}"
       TELEGRAM_GROUP_MESSAGES_PER_MINUTE: "${TELEGRAM_GROUP_MESSAGES_PER_MINUTE-}"
+      GIFTS_POLL_SECONDS: "${GIFTS_POLL_SECONDS-}"
       APP_URL: "${APP_URL-}"
       STEPIK_URL: "${STEPIK_URL-}"
       SMTP_URL: "${SMTP_URL-}"
@@ -264,8 +285,8 @@ services:
       PORT: "8080"
       TRUSTED_PROXIES: "${TRUSTED_PROXIES-}"
       ADMIN_API_TOKEN: "${ADMIN_API_TOKEN:?.env}"
-      DAEMON_TOKENS: "billing:${GATEWAY_TOKEN_BILLING:?.env},fulfilment:${GATEWAY_TOKEN_FULFILMENT:?.env},guest-list:${GATEWAY_TOKEN_GUEST_LIST:?.env},monitor:${GATEWAY_TOKEN_MONITOR:?.env},telegram-bot:${GATEWAY_TOKEN_TELEGRAM_BOT:?.env},webhook-sender:${GATEWAY_TOKEN_WEBHOOK_SENDER:?.env}"
-      DAEMON_URLS: "billing=http://billing:8097,fulfilment=http://fulfilment:8098,guest-list=http://guest-list:8096,monitor=http://monitor:8099,telegram-bot=http://telegram-bot:8094,webhook-sender=http://webhook-sender:8095"
+      DAEMON_TOKENS: "billing:${GATEWAY_TOKEN_BILLING:?.env},fulfilment:${GATEWAY_TOKEN_FULFILMENT:?.env},guest-list:${GATEWAY_TOKEN_GUEST_LIST:?.env},monitor:${GATEWAY_TOKEN_MONITOR:?.env},rewards:${GATEWAY_TOKEN_REWARDS:?.env},telegram-bot:${GATEWAY_TOKEN_TELEGRAM_BOT:?.env},webhook-sender:${GATEWAY_TOKEN_WEBHOOK_SENDER:?.env}"
+      DAEMON_URLS: "billing=http://billing:8097,fulfilment=http://fulfilment:8098,guest-list=http://guest-list:8096,monitor=http://monitor:8099,rewards=http://rewards:8100,telegram-bot=http://telegram-bot:8094,webhook-sender=http://webhook-sender:8095"
       API_REQUESTS_PER_MINUTE: "${API_REQUESTS_PER_MINUTE-}"
       CHANGES_MB_PER_DAY: "${CHANGES_MB_PER_DAY-}"
       STEPIK_COURSE_ID: "${STEPIK_COURSE_ID-}"

@@ -171,6 +171,37 @@ spec: {selector: {daemon: monitor}, ports: [{name: admin, port: 9080}, {name: in
 ---
 apiVersion: apps/v1
 kind: Deployment
+metadata: {name: rewards, labels: {daemon: rewards}}
+spec:
+  selector: {matchLabels: {daemon: rewards}}
+  template:
+    metadata: {labels: {daemon: rewards}}
+    spec:
+      containers:
+        - name: daemon
+          image: coursegate
+          command: [rewards]
+          env:
+            - {name: LOG_LEVEL, valueFrom: {secretKeyRef: {name: coursegate, key: LOG_LEVEL, optional: true}}}
+            - {name: DATABASE_URL, valueFrom: {secretKeyRef: {name: coursegate, key: DATABASE_URL_REWARDS}}}
+            - {name: DATABASE_CONNECTIONS, valueFrom: {secretKeyRef: {name: coursegate, key: DATABASE_CONNECTIONS, optional: true}}}
+            - {name: AMQP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: AMQP_URL_REWARDS}}}
+            - {name: AMQP_PREFIX, valueFrom: {secretKeyRef: {name: coursegate, key: AMQP_PREFIX, optional: true}}}
+            - {name: AMQP_CA_FILE, valueFrom: {secretKeyRef: {name: coursegate, key: AMQP_CA_FILE, optional: true}}}
+            - {name: SECRET_KEY, valueFrom: {secretKeyRef: {name: coursegate, key: SECRET_KEY}}}
+            - {name: STEPIK_URL, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_URL, optional: true}}}
+            - {name: INNER_PORT, value: "8100"}
+            - {name: GATEWAY_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_REWARDS}}}
+            - {name: APP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: APP_URL}}}
+            - {name: GIFTS_STARS_A_DAY, valueFrom: {secretKeyRef: {name: coursegate, key: GIFTS_STARS_A_DAY, optional: true}}}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: rewards}
+spec: {selector: {daemon: rewards}, ports: [{name: admin, port: 9080}, {name: inner, port: 8100}]}
+---
+apiVersion: apps/v1
+kind: Deployment
 metadata: {name: stepik-sync, labels: {daemon: stepik-sync}}
 spec:
   selector: {matchLabels: {daemon: stepik-sync}}
@@ -223,6 +254,7 @@ spec:
             - {name: GATEWAY_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_TELEGRAM_BOT}}}
             - {name: MAIL_FROM, valueFrom: {secretKeyRef: {name: coursegate, key: MAIL_FROM, optional: true}}}
             - {name: GATEWAY_URL, value: "http://web-gateway:8080"}
+            - {name: GIFTS_STARS_A_DAY, valueFrom: {secretKeyRef: {name: coursegate, key: GIFTS_STARS_A_DAY, optional: true}}}
             - {name: SMTP_CA_FILE, valueFrom: {secretKeyRef: {name: coursegate, key: SMTP_CA_FILE, optional: true}}}
             - {name: TELEGRAM_API_URL, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_API_URL, optional: true}}}
             - {name: TELEGRAM_BOT_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_BOT_TOKEN, optional: true}}}
@@ -236,6 +268,7 @@ spec:
             - {name: TELEGRAM_MESSAGES_PER_SECOND, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_MESSAGES_PER_SECOND, optional: true}}}
             - {name: TELEGRAM_CHAT_MESSAGES_PER_SECOND, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_CHAT_MESSAGES_PER_SECOND, optional: true}}}
             - {name: TELEGRAM_GROUP_MESSAGES_PER_MINUTE, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_GROUP_MESSAGES_PER_MINUTE, optional: true}}}
+            - {name: GIFTS_POLL_SECONDS, valueFrom: {secretKeyRef: {name: coursegate, key: GIFTS_POLL_SECONDS, optional: true}}}
             - {name: APP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: APP_URL, optional: true}}}
             - {name: STEPIK_URL, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_URL, optional: true}}}
             - {name: SMTP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: SMTP_URL, optional: true}}}
@@ -276,10 +309,11 @@ spec:
             - {name: GATEWAY_TOKEN_FULFILMENT, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_FULFILMENT}}}
             - {name: GATEWAY_TOKEN_GUEST_LIST, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_GUEST_LIST}}}
             - {name: GATEWAY_TOKEN_MONITOR, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_MONITOR}}}
+            - {name: GATEWAY_TOKEN_REWARDS, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_REWARDS}}}
             - {name: GATEWAY_TOKEN_TELEGRAM_BOT, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_TELEGRAM_BOT}}}
             - {name: GATEWAY_TOKEN_WEBHOOK_SENDER, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_WEBHOOK_SENDER}}}
-            - {name: DAEMON_TOKENS, value: "billing:$(GATEWAY_TOKEN_BILLING),fulfilment:$(GATEWAY_TOKEN_FULFILMENT),guest-list:$(GATEWAY_TOKEN_GUEST_LIST),monitor:$(GATEWAY_TOKEN_MONITOR),telegram-bot:$(GATEWAY_TOKEN_TELEGRAM_BOT),webhook-sender:$(GATEWAY_TOKEN_WEBHOOK_SENDER)"}
-            - {name: DAEMON_URLS, value: "billing=http://billing:8097,fulfilment=http://fulfilment:8098,guest-list=http://guest-list:8096,monitor=http://monitor:8099,telegram-bot=http://telegram-bot:8094,webhook-sender=http://webhook-sender:8095"}
+            - {name: DAEMON_TOKENS, value: "billing:$(GATEWAY_TOKEN_BILLING),fulfilment:$(GATEWAY_TOKEN_FULFILMENT),guest-list:$(GATEWAY_TOKEN_GUEST_LIST),monitor:$(GATEWAY_TOKEN_MONITOR),rewards:$(GATEWAY_TOKEN_REWARDS),telegram-bot:$(GATEWAY_TOKEN_TELEGRAM_BOT),webhook-sender:$(GATEWAY_TOKEN_WEBHOOK_SENDER)"}
+            - {name: DAEMON_URLS, value: "billing=http://billing:8097,fulfilment=http://fulfilment:8098,guest-list=http://guest-list:8096,monitor=http://monitor:8099,rewards=http://rewards:8100,telegram-bot=http://telegram-bot:8094,webhook-sender=http://webhook-sender:8095"}
             - {name: API_REQUESTS_PER_MINUTE, valueFrom: {secretKeyRef: {name: coursegate, key: API_REQUESTS_PER_MINUTE, optional: true}}}
             - {name: CHANGES_MB_PER_DAY, valueFrom: {secretKeyRef: {name: coursegate, key: CHANGES_MB_PER_DAY, optional: true}}}
             - {name: STEPIK_COURSE_ID, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_COURSE_ID, optional: true}}}
