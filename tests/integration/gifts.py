@@ -32,8 +32,8 @@ class Giving:
             with people as (insert into accounts.users (id, email, first_name, telegram_id, telegram_proved_at)
                 select gen_random_uuid(), n || '@example.org', 'Ann', n, now() from unnest(%s::bigint[]) n returning id, telegram_id),
             chats as (insert into telegram.chats (bot, chat_id) select 'main', telegram_id from people)
-            insert into rewards.certificates (certificate_id, design_id, user_id, code, state, earned_at, issued_at)
-            select gen_random_uuid(), design_id, id, telegram_id, 'issued', now(), now() from people, rewards.designs""", people)
+            insert into rewards.certificates (certificate_id, design_id, user_id, code, state, courses, earned_at, issued_at)
+            select gen_random_uuid(), design_id, id, telegram_id, 'issued', courses, now(), now() from people, rewards.designs""", people)
         self.people += people
 
     def give(self, most=50):

@@ -78,6 +78,9 @@ TEST_CASE("by hand a student gets one gift at the price that was seen, from the 
     const auto anna = s.finisher(), boris = s.finisher(), vera = s.finisher();
     s.finisher(false);
     s.finisher(true, "now() - interval '31 days'");
+    const auto veteran = s.finisher(); // found by the course's first sweep
+    s.sql("update learning.lesson_progress set backfill = true where stepik_user_id = " +
+          std::to_string(veteran.stepik_user_id) + "; update rewards.certificates set is_earlier = true");
     s.keep();
     CHECK(s.number(
               "select sum(amount) from rewards.v_today where kind = 'gift_finishers' and courses = '{5}'") ==
@@ -113,6 +116,14 @@ TEST_CASE("by hand a student gets one gift at the price that was seen, from the 
     CHECK_THAT(s.page(), Contains(why["message"].get<std::string>()));
     s.sql("update telegram.gift_calls set state = 'done'; update telegram.gift_lists set balance = 100");
     s.keep();
+
+    s.sql(
+        "update rewards.designs set courses = '{6}'; update telegram.bots set courses = '{5,6}' where name = 'own'");
+    s.keep();
+    CHECK(
+        s.count("v_today where kind = 'gift_finishers'") == 1); // only Vera, also after the design has moved
+    s.sql(
+        "update rewards.designs set courses = '{5}'; update telegram.bots set courses = '{5}' where name = 'own'");
 
     // A second design, a joined account, and leaving and coming back give nothing more.
     const auto second_design = s.add_design();

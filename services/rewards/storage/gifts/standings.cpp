@@ -34,14 +34,14 @@ constexpr db::statement select_spendings{"gifts.spendings", R"(
 
 // An occasion is a person and the courses, not a certificate: a correction, a restored certificate or a second
 // design makes no further one. A purchase for an account that has ended closes the occasion with the same
-// time, so that leaving and coming back earns no second gift.
+// time, so that leaving and coming back earns no second gift. The courses are the certificate's, because a design's
+// can change. Passes that a course's first sweep found bear the time of that sweep, and may be years old.
 constexpr db::statement select_occasions{"gifts.occasions", R"(
     with finishers as (
         select distinct on (c.user_id, k.courses) c.certificate_id::text as id, c.earned_at as at, c.user_id, c.name,
-            k.courses
-        from rewards.certificates c join rewards.designs d using (design_id),
-            lateral (select array(select unnest(d.courses) order by 1) as courses) k
-        where c.state = 'issued' and c.issued_at > now() - interval '30 days' and d.courses <@ $2
+            k.courses, c.is_earlier
+        from rewards.certificates c, lateral (select array(select unnest(c.courses) order by 1) as courses) k
+        where c.state = 'issued' and c.issued_at > now() - interval '30 days' and c.courses <@ $2
             and c.earned_at >= least(now() - interval '30 days', (select min(since) from rewards.gift_rules where bot = $1))
         order by c.user_id, k.courses, c.issued_at, c.certificate_id),
     occasions as (
@@ -49,6 +49,8 @@ constexpr db::statement select_occasions{"gifts.occasions", R"(
             exists (select from telegram.v_met_people m where m.bot = $1 and m.telegram_id = s.telegram_id) as has_met,
             null as new_gift_id
         from finishers f join accounts.v_students s using (user_id) join accounts.v_names n using (user_id)
+        where not f.is_earlier or exists (select from learning.v_lesson_state l
+            where l.course_id = any (f.courses) and l.stepik_user_id = s.stepik_user_id and l.passed and not l.backfill)
         union all
         select gift_id, seen_at, null, emoji, '{}', true, gift_id from rewards.sightings
         where bot = $1 and is_new and seen_at > now() - interval '30 days')
