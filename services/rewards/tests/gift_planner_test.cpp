@@ -191,6 +191,7 @@ TEST_CASE("a day of history is back-tested within a second", "[.long]")
         occasions.push_back(finisher(n, noon - std::chrono::seconds(8 * n)));
     const auto began = std::chrono::steady_clock::now();
     CHECK(run_backtest({.gifts_a_person = 1}, occasions, history, 1'000'000, noon).stars == 150'000);
+    CHECK(run_backtest({}, occasions, history, 500, noon).stars == 495); // nearly all wait
     const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
     WARN("10,000 finishers and 14,500 sightings: " << took.count() << " s");
 #ifndef __SANITIZE_ADDRESS__

@@ -98,8 +98,18 @@ decision decide(const world& w, const std::vector<const gift*>& ranked, const le
         return {.why_not = std::move(why)};
     const auto named = o.seen ? o.seen->gift_id : o.user_id ? r.gift_id : o.id;
     decision out{.why_not = reason{named ? "gone" : "no_gift_fits"}};
+    const auto fits = [&](const gift& g) { return named ? *named == g.gift_id : is_in_ranges(r, g); };
+    // A budget that is too small for the cheapest gift is too small for all: most of a long list ends here.
+    const gift* cheapest = nullptr;
+    for (const auto* g : ranked)
+        if (fits(*g) && (!cheapest || g->stars <= cheapest->stars))
+            cheapest = g;
+    if (!cheapest)
+        return out;
+    if (const auto why = fault_of_budget(w, spent, r, spending_on(r, o, *cheapest)))
+        return {.what = *cheapest, .why_not = fault_of_gift(spent, r, o, *cheapest).value_or(*why)};
     for (const auto* g : ranked) {
-        if (named ? *named != g->gift_id : !is_in_ranges(r, *g))
+        if (!fits(*g))
             continue;
         const auto s = spending_on(r, o, *g);
         auto why = fault_of_gift(spent, r, o, *g);
