@@ -215,6 +215,12 @@ TEST_CASE("an automatic rule gives one gift at a time, keeps the reserve, and st
     s.keep();
     CHECK(s.count("purchases") == 4);
     CHECK(s.count("gift_rules where stopped_by = 'not_your_stars'") == 1);
+
+    // A wish that never reaches the bot does not stay under way, and is not made again.
+    s.sql("delete from telegram.gift_calls; update rewards.purchases set state = 'asked',"
+          " asked_at = now() - interval '49 hours' where state = 'unknown'");
+    s.keep();
+    CHECK(s.count("purchases where state = 'not_done' and holds_occasion") == 1);
 }
 
 TEST_CASE(

@@ -49,6 +49,14 @@ constexpr db::statement update_outcomes{"gifts.note_outcomes", R"(
         and c.state not in ('waiting', 'asked') and (c.state, c.stars) <> (p.state, p.stars)
     returning p.rule_id, p.state, p.reason, old.state = 'asked' as was_asked)"};
 
+// The wish has not reached telegram-bot: it is a dead letter, or a restored backup has lost it. It may still arrive,
+// so the purchase goes on holding its occasion, and the call's outcome then replaces this one.
+constexpr db::statement update_unheard{"gifts.note_unheard", R"(
+    update rewards.purchases p set state = 'not_done', reason = 'unknown', answered_at = now()
+    where bot = $1 and state = 'asked' and asked_at < now() - interval '2 days'
+        and not exists (select from telegram.v_gift_calls c where c.purchase_id = p.purchase_id)
+    returning rule_id, state, reason, true as was_asked)"};
+
 std::optional<base::uuid> add_purchase(db::transaction& tx, const bot& b, const rule& r, const occasion& o,
     const gift& g, std::string_view state)
 {
@@ -151,7 +159,10 @@ std::int64_t skip(db::transaction& tx, const site::actor& by, const bot& b, cons
 
 std::vector<outcome> note_outcomes(db::transaction& tx, const bot& b)
 {
-    return db::read_all<outcome>(tx.exec(update_outcomes, b.name));
+    auto out = db::read_all<outcome>(tx.exec(update_outcomes, b.name));
+    for (const auto& row : tx.exec(update_unheard, b.name))
+        out.push_back(db::read<outcome>(row));
+    return out;
 }
 
 } // namespace coursegate::rewards::gifts
