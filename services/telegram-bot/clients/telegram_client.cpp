@@ -3,6 +3,7 @@
 #include <simdjson.h>
 
 #include <algorithm>
+#include <charconv>
 
 namespace coursegate::telegram_bot {
 namespace {
@@ -52,6 +53,14 @@ async::task<base::result<telegram_answer>> telegram_client::call(
     if (out.status == 429 && out.retry_after.count() == 0)
         out.retry_after = std::chrono::seconds(1);
     co_return out;
+}
+
+std::int64_t telegram_client::id_of(const std::string& bot) const
+{
+    const auto& token = tokens_.at(bot).expose();
+    std::int64_t out = 0;
+    std::from_chars(token.data(), token.data() + token.size(), out);
+    return out;
 }
 
 async::task<base::result<std::string>> telegram_client::download(

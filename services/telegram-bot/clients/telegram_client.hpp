@@ -45,6 +45,9 @@ public:
     // too_large beyond `most` bytes, bad_answer for another status than 200.
     async::task<base::result<std::string>> download(std::string bot, std::string path, std::size_t most);
 
+    // Telegram's id of the bot whose token this process has under the name: the number before the colon.
+    std::int64_t id_of(const std::string& bot) const;
+
 private:
     http::client& web_;
     std::string url_;

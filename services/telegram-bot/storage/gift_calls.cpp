@@ -26,8 +26,8 @@ constexpr db::statement select_next_gift{"telegram.next_gift", R"(
     order by c.wanted_at limit 1)",
     false};
 
-constexpr db::statement lock_gift_cursor{"telegram.lock_gift_cursor",
-    "select bot_id from gift_cursors where bot_id = (select bot_id from bots where name = $1) for update"};
+constexpr db::statement lock_gift_cursor{
+    "telegram.lock_gift_cursor", "select bot_id from gift_cursors where bot_id = $1 for update"};
 
 // An hour less than the day of rewards, which counts from the plan and not from the call.
 constexpr db::statement select_gift_stars{"telegram.gift_stars_of_a_day", R"(
@@ -69,7 +69,7 @@ constexpr db::statement insert_gift_cursor{"telegram.begin_gift_cursor", R"(
     insert into gift_cursors select bot_id, coalesce(stars_read, 0) from bots where name = $1 on conflict do nothing)"};
 
 constexpr db::statement select_gift_cursor{"telegram.gift_cursor",
-    "select bot_id, passed from gift_cursors join bots using (bot_id) where name = $1"};
+    "select bot_id, passed from gift_cursors join bots using (bot_id) where name = $1 and bot_id = $2"};
 
 constexpr db::statement update_gift_cursor{"telegram.move_gift_cursor",
     "update gift_cursors set passed = passed + $3 where bot_id = $1 and passed = $2"};
@@ -134,18 +134,16 @@ std::optional<waiting_gift> next_gift(db::transaction& tx, const std::vector<std
     return db::read_first<waiting_gift>(tx.exec(select_next_gift, bots));
 }
 
-bool begin_gift_call(
-    db::transaction& tx, const waiting_gift& g, std::int64_t chat_id, std::int64_t most_stars)
+bool begin_gift_call(db::transaction& tx, const waiting_gift& g, std::int64_t bot_id, std::int64_t chat_id,
+    std::int64_t most_stars)
 {
-    const auto locked = tx.exec(lock_gift_cursor, g.bot);
-    if (locked.empty())
+    if (tx.exec(lock_gift_cursor, bot_id).empty())
         return false;
     if (db::get<std::int64_t>(tx.exec(select_gift_stars, g.bot)[0], "stars") > most_stars - g.stars) {
         hold_back_gift(
             tx, g.purchase_id, {gift_outcome::kind::refused, std::string(events::gift_reason::over_limit)});
         return false;
     }
-    const auto bot_id = db::get<std::int64_t>(locked[0], "bot_id");
     return tx.exec(update_gift_asked, g.purchase_id, bot_id, chat_id).affected_rows() > 0;
 }
 
@@ -172,10 +170,10 @@ std::int64_t expire_gift_calls(db::transaction& tx, std::chrono::seconds longest
     return db::get<std::int64_t>(tx.exec(select_gifts_unknown)[0], "n");
 }
 
-std::optional<gift_cursor> open_gift_cursor(db::transaction& tx, const std::string& bot)
+std::optional<gift_cursor> open_gift_cursor(db::transaction& tx, const std::string& bot, std::int64_t bot_id)
 {
     tx.exec(insert_gift_cursor, bot);
-    return db::read_first<gift_cursor>(tx.exec(select_gift_cursor, bot));
+    return db::read_first<gift_cursor>(tx.exec(select_gift_cursor, bot, bot_id));
 }
 
 bool claim_transactions(

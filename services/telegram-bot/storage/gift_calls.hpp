@@ -35,8 +35,8 @@ std::optional<waiting_gift> next_gift(db::transaction& tx, const std::vector<std
 
 // Writes the intent. Only after true and the commit may the caller call sendGift, once. False: another call
 // came first, or the gift is refused because the bot would spend more than `most_stars` in a day.
-bool begin_gift_call(
-    db::transaction& tx, const waiting_gift& g, std::int64_t chat_id, std::int64_t most_stars);
+bool begin_gift_call(db::transaction& tx, const waiting_gift& g, std::int64_t bot_id, std::int64_t chat_id,
+    std::int64_t most_stars);
 
 // Stores a refusal or a pause that was found before the intent. Does nothing if the gift no longer waits.
 void hold_back_gift(db::transaction& tx, const base::uuid& purchase_id, const gift_outcome& o);
@@ -54,8 +54,9 @@ struct gift_cursor
     std::int64_t bot_id = 0; // Telegram's
     int passed = 0;          // transactions
 };
-// Begins where the bot's payments were read, if there is none yet. nullopt: Telegram has not yet named the bot.
-std::optional<gift_cursor> open_gift_cursor(db::transaction& tx, const std::string& bot);
+// Begins where the bot's payments were read, if there is none yet. `bot_id` is that of the caller's token.
+// nullopt: Telegram has not yet named the bot, or the name is stored with another bot's id.
+std::optional<gift_cursor> open_gift_cursor(db::transaction& tx, const std::string& bot, std::int64_t bot_id);
 // Moves the cursor by `count`, and gives each transaction to the oldest call that awaits one for this receiver
 // and gift; that call is done. False: another reader has moved the cursor, and nothing is stored.
 bool claim_transactions(

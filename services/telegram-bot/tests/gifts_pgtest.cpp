@@ -106,6 +106,13 @@ TEST_CASE("a gift is paid for once, and an unknown outcome is settled by the lis
     s.tick("7 min");
     CHECK(s.state(lost) == "unknown unknown");
     CHECK(s.one("select n from telegram.v_faults where kind = 'gifts_unknown'") == "1");
+    // The list that this token reads says nothing about the calls of another bot under the same name.
+    s.sql(
+        "update telegram.bots set bot_id = 9; update telegram.gift_calls set bot_id = 9 where state = 'unknown'");
+    s.tick();
+    CHECK(s.state(lost) == "unknown unknown");
+    s.sql(
+        "update telegram.bots set bot_id = 8090000001; update telegram.gift_calls set bot_id = 8090000001 where bot_id = 9");
     s.tick();
     CHECK(s.state(lost) == "not_done unknown");
     CHECK(s.state(behind) == "done");

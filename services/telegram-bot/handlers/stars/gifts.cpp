@@ -44,7 +44,9 @@ std::vector<std::string> names_of_bots(const tools& with)
 // Reads the bot's transactions to their end and settles calls by them. Returns why it could not.
 async::task<std::optional<failed_read>> settle_gifts(const gift_tools& giver, std::string bot)
 {
-    const auto open = [&](db::transaction& tx) { return open_gift_cursor(tx, bot); };
+    const auto open = [&](db::transaction& tx) {
+        return open_gift_cursor(tx, bot, giver.telegram.id_of(bot));
+    };
     while (true) {
         const auto from = co_await giver.with.db.transact(open);
         if (!from)
@@ -126,7 +128,7 @@ async::task<bool> send_next_gift(const gift_tools& giver, std::vector<std::strin
     gift_outcome outcome;
     if (const auto* const chat_id = std::get_if<std::int64_t>(&prepared)) {
         const auto begin = [&](db::transaction& tx) {
-            return begin_gift_call(tx, *g, *chat_id, giver.stars_a_day);
+            return begin_gift_call(tx, *g, giver.telegram.id_of(g->bot), *chat_id, giver.stars_a_day);
         };
         const bool may_call = co_await pool.transact(begin);
         if (!may_call)
