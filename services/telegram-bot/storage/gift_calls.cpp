@@ -84,6 +84,23 @@ constexpr db::statement update_gift_claimed{"telegram.claim_gift_transaction", R
       and not exists (select from gift_calls where bot_id = $1 and transaction_id = $2)
     returning c.purchase_id, (was.state, was.stars) <> (c.state, c.stars) as is_news)"};
 
+constexpr db::statement insert_stray_gift{"telegram.keep_stray_gift", R"(
+    insert into stray_gifts (bot_id, transaction_id, chat_id, gift_id, stars) select $1, $2, $3, $4, $5
+    where not exists (select from gift_calls where bot_id = $1 and transaction_id = $2) on conflict do nothing)"};
+
+constexpr db::statement update_gift_paid_before{"telegram.claim_stray_gift", R"(
+    with stray as (
+      delete from stray_gifts where bot_id = $2 and transaction_id = (
+        select min(s.transaction_id) from stray_gifts s join gift_calls c using (gift_id)
+        where s.bot_id = $2 and s.chat_id = $3 and c.purchase_id = $1 and c.state = 'waiting')
+      returning transaction_id, stars)
+    update gift_calls set state = 'done', detail = '', message = '', bot_id = $2, asked_at = now(), settled_at = now(),
+      transaction_id = stray.transaction_id, stars = stray.stars
+    from stray where purchase_id = $1 returning purchase_id)"};
+
+constexpr db::statement delete_stray_gifts{
+    "telegram.forget_stray_gifts", "delete from stray_gifts where found_at < now() - interval '30 days'"};
+
 // Telegram's inner payment form can be paid for ten minutes.
 constexpr db::statement update_gifts_absent{"telegram.settle_absent_gifts", R"(
     update gift_calls set state = 'not_done', settled_at = now()
@@ -139,6 +156,10 @@ bool begin_gift_call(db::transaction& tx, const waiting_gift& g, std::int64_t bo
 {
     if (tx.exec(lock_gift_cursor, bot_id).empty())
         return false;
+    if (const auto paid = tx.exec(update_gift_paid_before, g.purchase_id, bot_id, chat_id); !paid.empty()) {
+        tell_rewards(tx, paid);
+        return false;
+    }
     if (db::get<std::int64_t>(tx.exec(select_gift_stars, g.bot)[0], "stars") > most_stars - g.stars) {
         hold_back_gift(
             tx, g.purchase_id, {gift_outcome::kind::refused, std::string(events::gift_reason::over_limit)});
@@ -184,7 +205,9 @@ bool claim_transactions(
     for (const auto& p : paid) {
         const auto claimed =
             tx.exec(update_gift_claimed, from.bot_id, p.transaction_id, p.chat_id, p.gift_id, p.stars);
-        if (!claimed.empty() && db::get<bool>(claimed[0], "is_news"))
+        if (claimed.empty())
+            tx.exec(insert_stray_gift, from.bot_id, p.transaction_id, p.chat_id, p.gift_id, p.stars);
+        else if (db::get<bool>(claimed[0], "is_news"))
             tell_rewards(tx, claimed);
     }
     return true;
@@ -205,6 +228,7 @@ std::vector<std::string> bots_awaiting_gifts(db::transaction& tx, std::chrono::s
 void stop_awaiting_gifts(db::transaction& tx)
 {
     tx.exec(update_gifts_not_awaited);
+    tx.exec(delete_stray_gifts);
 }
 
 void join_gift_receivers(db::transaction& tx, const base::uuid& from, const base::uuid& to)

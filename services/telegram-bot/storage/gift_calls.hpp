@@ -34,7 +34,8 @@ struct waiting_gift
 std::optional<waiting_gift> next_gift(db::transaction& tx, const std::vector<std::string>& bots);
 
 // Writes the intent. Only after true and the commit may the caller call sendGift, once. False: another call
-// came first, or the gift is refused because the bot would spend more than `most_stars` in a day.
+// came first, a transaction without a call shows that the receiver has this gift already (the gift is then done), or
+// the gift is refused because the bot would spend more than `most_stars` in a day.
 bool begin_gift_call(db::transaction& tx, const waiting_gift& g, std::int64_t bot_id, std::int64_t chat_id,
     std::int64_t most_stars);
 

@@ -209,4 +209,14 @@ TEST_CASE("lists, stickers and the reasons why a gift is refused", "[gifts]")
     CHECK(s.state(orphan) == "not_done not_sent");
     CHECK(s.spent() == 30);
     CHECK(s.number("select count(transaction_id) from telegram.gift_calls") == 2);
+
+    // A restored backup has lost a call. The wish comes again under a new id, and nothing is paid again.
+    s.ceiling = 500;
+    s.control("PUT", "telegram/balance", {{"stars", 1000}});
+    CHECK(s.give(s.wish(ann)) == "done");
+    s.sql("delete from telegram.gift_calls; update telegram.gift_cursors set passed = 2");
+    CHECK(s.give(s.wish(ann)) == "done");
+    CHECK(s.spent() == 45);
+    CHECK(s.give(s.wish(ann)) == "done");
+    CHECK(s.spent() == 60);
 }

@@ -46,6 +46,17 @@ create index gift_calls_awaiting on gift_calls (bot, chat_id) where chat_id is n
 create index gift_calls_by_time on gift_calls (bot, asked_at);
 create index gift_calls_by_user on gift_calls (user_id) where user_id is not null;
 
+-- Gifts in a bot's transactions that belong to no call: a restored backup has lost their calls.
+create table stray_gifts (
+    bot_id         bigint not null,
+    transaction_id text not null,
+    chat_id        bigint not null,
+    gift_id        text not null,
+    stars          bigint not null,
+    found_at       timestamptz not null default now(),
+    primary key (bot_id, transaction_id)
+);
+
 -- A gift's still picture and its animation, checked. `content` is null if the file was refused.
 create table gift_stickers (
     gift_id      text not null,
