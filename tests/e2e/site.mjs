@@ -223,10 +223,10 @@ await onEachScreen(site, async (page, screen) => {
   await look('lesson-opened');
   await page.goto(`${site}/dashboard`);
 
-  // a course of 49 lessons, two of them passed, takes two screens of a phone above the foot's links
+  // a course of 49 lessons, two of them passed, takes two screens of a phone
   await page.evaluate(() => sessionStorage.clear()); // what was opened above
   await page.reload();
-  const height = await page.evaluate(() => document.scrollingElement.scrollHeight - document.querySelector('footer').offsetHeight);
+  const height = await page.evaluate(() => document.scrollingElement.scrollHeight);
   console.log(`${screen}: the dashboard is ${height} px high`);
   assert.ok(screen !== 'phone' || height <= 2 * 844, `${height} px`);
 
