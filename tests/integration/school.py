@@ -22,6 +22,8 @@ class School:
         for daemon in ("rewards", *daemons):
             world.wait_ready(daemon)
         self.lessons = [lesson for lesson, steps in world.connect_course() if steps > 0]  # those that can be passed
+        eventually(60, "the first sweep is done, so that later passes count as new", lambda: world.sql(
+            "select 1 from learning.courses where first_sweep_done_at is not null"))
 
     def enrol(self, first_name="Anna", last_name="Petrova", locale="en"):
         """A new student with an account: {"user": Stepik's id, "email": …, "id": the account's}."""
