@@ -82,6 +82,10 @@ constexpr db::statement delete_names{"telegram.forget_names_of_who_left", R"(
     delete from telegram_users p using accounts.v_left_chats l
     where p.telegram_id = l.telegram_id and p.changed_at <= l.left_at)"};
 
+constexpr db::statement delete_stray_gifts_of_who_left{"telegram.forget_stray_gifts_of_who_left", R"(
+    delete from stray_gifts g using accounts.v_left_chats l
+    where g.chat_id = l.telegram_id and g.found_at <= l.left_at)"};
+
 // The call itself stays: it accounts for Stars. A gift that still waits is refused for want of a receiver.
 constexpr db::statement update_gift_receivers{"telegram.forget_gift_receivers", R"(
     update gift_calls c set user_id = null, message = ''
@@ -184,7 +188,8 @@ void forget_who_left(db::transaction& tx, const std::optional<base::uuid>& only)
                  delete_letters, delete_listeners})
             tx.exec(statement, left);
     tx.exec(update_gift_receivers, only);
-    for (const auto& statement : {delete_messages, delete_dialogues, delete_names})
+    for (const auto& statement :
+        {delete_messages, delete_dialogues, delete_names, delete_stray_gifts_of_who_left})
         tx.exec(statement);
 }
 

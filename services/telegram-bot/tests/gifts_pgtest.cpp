@@ -148,9 +148,12 @@ TEST_CASE("a gift is paid for once, and an unknown outcome is settled by the lis
     CHECK(s.told("stars_paid") + s.told("stars_answered") == 0);
 
     CHECK(s.number("select count(*) from telegram.v_personal_data") == 7);
-    s.sql("delete from accounts.users where telegram_id = 7000000002");
+    s.sql("delete from accounts.users where telegram_id = 7000000002;"
+          "insert into telegram.stray_gifts values (1, 'stx', 7000000002, '1', 15);"
+          "insert into accounts.left_chats (telegram_id, left_at) values (7000000002, now())");
     db::session(s.settings_as("telegram-bot")).transact([](db::transaction& tx) { forget_who_left(tx); });
     CHECK(s.number("select count(*) from telegram.v_personal_data") == 4);
+    CHECK(s.number("select count(*) from telegram.stray_gifts where chat_id = 7000000002") == 0);
     CHECK(s.number("select count(*) from telegram.gift_calls where chat_id = 7000000002 or message <> ''") ==
           0);
 }
