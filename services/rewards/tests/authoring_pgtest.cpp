@@ -54,7 +54,8 @@ TEST_CASE("only a course's own staff write and read its questions, and no studen
     CHECK(dry["questions"][1]["line"] == 3);
     CHECK(s.ask("GET", s.api)["question_count"] == 0);
     const json design{{"courses", json::array({5})}, {"exam_id", s.id}, {"is_on", true}};
-    CHECK(s.ask("PUT", "/v1/certificate-designs/" + s.id, design)["field"] == "exam_id");
+    const auto design_api = "/v1/certificate-designs/" + base::to_string(base::new_uuid());
+    CHECK(s.ask("PUT", design_api, design)["field"] == "exam_id");
 
     const auto question = s.api + "/questions/" + s.import(text)["questions"][0].value("question_id", "");
     CHECK(s.import(text)["added"] == 0);

@@ -120,7 +120,7 @@ TEST_CASE_METHOD(school, "a student reads what is still missing, and the one but
     CHECK(own["certificates"][0]["issued"]["name"] == "Anna Li");
     CHECK(own["certificates"][0]["may_correct_name"] == true);
 
-    sql("update rewards.designs set exam_id = null, is_sold = false");
+    sql("update rewards.designs set courses = '{5}', is_sold = false");
     const auto nameless = add_student("", "");
     finish(nameless);
     sql("update accounts.users set first_name = 'Vera', last_name = 'Li' where id = " +
