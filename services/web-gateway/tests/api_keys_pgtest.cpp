@@ -436,8 +436,11 @@ TEST_CASE("the example of every write works, and is done once under its Idempote
     REQUIRE(o.g.call("PUT", "/v1/courses/5/rules", R"({"scope": "course", "rule": "always"})").status == 200);
     const auto import = o.by(admins, "POST", "/v1/imports", R"({"table": "email\nnew@example.org\n"})");
     REQUIRE(import.status == 201);
-    const auto faq_entry =
-        o.by(admins, "POST", "/v1/faq", R"({"list": "school", "question": "When?", "answer": "Now."})");
+    const auto new_faq_entry = [&] { // one of these deletes an entry
+        const auto typed =
+            R"({"list": "school", "answer": "Now.", "question": ")" + base::to_string(base::new_uuid());
+        return o.by(admins, "POST", "/v1/faq", typed + "\"}").at("/entry_id");
+    };
     const auto question = o.by(annas, "POST", "/v1/me/questions", R"({"course_id": 5, "text": "When?"})");
     // What changes nothing, what needs a broker (tests/integration/first_grant), and what needs something to take back or an
     // account beside this one, and has tests of its own.
@@ -464,7 +467,7 @@ TEST_CASE("the example of every write works, and is done once under its Idempote
                 o.sign_in(); // some of these end sessions
             const auto id =
                 path.key().starts_with("/v1/imports/")     ? import.at("/import_id")
-                : path.key().starts_with("/v1/faq/")       ? faq_entry.at("/entry_id")
+                : path.key().starts_with("/v1/faq/")       ? new_faq_entry()
                 : path.key().starts_with("/v1/questions/") ? question.at("/question_id")
                 : path.key().starts_with("/v1/me/api-keys/")
                     ? o.g.one("select key_id from accounts.api_keys where key_hash = sha256('" + spare + "')")
