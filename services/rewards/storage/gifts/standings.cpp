@@ -53,16 +53,18 @@ constexpr db::statement select_occasions{"gifts.occasions", R"(
             where l.course_id = any (f.courses) and l.stepik_user_id = s.stepik_user_id and l.passed and not l.backfill)
         union all
         select gift_id, seen_at, null, emoji, '{}', true, gift_id from rewards.sightings
-        where bot = $1 and is_new and seen_at > now() - interval '30 days')
+        where bot = $1 and is_new and seen_at > now() - interval '30 days'),
+    without_account as materialized (
+        select * from rewards.purchases p where p.occasion_at >= (select min(at) from occasions)
+            and not exists (select from accounts.v_students s where s.user_id = p.user_id))
     select o.*, coalesce(p.closed_for, '{}') as closed_for, p.failed_at
     from occasions o, lateral (
         select array_agg(coalesce(p.channel, '')) filter (
                 where p.holds_occasion or p.state in ('asked', 'unknown', 'done')) as closed_for,
             max(p.answered_at) filter (where p.state in ('refused', 'not_done')) as failed_at
-        from rewards.purchases p
-        where p.courses = o.courses and p.new_gift_id is not distinct from o.new_gift_id
-            and (p.user_id = o.user_id or p.occasion_at = o.at)
-            and (p.user_id = o.user_id or not exists (select from accounts.v_students s where s.user_id = p.user_id))) p)",
+        from (select * from rewards.purchases where user_id = o.user_id
+            union all select * from without_account where occasion_at = o.at) p
+        where p.courses = o.courses and p.new_gift_id is not distinct from o.new_gift_id) p)",
     false};
 
 } // namespace
