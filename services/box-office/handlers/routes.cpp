@@ -1,0 +1,18 @@
+#include "handlers/context.hpp"
+
+#include <iterator>
+
+namespace coursegate::box_office {
+
+std::vector<site::inner_route> routes(const context& d)
+{
+    std::vector<site::inner_route> out;
+    const auto add = [&out](std::vector<site::inner_route> some) {
+        out.insert(out.end(), std::make_move_iterator(some.begin()), std::make_move_iterator(some.end()));
+    };
+    add({});
+    static_cast<void>(d);
+    return out;
+}
+
+} // namespace coursegate::box_office

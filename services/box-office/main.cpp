@@ -1,0 +1,30 @@
+// box-office: shows, their tickets, the door and reminders. Wiring only.
+#include "handlers/context.hpp"
+
+#include "coursegate/runtime/accounts.hpp"
+#include "coursegate/runtime/slice_daemon.hpp"
+#include "coursegate/site/inner_server.hpp"
+
+int main(int argc, char** argv)
+try {
+    using namespace coursegate;
+    using namespace coursegate::box_office;
+
+    site::inner_settings inner;
+    std::string site_url;
+    runtime::slice_daemon daemon{argc, argv, "box-office",
+        "Shows, their tickets, the door and reminders.",
+        [&](runtime::environment& env) {
+            inner = site::read_inner_settings(env);
+            site_url = env.url("APP_URL", "where people reach the site");
+        }};
+    auto& db = daemon.database();
+
+    const site::pages pages;
+    const context d{db, daemon.keys(), pages, site_url};
+    site::inner_server server{daemon, inner, pages, routes(d)};
+    return daemon.run({}, {server});
+}
+catch (const std::exception& e) {
+    return coursegate::runtime::report_fatal(e);
+}
