@@ -1,4 +1,4 @@
-"""A running school with the daemon `rewards` and the sample course, for the tests of certificates, exams, gifts and places."""
+"""A running school with the sample course, for the tests of rewards and box-office."""
 import json
 import subprocess
 
@@ -10,16 +10,16 @@ AUTHOR = "author@example.org"
 class School:
     PICTURES = ROOT / ".local" / "pictures"
 
-    def __init__(self, world, daemons=("billing", "telegram-bot"), **settings):
-        """Starts the main job, rewards and `daemons`. `settings` are those of single daemons: rewards={"NAME": "value"}."""
+    def __init__(self, world, daemons=("rewards", "billing", "telegram-bot"), **settings):
+        """Starts the main job and `daemons`. `settings` are those of single daemons: rewards={"NAME": "value"}."""
         self.world = world
         world.gateway_url = f"http://127.0.0.1:{free_port()}"
         site = {"APP_URL": world.gateway_url}
         mini_app = {"TELEGRAM_BOT_TOKEN": BOT_TOKEN, "TELEGRAM_BOT_USERNAME": "coursegate_bot"}
         world.start_all(stepik_sync=settings.get("stepik_sync", {}), web_gateway={**site, **mini_app, **settings.get("web_gateway", {})})
-        for daemon in ("rewards", *daemons):
+        for daemon in daemons:
             world.start(daemon, ready=False, **{**site, **settings.get(daemon.replace("-", "_"), {})})
-        for daemon in ("rewards", *daemons):
+        for daemon in daemons:
             world.wait_ready(daemon)
         self.lessons = [lesson for lesson, steps in world.connect_course() if steps > 0]  # those that can be passed
         eventually(60, "the first sweep is done, so that later passes count as new", lambda: world.sql(
