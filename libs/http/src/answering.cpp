@@ -33,6 +33,7 @@ std::string connection::head(const exchange& x, const response& r, bool is_strea
             continue;
         custom_security = custom_security || equal_without_case(name, "Referrer-Policy") ||
                           equal_without_case(name, "Content-Security-Policy") ||
+                          equal_without_case(name, "Permissions-Policy") ||
                           equal_without_case(name, "X-Content-Type-Options");
         out += name;
         out += ": ";

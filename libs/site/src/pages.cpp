@@ -26,6 +26,8 @@ std::string_view type_of_asset(std::string_view name)
         return "text/javascript; charset=utf-8";
     if (name.ends_with(".svg"))
         return "image/svg+xml";
+    if (name.ends_with(".wasm"))
+        return "application/wasm";
     if (name.ends_with(".yaml"))
         return "application/yaml";
     return {};
@@ -373,6 +375,8 @@ std::optional<http::response> pages::find_asset(const std::string& hashed_name) 
     auto out =
         http::response::text(200, std::string(found->second), std::string(type_of_asset(found->first)));
     out.headers.set("Cache-Control", "public, max-age=31536000, immutable");
+    if (hashed_name.ends_with("service_worker.js")) // its scope is some pages, not /assets/
+        out.headers.set("Service-Worker-Allowed", "/");
     return out;
 }
 

@@ -117,9 +117,11 @@ audience read_audience(const members& m)
 
 constexpr form right_form{"students", [](std::string_view name) { return right_named(name).has_value(); }};
 
+constexpr form use_form{"camera", [](std::string_view name) { return name == "camera" || name == "wasm"; }};
+
 route read_route(const members& m)
 {
-    m.are_among({"method", "path", "for", "scope", "body_limit", "waits", "app", "fresh", "needs"});
+    m.are_among({"method", "path", "for", "scope", "body_limit", "waits", "app", "fresh", "needs", "uses"});
     route out;
     out.method = m.text("method", method_form);
     out.path = m.text("path", path_form);
@@ -151,6 +153,11 @@ route read_route(const members& m)
         if (out.open_to != audience::staff && out.open_to != audience::authors && !is_api)
             m.wrong("needs", "is for staff, authors and tools");
     }
+    const auto uses = m.texts("uses", use_form);
+    out.uses_camera = has(uses, "camera");
+    out.uses_wasm = has(uses, "wasm");
+    if (!uses.empty() && (is_api || out.app || out.open_to == audience::providers))
+        m.wrong("uses", "is for pages that the Mini App does not have");
     return out;
 }
 

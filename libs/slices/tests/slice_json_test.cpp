@@ -120,6 +120,7 @@ TEST_CASE("a wrong slice.json is refused with the name of the file and the membe
         {"/routes/1/scope", "orders", "routes[1].scope is for the keys of tools"},
         {"/routes/1/body_limit", 10, "routes[1].body_limit belongs to a method that brings a body"},
         {"/routes/2/body_limit", "2k", "routes[2].body_limit must be a whole number from 1"},
+        {"/routes/3/uses", {"wasm"}, "routes[3].uses is for pages that the Mini App does not have"},
         {"/routes/2/waits", true, "routes[2].waits is for tools"},
         {"/routes/3/app", true, "routes[3].app is for GET and POST of students or anybody"},
         {"/routes/0/app", "yes", "routes[0].app must be true or false"},

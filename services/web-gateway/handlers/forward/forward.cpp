@@ -95,11 +95,27 @@ bool is_of_shop(const site::page_part& part)
     return part.body.find(" data-shop=\"") != std::string::npos;
 }
 
+// Adds `directive` to the answer's Content-Security-Policy, which begins as the server's own.
+void widen_policy(http::response& out, const std::string& directive)
+{
+    const auto policy =
+        out.headers.get("Content-Security-Policy")
+            .value_or("default-src 'self'; object-src 'none'; base-uri 'none'; frame-ancestors 'none'");
+    out.headers.set("Content-Security-Policy", policy + "; " + directive);
+}
+
 void allow_player(const gateway& g, http::response& out)
 {
-    out.headers.set("Content-Security-Policy",
-        "default-src 'self'; object-src 'none'; base-uri 'none'; frame-ancestors 'none'; frame-src 'self' " +
-            origin_of(g.addresses.player));
+    widen_policy(out, "frame-src 'self' " + origin_of(g.addresses.player));
+}
+
+http::response with_uses_of(const slices::route& route, http::response out)
+{
+    if (route.uses_wasm)
+        widen_policy(out, "script-src 'self' 'wasm-unsafe-eval'");
+    if (route.uses_camera)
+        out.headers.set("Permissions-Policy", "camera=(self), microphone=(), geolocation=()");
+    return out;
 }
 
 async::task<http::response> page(
@@ -112,7 +128,7 @@ async::task<http::response> page(
     auto answer = co_await ask_or_say(g, request, who, to, say_on_page);
     request.body = std::move(sent);
     if (!answer.part)
-        co_return std::move(answer.rest);
+        co_return with_uses_of(to.route, std::move(answer.rest));
     auto around = answer.part->is_wide ? admin_frame(g, who, request.path) : nlohmann::json::object();
     if (!answer.part->is_wide && answer.rest.status >= 400)
         around = frame_of_error(g, request, who);
@@ -127,7 +143,7 @@ async::task<http::response> page(
         allow_player(g, out);
     if (auto when = answer.rest.headers.get("Retry-After"))
         out.headers.set("Retry-After", std::move(*when));
-    co_return out;
+    co_return with_uses_of(to.route, std::move(out));
 }
 
 // Asks a daemon for a part that a page of web-gateway includes.

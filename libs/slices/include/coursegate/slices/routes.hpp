@@ -35,6 +35,8 @@ struct route
     bool fresh = false;         // requires a sign-in within the last ten minutes
     bool waits = false;         // a long poll: it takes none of its caller's ordinary turns
     right needs = right::owner; // what a member of a team needs, on routes for staff, authors and tools
+    bool uses_camera = false;   // the page may ask for the camera
+    bool uses_wasm = false;     // the page, or the worker whose script the route serves, may run WebAssembly
 };
 
 // Where an entry for staff stands.
