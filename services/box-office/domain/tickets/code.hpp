@@ -1,0 +1,45 @@
+// The signed code that stands in a ticket's QR picture. A door checks it with a public key alone.
+//
+// 15 bytes of facts and their Ed25519 signature (64 bytes), as 127 characters of Crockford's base32:
+//
+//     byte   0          1     2-5    6-9      10     11      12-14
+//            format 1   key   show   ticket   kind   issue   zero       numbers are big-endian
+//
+// Anybody can read a QR picture, so the code has no name and no price.
+#pragma once
+
+#include "coursegate/base/secret.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace coursegate::box_office {
+
+// The `number` of each row, not its id.
+struct code_facts
+{
+    std::uint8_t key = 0;
+    std::uint32_t show = 0;
+    std::uint32_t ticket = 0;
+    std::uint8_t kind = 0;
+    std::uint8_t issue = 0;
+
+    bool operator==(const code_facts&) const = default;
+};
+
+// A private key is any 32 random bytes; its public key has 32 bytes, too. Both functions throw
+// std::runtime_error when OpenSSL fails. The same input gives the same code.
+std::string public_key_of(const base::secret& private_key);
+std::string signed_code(const code_facts& facts, const base::secret& private_key);
+
+// What a code says, unverified. Takes small letters, and O, I and L for the digits that they resemble.
+// nullopt: `code` is not a code of this format.
+std::optional<code_facts> read_code(std::string_view code);
+bool is_signed_by(std::string_view code, std::string_view public_key);
+
+// "HTTPS://SCHOOL.EXAMPLE/T/<code>". QR pictures of capitals are smaller; a path in `site_url` keeps its case.
+std::string code_address(std::string site_url, std::string_view code);
+
+} // namespace coursegate::box_office

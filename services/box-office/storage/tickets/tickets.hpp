@@ -1,0 +1,119 @@
+// tickets.tickets: reading tickets, their signed codes, and keeping them level with what billing has sold.
+// handing_over.hpp and giving_back.hpp have what a holder does with a ticket.
+#pragma once
+
+#include "coursegate/base/clock.hpp"
+#include "coursegate/base/keyring.hpp"
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+#include "coursegate/site/principal.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace coursegate::box_office {
+
+// A row of the view `ticket_facts`.
+struct ticket
+{
+    base::uuid ticket_id{};
+    int number = 0;
+    base::uuid show_id{};
+    int show_number = 0;
+    std::string show_title;
+    std::int64_t course_id = 0;
+    base::time_point starts_at{};
+    base::time_point ends_at{};
+    base::uuid kind_id{};
+    int kind_number = 0;
+    std::string kind_title;
+    base::uuid order_id{};
+    int nth = 0;
+    std::optional<base::uuid> buyer_id{}; // nullopt, here and for the holder: the account has ended
+    std::optional<base::uuid> holder_id{};
+    std::string holder_name; // of a companion; empty: the holder comes in person
+    int issue = 0;
+    std::string state; // valid, returned
+    base::time_point created_at{};
+    std::optional<base::time_point> scanned_at{}; // when a door first let the ticket in
+    bool is_cancelled = false;                    // the show
+    bool is_offered = false;                      // a link that hands the ticket over is open
+    std::string request;                          // for the money back: asked, declined; empty: none
+    bool may_hand_over = false;                   // and name a companion
+    bool may_give_back = false;
+};
+
+std::optional<ticket> find_ticket(db::transaction& tx, const base::uuid& ticket_id);
+
+// What the person holds or has bought, also returned tickets; by the show's start. The buyer of a ticket that
+// somebody else holds must not see its code.
+std::vector<ticket> tickets_of(db::transaction& tx, const base::uuid& user_id);
+
+// Locks a ticket of this holder against scans, refunds and other changes. Throws `refused` (not_found).
+ticket locked_ticket(db::transaction& tx, const base::uuid& ticket_id, const base::uuid& holder_id);
+
+// ---- The level ----
+
+// Makes the tickets of this buyer equal to billing.v_bought_goods, and tells of each new order once. Costs one
+// statement if nothing differs; any number may run at once. A crash before COMMIT leaves nothing, and the sweep
+// does the work.
+void level_tickets(db::transaction& tx, const base::keyring& boxes, const base::uuid& buyer_id);
+
+// Orders whose tickets differ from billing.v_bought_goods, and the same work for one of them.
+std::vector<base::uuid> uneven_orders(db::transaction& tx);
+void level_order(db::transaction& tx, const base::keyring& boxes, const base::uuid& order_id);
+
+// ---- Codes (domain/tickets/code.hpp) ----
+
+// The code of the current issue. It stays the same until the ticket is handed over or its key is stolen.
+// Throws std::runtime_error if SECRET_KEY does not open the key.
+std::string code_of(db::transaction& tx, const base::keyring& boxes, const ticket& t);
+
+struct coded_ticket
+{
+    ticket found;
+    bool is_current = false; // false: the ticket was handed over since, and the code is refused
+};
+// nullopt: `code` is no code, or no key of public_keys() has signed it.
+std::optional<coded_ticket> find_ticket_by_code(db::transaction& tx, std::string_view code);
+
+struct public_key
+{
+    int number = 0;
+    std::string key; // 32 raw bytes
+};
+std::vector<public_key> public_keys(db::transaction& tx); // all that doors accept, the oldest first
+
+// Makes key 1 if there is no key. The daemon's start and the first ticket call it.
+void ensure_signing_key(db::transaction& tx, const base::keyring& boxes);
+
+// Makes the key that signs new tickets, and returns its number. `are_others_stolen`: doors refuse all older keys,
+// and every ticket gets a new code. Throws `refused` after 255 keys.
+int add_signing_key(
+    db::transaction& tx, const base::keyring& boxes, const site::actor& by, bool are_others_stolen);
+
+// ---- A cancelled show ----
+
+struct currency_total
+{
+    std::string currency;
+    std::int64_t amount = 0; // in the currency's smallest parts
+};
+struct return_count
+{
+    std::int64_t tickets = 0; // valid ones, scanned or not
+    std::int64_t orders = 0;
+    std::vector<currency_total> money{}; // that goes back; empty: all tickets were free
+    bool is_ordered = false;             // return_all() was called before
+};
+return_count count_returns(db::transaction& tx, const base::uuid& show_id);
+
+// Has billing refund every valid ticket of a cancelled show in full, and every ticket that is paid later. The
+// caller checks the rights and that the show is cancelled. Writes the audit log, and returns the count from before.
+// A crash before COMMIT leaves nothing; after COMMIT billing finds the rows in `returned_goods` by itself.
+return_count return_all(db::transaction& tx, const site::actor& by, const base::uuid& show_id);
+
+} // namespace coursegate::box_office
