@@ -16,11 +16,18 @@ create table shows (
     audience     text not null default 'tickets' check (audience in ('tickets', 'course')),
     state        text not null default 'draft' check (state in ('draft', 'announced', 'cancelled')),
     sequence     integer not null default 0, -- for calendars: grows with each change that holders are told of
+    version      integer not null default 1, -- grows with each change, so that a second editor overwrites nothing unseen
+    poster_id    uuid,                     -- new with each picture, so that browsers may keep a picture for good
     changed_at   timestamptz not null default now(),
     created_at   timestamptz not null default now(),
     check (starts_at < ends_at)
 );
 create index shows_by_course on shows (course_id, starts_at);
+
+create table posters (
+    show_id uuid primary key references shows on delete cascade,
+    jpeg    bytea not null
+);
 
 -- What is sold: kind_id is billing's item_id, and the id of the product that billing keeps for the kind.
 create table kinds (

@@ -1,0 +1,67 @@
+// A show and the kinds of tickets that are sold for it. People read "Event".
+#pragma once
+
+#include "coursegate/base/clock.hpp"
+#include "coursegate/base/uuid.hpp"
+
+#include <boost/describe/class.hpp>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+namespace coursegate::box_office {
+
+// A row of `shows`. `join_url` is for the admitted only, so a public answer must not be json_of() this.
+struct show
+{
+    base::uuid show_id{};
+    int number = 0; // stands in the QR code
+    std::int64_t course_id = 0;
+    std::string title;
+    std::string about; // Markdown
+    base::time_point starts_at{};
+    base::time_point ends_at{};
+    std::string time_zone; // IANA name of the zone in which the author typed the time
+    bool is_online = false;
+    std::string place;                // the street address; empty for an online show
+    std::string join_url;             // of an online show; may still be empty
+    std::optional<int> places{};      // of all kinds together; nullopt: as many as come
+    std::string audience = "tickets"; // "tickets", or "course": the course's students, without tickets
+    std::string state = "draft";      // "draft", "announced", "cancelled"
+    int sequence = 0;                 // grows with each change that people are told of
+    int version = 0;                  // grows with each change
+    base::time_point changed_at{};
+    std::optional<base::uuid> poster_id{};
+
+    bool is_draft() const { return state == "draft"; }
+    bool is_cancelled() const { return state == "cancelled"; }
+    bool is_for_course() const { return audience == "course"; }
+    bool is_over(base::time_point now) const { return ends_at <= now; }
+
+    std::string path() const { return "/events/" + base::to_string(show_id); }
+    std::string staff_path() const { return "/admin" + path(); }
+    // Empty if the show has no poster.
+    std::string poster_path() const
+    {
+        return poster_id ? path() + "/posters/" + base::to_string(*poster_id) : std::string();
+    }
+};
+BOOST_DESCRIBE_STRUCT(show, (),
+    (show_id, number, course_id, title, about, starts_at, ends_at, time_zone, is_online, place, join_url,
+        places, audience, state, sequence, version, changed_at, poster_id))
+
+// A row of `kinds` that belongs to a show. `kind_id` is also billing's item and product.
+struct kind
+{
+    base::uuid kind_id{};
+    int number = 0; // within its show; stands in the QR code
+    std::string title;
+    std::string currency;
+    std::int64_t amount = 0;     // in the currency's smallest parts
+    std::optional<int> places{}; // nullopt: only the show's limit holds
+    bool is_on = true;           // false: no longer sold; its tickets stay valid
+};
+BOOST_DESCRIBE_STRUCT(kind, (), (kind_id, number, title, currency, amount, places, is_on))
+
+} // namespace coursegate::box_office

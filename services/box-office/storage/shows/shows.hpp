@@ -1,0 +1,43 @@
+// Finds shows, checks who may run them, and words their time.
+#pragma once
+
+#include "domain/shows/show.hpp"
+
+#include "coursegate/db/pool.hpp"
+#include "coursegate/site/visitor.hpp"
+#include "coursegate/texts/voice.hpp"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::box_office {
+
+// In any state, and whoever asks.
+std::optional<show> find_show(db::transaction& tx, const base::uuid& show_id);
+
+// The show for a page of the staff, by the right that the route needs. Throws `refused` (not_found) if there is
+// no such show or `who` may not see its course.
+show show_to_see(db::transaction& tx, const site::visitor& who, const base::uuid& show_id);
+// The same for a change; also throws `refused` (forbidden) if `who` may only look. Locks the show against other
+// changes, but not against new tickets and doors.
+show show_to_change(db::transaction& tx, const site::visitor& who, const base::uuid& show_id);
+
+// By number, including the kinds that are no longer sold.
+std::vector<kind> kinds_of(db::transaction& tx, const base::uuid& show_id);
+
+struct time_in_words
+{
+    // "5 January at 19:00" by the reader's clock. A reader without a known zone gets the show's clock, with the
+    // zone's name.
+    std::string own;
+    // "5 January at 17:00 (Berlin, UTC+1)"; empty if `own` is by the show's clock.
+    std::string local;
+};
+// When the show begins.
+time_in_words when_of(const show& s, const texts::catalogue& words, const texts::listener& reader);
+
+// "Moscow, UTC+3": the zone's city in the reader's language where we know it, and its offset at `t`.
+std::string zone_in_words(const texts::voice& words, const std::string& time_zone, base::time_point t);
+
+} // namespace coursegate::box_office

@@ -1,0 +1,76 @@
+"""A seller, shows and buyers in a running school (school.py), for the tests of places, tickets and the door."""
+import datetime
+import re
+import uuid
+
+from world import COURSE, eventually
+from shop import open_shop  # world knows where it is
+
+SELLER = "seller@example.org"
+
+
+def seller(school):
+    """The signed-in author whose shop sells the sample course. The first call opens the shop."""
+    if not hasattr(school, "seller"):
+        world = school.world
+        school.add_author(SELLER, first_name="Вера", last_name="Иванова")
+        school.seller = world.visitor(SELLER)
+        open_shop(school.seller, lambda method, path, body: world.control(method, f"/{path}", body), COURSE, "Весь курс", {"RUB": "5000"})
+    return school.seller
+
+
+def add_person(school, first_name="Анна", last_name="Петрова", locale="ru"):
+    """A new account without a course, as a signed-in Visitor that also has `id` and `email`."""
+    email = f"guest-{uuid.uuid4().hex[:8]}@example.org"
+    account = school.world.gateway("POST", "/v1/users", {"email": email, "first_name": first_name, "last_name": last_name, "locale": locale})
+    person = school.world.visitor(email)
+    person.id, person.email = account["id"], email
+    return person
+
+
+def in_hours(hours):
+    return (datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(hours=hours)).strftime("%Y-%m-%dT%H:%M:00Z")
+
+
+def add_show(school, kinds=(("Партер", "500", None),), hours=72, **changes):
+    """Announces a show that begins in `hours` and lasts two, and waits until billing sells it. `kinds` are (title, roubles, places);
+    `changes` go into PUT /v1/shows/{id}: places=3, is_online=True. Returns the answer: show_id, path, kinds[n]["kind_id"]."""
+    seller(school)
+    show = school.world.gateway("PUT", f"/v1/shows/{uuid.uuid4()}", {
+        "course_id": COURSE, "title": "Вечер вопросов", "starts_at": in_hours(hours), "ends_at": in_hours(hours + 2), "time_zone": "Europe/Moscow",
+        "place": "Москва, Тверская, 7", "state": "announced",
+        "kinds": [{"title": title, "currency": "RUB", "amount": price, "places": places} for title, price, places in kinds], **changes})
+    if show["state"] == "announced":
+        ids = [kind["kind_id"] for kind in show["kinds"]]
+        eventually(120, "billing sells the show", lambda: school.world.sql(
+            "select count(*) from billing.products where product_id = any(%s::uuid[])", ids)[0][0] == len(ids))
+    return show
+
+
+def order(person, show, kind=0, quantity=1, came_by=None):
+    """Presses the button on the show's page. Returns the order's id; a free order is paid at once."""
+    page = person.send(show["path"] + (f"?from={came_by}" if came_by else ""), f"/shop/{show['kinds'][kind]['kind_id']}/order", quantity=str(quantity))
+    return re.search(r"/purchases/([0-9a-f-]{36})", page)[1]
+
+
+def pay(school, order_id):
+    """The bank pays the order at the sandbox's provider. Returns when billing knows."""
+    world = school.world
+
+    def is_paid():
+        for payment, in world.sql("select object_id from billing.payments where order_id = %s and object_id is not null", order_id):
+            if any(p["payment"] == payment and p["status"] in ("pending", "open") for p in world.control("GET", "/payments")["payments"]):
+                world.control("POST", f"/payments/{payment}/pay", {})
+        return world.sql("select state from billing.orders where order_id = %s", order_id)[0][0] == "paid"
+    eventually(120, "the order is paid", is_paid)
+
+
+def buy(school, person, show, kind=0, quantity=1, came_by=None):
+    """Orders, pays and waits for the tickets. Returns the tickets' ids."""
+    order_id = order(person, show, kind, quantity, came_by)
+    pay(school, order_id)
+
+    def tickets():
+        return [ticket for ticket, in school.world.sql("select ticket_id::text from tickets.tickets where order_id = %s order by nth", order_id)]
+    eventually(120, "the tickets are there", lambda: len(tickets()) == quantity)
+    return tickets()
