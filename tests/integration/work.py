@@ -25,7 +25,7 @@ class Workshop:
         world.gateway("PUT", f"/v1/packages/{self.package}", {"course_id": COURSE, "title": "Reviews", "units_a_day": units, "lease_seconds": 5,
                                                               "most_tries": 100, "retry_seconds": 0})
         # What billing says of those who have bought it.
-        world.sql("create table billing.bought_in_tests (order_id uuid, user_id uuid, item_id uuid, course_id bigint, since timestamptz, until timestamptz);"
+        world.sql("create table billing.bought_in_tests as select * from billing.v_bought_goods;"
                   "create or replace view billing.v_bought_goods as select * from billing.bought_in_tests;"
                   "grant select on billing.v_bought_goods to coursegate_fulfilment")
 

@@ -25,6 +25,9 @@ const joined_view goods_terms{"billing.v_goods_terms", "goods_terms", {"slice", 
     {{"item_id", "uuid"}, {"is_once", "boolean"}, {"is_paused", "boolean"}, {"about", "text"},
         {"on_refund", "text"}}};
 
+const joined_view returned_goods{"billing.v_returned_goods", "returned_goods", {"slice", "text"},
+    {{"order_id", "uuid"}, {"item_id", "uuid"}, {"pieces", "integer"}, {"asked_by", "text"}}};
+
 const joined_view goods_standings{"billing.v_goods_standings", "goods_standings", {"slice", "text"},
     {{"user_id", "uuid"}, {"item_id", "uuid"}, {"is_had", "boolean"}, {"note", "text"}}};
 
@@ -87,6 +90,7 @@ void join_goods(db::session& owner, const std::vector<named_view>& all)
 void join_facts_of_goods(db::session& owner)
 {
     join_view(owner, goods_terms, parts_of(views_named(&slice::goods_terms)));
+    join_view(owner, returned_goods, parts_of(views_named(&slice::returned_goods)));
     join_view(owner, goods_standings, parts_of(views_named(&slice::goods_standings)));
     join_view(owner, used_goods, parts_of(views_named(&slice::used_goods)));
 }

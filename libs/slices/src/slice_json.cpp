@@ -333,8 +333,8 @@ slice read_slice(const std::string& file, const std::string& folder, std::string
     const members m(file, "", json);
     m.are_among({"service", "schemas", "reads", "append_only", "publishes", "works", "queues", "routes",
         "navigation", "scopes", "entitles", "reserves", "goods", "personal_data", "faults", "fault_kinds",
-        "boxes", "redrives", "speaks_for", "calls", "audits", "today", "today_lines", "goods_terms",
-        "goods_standings", "used_goods"});
+        "returned_goods", "boxes", "redrives", "speaks_for", "calls", "audits", "today", "today_lines",
+        "goods_terms", "goods_standings", "used_goods"});
     slice out;
     out.service = m.text("service", service_form);
     if (out.service != folder)
@@ -366,6 +366,7 @@ slice read_slice(const std::string& file, const std::string& folder, std::string
     out.entitles = read_own_view(m, "entitles", out);
     out.reserves = read_own_view(m, "reserves", out);
     out.goods = read_own_view(m, "goods", out);
+    out.returned_goods = read_own_view(m, "returned_goods", out);
     out.goods_terms = read_own_view(m, "goods_terms", out);
     out.goods_standings = read_own_view(m, "goods_standings", out);
     out.used_goods = read_own_view(m, "used_goods", out);

@@ -42,6 +42,9 @@ struct order
     std::optional<base::time_point> begins_at{};
     std::optional<base::time_point> ends_at{};
     opening opens = opening::no_videos; // as the product said when it was ordered
+    int quantity = 1;                   // the prices are those of all pieces together
+    int returned = 0;                   // pieces that were given back one by one
+    std::string came_by{};              // the word of ?from=; empty: none
 };
 
 std::optional<order> find_order(db::transaction& tx, const base::uuid& order_id);
@@ -82,6 +85,8 @@ struct order_wish
     std::string code{};              // as typed; empty: none
     std::optional<money> expected{}; // the price that the page showed; any other price is refused
     std::string way{};               // the way to pay ("yookassa"); empty: the buyer chooses later
+    int quantity = 1;                // pieces; `expected` is the price of all of them
+    std::string came_by{};           // as source_of() (domain/pieces.hpp) returns it
 };
 
 struct placed_order

@@ -94,8 +94,8 @@ constexpr db::statement count_unpaid{"billing.unpaid_orders_of_the_hour", R"(
 
 constexpr db::statement insert_order{"billing.place_order", R"(
     insert into billing.orders (order_id, product_id, user_id, email, currency, full_price, total, code_id, holds_use,
-      given_by, expires_at, seller_id, title, term, days, until, contents)
-    select $1, $2, $3, $4, $5, $6, $7, $8::uuid, $8::uuid is not null, $9, now() + interval '30 minutes', terms.*
+      given_by, expires_at, quantity, came_by, seller_id, title, term, days, until, contents)
+    select $1, $2, $3, $4, $5, $6, $7, $8::uuid, $8::uuid is not null, $9, now() + interval '30 minutes', $11, $12, terms.*
     from jsonb_to_record($10) as terms(seller_id uuid, title text, term text, days int, until timestamptz, contents jsonb)
     on conflict (order_id) do nothing)"};
 
@@ -148,7 +148,8 @@ quote price_of(db::transaction& tx, const order_wish& w, const product_offer& of
         return {order_refusal::not_on_sale, {0, w.currency}, {0, w.currency}};
     if (!offer.price)
         return {order_refusal::no_such_price, {0, w.currency}, {0, w.currency}};
-    quote out{std::nullopt, {*offer.price, w.currency}, {*offer.price, w.currency}};
+    const money full_price{*offer.price * w.quantity, w.currency};
+    quote out{std::nullopt, full_price, full_price};
     if (!code_of(w.code).empty())
         apply_code(tx, w, out);
     if (offer.is_owned)
@@ -181,9 +182,9 @@ bool secure_use(db::transaction& tx, const base::uuid& code_id, const base::uuid
 bool insert(db::transaction& tx, const order_wish& w, const product_offer& offer, const quote& price,
     const std::optional<std::string>& given_by = {}, const events::cause& because = {})
 {
-    const auto inserted =
-        tx.exec(insert_order, w.order_id, w.product_id, w.user_id, w.email, to_string(price.total.currency),
-            price.full_price.parts, price.total.parts, price.code_id, given_by, offer.terms);
+    const auto inserted = tx.exec(insert_order, w.order_id, w.product_id, w.user_id, w.email,
+        to_string(price.total.currency), price.full_price.parts, price.total.parts, price.code_id, given_by,
+        offer.terms, w.quantity, w.came_by);
     if (inserted.affected_rows() == 0)
         return false;
     if (price.code_id)

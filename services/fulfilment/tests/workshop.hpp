@@ -34,8 +34,7 @@ public:
         sql("insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_box)"
             " select n, 'Course ' || n, 'admin', 'x', 'x' from unnest('{5,6}'::int[]) n;"
             // What billing would say.
-            "create table billing.test_goods (order_id uuid, user_id uuid, item_id uuid, course_id bigint,"
-            " since timestamptz, until timestamptz);"
+            "create table billing.test_goods as select * from billing.v_bought_goods;"
             "create or replace view billing.v_bought_goods as select * from billing.test_goods;"
             "grant select on billing.v_bought_goods to coursegate_fulfilment");
         reviews.package_id = base::new_uuid();
