@@ -21,6 +21,16 @@ const joined_view reserved_courses{"access.v_reserved_courses", "reserves", {"sl
 const joined_view goods{"billing.v_goods", "goods", {"slice", "text"},
     {{"item_id", "uuid"}, {"course_id", "bigint"}, {"title", "text"}, {"path", "text"}}};
 
+const joined_view listings{"billing.v_listings", "listings", {"slice", "text"},
+    {{"item_id", "uuid"}, {"course_id", "bigint"}, {"title", "text"}, {"about", "text"}, {"currency", "text"},
+        {"amount", "bigint"}, {"term", "text"}, {"is_on_sale", "boolean"}, {"sells_until", "timestamptz"},
+        {"happens_at", "timestamptz"}, {"is_in_person", "boolean"}, {"most_per_order", "integer"},
+        {"most_per_person", "integer"}, {"path", "text"}, {"page_title", "text"},
+        {"is_restricted", "boolean"}}};
+
+const joined_view listing_guests{"billing.v_listing_guests", "listing_guests", {"slice", "text"},
+    {{"item_id", "uuid"}, {"user_id", "uuid"}}};
+
 const joined_view goods_terms{"billing.v_goods_terms", "goods_terms", {"slice", "text"},
     {{"item_id", "uuid"}, {"is_once", "boolean"}, {"is_paused", "boolean"}, {"about", "text"},
         {"on_refund", "text"}}};
@@ -89,6 +99,8 @@ void join_goods(db::session& owner, const std::vector<named_view>& all)
 
 void join_facts_of_goods(db::session& owner)
 {
+    join_view(owner, listings, parts_of(views_named(&slice::listings)));
+    join_view(owner, listing_guests, parts_of(views_named(&slice::listing_guests)));
     join_view(owner, goods_terms, parts_of(views_named(&slice::goods_terms)));
     join_view(owner, returned_goods, parts_of(views_named(&slice::returned_goods)));
     join_view(owner, goods_standings, parts_of(views_named(&slice::goods_standings)));

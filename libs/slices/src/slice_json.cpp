@@ -332,9 +332,9 @@ slice read_slice(const std::string& file, const std::string& folder, std::string
         wrong(file, "it is not JSON");
     const members m(file, "", json);
     m.are_among({"service", "schemas", "reads", "append_only", "publishes", "works", "queues", "routes",
-        "navigation", "scopes", "entitles", "reserves", "goods", "personal_data", "faults", "fault_kinds",
-        "returned_goods", "boxes", "redrives", "speaks_for", "calls", "audits", "today", "today_lines",
-        "goods_terms", "goods_standings", "used_goods"});
+        "listings", "listing_guests", "navigation", "scopes", "entitles", "reserves", "goods",
+        "personal_data", "faults", "fault_kinds", "returned_goods", "boxes", "redrives", "speaks_for",
+        "calls", "audits", "today", "today_lines", "goods_terms", "goods_standings", "used_goods"});
     slice out;
     out.service = m.text("service", service_form);
     if (out.service != folder)
@@ -367,6 +367,8 @@ slice read_slice(const std::string& file, const std::string& folder, std::string
     out.reserves = read_own_view(m, "reserves", out);
     out.goods = read_own_view(m, "goods", out);
     out.returned_goods = read_own_view(m, "returned_goods", out);
+    out.listings = read_own_view(m, "listings", out);
+    out.listing_guests = read_own_view(m, "listing_guests", out);
     out.goods_terms = read_own_view(m, "goods_terms", out);
     out.goods_standings = read_own_view(m, "goods_standings", out);
     out.used_goods = read_own_view(m, "used_goods", out);

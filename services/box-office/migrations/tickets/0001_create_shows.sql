@@ -40,6 +40,8 @@ create table kinds (
     amount    bigint not null check (amount >= 0), -- in the currency's smallest parts
     places    integer check (places > 0),  -- null: only the show's limit holds
     is_on     boolean not null default true,
+    -- The show's hidden free kind, number 0: only holders of a season and the students of a show for the course order it.
+    is_pass   boolean not null default false,
     season    text check (season in ('month', 'year')),
     season_of text check (season_of in ('course', 'seller')),
     unique (show_id, number),

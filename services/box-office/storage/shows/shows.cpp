@@ -16,8 +16,8 @@ constexpr db::statement select_show_by_id{
     "tickets.select_show_by_id", "select * from tickets.shows where show_id = $1"};
 constexpr db::statement lock_show_by_id{
     "tickets.lock_show_by_id", "select * from tickets.shows where show_id = $1 for no key update"};
-constexpr db::statement select_kinds_of_show{
-    "tickets.select_kinds_of_show", "select * from tickets.kinds where show_id = $1 order by number"};
+constexpr db::statement select_kinds_of_show{"tickets.select_kinds_of_show",
+    "select * from tickets.kinds where show_id = $1 and not is_pass order by number"};
 
 // Minutes ahead of UTC.
 int offset_of_zone(const std::string& time_zone, base::time_point t)

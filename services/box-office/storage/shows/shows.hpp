@@ -23,7 +23,7 @@ show show_to_see(db::transaction& tx, const site::visitor& who, const base::uuid
 // changes, but not against new tickets and doors.
 show show_to_change(db::transaction& tx, const site::visitor& who, const base::uuid& show_id);
 
-// By number, including the kinds that are no longer sold.
+// By number, including the kinds that are no longer sold, and without the hidden pass.
 std::vector<kind> kinds_of(db::transaction& tx, const base::uuid& show_id);
 
 struct time_in_words

@@ -47,8 +47,10 @@ struct slice
     std::string returned_goods;    // its view with the pieces that were given back; empty: none ever is
     std::string goods_standings;   // its view with where people stand with these goods; empty: nothing to say
     std::string used_goods;        // its view with the purchases that are used up; empty: none ever is
-    std::string personal_data;     // its view with what it keeps about people; empty: nothing
-    std::string faults;            // its view with what is broken now; empty: none
+    std::string listings;       // its view with the goods for which billing keeps the products; empty: none
+    std::string listing_guests; // its view with who may order a restricted listing; empty: nobody
+    std::string personal_data;  // its view with what it keeps about people; empty: nothing
+    std::string faults;         // its view with what is broken now; empty: none
     std::vector<fault_kind> fault_kinds;
     std::string today; // its view with what waits for staff, and what has happened; empty: none
     std::vector<today_line> today_lines;

@@ -1,0 +1,51 @@
+-- Why: another daemon says what it sells, and billing keeps a product in step with each such listing (decision 85).
+-- Code before this migration still works: the new columns are null in all products that it knows.
+
+-- `coursegate-ctl migrate` puts the slices' views in the place of these two (libs/slices/README.md has the columns).
+create view v_listings as
+    select null::text as slice, null::uuid as item_id, null::bigint as course_id, null::text as title, null::text as about,
+        null::text as currency, null::bigint as amount, null::text as term, null::boolean as is_on_sale,
+        null::timestamptz as sells_until, null::timestamptz as happens_at, null::boolean as is_in_person,
+        null::integer as most_per_order, null::integer as most_per_person, null::text as path, null::text as page_title,
+        null::boolean as is_restricted
+    where false;
+create view v_listing_guests as select null::text as slice, null::uuid as item_id, null::uuid as user_id where false;
+
+alter table products add column listed_by text, -- the slice; null: the seller keeps this product
+    add column listed_path text,
+    add column listed_title text,               -- of the page at listed_path
+    add column happens_at timestamptz,
+    add column is_in_person boolean not null default false,
+    add column is_restricted boolean not null default false,
+    add column if not exists most_per_order integer,
+    add column if not exists most_per_person integer;
+
+create view v_seller_courses as select course_id, seller_id from seller_courses;
+
+-- Has the free listings of courses without a seller. Nobody runs this seller's shop, because the seller has no course.
+create function no_seller() returns uuid language sql immutable as $$ select 'ffffffff-ffff-4fff-bfff-ffffffffffff'::uuid $$;
+
+-- Each listing with its seller, and with the first thing that keeps buyers from paying. `id`: the item's id is that of
+-- somebody else's product or goods, and billing ignores the listing.
+create view judged_listings as
+    select l.*, coalesce(c.seller_id, no_seller()) as seller_id, s.name as seller, s.contact,
+        case when exists (select from products p where p.product_id = l.item_id and (p.listed_by is distinct from l.slice
+                    or p.seller_id <> no_seller() and p.seller_id is distinct from c.seller_id))
+                or exists (select from v_goods g where g.item_id = l.item_id and g.slice <> l.slice) then 'id'
+            when l.amount = 0 then ''
+            when l.currency = 'XTR' and l.is_in_person then 'currency'
+            when c.seller_id is null then 'seller'
+            when s.needs_terms and not exists (select from seller_terms t where t.seller_id = s.seller_id) then 'terms'
+            when not exists (select from provider_accounts a
+                where a.seller_id = s.seller_id and a.is_on and l.currency = any (a.currencies)) then 'way_to_pay'
+            else '' end as missing
+    from v_listings l left join seller_courses c using (course_id) left join sellers s using (seller_id);
+
+-- For the listing's own page. `is_on_sale`: billing takes orders now. `missing`: '', 'seller', 'terms', 'way_to_pay',
+-- 'currency' (Stars buy nothing that takes place in person) or 'id'. Without a seller, the last three columns are null.
+create view v_listed_products as
+    select l.item_id,
+        l.missing in ('', 'way_to_pay') and l.is_on_sale and coalesce(l.sells_until > now(), true)
+            and exists (select from products p where p.product_id = l.item_id and p.state = 'on_sale') as is_on_sale,
+        l.missing = '' as can_be_paid, l.missing, nullif(l.seller_id, no_seller()) as seller_id, l.seller, l.contact
+    from judged_listings l;
