@@ -1,6 +1,5 @@
 #include "handlers/operations/calendar.hpp"
 
-#include "domain/operations/icalendar.hpp"
 #include "domain/refused.hpp"
 #include "handlers/boundary/person_limits.hpp"
 #include "handlers/boundary/staff.hpp"
@@ -12,6 +11,7 @@
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/answers.hpp"
 #include "coursegate/site/days.hpp"
+#include "coursegate/site/icalendar.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_words.hpp"
 #include "coursegate/site/person.hpp"
@@ -108,9 +108,9 @@ http::response ics_answer(const gateway& g, const reader& seen_by, const std::ve
 {
     const page_words words(g.pages, seen_by);
     const auto& site = g.addresses.site;
-    std::vector<day_event> events;
+    std::vector<site::calendar_event> events;
     for (const auto& e : all) {
-        day_event one;
+        site::calendar_event one;
         const auto key =
             site + " " + e.day + " " + std::to_string(e.course_id) + " " + e.kind + " " + e.cause;
         one.uid = base::to_hex(base::sha256(key)).substr(0, 32) + "@coursegate";
@@ -120,8 +120,7 @@ http::response ics_answer(const gateway& g, const reader& seen_by, const std::ve
         one.description = words.text(say("This is the last day of access.")) + "\n" + one.url;
         events.push_back(std::move(one));
     }
-    return http::response::text(200, icalendar_of(words.text(say("What ends when")), events, words.now()),
-        "text/calendar; charset=utf-8");
+    return site::icalendar_answer(words.text(say("What ends when")), events, words.now());
 }
 
 async::task<http::response> calendar_of_link(gateway& g, const std::string& token)

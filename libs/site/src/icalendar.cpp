@@ -1,0 +1,96 @@
+#include "coursegate/site/icalendar.hpp"
+
+#include "coursegate/base/encoding.hpp"
+
+#include <string_view>
+
+namespace coursegate::site {
+namespace {
+
+constexpr std::size_t longest_ical_line = 75; // bytes
+
+// Section 3.3.11.
+std::string ical_text(std::string_view text)
+{
+    std::string out;
+    for (const char c : text) {
+        if (c == '\\' || c == ';' || c == ',')
+            out += {'\\', c};
+        else if (c == '\n')
+            out += "\\n";
+        else if (static_cast<unsigned char>(c) >= ' ' && c != 0x7f)
+            out += c;
+    }
+    return out;
+}
+
+// Section 3.1: a long line goes on after a blank. It is never folded inside a character.
+std::string ical_line(std::string_view line)
+{
+    std::string out;
+    for (auto room = longest_ical_line; line.size() > room; room = longest_ical_line - 1) {
+        auto cut = room;
+        while (cut > 1 && (static_cast<unsigned char>(line[cut]) & 0xc0) == 0x80)
+            --cut;
+        out += std::string(line.substr(0, cut)) + "\r\n ";
+        line.remove_prefix(cut);
+    }
+    return out + std::string(line) + "\r\n";
+}
+
+// "20270131T120000" of "2027-01-31T12:00:00"
+std::string in_basic_format(std::string iso)
+{
+    std::erase_if(iso, [](char c) { return c == '-' || c == ':'; });
+    return iso;
+}
+
+std::string ical_moment(base::time_point t)
+{
+    return in_basic_format(base::to_iso8601(t).substr(0, 19)) + "Z";
+}
+
+std::string ical_event(const calendar_event& e, base::time_point now)
+{
+    auto out = "BEGIN:VEVENT\r\n" + ical_line("UID:" + ical_text(e.uid)) + ical_line("DTSTAMP:" + ical_moment(now));
+    if (e.day.empty())
+        out += ical_line("DTSTART:" + ical_moment(e.starts_at)) + ical_line("DTEND:" + ical_moment(e.ends_at)) +
+               ical_line("SEQUENCE:" + std::to_string(e.sequence)) +
+               ical_line(e.is_cancelled ? "STATUS:CANCELLED" : "STATUS:CONFIRMED");
+    else
+        out += ical_line("DTSTART;VALUE=DATE:" + in_basic_format(e.day)) + "DURATION:P1D\r\nTRANSP:TRANSPARENT\r\n";
+    out += ical_line("SUMMARY:" + ical_text(e.summary)) + ical_line("DESCRIPTION:" + ical_text(e.description));
+    if (!e.location.empty())
+        out += ical_line("LOCATION:" + ical_text(e.location));
+    if (!e.url.empty())
+        out += ical_line("URL:" + e.url);
+    return out + "END:VEVENT\r\n";
+}
+
+} // namespace
+
+http::response icalendar_answer(
+    const std::string& name, const std::vector<calendar_event>& events, base::time_point now)
+{
+    std::string out = "BEGIN:VCALENDAR\r\nVERSION:2.0\r\nPRODID:-//Coursegate//Calendar//EN\r\n"
+                      "REFRESH-INTERVAL;VALUE=DURATION:PT1H\r\n";
+    if (!name.empty())
+        out += ical_line("X-WR-CALNAME:" + ical_text(name));
+    // The format demands a component, also in a calendar without events.
+    if (events.empty())
+        out +=
+            "BEGIN:VTIMEZONE\r\nTZID:UTC\r\nBEGIN:STANDARD\r\nDTSTART:19700101T000000\r\nTZOFFSETFROM:+0000\r\n"
+            "TZOFFSETTO:+0000\r\nEND:STANDARD\r\nEND:VTIMEZONE\r\n";
+    for (const auto& e : events)
+        out += ical_event(e, now);
+    return http::response::text(200, out + "END:VCALENDAR\r\n", "text/calendar; charset=utf-8");
+}
+
+std::string google_calendar_url(const calendar_event& e)
+{
+    return "https://calendar.google.com/calendar/render?action=TEMPLATE&text=" + base::percent_encode(e.summary) +
+           "&dates=" + ical_moment(e.starts_at) + "/" + ical_moment(e.ends_at) +
+           "&details=" + base::percent_encode(e.description) + "&location=" + base::percent_encode(e.location);
+}
+
+} // namespace coursegate::site
