@@ -1,5 +1,7 @@
 #include "clients/telegram_client.hpp"
 
+#include "coursegate/base/encoding.hpp"
+
 #include <simdjson.h>
 
 #include <algorithm>
@@ -35,10 +37,32 @@ bool read(telegram_answer& out)
 async::task<base::result<telegram_answer>> telegram_client::call(
     std::string bot, std::string method, std::string body, std::chrono::milliseconds deadline)
 {
+    return post(std::move(bot), std::move(method), "application/json", std::move(body), deadline);
+}
+
+async::task<base::result<telegram_answer>> telegram_client::send_photo(const std::string& bot,
+    std::int64_t chat_id, const std::string& png, const std::string& caption,
+    std::chrono::milliseconds deadline)
+{
+    const auto boundary = base::to_hex(base::random_bytes(16)); // so that no caption can contain it
+    const auto part = [&](const std::string& name, const std::string& value, const std::string& more = "") {
+        return "--" + boundary + "\r\nContent-Disposition: form-data; name=\"" + name + "\"" + more +
+               "\r\n\r\n" + value + "\r\n";
+    };
+    auto body = part("chat_id", std::to_string(chat_id)) + part("caption", caption) +
+                part("parse_mode", "HTML") + part("disable_notification", "true") +
+                part("photo", png, "; filename=\"picture.png\"\r\nContent-Type: image/png") + "--" +
+                boundary + "--\r\n";
+    return post(bot, "sendPhoto", "multipart/form-data; boundary=" + boundary, std::move(body), deadline);
+}
+
+async::task<base::result<telegram_answer>> telegram_client::post(std::string bot, std::string method,
+    std::string type, std::string body, std::chrono::milliseconds deadline)
+{
     http::client_request request;
     request.method = "POST";
     request.url = url_ + "/bot" + tokens_.at(bot).expose() + "/" + method;
-    request.headers.set("Content-Type", "application/json");
+    request.headers.set("Content-Type", std::move(type));
     request.body = std::move(body);
     request.deadline = deadline;
     auto heard = co_await web_.send(std::move(request));

@@ -41,6 +41,10 @@ public:
     async::task<base::result<telegram_answer>> call(std::string bot, std::string method, std::string body,
         std::chrono::milliseconds deadline = std::chrono::seconds(10));
 
+    // Uploads a PNG as a message without sound. `caption` is Telegram's HTML. Answers and errors as for call().
+    async::task<base::result<telegram_answer>> send_photo(const std::string& bot, std::int64_t chat_id,
+        const std::string& png, const std::string& caption, std::chrono::milliseconds deadline);
+
     // The bytes of a file at `path`, as getFile names it; the caller has checked the path. Errors: http::errc,
     // too_large beyond `most` bytes, bad_answer for another status than 200.
     async::task<base::result<std::string>> download(std::string bot, std::string path, std::size_t most);
@@ -49,6 +53,9 @@ public:
     std::int64_t id_of(const std::string& bot) const;
 
 private:
+    async::task<base::result<telegram_answer>> post(std::string bot, std::string method, std::string type,
+        std::string body, std::chrono::milliseconds deadline);
+
     http::client& web_;
     std::string url_;
     std::map<std::string, base::secret> tokens_;

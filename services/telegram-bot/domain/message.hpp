@@ -27,6 +27,7 @@ struct message
     std::string html; // Telegram's own small HTML; at most 4096 characters
     std::vector<std::vector<button>> rows{};
     bool is_silent = false;
+    std::string qr_code{}; // not empty: the message is a picture of this text, and `html` is its caption
 };
 
 // Escapes & < > and keeps Telegram from making links. Use it for all text from people, from Stepik and from

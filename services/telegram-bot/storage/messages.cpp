@@ -93,6 +93,8 @@ std::string to_json(const message& m)
 {
     nlohmann::json out{{"text", fitted(m.html, longest_message)}, {"parse_mode", "HTML"},
         {"link_preview_options", {{"is_disabled", true}}}};
+    if (!m.qr_code.empty()) // qr_picture_in() reads it
+        out["qr_code"] = m.qr_code;
     if (m.is_silent)
         out["disable_notification"] = true;
     auto rows = nlohmann::json::array();
@@ -145,6 +147,14 @@ std::optional<std::string> with_link(const base::keyring* keys, const std::strin
         return std::nullopt;
     body.replace(at, mark.size(), nlohmann::json(*address).dump());
     return body;
+}
+
+std::optional<qr_picture> qr_picture_in(const std::string& body)
+{
+    if (body.find("\"qr_code\":") == body.npos) // quotes inside a text are escaped
+        return std::nullopt;
+    const auto all = nlohmann::json::parse(body);
+    return qr_picture{all.at("qr_code").get<std::string>(), all.at("text").get<std::string>()};
 }
 
 void say(db::transaction& tx, const std::vector<new_message>& all)

@@ -60,4 +60,12 @@ void send_until(db::transaction& tx, const new_message& m, base::time_point unti
 // A topic for transaction::wake_after_commit; append the bot's name.
 inline const std::string messages_topic = "telegram.messages/";
 
+struct qr_picture
+{
+    std::string text;
+    std::string caption; // Telegram's HTML
+};
+// Nullopt if the stored body is that of a plain message.
+std::optional<qr_picture> qr_picture_in(const std::string& body);
+
 } // namespace coursegate::telegram_bot

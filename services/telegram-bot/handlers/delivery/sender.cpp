@@ -4,6 +4,7 @@
 #include "storage/messages.hpp"
 
 #include "coursegate/base/backoff.hpp"
+#include "coursegate/images/qr_code.hpp"
 #include "coursegate/log/log.hpp"
 #include "coursegate/metrics/metrics.hpp"
 
@@ -260,7 +261,11 @@ async::task<void> sender::send(bot_state& s, outgoing m)
         s.wake->set();
         co_return;
     }
-    const auto answer = co_await telegram_.call(s.bot, method, parameters(m, *body), call_deadline);
+    const auto qr = qr_picture_in(*body);
+    auto call = qr ? telegram_.send_photo(s.bot, m.chat_id, images::png_of(images::qr_code_of(qr->text)),
+                         qr->caption, call_deadline)
+                   : telegram_.call(s.bot, method, parameters(m, *body), call_deadline);
+    const auto answer = co_await std::move(call);
     --s.calls;
 
     conclusion end;

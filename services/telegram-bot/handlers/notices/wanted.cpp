@@ -38,6 +38,11 @@ std::string fault_of(const texts::catalogue& texts, const events::notice_wanted&
         return "values.n: is no whole number";
     if (e.link.has_value() != e.button.has_value())
         return e.link ? "button: is missing beside the link" : "link: is missing beside the button";
+    if (e.qr_codes.size() > 10)
+        return "qr_codes: are more than 10";
+    for (const auto& [caption, path] : e.qr_codes)
+        if (!path.starts_with('/') || path.size() > 500)
+            return "qr_codes: holds what is no path of at most 500 bytes";
     auto fault = fault_of(texts, e, "heading", e.heading);
     if (fault.empty())
         fault = fault_of(texts, e, "text", e.text);
@@ -119,7 +124,10 @@ void tell(db::transaction& tx, const tools& with, const listener& who, const wan
     if (const auto order_id = paid_order_in(n.what.fact); !order_id.empty() && !bot.empty())
         if (const auto play = first_play_button(tx, with, voice, who.user_id, order_id))
             by_telegram.rows.insert(by_telegram.rows.begin(), std::vector<button>{*play});
-    write_down(tx, who, notice, std::move(by_telegram), std::move(by_mail));
+    std::vector<message> pictures;
+    for (const auto& [caption, path] : n.what.qr_codes)
+        pictures.push_back({escaped(shortened(caption, 300)), {}, true, with.site + path});
+    write_down(tx, who, notice, std::move(by_telegram), std::move(by_mail), std::move(pictures));
     tell_by(tx, n.what, notice.id);
 }
 

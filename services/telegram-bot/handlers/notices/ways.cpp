@@ -36,8 +36,8 @@ std::optional<std::string> channels::channel_for(
     return by_mail_ ? std::optional(std::string()) : std::nullopt;
 }
 
-void write_down(
-    db::transaction& tx, const listener& who, new_notice n, message by_telegram, letter_text by_mail)
+void write_down(db::transaction& tx, const listener& who, new_notice n, message by_telegram,
+    letter_text by_mail, std::vector<message> below)
 {
     n.user_id = who.user_id;
     if (n.bot.empty()) {
@@ -49,15 +49,19 @@ void write_down(
     new_message m;
     m.bot = n.bot;
     m.chat_id = who.telegram_id; // a private chat's id is the person's id
-    m.key = message_key(n.id);
     m.lane = lane::notice;
-    m.what = std::move(by_telegram);
-    say(tx, {m});
-    if (n.until)
-        send_until(tx, m, *n.until);
-    if (const auto quiet = n.is_urgent ? std::nullopt : quiet_hours_of(who)) {
-        const auto next = next_quiet_time(*quiet, who.now);
-        keep_quiet(tx, m, next.from, next.until);
+    below.insert(below.begin(), std::move(by_telegram));
+    for (std::size_t i = 0; i < below.size(); ++i) {
+        m.key = message_key(n.id) +
+                (i == 0 ? "" : "/" + std::to_string(i)); // the first decides the notice's fate
+        m.what = std::move(below[i]);
+        say(tx, {m});
+        if (n.until)
+            send_until(tx, m, *n.until);
+        if (const auto quiet = n.is_urgent ? std::nullopt : quiet_hours_of(who)) {
+            const auto next = next_quiet_time(*quiet, who.now);
+            keep_quiet(tx, m, next.from, next.until);
+        }
     }
 }
 

@@ -30,8 +30,8 @@ private:
 };
 
 // Stores `n` for this person as a message of the bot that `n` names, or else as a letter. Runs in the
-// caller's transaction.
-void write_down(
-    db::transaction& tx, const listener& who, new_notice n, message by_telegram, letter_text by_mail);
+// caller's transaction. `below` are further messages, which only Telegram gets.
+void write_down(db::transaction& tx, const listener& who, new_notice n, message by_telegram,
+    letter_text by_mail, std::vector<message> below = {});
 
 } // namespace coursegate::telegram_bot

@@ -37,6 +37,8 @@ struct notice_wanted
     // Set this where an act of a course's staff causes the notice and the person has not asked for it (an
     // invitation, a gift): Stepik's id of that course. Such notices have limits, and people can refuse them.
     std::optional<std::int64_t> sender_course_id{};
+    // Caption → a page of the site. Telegram gets each as a QR picture below the notice; a letter has none.
+    std::map<std::string, std::string> qr_codes{};
 
     notice_wanted() = default;
     notice_wanted(const base::uuid& whom, std::string about, std::string_view in_short,
@@ -65,6 +67,7 @@ struct notice_wanted
         m.flag("urgent", urgent);
         m.time("until", until);
         m.id("sender_course_id", sender_course_id);
+        m.texts("qr_codes", qr_codes);
     }
 };
 
