@@ -52,14 +52,18 @@ std::string ical_moment(base::time_point t)
 
 std::string ical_event(const calendar_event& e, base::time_point now)
 {
-    auto out = "BEGIN:VEVENT\r\n" + ical_line("UID:" + ical_text(e.uid)) + ical_line("DTSTAMP:" + ical_moment(now));
+    auto out =
+        "BEGIN:VEVENT\r\n" + ical_line("UID:" + ical_text(e.uid)) + ical_line("DTSTAMP:" + ical_moment(now));
     if (e.day.empty())
-        out += ical_line("DTSTART:" + ical_moment(e.starts_at)) + ical_line("DTEND:" + ical_moment(e.ends_at)) +
+        out += ical_line("DTSTART:" + ical_moment(e.starts_at)) +
+               ical_line("DTEND:" + ical_moment(e.ends_at)) +
                ical_line("SEQUENCE:" + std::to_string(e.sequence)) +
                ical_line(e.is_cancelled ? "STATUS:CANCELLED" : "STATUS:CONFIRMED");
     else
-        out += ical_line("DTSTART;VALUE=DATE:" + in_basic_format(e.day)) + "DURATION:P1D\r\nTRANSP:TRANSPARENT\r\n";
-    out += ical_line("SUMMARY:" + ical_text(e.summary)) + ical_line("DESCRIPTION:" + ical_text(e.description));
+        out += ical_line("DTSTART;VALUE=DATE:" + in_basic_format(e.day)) +
+               "DURATION:P1D\r\nTRANSP:TRANSPARENT\r\n";
+    out +=
+        ical_line("SUMMARY:" + ical_text(e.summary)) + ical_line("DESCRIPTION:" + ical_text(e.description));
     if (!e.location.empty())
         out += ical_line("LOCATION:" + ical_text(e.location));
     if (!e.url.empty())
@@ -88,9 +92,10 @@ http::response icalendar_answer(
 
 std::string google_calendar_url(const calendar_event& e)
 {
-    return "https://calendar.google.com/calendar/render?action=TEMPLATE&text=" + base::percent_encode(e.summary) +
-           "&dates=" + ical_moment(e.starts_at) + "/" + ical_moment(e.ends_at) +
-           "&details=" + base::percent_encode(e.description) + "&location=" + base::percent_encode(e.location);
+    return "https://calendar.google.com/calendar/render?action=TEMPLATE&text=" +
+           base::percent_encode(e.summary) + "&dates=" + ical_moment(e.starts_at) + "/" +
+           ical_moment(e.ends_at) + "&details=" + base::percent_encode(e.description) +
+           "&location=" + base::percent_encode(e.location);
 }
 
 } // namespace coursegate::site
