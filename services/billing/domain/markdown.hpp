@@ -1,19 +1,17 @@
-// Sellers' formatted texts: CommonMark, as it is typed and stored.
+// Sellers' formatted texts: libs/site's Markdown, and the questions in a text.
 #pragma once
 
-#include <cstddef>
+#include "coursegate/site/markdown.hpp"
+
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace coursegate::billing {
 
-// The text as it is stored: cleaned lines that keep their indentation, and single empty lines between
-// paragraphs. Throws `refused` naming `field` if the text has more than `most` characters, or so many brackets that it is slow to render.
-std::string written_markdown(std::string_view text, const std::string& field, std::size_t most);
-
-// Whether the whole text is one http or https address.
-bool is_web_address(std::string_view text);
+using site::html_of_markdown;
+using site::is_web_address;
+using site::written_markdown;
 
 struct question
 {

@@ -1,6 +1,5 @@
 #include "clients/fields.hpp"
 #include "domain/markdown.hpp"
-#include "handlers/buyer_pages/markdown_html.hpp"
 
 #include "coursegate/testkit/lying_links.hpp"
 

@@ -1,5 +1,4 @@
 #include "domain/markdown.hpp"
-#include "handlers/buyer_pages/markdown_html.hpp"
 
 #include "coursegate/site/refused.hpp"
 

@@ -1,6 +1,6 @@
 #include "handlers/buyer_pages/shop.hpp"
 
-#include "handlers/buyer_pages/markdown_html.hpp"
+#include "domain/markdown.hpp"
 #include "handlers/buyer_pages/offer.hpp"
 #include "handlers/buyer_pages/story.hpp"
 #include "storage/code_tries.hpp"

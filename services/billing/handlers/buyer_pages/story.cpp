@@ -1,7 +1,6 @@
 #include "handlers/buyer_pages/story.hpp"
 
 #include "domain/markdown.hpp"
-#include "handlers/buyer_pages/markdown_html.hpp"
 
 #include "coursegate/site/part.hpp"
 #include "coursegate/site/reading.hpp"

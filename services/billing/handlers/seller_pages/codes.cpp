@@ -1,5 +1,4 @@
 #include "domain/input_checks.hpp"
-#include "domain/typed_money.hpp"
 #include "handlers/seller_pages/limit_warnings.hpp"
 #include "handlers/seller_pages/pages.hpp"
 #include "handlers/seller_pages/shop.hpp"
@@ -10,6 +9,7 @@
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/reading.hpp"
+#include "coursegate/site/typed_money.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -54,7 +54,7 @@ promo_code understood_code(promo_code c, const typed_code& typed, const site::re
     c.less.reset();
     c.percent = 0;
     if (const auto in = parse_currency(typed.in))
-        c.less = typed_money(typed.less, *in, "less.amount").amount;
+        c.less = site::typed_money(typed.less, *in, "less.amount").amount;
     else
         c.percent = number_or(typed.less.substr(0, typed.less.find_last_not_of("% ") + 1), "percent", 0);
     c.product_id.reset();

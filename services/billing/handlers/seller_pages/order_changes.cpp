@@ -1,7 +1,6 @@
 // The forms with which a seller's staff change an order. Each form is one transaction, and takes effect once
 // however often it is sent.
 #include "domain/input_checks.hpp"
-#include "domain/typed_money.hpp"
 #include "handlers/seller_pages/order.hpp"
 #include "handlers/seller_pages/pages.hpp"
 #include "handlers/seller_pages/shop.hpp"
@@ -13,6 +12,7 @@
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/reading.hpp"
+#include "coursegate/site/typed_money.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -28,7 +28,7 @@ const typed_refund no_refund;
 
 money typed_amount(const std::string& typed, currency c)
 {
-    return typed_money(typed, c, "amount").amount;
+    return site::typed_money(typed, c, "amount").amount;
 }
 
 // Checks that the visitor may change the order, and runs `change` on it. Then shows the order's page, with

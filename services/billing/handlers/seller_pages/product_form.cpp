@@ -1,5 +1,4 @@
 #include "domain/input_checks.hpp"
-#include "domain/typed_money.hpp"
 #include "handlers/buyer_pages/offer.hpp"
 #include "handlers/seller_pages/limit_warnings.hpp"
 #include "handlers/seller_pages/pages.hpp"
@@ -14,6 +13,7 @@
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/reading.hpp"
+#include "coursegate/site/typed_money.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -114,7 +114,7 @@ product understood_product(product p, const typed_product& typed, const site::re
         p.until = day->to;
     p.prices.clear();
     for (const auto& [c, text] : typed.prices) {
-        const auto m = typed_money(text, c, "prices");
+        const auto m = site::typed_money(text, c, "prices");
         // A draft shows its prices before it is put on sale. What is on sale would sell at once.
         if (m.is_guessed && p.state == "on_sale")
             throw wrong("prices", say("Does “{typed}” mean {amount}? Then write it so: {plain}."),

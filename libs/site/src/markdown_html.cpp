@@ -1,6 +1,4 @@
-#include "handlers/buyer_pages/markdown_html.hpp"
-
-#include "domain/markdown.hpp"
+#include "coursegate/site/markdown.hpp"
 
 #include <cmark.h>
 
@@ -8,7 +6,7 @@
 #include <memory>
 #include <vector>
 
-namespace coursegate::billing {
+namespace coursegate::site {
 namespace {
 
 std::vector<cmark_node*> nodes_below(cmark_node* root)
@@ -69,4 +67,4 @@ std::string html_of_markdown(std::string_view text, int heading_level)
     return html.get();
 }
 
-} // namespace coursegate::billing
+} // namespace coursegate::site

@@ -1,14 +1,15 @@
-#include "domain/typed_money.hpp"
-
-#include "domain/input_checks.hpp"
+#include "coursegate/site/typed_money.hpp"
 
 #include "coursegate/base/text.hpp"
 #include "coursegate/input/amount.hpp"
 #include "coursegate/input/cleaned.hpp"
+#include "coursegate/site/written.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
-namespace coursegate::billing {
+namespace coursegate::site {
 namespace {
+
+using base::currency;
 
 // As input::folded() writes them, each between blanks.
 std::string_view names_of(currency c)
@@ -55,7 +56,7 @@ read_amount typed_money(std::string_view text, currency c, const std::string& fi
 {
     const auto read = input::amount_in(without_currency(text, c), decimals_of(c));
     if (!read.value)
-        throw site::invalid(field, read.wrong);
+        throw invalid(field, read.wrong);
     const auto m = parse_money(read.value->decimal, c);
     if (!m)
         throw wrong(field, texts::say("“{typed}” is no amount. Write a number: 1500 or 1500.50."),
@@ -63,4 +64,4 @@ read_amount typed_money(std::string_view text, currency c, const std::string& fi
     return {*m, read.value->is_guessed};
 }
 
-} // namespace coursegate::billing
+} // namespace coursegate::site

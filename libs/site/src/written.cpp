@@ -1,17 +1,17 @@
-#include "domain/input_checks.hpp"
+#include "coursegate/site/written.hpp"
 
 #include "coursegate/input/cleaned.hpp"
 #include "coursegate/site/input.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
-namespace coursegate::billing {
+namespace coursegate::site {
 namespace {
 
 std::string not_longer(std::string text, const std::string& field, std::size_t most)
 {
-    if (!site::is_utf8(text))
-        throw site::invalid(field, "This is not UTF-8 text.");
-    if (site::length_of(text) > most)
+    if (!is_utf8(text))
+        throw invalid(field, "This is not UTF-8 text.");
+    if (length_of(text) > most)
         throw wrong(field, texts::say("This is too long: {most} characters are the most."),
             {{"most", std::to_string(most)}});
     return text;
@@ -19,13 +19,12 @@ std::string not_longer(std::string text, const std::string& field, std::size_t m
 
 } // namespace
 
-site::refused wrong(
-    std::string field, std::string_view text, std::vector<std::pair<std::string, std::string>> with)
+refused wrong(std::string field, std::string_view text, std::vector<std::pair<std::string, std::string>> with)
 {
     input::sentence said;
     said.text = text;
     said.with = std::move(with);
-    return site::invalid(std::move(field), std::move(said));
+    return invalid(std::move(field), std::move(said));
 }
 
 std::string written_line(std::string_view text, const std::string& field, std::size_t most)
@@ -33,4 +32,4 @@ std::string written_line(std::string_view text, const std::string& field, std::s
     return not_longer(input::cleaned(text), field, most);
 }
 
-} // namespace coursegate::billing
+} // namespace coursegate::site

@@ -1,0 +1,54 @@
+#include "coursegate/site/markdown.hpp"
+
+#include "coursegate/input/link.hpp"
+#include "coursegate/site/input.hpp"
+#include "coursegate/site/written.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <algorithm>
+
+namespace coursegate::site {
+namespace {
+
+// Each visitor's page renders the text anew. cmark 0.30 takes quadratic time for unclosed links and tags
+// (CVE-2023-22484, CVE-2023-22486), and each ">" can be a quotation of its own.
+constexpr std::ptrdiff_t most_brackets = 500;
+
+std::string_view take_line(std::string_view& text)
+{
+    const auto line = text.substr(0, text.find('\n'));
+    text.remove_prefix(std::min(line.size() + 1, text.size()));
+    return line;
+}
+
+} // namespace
+
+std::string written_markdown(std::string_view text, const std::string& field, std::size_t most)
+{
+    std::string out;
+    bool has_gap = false;
+    while (!text.empty()) {
+        const auto typed = take_line(text);
+        const auto line = written_line(typed, field, most);
+        if (!line.empty() && !out.empty())
+            out += (has_gap ? "\n\n" : "\n") +
+                   std::string(std::min<std::size_t>(typed.find_first_not_of(' '), 12), ' ');
+        out += line;
+        has_gap = line.empty();
+    }
+    if (length_of(out) > most)
+        throw wrong(field, texts::say("This is too long: {most} characters are the most."),
+            {{"most", std::to_string(most)}});
+    if (std::ranges::count_if(out, [](char c) { return c == '[' || c == '<' || c == '>'; }) > most_brackets)
+        throw wrong(field,
+            texts::say("This text has too many brackets: {most} of “[”, “<” and “>” together are the most."),
+            {{"most", std::to_string(most_brackets)}});
+    return out;
+}
+
+bool is_web_address(std::string_view text)
+{
+    return input::is_honest_link(text) && text.find_first_of("<>\"") == text.npos;
+}
+
+} // namespace coursegate::site
