@@ -32,7 +32,7 @@ TEST_CASE("a plain decimal is read, and never rounded")
 TEST_CASE("an amount in a form is read as people write it")
 {
     const auto parts = [](std::string_view text, currency c = currency::rub) {
-        return coursegate::site::typed_money(text, c, "amount").amount.parts;
+        return site::typed_money(text, c, "amount").amount.parts;
     };
     for (const auto* same : {"1990", "1,990", "1.990", "1 990", "1\u202f990 ₽", "1 990 руб.", "1990р",
              "1'990", "1,990.00", "1.990,00", "１９９０", "RUB 1990"})

@@ -4,8 +4,6 @@
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/uuid.hpp"
 
-#include <boost/describe/class.hpp>
-
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -47,9 +45,6 @@ struct show
         return poster_id ? path() + "/posters/" + base::to_string(*poster_id) : std::string();
     }
 };
-BOOST_DESCRIBE_STRUCT(show, (),
-    (show_id, number, course_id, title, about, starts_at, ends_at, time_zone, is_online, place, join_url,
-        places, audience, state, sequence, version, changed_at, poster_id))
 
 // A row of `kinds` that belongs to a show. `kind_id` is also billing's item and product.
 struct kind
@@ -62,6 +57,5 @@ struct kind
     std::optional<int> places{}; // nullopt: only the show's limit holds
     bool is_on = true;           // false: no longer sold; its tickets stay valid
 };
-BOOST_DESCRIBE_STRUCT(kind, (), (kind_id, number, title, currency, amount, places, is_on))
 
 } // namespace coursegate::box_office

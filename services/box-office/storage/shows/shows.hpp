@@ -7,11 +7,18 @@
 #include "coursegate/site/visitor.hpp"
 #include "coursegate/texts/voice.hpp"
 
+#include <boost/describe/class.hpp>
+
 #include <optional>
 #include <string>
 #include <vector>
 
 namespace coursegate::box_office {
+
+BOOST_DESCRIBE_STRUCT(show, (),
+    (show_id, number, course_id, title, about, starts_at, ends_at, time_zone, is_online, place, join_url,
+        places, audience, state, sequence, version, changed_at, poster_id))
+BOOST_DESCRIBE_STRUCT(kind, (), (kind_id, number, title, currency, amount, places, is_on))
 
 // In any state, and whoever asks.
 std::optional<show> find_show(db::transaction& tx, const base::uuid& show_id);
