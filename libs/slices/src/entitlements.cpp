@@ -35,6 +35,9 @@ const joined_view goods_terms{"billing.v_goods_terms", "goods_terms", {"slice", 
     {{"item_id", "uuid"}, {"is_once", "boolean"}, {"is_paused", "boolean"}, {"about", "text"},
         {"on_refund", "text"}}};
 
+const joined_view stocks{"billing.v_goods_stocks", "stocks", {"slice", "text"},
+    {{"item_id", "uuid"}, {"stock_id", "uuid"}, {"most", "integer"}}};
+
 const joined_view returned_goods{"billing.v_returned_goods", "returned_goods", {"slice", "text"},
     {{"order_id", "uuid"}, {"item_id", "uuid"}, {"pieces", "integer"}, {"asked_by", "text"}}};
 
@@ -102,6 +105,7 @@ void join_facts_of_goods(db::session& owner)
     join_view(owner, listings, parts_of(views_named(&slice::listings)));
     join_view(owner, listing_guests, parts_of(views_named(&slice::listing_guests)));
     join_view(owner, goods_terms, parts_of(views_named(&slice::goods_terms)));
+    join_view(owner, stocks, parts_of(views_named(&slice::stocks)));
     join_view(owner, returned_goods, parts_of(views_named(&slice::returned_goods)));
     join_view(owner, goods_standings, parts_of(views_named(&slice::goods_standings)));
     join_view(owner, used_goods, parts_of(views_named(&slice::used_goods)));

@@ -331,10 +331,11 @@ slice read_slice(const std::string& file, const std::string& folder, std::string
     if (json.is_discarded())
         wrong(file, "it is not JSON");
     const members m(file, "", json);
-    m.are_among({"service", "schemas", "reads", "append_only", "publishes", "works", "queues", "routes",
-        "listings", "listing_guests", "navigation", "scopes", "entitles", "reserves", "goods",
-        "personal_data", "faults", "fault_kinds", "returned_goods", "boxes", "redrives", "speaks_for",
-        "calls", "audits", "today", "today_lines", "goods_terms", "goods_standings", "used_goods"});
+    m.are_among(
+        {"service", "schemas", "reads", "append_only", "publishes", "works", "queues", "routes", "listings",
+            "listing_guests", "navigation", "scopes", "entitles", "reserves", "goods", "personal_data",
+            "faults", "fault_kinds", "returned_goods", "stocks", "boxes", "redrives", "speaks_for", "calls",
+            "audits", "today", "today_lines", "goods_terms", "goods_standings", "used_goods"});
     slice out;
     out.service = m.text("service", service_form);
     if (out.service != folder)
@@ -366,6 +367,7 @@ slice read_slice(const std::string& file, const std::string& folder, std::string
     out.entitles = read_own_view(m, "entitles", out);
     out.reserves = read_own_view(m, "reserves", out);
     out.goods = read_own_view(m, "goods", out);
+    out.stocks = read_own_view(m, "stocks", out);
     out.returned_goods = read_own_view(m, "returned_goods", out);
     out.listings = read_own_view(m, "listings", out);
     out.listing_guests = read_own_view(m, "listing_guests", out);

@@ -66,7 +66,7 @@ std::string hash_of_migrations()
                fmt::format("{} {} {} {} {} {}\n", fmt::join(s.schemas, ","), fmt::join(s.reads, ","),
                    s.entitles, s.reserves, s.goods, s.personal_data);
         all += s.goods_terms + ' ' + s.goods_standings + ' ' + s.used_goods + '\n';
-        all += s.returned_goods + '\n';
+        all += s.returned_goods + ' ' + s.stocks + '\n';
         all += s.listings + ' ' + s.listing_guests + '\n';
         for (const auto& m : s.migrations)
             all += m.schema + '/' + m.name + '\n' + m.sql;

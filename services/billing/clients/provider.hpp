@@ -55,6 +55,7 @@ struct payment_request
     std::optional<std::int64_t> telegram_id{}; // the buyer's, if the buyer has linked Telegram
     std::string return_url;                    // where the buyer comes back to
     base::time_point expires_at{};
+    bool is_to_close = false; // the order's places are free again: read() closes an open payment, if it can
 
     // "<order>/<payment>", which the provider stores with the payment. We compare it before we credit
     // anything.

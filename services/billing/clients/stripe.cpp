@@ -179,6 +179,13 @@ async::task<payment_answer> stripe::read(const provider_account& a, const paymen
     auto path = "/checkout/sessions/" + base::percent_encode(p.object_id) +
                 "?expand%5B0%5D=payment_intent.latest_charge.balance_transaction";
     const auto got = co_await get(a, std::move(path));
+    if (p.is_to_close && got.is_good() && fields::text(got.body, "status") == "open") {
+        // Stripe refuses if the buyer has paid meanwhile. Then, or after a crash, the next reading tells.
+        auto expire = "/checkout/sessions/" + base::percent_encode(p.object_id) + "/expire";
+        const auto closed = co_await post(a, std::move(expire), std::string(), base::new_uuid());
+        if (closed.is_good())
+            co_return stripe_objects::answer_of_session(closed.body);
+    }
     co_return got.is_good() ? stripe_objects::answer_of_session(got.body) : unclear<payment_answer>(got);
 }
 

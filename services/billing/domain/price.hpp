@@ -32,6 +32,8 @@ enum class order_refusal
     another_order,          // the order id belongs to another product or another buyer
     too_many_codes,         // too many wrong codes within an hour
     too_many_orders,
+    sold_out,      // fewer places are free than the buyer wants
+    held_too_long, // the buyer has held places again and again without paying
 };
 
 // A promo code, as it applies to one buyer.

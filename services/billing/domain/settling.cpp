@@ -19,8 +19,10 @@ settlement settled(const order_standing& o)
         return back(surplus::owned);
     if (o.has_ended)
         return back(surplus::ended);
-    if (!o.has_use)
+    if (!o.has_places)
         return back(surplus::sold_out);
+    if (!o.has_use)
+        return back(surplus::code_gone);
     return {true, o.at_hand - o.total, surplus::too_much};
 }
 
@@ -36,6 +38,8 @@ std::string_view in_short(surplus s)
     case surplus::owned:
         return say("The buyer had it already");
     case surplus::sold_out:
+        return say("No place was left");
+    case surplus::code_gone:
         return say("The promo code was used up");
     case surplus::ended:
         return say("Its time was over");
@@ -61,6 +65,10 @@ std::string_view told(surplus s)
         return say(
             "You have “{title}” already, so {amount}, paid once more, goes back to where it came from.");
     case surplus::sold_out:
+        return say(
+            "{amount} for “{title}” came after the time to pay, and by then all places were taken. The money "
+            "goes back to where it came from.");
+    case surplus::code_gone:
         return say(
             "{amount} for “{title}” came after the time to pay, and by then the promo code was used up. The money "
             "goes back to where it came from.");

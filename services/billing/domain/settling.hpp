@@ -17,7 +17,8 @@ enum class surplus
     twice,     // the order was paid already
     too_late,  // only a part of the money arrived in time
     owned,     // the buyer already owns the contents
-    sold_out,  // the order expired, and other buyers took the promo code's last uses
+    sold_out,  // the order expired, and other buyers took the last places
+    code_gone, // the order expired, and other buyers took the promo code's last uses
     ended,     // the product's term ended before the order was paid
     cancelled, // the order was cancelled
 };
@@ -30,6 +31,7 @@ struct order_standing
     bool is_owned = false;    // the buyer already owns the contents for at least as long
     bool has_ended = false;   // the product's end date has passed
     bool has_use = true;      // the order holds a use of its promo code, or needs none
+    bool has_places = true;   // the order holds its places, or they are still free, or it needs none
 };
 
 struct settlement

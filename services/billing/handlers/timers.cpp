@@ -6,6 +6,7 @@
 #include "storage/order_cleanup.hpp"
 #include "storage/payments.hpp"
 #include "storage/sale_notices.hpp"
+#include "storage/stocks.hpp"
 #include "storage/strangers.hpp"
 
 #include "coursegate/log/log.hpp"
@@ -59,6 +60,9 @@ void start_timers(runtime::slice_daemon& daemon, int years)
         "billing.courses", "billing.on_course_structure_synced", on_course_structure_synced{db});
     daemon.every(5s, "expire", [&db] {
         return in_slices(db, [](db::transaction& tx) { return expire_orders(tx, in_one_transaction); });
+    });
+    daemon.every(1min, "free-places", [&db] {
+        return in_slices(db, [](db::transaction& tx) { return free_ended_places(tx, in_one_transaction); });
     });
     daemon.every(10s, "ledger", [&db] { return compare_ledger(db); });
     daemon.every(10s, "unsettled", [&db] { return show_unsettled(db); });

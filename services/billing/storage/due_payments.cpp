@@ -24,7 +24,8 @@ constexpr db::statement take_due_ones{"billing.take_due_payments", R"(
           look_at = now() + interval '45 seconds', taken_until = now() + interval '45 seconds'
         from due where p.payment_id = due.payment_id returning p.*, due.again)
     select t.payment_id, t.request_key, t.asked_at, t.again, coalesce(t.object_id, '') as object_id, t.amount,
-      t.currency, t.looks, o.title, o.number, o.order_id, o.user_id, o.email, o.expires_at, n.telegram_id, a.*
+      t.currency, t.looks, o.title, o.number, o.order_id, o.user_id, o.email, o.expires_at, n.telegram_id, a.*,
+      o.holds_places and o.state <> 'open' as is_to_close
     from taken t join billing.provider_accounts a using (account_id) join billing.orders o using (order_id)
     left join accounts.v_notice_settings n on n.user_id = o.user_id)"};
 
@@ -38,7 +39,8 @@ constexpr db::statement take_one{"billing.take_payment", R"(
           look_at = now() + interval '45 seconds', taken_until = now() + interval '45 seconds'
         from due where p.payment_id = due.payment_id returning p.*, due.again)
     select t.payment_id, t.request_key, t.asked_at, t.again, coalesce(t.object_id, '') as object_id, t.amount,
-      t.currency, t.looks, o.title, o.number, o.order_id, o.user_id, o.email, o.expires_at, n.telegram_id, a.*
+      t.currency, t.looks, o.title, o.number, o.order_id, o.user_id, o.email, o.expires_at, n.telegram_id, a.*,
+      o.holds_places and o.state <> 'open' as is_to_close
     from taken t join billing.provider_accounts a using (account_id) join billing.orders o using (order_id)
     left join accounts.v_notice_settings n on n.user_id = o.user_id)"};
 
@@ -104,6 +106,7 @@ due_payment read_due_payment(const pqxx::row& r, const base::keyring& keys)
     p.email = db::get<std::string>(r, "email");
     p.telegram_id = db::get_optional<std::int64_t>(r, "telegram_id");
     p.expires_at = db::get<base::time_point>(r, "expires_at");
+    p.is_to_close = db::get<bool>(r, "is_to_close");
     return out;
 }
 

@@ -1,4 +1,5 @@
 #include "storage/ledger.hpp"
+#include "storage/stocks.hpp"
 
 #include "coursegate/db/transaction.hpp"
 
@@ -139,6 +140,10 @@ int check_ledger(db::transaction& tx)
             wrong.push_back(db::get<base::uuid>(r, "order_id"));
             what.push_back(std::move(fault));
         }
+    for (auto& [stock_id, fault] : check_stocks(tx)) { // stands in the column order_id
+        wrong.push_back(stock_id);
+        what.push_back(std::move(fault));
+    }
     tx.exec(write_faults, wrong, what);
     tx.exec(write_look, entry, number);
     return faults_known(tx);

@@ -2,6 +2,7 @@
 
 #include "storage/order_rows.hpp"
 #include "storage/refund_requests.hpp"
+#include "storage/stocks.hpp"
 
 #include "coursegate/events/notice_wanted.hpp"
 #include "coursegate/outbox/outbox.hpp"
@@ -43,11 +44,14 @@ constexpr db::statement cancel_waiting{"billing.cancel_orders_of_who_left",
 constexpr db::statement delete_rights_of_who_left{
     "billing.end_rights_of_who_left", "delete from billing.entitlements where user_id = $1"};
 
-constexpr db::statement update_pseudonym{
-    "billing.forget_buyer", "update billing.orders set user_id = $2, email = '' where order_id = any ($1)"};
+// A place in a course becomes free. Goods keep their places, because a friend may hold the ticket.
+constexpr db::statement update_pseudonym{"billing.forget_buyer", R"(
+    update billing.orders set user_id = $2, email = '',
+      has_left_place = has_left_place or not contents @? '$[*].item_id'
+    where order_id = any ($1))"};
 
 constexpr db::statement give_orders{
-    "billing.move_orders", "update billing.orders set user_id = $2 where user_id = $1"};
+    "billing.move_orders", "update billing.orders set user_id = $2 where user_id = $1 returning order_id"};
 
 constexpr db::statement give_rights{"billing.move_rights",
     "update billing.entitlements set user_id = $2 where user_id = $1 returning course_id"};
@@ -90,6 +94,8 @@ int expire_orders(db::transaction& tx, int most)
     for (const auto& order_id : expired)
         settle(tx, order_id);
     release_uses(tx, expired); // codes are locked after orders, as in place_order
+    close_payments_of(tx, expired);
+    lock_stocks_of(tx, expired);
     return static_cast<int>(expired.size());
 }
 
@@ -119,11 +125,12 @@ void forget_buyer(db::transaction& tx, const base::uuid& user_id)
     tx.exec(delete_rights_of_who_left, user_id);
     forget_requests(tx, all);
     tx.exec(update_pseudonym, all, base::new_uuid());
+    lock_stocks_of(tx, all);
 }
 
 void move_orders(db::transaction& tx, const base::uuid& from, const base::uuid& to)
 {
-    tx.exec(give_orders, from, to);
+    const auto moved = order_ids(tx.exec(give_orders, from, to));
     std::set<std::int64_t> courses;
     for (const auto& r : tx.exec(give_rights, from, to))
         courses.insert(db::get<std::int64_t>(r, "course_id"));
@@ -131,6 +138,7 @@ void move_orders(db::transaction& tx, const base::uuid& from, const base::uuid& 
     for (const auto course_id : courses)
         news.push_back(rights_changed(to, course_id, {}));
     outbox::add_envelopes(tx, news);
+    lock_stocks_of(tx, moved);
 }
 
 int purge_orders(db::transaction& tx, int years, int most)

@@ -12,7 +12,7 @@ namespace coursegate::billing {
 
 BOOST_DESCRIBE_STRUCT(order, (),
     (order_id, number, seller_id, product_id, user_id, email, title, created_at, expires_at, paid_at,
-        begins_at, ends_at, quantity, returned, came_by))
+        begins_at, ends_at, holds_places, quantity, returned, came_by))
 
 namespace {
 
@@ -59,7 +59,8 @@ constexpr db::statement select_is_had{"billing.is_had", R"(
     from billing.orders o where order_id = $1)"};
 
 constexpr db::statement update_expiry{"billing.wait_for_money",
-    "update billing.orders set expires_at = greatest(expires_at, $2) where order_id = $1 and state = 'open'"};
+    "update billing.orders set expires_at = greatest(expires_at, $2)"
+    " where order_id = $1 and state = 'open' and not holds_places"};
 
 constexpr db::statement free_uses{"billing.release_uses", R"(
     with freed as (update billing.orders set holds_use = false where order_id = any ($1) and holds_use returning code_id)

@@ -42,6 +42,7 @@ struct order
     std::optional<base::time_point> begins_at{};
     std::optional<base::time_point> ends_at{};
     opening opens = opening::no_videos; // as the product said when it was ordered
+    bool holds_places = false;          // places run out, so `expires_at` is never extended
     int quantity = 1;                   // the prices are those of all pieces together
     int returned = 0;                   // pieces that were given back one by one
     std::string came_by{};              // the word of ?from=; empty: none
@@ -72,7 +73,7 @@ money lacking(db::transaction& tx, const order& o);
 // Whether the buyer already owns all that the order would open, for at least as long.
 bool is_had(db::transaction& tx, const base::uuid& order_id);
 
-// Extends an open order's expiry to at least `t`, for slow ways to pay.
+// Extends an open order's expiry to at least `t`, for slow ways to pay. Not if the order holds places.
 void wait_until(db::transaction& tx, const base::uuid& order_id, base::time_point t);
 
 struct order_wish
@@ -96,8 +97,8 @@ struct placed_order
     std::optional<base::uuid> payment_id{}; // set if the order is new and the seller accepts the way to pay
 };
 
-// Locks the buyer, then the buyer's orders, then the promo codes; settling takes the last two in the same
-// order. A crash before COMMIT leaves no order. After COMMIT, or if its outcome is unknown (db::in_doubt), a
+// Locks the buyer, the buyer's orders, the promo codes, then the seller's stocks; settling takes the last three
+// in the same order. `sold_out` is told before the codes and stocks are locked, where a look suffices. A crash before COMMIT leaves no order. After COMMIT, or if its outcome is unknown (db::in_doubt), a
 // retry with the same order_id finds the order.
 //
 // A product that is sold for days, months or years starts when the buyer's current term ends, so buying it

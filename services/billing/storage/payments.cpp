@@ -6,6 +6,7 @@
 #include "storage/ledger.hpp"
 #include "storage/order_rows.hpp"
 #include "storage/shop_limits.hpp"
+#include "storage/stocks.hpp"
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"
@@ -51,8 +52,9 @@ constexpr db::statement insert_first_payment{"billing.want_first_payment", R"(
       select $1, o.order_id, a.account_id, o.currency, o.total, gen_random_uuid(), now() + interval '3 seconds'
       from billing.orders o join billing.provider_accounts a using (seller_id)
       where o.order_id = $2 and o.state = 'open' and a.provider = $3 and a.is_on and o.currency = any (a.currencies)
+        and not (o.holds_places and a.provider = 'transfer')
       returning account_id)
-    update billing.orders set expires_at = greatest(expires_at, now() + waits)
+    update billing.orders set expires_at = case when holds_places then expires_at else greatest(expires_at, now() + waits) end
     from wanted join billing.provider_accounts using (account_id) where order_id = $2)"};
 
 constexpr db::statement select_unsettled{"billing.longest_unsettled", R"(
@@ -116,6 +118,9 @@ payment want_payment(db::transaction& tx, const base::uuid& order_id, const std:
     const auto found = tx.exec(select_way, o.seller_id, to_string(missing.currency), way);
     if (found.empty())
         throw wrong("way", say("The seller does not take money this way."));
+    if (o.holds_places && is_slow(way))
+        throw wrong(
+            "way", say("A bank transfer takes longer than a place is held. Choose another way to pay."));
     if (!is_within_limits(way, missing))
         throw wrong("way", say("{amount} can't be paid this way."), {{"amount", in_a_text(missing)}});
     const auto account_id = db::get<base::uuid>(found[0], "account_id");

@@ -7,6 +7,7 @@
 #include "storage/orders.hpp"
 #include "storage/payments.hpp"
 #include "storage/shop_limits.hpp"
+#include "storage/stocks.hpp"
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"
@@ -36,17 +37,17 @@ constexpr db::statement expire_older{"billing.expire_older_orders", R"(
       and not exists (select from billing.ledger l where l.order_id = o.order_id)
     returning order_id)"};
 
-// The code that was typed, and the codes of the orders $3. By id, so two buyers who swap codes do not deadlock.
+// The code that was typed, and the codes of buyer $3's open orders. By id, so two buyers who swap codes do not deadlock.
 constexpr db::statement lock_codes{"billing.lock_codes", R"(
     select from billing.codes where code_id in (
       select code_id from billing.codes join billing.products p using (seller_id) where p.product_id = $1 and code = $2
-      union select code_id from billing.orders where order_id = any ($3))
+      union select code_id from billing.orders where user_id = $3 and state = 'open')
     order by code_id for no key update)"};
 
 // `terms` is the order's copy of the product's fields, read together with the price.
 constexpr db::statement select_offer{"billing.product_to_order", R"(
     select state = 'on_sale' and not g.is_paused as is_on_sale,
-      coalesce(until <= now(), false) as has_ended, contents = '[]' as is_empty,
+      coalesce(until <= now(), false) as has_ended, contents = '[]' as is_empty, billing.places_for($1, $2) as places,
       (select amount from billing.prices where product_id = $1 and currency = $3) as price,
       jsonb_build_object('seller_id', seller_id, 'title', title, 'term', term, 'days', days, 'until', until,
         'contents', contents) as terms,
@@ -94,8 +95,9 @@ constexpr db::statement count_unpaid{"billing.unpaid_orders_of_the_hour", R"(
 
 constexpr db::statement insert_order{"billing.place_order", R"(
     insert into billing.orders (order_id, product_id, user_id, email, currency, full_price, total, code_id, holds_use,
-      given_by, expires_at, quantity, came_by, seller_id, title, term, days, until, contents)
-    select $1, $2, $3, $4, $5, $6, $7, $8::uuid, $8::uuid is not null, $9, now() + interval '30 minutes', $11, $12, terms.*
+      given_by, holds_places, expires_at, quantity, came_by, seller_id, title, term, days, until, contents)
+    select $1, $2, $3, $4, $5, $6, $7, $8::uuid, $8::uuid is not null, $9, $13,
+      now() + case when $13 then interval '10 minutes' else interval '30 minutes' end, $11, $12, terms.*
     from jsonb_to_record($10) as terms(seller_id uuid, title text, term text, days int, until timestamptz, contents jsonb)
     on conflict (order_id) do nothing)"};
 
@@ -117,9 +119,10 @@ struct product_offer
     bool is_empty = true;
     bool is_owned = false;
     std::optional<std::int64_t> price; // in the buyer's currency
+    std::optional<int> places;         // that the buyer can order; nothing: unlimited
     std::string terms;                 // JSON
 };
-BOOST_DESCRIBE_STRUCT(product_offer, (), (is_on_sale, has_ended, is_empty, is_owned, price, terms))
+BOOST_DESCRIBE_STRUCT(product_offer, (), (is_on_sale, has_ended, is_empty, is_owned, price, places, terms))
 
 product_offer read_offer(db::transaction& tx, const order_wish& w)
 {
@@ -159,13 +162,18 @@ quote price_of(db::transaction& tx, const order_wish& w, const product_offer& of
     return out;
 }
 
-// Expires the buyer's unpaid orders of the same product, and locks the codes that the old orders and the new one use.
+// Expires the buyer's unpaid orders of the same product.
 void replace_older_orders(db::transaction& tx, const order_wish& w)
 {
     const auto [from, to] = change_by(order_news::timed_out);
     const auto expired = order_ids(tx.exec(expire_older, w.user_id, w.product_id, from, to));
-    tx.exec(lock_codes, w.product_id, code_of(w.code), expired);
     release_uses(tx, expired);
+    close_payments_of(tx, expired);
+}
+
+bool lacks_places(const product_offer& offer, const order_wish& w)
+{
+    return offer.places && *offer.places < w.quantity;
 }
 
 // Makes sure that the locked code has a use left, if need be by taking over an unpaid order's use. False: no use is left.
@@ -184,7 +192,7 @@ bool insert(db::transaction& tx, const order_wish& w, const product_offer& offer
 {
     const auto inserted = tx.exec(insert_order, w.order_id, w.product_id, w.user_id, w.email,
         to_string(price.total.currency), price.full_price.parts, price.total.parts, price.code_id, given_by,
-        offer.terms, w.quantity, w.came_by);
+        offer.terms, w.quantity, w.came_by, offer.places.has_value());
     if (inserted.affected_rows() == 0)
         return false;
     if (price.code_id)
@@ -207,8 +215,10 @@ placed_order place_order(db::transaction& tx, const order_wish& w)
         return {std::nullopt, *known};
     }
 
-    replace_older_orders(tx, w);
-    const auto offer = read_offer(tx, w);
+    auto offer = read_offer(tx, w);
+    if (offer.is_on_sale && !offer.is_owned && lacks_places(offer, w))
+        return {order_refusal::sold_out};
+    tx.exec(lock_codes, w.product_id, code_of(w.code), w.user_id);
     const auto price = price_of(tx, w, offer);
     if (price.refusal)
         return {price.refusal};
@@ -216,6 +226,12 @@ placed_order place_order(db::transaction& tx, const order_wish& w)
     if (db::get<std::int64_t>(lately[0], "unpaid") >= unpaid_orders_an_hour ||
         (price.total.parts == 0 && db::get<std::int64_t>(lately[0], "free") >= free_orders_an_hour))
         return {order_refusal::too_many_orders};
+    if (offer.places && price.total.parts > 0 && is_hoarding(tx, w.product_id, w.user_id, w.quantity))
+        return {order_refusal::held_too_long};
+    offer.places = lock_places(tx, w.product_id, w.user_id);
+    if (lacks_places(offer, w))
+        return {order_refusal::sold_out};
+    replace_older_orders(tx, w); // only now: a refused buyer keeps the places that the buyer holds
     if (price.code_id && !secure_use(tx, *price.code_id, w.user_id))
         return {order_refusal::code_sold_out};
     if (!insert(tx, w, offer, price))
@@ -240,7 +256,8 @@ order give(db::transaction& tx, const site::actor& by, const order_wish& wish)
     w.user_id = db::get<base::uuid>(person[0], "user_id");
     w.email = db::get<std::string>(person[0], "email");
     tx.exec(lock_buyer, w.user_id);
-    const auto offer = read_offer(tx, w);
+    lock_orders_of(tx, w.user_id);
+    auto offer = read_offer(tx, w);
     if (offer.is_empty)
         throw site::not_found("There is no such product, or nothing in it.", "product");
     if (offer.has_ended)
@@ -250,6 +267,11 @@ order give(db::transaction& tx, const site::actor& by, const order_wish& wish)
             site::refusal::conflict, site::slug::duplicate, "This person has it already.", "email");
 
     must_have_room_for_gift(tx, w.product_id);
+    tx.exec(lock_codes, w.product_id, "", w.user_id);
+    offer.places = lock_places(tx, w.product_id, w.user_id);
+    if (lacks_places(offer, w))
+        throw wrong(
+            "product", texts::say("No place is left, and a gift takes a place, too. Add places first."));
     insert(tx, w, offer, {}, by.name(), site::cause_of(by));
     auto out = locked_order(tx, w.order_id);
     site::write_audit(tx, service, by, "order.give",

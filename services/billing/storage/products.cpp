@@ -5,6 +5,7 @@
 #include "storage/account_rows.hpp"
 #include "storage/seller_terms.hpp"
 #include "storage/shop_limits.hpp"
+#include "storage/stocks.hpp"
 
 #include "coursegate/base/words.hpp"
 #include "coursegate/db/rows.hpp"
@@ -24,15 +25,16 @@ namespace {
 using texts::say;
 
 constexpr db::statement select_products{"billing.products_of",
-    "select * from billing.product_rows, billing.product_opening(product_id), billing.product_goods(product_id)"
-    " where seller_id = $1 order by created_at desc, product_id desc"};
+    "select * from billing.product_rows, billing.product_opening(product_id), billing.product_goods(product_id),"
+    " billing.product_places(product_id) where seller_id = $1 order by created_at desc, product_id desc"};
 
 constexpr db::statement select_product{"billing.find_product",
-    "select * from billing.product_rows, billing.product_opening(product_id), billing.product_goods(product_id)"
-    " where product_id = $1"};
+    "select * from billing.product_rows, billing.product_opening(product_id), billing.product_goods(product_id),"
+    " billing.product_places(product_id) where product_id = $1"};
 
 constexpr db::statement select_on_sale{"billing.on_sale", R"(
-    select * from billing.product_rows p, billing.product_opening(p.product_id), billing.product_goods(p.product_id) g
+    select * from billing.product_rows p, billing.product_opening(p.product_id), billing.product_goods(p.product_id) g,
+      billing.product_places(p.product_id)
     where p.state = 'on_sale' and not g.is_paused and (p.until is null or p.until > now())
       and ($1::bigint = 0 or exists (select from billing.product_contents x
         where x.product_id = p.product_id and x.course_id = $1))
@@ -222,6 +224,10 @@ nlohmann::json product_for_audit(const product& p)
     out["opens"] = std::string(to_string(p.opens));
     if (p.days != 0)
         out["days"] = p.days;
+    if (p.places)
+        out["places"] = *p.places;
+    if (p.shares_places_with)
+        out["shares_places_with"] = base::to_string(*p.shares_places_with);
     if (p.until)
         out["until"] = base::to_iso8601(*p.until);
     out["contents"] = nlohmann::json::array();
@@ -294,6 +300,7 @@ void save_product(db::transaction& tx, const site::actor& by, const product& wis
     tx.exec(
         insert_contents, p.product_id, contents.courses, contents.modules, contents.lessons, contents.items);
     p.opens = save_opening(tx, p);
+    save_places(tx, p);
     std::vector<std::string> currencies;
     std::vector<std::int64_t> amounts;
     for (const auto& m : p.prices) {

@@ -54,6 +54,9 @@ struct product
     std::vector<money> prices{};             // one for each currency, in the order of `currency`
     // To save_product(), `no_videos` means "as before"; a new product then opens by passing in courses for buyers.
     opening opens = opening::no_videos;
+    std::optional<int> places{};                    // nothing: unlimited
+    std::optional<base::uuid> shares_places_with{}; // a buyer also takes one of that product's places
+    std::optional<int> places_left{}; // read only, also of other daemons' goods; nothing: unlimited
     // Read only: see billing.product_goods().
     bool is_by_piece = false;
     bool is_paused = false;
@@ -62,7 +65,8 @@ struct product
     bool opens_lessons() const; // false: the product has only other daemons' goods
 };
 // Its columns, and members of the API's answer.
-BOOST_DESCRIBE_STRUCT(product, (), (product_id, seller_id, title, about, until, state))
+BOOST_DESCRIBE_STRUCT(
+    product, (), (product_id, seller_id, title, about, until, state, places, shares_places_with, places_left))
 
 std::vector<product> products_of(db::transaction& tx, const base::uuid& seller_id); // the newest first
 std::optional<product> find_product(db::transaction& tx, const base::uuid& product_id);
@@ -73,7 +77,7 @@ std::vector<product> on_sale(db::transaction& tx, std::int64_t course_id);
 
 // Inserts or replaces the whole product, by its id. Contents must belong to the seller's courses, and a
 // product on sale needs contents and a price. Throws `refused`: naming the wrong field ("title", "about",
-// "days", "until", "contents", "prices"); not_found for another seller's product.
+// "days", "until", "contents", "prices", "places", "shares_places_with"); not_found for another seller's product.
 void save_product(db::transaction& tx, const site::actor& by, const product& p);
 
 struct promo_code

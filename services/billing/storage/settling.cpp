@@ -9,6 +9,7 @@
 #include "storage/refunds.hpp"
 #include "storage/rights.hpp"
 #include "storage/sale_notices.hpp"
+#include "storage/stocks.hpp"
 
 #include "coursegate/events/notice_wanted.hpp"
 #include "coursegate/metrics/metrics.hpp"
@@ -214,6 +215,7 @@ void close_order(db::transaction& tx, const base::uuid& order_id, order_state s)
 {
     tx.exec(update_state, order_id, to_string(s));
     release_uses(tx, {order_id});
+    close_payments_of(tx, {order_id});
 }
 
 } // namespace
@@ -225,6 +227,8 @@ void settle(db::transaction& tx, const base::uuid& order_id, const events::cause
     const auto o = read_order(r);
     order_standing standing{o.state, o.total.parts, db::get<std::int64_t>(r, "at_hand"),
         db::get<bool>(r, "is_owned"), db::get<bool>(r, "has_ended")};
+    if (settled(standing).pays && o.state == order_state::expired)
+        standing.has_places = lock_places_again(tx, order_id);
     if (settled(standing).pays && db::get<bool>(r, "lacks_use"))
         standing.has_use = tx.exec(take_use_again, order_id).affected_rows() > 0;
     const auto outcome = settled(standing);

@@ -82,6 +82,10 @@ std::string_view slug_of(order_refusal r)
         return "price_changed";
     case order_refusal::bought_already:
         return "bought_already";
+    case order_refusal::sold_out:
+        return "sold_out";
+    case order_refusal::held_too_long:
+        return "held_too_long";
     default:
         return "not_on_sale"; // the request has no promo code
     }

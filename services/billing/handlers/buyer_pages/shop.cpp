@@ -220,6 +220,11 @@ std::string said_refusal(const site::page_words& words, order_refusal r)
         return words.text(say("Too many wrong codes, try again in an hour."));
     case order_refusal::too_many_orders:
         return words.text(say("Too many new orders, try again in an hour."));
+    case order_refusal::sold_out:
+        return words.text(say("Others were quicker: not enough places are left."));
+    case order_refusal::held_too_long:
+        return words.text(say("You have held places for half an hour without paying, and others want them. "
+                              "Try again tomorrow, or write to the seller."));
     }
     return {};
 }

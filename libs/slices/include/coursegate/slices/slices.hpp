@@ -44,6 +44,7 @@ struct slice
     std::string reserves;          // its view with courses that open to nobody else; empty: none
     std::string goods;             // its view with what can be sold beside lessons; empty: nothing
     std::string goods_terms;       // its view with the goods that are sold by the piece; empty: none are
+    std::string stocks;            // its view with the limits of its goods; empty: none runs out
     std::string returned_goods;    // its view with the pieces that were given back; empty: none ever is
     std::string goods_standings;   // its view with where people stand with these goods; empty: nothing to say
     std::string used_goods;        // its view with the purchases that are used up; empty: none ever is

@@ -1,0 +1,194 @@
+-- Why: goods run out, and so do the places of a course (decision 82). Code before this migration still works: triggers
+-- count its orders, too, but that code sells beyond a limit.
+
+-- `coursegate-ctl migrate` puts the slices' views in its place (libs/slices/README.md has the columns).
+create view v_goods_stocks as
+    select null::text as slice, null::uuid as item_id, null::uuid as stock_id, null::integer as most where false;
+
+-- A slice limits no item of another slice.
+create view item_stocks as
+    select s.item_id, s.stock_id, greatest(s.most, 0) as most from v_goods_stocks s
+    where s.most is not null and not exists (select from v_goods g where g.item_id = s.item_id and g.slice <> s.slice);
+
+-- stock_id is random: sellers choose product ids, and could choose the id of somebody else's stock.
+alter table products add column places int check (places between 0 and 10000), -- null: unlimited
+    add column shares_places_with uuid references products on delete set null, -- also takes that product's places
+    add column stock_id uuid not null unique default gen_random_uuid();
+create index products_that_share on products (shares_places_with) where shares_places_with is not null;
+
+alter table orders add column holds_places boolean not null default false, -- its time to pay is never extended
+    add column has_left_place boolean not null default false; -- paid, but the term has ended or the student is gone
+create index orders_with_places on orders (product_id) include (user_id, state, opens, quantity, returned)
+    where state in ('open', 'paid') and not has_left_place;
+create index orders_to_leave_place on orders (ends_at) where state = 'paid' and ends_at is not null and not has_left_place;
+
+-- A row appears with the first order that is judged. A missing row, or one with outdated sources, is counted anew.
+create table stocks (
+    stock_id   uuid primary key,
+    of_product boolean not null, -- the sources are products; false: items
+    sources    uuid[] not null,  -- sorted; `taken` counts their orders
+    taken      int not null
+);
+create index stocks_by_source on stocks using gin (sources) with (fastupdate = off);
+
+alter table ledger_look add column seen_stock uuid; -- null: the checker starts over
+
+create function places_taken_by(o orders) returns int language sql immutable as $$
+    select case when o.state in ('open', 'paid') and not o.has_left_place then o.quantity - o.returned else 0 end $$;
+
+-- What the orders say; `held` is the unpaid part of `taken`. A student has one place among the products that open
+-- lessons, so a renewal or a second tariff takes no further place. Security definer, like places_for(): other slices
+-- call both through views.
+create function count_places(of_product boolean, sources uuid[], out taken int, out held int)
+language plpgsql stable security definer set search_path = pg_catalog, pg_temp set enable_seqscan = off as $$
+begin
+    if of_product then
+        select coalesce(sum(n), 0), coalesce(sum(n - paid), 0) into taken, held from (
+            select case when opens = 'no_videos' then sum(quantity - returned) else 1 end as n,
+                case when opens = 'no_videos' then coalesce(sum(quantity - returned) filter (where state = 'paid'), 0)
+                    else max((state = 'paid')::int) end as paid
+            from (select user_id, state, quantity, returned, case when opens = 'no_videos' then opens end as opens
+                from billing.orders where product_id = any (sources) and state in ('open', 'paid') and not has_left_place) o
+            group by user_id, opens) buyers;
+    else
+        select coalesce(sum(billing.places_taken_by(o)), 0),
+            coalesce(sum(billing.places_taken_by(o)) filter (where o.state = 'open'), 0) into taken, held
+        from billing.order_goods g join billing.orders o using (order_id) where g.item_id = any (sources);
+    end if;
+end $$;
+
+-- Every stock as sellers and slices define it now.
+create view stock_rules as
+    select p.stock_id, true as of_product, p.places as most, array(select q.product_id from products q
+        where p.product_id in (q.product_id, q.shares_places_with) order by 1) as sources
+    from products p where p.places is not null
+    union all
+    select stock_id, false, min(most), array_agg(distinct item_id order by item_id) from item_stocks group by stock_id;
+
+create view stock_levels as
+    select r.*, coalesce(s.taken, (count_places(r.of_product, r.sources)).taken) as taken
+    from stock_rules r left join stocks s on s.stock_id = r.stock_id and s.sources = r.sources;
+
+-- `taken` exceeds `most` after a limit was lowered.
+create view v_stocks as select stock_id, most, taken, (count_places(of_product, sources)).held from stock_levels;
+
+-- The stocks that a product draws from, and how many places one piece takes from each. With `of_order`, the goods are
+-- those of that order, not those that the product holds today.
+create function product_stocks(product uuid, of_order uuid default null)
+returns table (stock_id uuid, of_product boolean, most int, sources uuid[], taken int, per_piece int)
+language plpgsql stable rows 1 set plan_cache_mode = force_generic_plan set enable_seqscan = off set jit = off as $$
+declare
+    item uuid;
+    drawn uuid[] := array(select o.stock_id from billing.products p join billing.products o
+        on o.product_id in (p.product_id, p.shares_places_with) where p.product_id = product and o.places is not null);
+begin
+    for item in select c.item_id from billing.product_contents c
+            where c.product_id = product and c.item_id is not null and of_order is null
+        union all select g.item_id from billing.order_goods g where g.order_id = of_order
+    loop
+        drawn := drawn || array(select distinct s.stock_id from billing.item_stocks s where s.item_id = item);
+    end loop;
+    if drawn = '{}' then
+        return;
+    end if;
+    for stock_id, per_piece in select d, count(*) from unnest(drawn) d group by d order by d loop
+        select l.of_product, l.most, l.sources, l.taken into of_product, most, sources, taken
+        from billing.stock_levels l where l.stock_id = product_stocks.stock_id limit 1;
+        return next;
+    end loop;
+end $$;
+
+-- How many pieces `buyer` can order; null: unlimited. The places of an unpaid order that the new order would replace
+-- count as free, and a student keeps the place that the student has. Takes no lock.
+create function places_for(product uuid, buyer uuid, of_order uuid default null) returns int
+language plpgsql stable security definer set search_path = pg_catalog, pg_temp as $$
+declare
+    s record;
+    own int;
+    places int;
+begin
+    for s in select * from billing.product_stocks(product, of_order) loop
+        own := 0;
+        if buyer is not null then
+            select case when s.of_product and w.opens <> 'no_videos' then (count(*) filter (
+                        where o.opens <> 'no_videos' and o.product_id = any (s.sources) and billing.places_taken_by(o) > 0) > 0)::int
+                else coalesce(sum(o.quantity) filter (where o.product_id = product and o.state = 'open'
+                    and not exists (select from billing.ledger l where l.order_id = o.order_id)), 0) end
+            into own from billing.product_opening(product) w left join billing.orders o on o.user_id = buyer group by w.opens;
+        end if;
+        places := least(places, greatest(own, (s.most - s.taken + own * s.per_piece) / s.per_piece));
+    end loop;
+    return places;
+end $$;
+
+-- No row: the product is unlimited.
+create view v_places_left as
+    select p.product_id, l.places_left from products p, places_for(p.product_id, null) as l(places_left)
+    where l.places_left is not null;
+
+-- Always one row.
+create function product_places(product uuid) returns table (places int, shares_places_with uuid, places_left int)
+language sql stable as $$
+    select p.places, p.shares_places_with, billing.places_for(product, null) from billing.products p where p.product_id = product $$;
+
+-- The lock of all of a seller's stocks. It is the lock that numbers the seller's orders (number_order), so every new
+-- order holds it anyway, and a count that is made under this lock misses no order. Take it after orders and codes.
+create function lock_seller(seller uuid) returns void language sql as $$
+    select pg_advisory_xact_lock(hashtextextended('billing.order_number/' || seller, 0)) $$;
+
+-- places_for() under the lock: the answer holds until the transaction ends.
+create function lock_places(product uuid, buyer uuid, of_order uuid default null) returns int language plpgsql as $$
+declare
+    s record;
+begin
+    perform billing.lock_seller(seller_id) from billing.products where product_id = product;
+    set constraints billing.free_places immediate; -- what this transaction has freed so far
+    set constraints billing.free_places deferred;
+    for s in select * from billing.product_stocks(product, of_order) loop
+        insert into billing.stocks as old values (s.stock_id, s.of_product, s.sources, s.taken) on conflict (stock_id)
+        do update set of_product = s.of_product, sources = s.sources, taken = s.taken where old.sources <> s.sources;
+    end loop;
+    return case when found then billing.places_for(product, buyer, of_order) end;
+end $$;
+
+-- Keeps stocks.taken in step with an order. A product's stock is small and counts people, so it is counted anew.
+create function follow_order() returns trigger language plpgsql set enable_seqscan = off as $$
+declare
+    change int := billing.places_taken_by(new) - case when tg_op = 'UPDATE' then billing.places_taken_by(old) else 0 end;
+    items uuid[] := array(select item_id from jsonb_to_recordset(new.contents) as c(item_id uuid) where item_id is not null);
+begin
+    perform billing.lock_seller(new.seller_id);
+    update billing.stocks s set taken = case when s.of_product then (billing.count_places(true, s.sources)).taken
+        else s.taken + change * (select count(*) from unnest(items) i where i = any (s.sources)) end
+    where s.sources && (items || new.product_id) and (not s.of_product or new.product_id = any (s.sources));
+    return null;
+end $$;
+create trigger take_places after insert on orders for each row execute function follow_order();
+create trigger take_places_again after update on orders for each row
+    when (places_taken_by(new) > places_taken_by(old)) execute function follow_order();
+-- At COMMIT, so that the seller's lock is the last lock of whatever expires, cancels, refunds or joins.
+create constraint trigger free_places after update on orders deferrable initially deferred for each row
+    when (places_taken_by(new) < places_taken_by(old)
+        or new.user_id <> old.user_id and places_taken_by(new) = places_taken_by(old) and places_taken_by(new) > 0)
+    execute function follow_order();
+
+-- Whether the buyer must leave these places to others: the buyer's unpaid orders have held places of the same stock for
+-- half an hour within a day, and with `pieces` more, unpaid orders would hold more places than stay free. One order
+-- counts for ten minutes at most, because an offer of the waiting list lasts for a day.
+create function is_hoarding(product uuid, buyer uuid, pieces int) returns boolean language plpgsql stable as $$
+declare
+    s record;
+begin
+    for s in select * from billing.product_stocks(product) loop
+        if (select sum(least(least(o.expires_at, now()) - o.created_at, interval '10 minutes')) from billing.orders o
+            where o.user_id = buyer and o.created_at > now() - interval '1 day' and o.holds_places and o.paid_at is null
+                and (o.product_id = any (s.sources) or exists (select from billing.order_goods g
+                    where g.order_id = o.order_id and g.item_id = any (s.sources)))) >= interval '30 minutes'
+        then
+            if (billing.count_places(s.of_product, s.sources)).held + 2 * pieces * s.per_piece > s.most - s.taken then
+                return true;
+            end if;
+        end if;
+    end loop;
+    return false;
+end $$;

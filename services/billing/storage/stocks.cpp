@@ -1,0 +1,144 @@
+#include "storage/stocks.hpp"
+
+#include "domain/input_checks.hpp"
+#include "storage/order_rows.hpp"
+#include "storage/payments.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+namespace coursegate::billing {
+
+BOOST_DESCRIBE_STRUCT(stock_level, (), (most, taken, held))
+
+namespace {
+
+constexpr int most_places_of_product = 10'000;
+
+constexpr db::statement select_places_for{
+    "billing.places_for", "select billing.places_for($1, $2) as places"};
+
+constexpr db::statement select_locked_places{
+    "billing.lock_places", "select billing.lock_places($1, $2) as places"};
+
+constexpr db::statement select_is_hoarding{
+    "billing.is_hoarding", "select where billing.is_hoarding($1, $2, $3)"};
+
+// Paying an order frees the codes of the buyer's other open orders.
+constexpr db::statement lock_codes_of_late_buyer{"billing.lock_codes_of_late_buyer", R"(
+    select from billing.codes where code_id in (
+      select o.code_id from billing.orders late join billing.orders o using (user_id)
+      where late.order_id = $1 and (o.order_id = $1 or o.state = 'open'))
+    order by code_id for no key update)"};
+
+constexpr db::statement select_has_places_again{"billing.lock_places_again", R"(
+    select coalesce(billing.lock_places(product_id, user_id, order_id) >= quantity, true) as has_places
+    from billing.orders where order_id = $1)"};
+
+constexpr db::statement lock_sellers_of_orders{"billing.lock_stocks_of_orders", R"(
+    select billing.lock_seller(seller_id) from (
+      select distinct seller_id from billing.orders where order_id = any ($1) order by seller_id) sellers)"};
+
+constexpr db::statement leave_ended_places{"billing.free_ended_places", R"(
+    update billing.orders set has_left_place = true where order_id = any (array(
+        select order_id from billing.orders where state = 'paid' and ends_at <= now() and not has_left_place
+        order by ends_at limit $1 for no key update skip locked))
+    returning order_id)"};
+
+// Skips a locked payment, because its worker may be waiting for the order. That payment is read within a minute.
+constexpr db::statement hurry_payments_to_close{"billing.hurry_payments_to_close", R"(
+    update billing.payments set is_told_of = true, looks = 0, look_at = greatest(now(), taken_until)
+    where payment_id = any (array(
+      select p.payment_id from billing.payments p join billing.orders o using (order_id)
+      where o.order_id = any ($1) and o.holds_places and p.state = 'open' and p.look_at is not null
+      for no key update of p skip locked)))"};
+
+constexpr db::statement update_places{"billing.save_places", R"(
+    update billing.products p set places = $2, shares_places_with = $3
+    where product_id = $1 and ($3::uuid is null or $3 = shares_places_with
+      or exists (select from billing.products o where o.product_id = $3 and o.product_id <> $1
+          and o.seller_id = p.seller_id and o.places is not null and o.shares_places_with is null)
+        and not exists (select from billing.products where shares_places_with = $1)))"};
+
+constexpr db::statement select_stock_level{"billing.stock_level", R"(
+    select s.most, s.taken, (billing.count_places(s.of_product, s.sources)).held from billing.product_stocks($1) s
+    order by s.most - s.taken, s.most limit 1)"};
+
+// One statement, so that counters and orders are those of one moment.
+constexpr db::statement compare_stocks{"billing.compare_stocks", R"(
+    with next as (select stock_id from billing.stocks
+        where stock_id > all (select seen_stock from billing.ledger_look where seen_stock is not null)
+        order by stock_id limit 100),
+      noted as (update billing.ledger_look
+        set seen_stock = (select stock_id from next order by stock_id offset 99))
+    select s.stock_id, format('stock %s, taken places: %s counted, %s in orders', s.stock_id, s.taken, c.taken) as what
+    from billing.stocks s, billing.count_places(s.of_product, s.sources) c
+    where s.stock_id = any (array(select stock_id from next union select order_id from billing.ledger_faults))
+      and s.taken <> c.taken)"};
+
+} // namespace
+
+std::optional<int> places_for(db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id)
+{
+    return db::get_optional<int>(tx.exec(select_places_for, product_id, user_id)[0], "places");
+}
+
+std::optional<int> lock_places(db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id)
+{
+    return db::get_optional<int>(tx.exec(select_locked_places, product_id, user_id)[0], "places");
+}
+
+bool is_hoarding(db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id, int pieces)
+{
+    return !tx.exec(select_is_hoarding, product_id, user_id, pieces).empty();
+}
+
+bool lock_places_again(db::transaction& tx, const base::uuid& order_id)
+{
+    tx.exec(lock_codes_of_late_buyer, order_id);
+    return db::get<bool>(tx.exec(select_has_places_again, order_id)[0], "has_places");
+}
+
+void lock_stocks_of(db::transaction& tx, const std::vector<base::uuid>& orders)
+{
+    if (!orders.empty())
+        tx.exec(lock_sellers_of_orders, orders);
+}
+
+int free_ended_places(db::transaction& tx, int most)
+{
+    const auto ended = order_ids(tx.exec(leave_ended_places, most));
+    lock_stocks_of(tx, ended);
+    return static_cast<int>(ended.size());
+}
+
+void close_payments_of(db::transaction& tx, const std::vector<base::uuid>& expired)
+{
+    if (!expired.empty() && tx.exec(hurry_payments_to_close, expired).affected_rows() > 0)
+        tx.wake_after_commit(std::string(payments_topic));
+}
+
+void save_places(db::transaction& tx, const product& p)
+{
+    if (p.places && (*p.places < 0 || *p.places > most_places_of_product))
+        throw wrong("places", texts::say("How many places are there? From 0 to 10000, or leave it empty."));
+    if (tx.exec(update_places, p.product_id, p.places, p.shares_places_with).affected_rows() == 0)
+        throw wrong("shares_places_with",
+            texts::say("Places are shared with one of your other products that has a number of its own. "
+                       "That product can't take the places of a third one."));
+}
+
+std::optional<stock_level> level_of(db::transaction& tx, const base::uuid& product_id)
+{
+    return db::read_first<stock_level>(tx.exec(select_stock_level, product_id));
+}
+
+std::vector<std::pair<base::uuid, std::string>> check_stocks(db::transaction& tx)
+{
+    std::vector<std::pair<base::uuid, std::string>> out;
+    for (const auto& r : tx.exec(compare_stocks))
+        out.emplace_back(db::get<base::uuid>(r, "stock_id"), db::get<std::string>(r, "what"));
+    return out;
+}
+
+} // namespace coursegate::billing
