@@ -1,0 +1,21 @@
+# Browser libraries that Debian lacks are fetched from npm while the build is configured, pinned by their hashes.
+set(NPM_REGISTRY https://registry.npmjs.org CACHE STRING "Where the build fetches browser libraries")
+
+# Unpacks the files ARGN ("package/LICENSE") of `package` into `folder`, and sets `is_fetched`. Without the registry it
+# warns with the sentence `loss`, and the build goes on. Another hash than `sha256` stops the build.
+function(coursegate_fetch_npm package version sha256 folder loss)
+  get_filename_component(name ${package} NAME)
+  set(archive ${folder}/${name}-${version}.tgz)
+  set(is_fetched FALSE PARENT_SCOPE)
+  file(DOWNLOAD ${NPM_REGISTRY}/${package}/-/${name}-${version}.tgz ${archive} TIMEOUT 60 TLS_VERIFY ON STATUS status)
+  if(NOT status MATCHES "^0;")
+    message(WARNING "${package} could not be fetched from ${NPM_REGISTRY} (${status}): ${loss}.")
+    return()
+  endif()
+  file(SHA256 ${archive} found)
+  if(NOT found STREQUAL sha256)
+    message(FATAL_ERROR "${archive} has the SHA-256 ${found}, not ${sha256}.")
+  endif()
+  file(ARCHIVE_EXTRACT INPUT ${archive} DESTINATION ${folder} PATTERNS ${ARGN})
+  set(is_fetched TRUE PARENT_SCOPE)
+endfunction()
