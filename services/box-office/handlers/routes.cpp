@@ -1,4 +1,5 @@
 #include "handlers/context.hpp"
+#include "handlers/door/door_routes.hpp"
 
 #include <iterator>
 
@@ -10,8 +11,8 @@ std::vector<site::inner_route> routes(const context& d)
     const auto add = [&out](std::vector<site::inner_route> some) {
         out.insert(out.end(), std::make_move_iterator(some.begin()), std::make_move_iterator(some.end()));
     };
-    add({});
-    static_cast<void>(d);
+    add(door_staff_routes(d));
+    add(scanner_routes(d));
     return out;
 }
 

@@ -108,6 +108,8 @@ constexpr auto audit_words = std::to_array<std::pair<std::string_view, std::stri
     {"design.create", say("A certificate was designed")},
     {"design.change", say("A certificate's design was changed")},
     {"design.delete", say("A certificate's design was deleted")},
+    {"door.create", say("A link for checking tickets was made")},
+    {"door.end", say("A link for checking tickets was ended")},
     {"gift.give", say("Gifts were given")},
     {"gift.skip", say("Students were left without a gift")},
     {"gift.rule_save", say("A gift rule was saved")},

@@ -1,0 +1,13 @@
+// The routes of the door: for the helpers who scan, and for the staff who make links and read the report.
+#pragma once
+
+#include "handlers/context.hpp"
+
+#include <vector>
+
+namespace coursegate::box_office {
+
+std::vector<site::inner_route> scanner_routes(const context& d);
+std::vector<site::inner_route> door_staff_routes(const context& d);
+
+} // namespace coursegate::box_office

@@ -1,0 +1,95 @@
+#include "storage/door/scans.hpp"
+
+#include "domain/tickets/code.hpp"
+#include "storage/shows/shows.hpp"
+#include "storage/tickets/tickets.hpp"
+
+#include "coursegate/base/encoding.hpp"
+#include "coursegate/db/rows.hpp"
+#include "coursegate/db/transaction.hpp"
+
+#include <algorithm>
+#include <cstdint>
+
+namespace coursegate::box_office {
+namespace {
+
+// Every list is ordered, because the answer's entity tag is a hash of this text.
+constexpr db::statement select_door_list{"scans.list", R"(
+    select jsonb_build_object('show', s.number, 'time_zone', s.time_zone, 'door', d.title,
+      'closes_at', extract(epoch from d.closes_at)::bigint,
+      'keys', jsonb_object($2::bigint[]::text[], $3::text[]),
+      'kinds', (select coalesce(jsonb_object_agg(k.number, k.title), '{}') from tickets.kinds k where k.show_id = s.show_id),
+      'doors', (select jsonb_agg(o.title order by o.door_id) from tickets.doors o where o.show_id = s.show_id),
+      'tickets', (select coalesce(jsonb_agg(jsonb_build_array(t.number, case when t.state = 'valid' then t.issue else 0 end,
+            case when d.shows_names then coalesce(nullif(t.holder_name, ''), trim(concat_ws(' ', n.first_name, n.last_name))) else '' end)
+          || case when k.show_id is null then jsonb_build_array(k.title) else '[]' end order by t.number), '[]')
+        from tickets.tickets t join tickets.kinds k using (kind_id) left join accounts.v_names n on n.user_id = t.holder_id
+        where t.show_id = s.show_id),
+      'entries', (select coalesce(jsonb_agg(jsonb_build_array(t.number, floor(extract(epoch from e.scanned_at))::bigint,
+            (select count(*) from tickets.doors o where o.show_id = s.show_id and o.door_id < e.door_id)) order by t.number), '[]')
+        from tickets.entries e join tickets.tickets t using (ticket_id) where e.show_id = s.show_id and e.nth = 1))::text as list
+    from tickets.door_facts d join tickets.shows s using (show_id) where d.door_id = $1)"};
+
+constexpr db::statement lock_scanned_tickets{"scans.lock_tickets", R"(
+    select from tickets.tickets where show_id = $1 and number = any($2::bigint[]) order by number for no key update)"};
+
+constexpr db::statement insert_scan{"scans.take", R"(
+    select $2::uuid as scan_id, coalesce(v.objection, 'in') as verdict, v.first_at, v.first_door, k.title as kind,
+      case when $7 then coalesce(nullif(t.holder_name, ''), trim(concat_ws(' ', n.first_name, n.last_name))) else '' end as name
+    from tickets.take_scan($1, $2, $3::bigint, $4, $5, $6) v, tickets.tickets t
+    join tickets.kinds k using (kind_id) left join accounts.v_names n on n.user_id = t.holder_id
+    where t.number = $3::bigint)"};
+
+// Empty for a genuine code of the show.
+std::string fault_of_code(const std::string& code, const std::vector<public_key>& keys, int show_number)
+{
+    const auto facts = read_code(code);
+    if (!facts)
+        return "garbage";
+    const auto has_signed = [&](const public_key& k) {
+        return k.number == facts->key && is_signed_by(code, k.key);
+    };
+    if (std::ranges::none_of(keys, has_signed))
+        return "forged";
+    return facts->show == static_cast<std::uint32_t>(show_number) ? "" : "other_show";
+}
+
+} // namespace
+
+std::string list_for_door(db::transaction& tx, const door& d)
+{
+    std::vector<std::int64_t> numbers;
+    std::vector<std::string> keys;
+    for (const auto& k : public_keys(tx)) {
+        numbers.push_back(k.number);
+        keys.push_back(base::to_base64(k.key));
+    }
+    return db::get<std::string>(tx.exec(select_door_list, d.door_id, numbers, keys)[0], "list");
+}
+
+std::vector<scan_verdict> take_scans(db::transaction& tx, const door& d, const std::vector<scan>& scans)
+{
+    const auto keys = public_keys(tx);
+    const int show_number = find_show(tx, d.show_id).value().number;
+    std::vector<scan_verdict> out;
+    std::vector<std::int64_t> numbers;
+    for (const auto& one : scans) {
+        out.push_back({one.scan_id, fault_of_code(one.code, keys, show_number)});
+        if (out.back().verdict.empty())
+            numbers.push_back(read_code(one.code).value().ticket);
+    }
+    tx.exec(lock_scanned_tickets, d.show_id, numbers);
+    for (std::size_t i = 0; i < scans.size(); ++i) {
+        if (!out[i].verdict.empty())
+            continue;
+        const auto& one = scans[i];
+        const auto facts = read_code(one.code).value();
+        const auto taken = db::read_first<scan_verdict>(tx.exec(insert_scan, d.door_id, one.scan_id,
+            facts.ticket, int{facts.issue}, one.is_let_in, one.scanned_at, d.shows_names));
+        out[i] = taken.value_or(scan_verdict{one.scan_id, "unknown"});
+    }
+    return out;
+}
+
+} // namespace coursegate::box_office
