@@ -1,0 +1,110 @@
+// The browser's part of shows_door.py.
+import assert from 'node:assert/strict';
+import { looks, makeFilm, phoneAt, useCamera } from './door_phones.mjs';
+import { inBrowser } from './rewards_visits.mjs';
+
+const [site, pictures, what] = process.argv.slice(2);
+const { link, tab, film, papers, codes, meanwhile } = JSON.parse(what);
+const [GREEN, RED] = ['rgb(10, 125, 51)', 'rgb(192, 24, 24)'];
+
+function shows(seen, verdict, words) {
+  assert.deepEqual([seen.verdict, seen.colour, seen.fills], [verdict, ['in', 'new'].includes(verdict) ? GREEN : RED, true], seen.text);
+  assert.match(seen.text, words);
+}
+
+// An old phone whose clock is three hours slow. Its stopwatch stands, so the server's answer is never too late.
+function oldPhone() {
+  crypto.subtle.importKey = () => Promise.reject(new DOMException('unknown algorithm', 'NotSupportedError'));
+  const { now } = Date;
+  Date.now = () => now() - 3 * 3600_000;
+  performance.now = () => 0;
+  window.BarcodeDetector = class {
+    static getSupportedFormats = async () => ['qr_code'];
+    detect = async () => (window.filmed ? [{ rawValue: window.filmed }] : []);
+  };
+}
+
+async function makeLinks(author) {
+  await author.goto(site + tab);
+  await author.getByRole('button', { name: 'Создать ссылку' }).click();
+  await author.getByLabel('Название ещё одного входа').fill('Двор');
+  await author.getByRole('button', { name: 'Создать ссылку' }).click();
+  await author.locator('summary', { hasText: 'Двор' }).waitFor();
+  return author.locator('.door-link input[readonly]').evaluateAll((all) => all.map((one) => new URL(one.value).pathname));
+}
+
+async function refusesBadCodes(front) {
+  shows(await front.scan('https://example.org/menu'), 'garbage', /Это не билет/);
+  shows(await front.scan(codes.forged), 'forged', /не настоящий/);
+  shows(await front.scan(codes.other_show), 'other_show', /другое событие/);
+  shows(await front.scan(codes.returned), 'returned', /возвращён/);
+  shows(await front.scan(codes.replaced), 'replaced', /Старый код/);
+  assert.equal(await front.evaluate(() => window.tones), 10);
+  shows(await front.scan(codes.in_russian), 'in', /Проходите Борис Орлов Партер/);
+  await front.screenshot({ path: `${pictures}/door-green-phone.png`, scale: 'css' });
+  await front.locator('#waiting').waitFor({ state: 'hidden' });
+}
+
+async function worksOffline(front, yard) {
+  for (const phone of [front, yard]) {
+    phone.network.cuts = /./;
+    await (await phone.context().newCDPSession(phone)).send('Network.clearBrowserCache');
+    await phone.again();
+  }
+  const later = await (await fetch(meanwhile)).json();
+  shows(await front.scan(codes.twice), 'in', /Борис/);
+  shows(await front.scan(later.sold), 'new', /Проходите Партер Билет настоящий/);
+  shows(await front.scan(codes.returned_later), 'in', /Борис/);
+  shows(await yard.scan(codes.forged), 'forged', /не настоящий/);
+  await front.again();
+  shows(await front.scan(codes.twice), 'double', /Борис Орлов Партер Первый проход: \d\d:\d\d · Главный вход/);
+  await front.screenshot({ path: `${pictures}/door-red-phone.png`, scale: 'css' });
+  assert.equal(await front.locator('#unsent').textContent(), '4');
+
+  await front.keyboard.press('Escape');
+  await front.getByRole('button', { name: 'Включить камеру' }).click();
+  await front.waitForFunction(() => window.verdicts.filter((one) => one.verdict === 'in' && one.text.includes('Анна Петрова')).length === 3);
+  await front.again();
+
+  await yard.again();
+  await yard.getByRole('button', { name: 'Включить камеру' }).click();
+  await yard.evaluate((code) => { window.filmed = code; }, codes.twice);
+  shows(await yard.nthVerdict(0), 'in', /Борис/);
+  await yard.again();
+}
+
+useCamera(film);
+await inBrowser('door', async ({ signedIn, look }) => {
+  const author = await signedIn('desk', link);
+  const browser = author.context().browser();
+  const [main, side] = await makeLinks(author);
+  await makeFilm(browser, film, Object.values(looks).map((one, nth) => ({ png: papers[nth], look: one })));
+  const front = await phoneAt(browser, site, main);
+  const yard = await phoneAt(browser, site, side, oldPhone);
+
+  yard.network.cuts = /\/list$/;
+  await refusesBadCodes(front);
+  const green = await yard.scan(codes.in_russian);
+  shows(await yard.nthVerdict(green.nth + 1), 'double', /Первый проход: \d\d:\d\d · Главный вход/);
+  await yard.locator('#waiting').waitFor({ state: 'hidden' });
+
+  front.network.holds = /\/scans$/;
+  shows(await front.scan(codes.slow), 'in', /Борис/);
+  await front.reconnect();
+
+  await worksOffline(front, yard);
+  await look(front, 'scanner');
+  await yard.reconnect();
+  await front.reconnect();
+  await front.getByText('Прошли 8 из 10').waitFor();
+
+  await author.reload();
+  assert.match(await author.locator('#doubles ul').innerText(), /^Борис Орлов · Партер · № \d+\s+\S+ в \d\d:\d\d · (Главный вход|Двор)\s+\S+ в \d\d:\d\d · (Главный вход|Двор)\s*$/);
+  await look(author, 'report');
+  await author.locator('.door-link[open] summary', { hasText: 'Отключить ссылку' }).click();
+  await author.getByRole('button', { name: 'Отключить ссылку Двор' }).click();
+  await author.getByRole('button', { name: 'Отключить ссылку Двор' }).waitFor({ state: 'detached' });
+  await yard.reconnect();
+  await yard.getByText('Эта ссылка больше не проверяет билеты').waitFor();
+  assert.deepEqual([...front.errors, ...yard.errors], []);
+});
