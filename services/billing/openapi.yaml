@@ -48,6 +48,7 @@ paths:
                   title: {type: string}
                   how_it_opens: {type: string, description: A sentence to show before the buyer pays; empty without videos.}
                   path: {type: string, description: Its page on the site.}
+                  held_until: {type: string, format: date-time, nullable: true, description: 'Until when the place is held; null: nothing runs out.'}
                   pay_url: {type: string, description: 'Where it is paid; empty: its page says how.'}
               example:
                 order_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e04
@@ -60,14 +61,14 @@ paths:
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
         '409':
-          description: It is theirs already, is not on sale, or costs something else by now.
+          description: It is theirs already, is not on sale, is sold out, was held too long without paying, or costs something else by now.
           content:
             application/json:
               schema:
                 type: object
                 required: [error, message]
                 properties:
-                  error: {type: string, enum: [price_changed, opening_changed, bought_already, not_on_sale]}
+                  error: {type: string, enum: [price_changed, opening_changed, bought_already, not_on_sale, sold_out, held_too_long]}
                   message: {type: string}
               example: {error: bought_already, message: 'It can''t be bought so, or is theirs already.'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
@@ -147,6 +148,8 @@ paths:
                 term: {$ref: '#/components/schemas/Term'}
                 days: {type: integer, minimum: 1, maximum: 3650, description: Of the term `days`.}
                 until: {type: string, format: date-time, description: Of the term `until`.}
+                places: {type: integer, minimum: 0, maximum: 10000, description: 'Left out: unlimited. Earlier orders count, too.'}
+                shares_places_with: {type: string, format: uuid, description: Another product whose places a buyer of this product also takes.}
                 opens:
                   type: string
                   enum: [at_once, by_passing]
@@ -556,6 +559,9 @@ components:
         opens: {$ref: '#/components/schemas/Opening'}
         until: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/MaybeTime'}
         state: {$ref: '#/components/schemas/ProductState'}
+        places: {type: integer, nullable: true}
+        shares_places_with: {type: string, format: uuid, nullable: true}
+        places_left: {type: integer, nullable: true, description: 'Neither sold nor held; null: unlimited.'}
         contents:
           type: array
           items:

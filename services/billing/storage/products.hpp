@@ -40,6 +40,8 @@ struct content
     auto operator<=>(const content&) const = default;
 };
 
+inline constexpr int most_places_of_product = 10'000;
+
 struct product
 {
     base::uuid product_id{};

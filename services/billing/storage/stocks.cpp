@@ -13,8 +13,6 @@ BOOST_DESCRIBE_STRUCT(stock_level, (), (most, taken, held))
 
 namespace {
 
-constexpr int most_places_of_product = 10'000;
-
 constexpr db::statement select_places_for{
     "billing.places_for", "select billing.places_for($1, $2) as places"};
 
@@ -23,6 +21,10 @@ constexpr db::statement select_locked_places{
 
 constexpr db::statement select_is_hoarding{
     "billing.is_hoarding", "select where billing.is_hoarding($1, $2, $3)"};
+
+constexpr db::statement select_holding_order{"billing.holding_order", R"(
+    select o.*, (select code from billing.codes where code_id = o.code_id) from billing.orders o
+    where product_id = $1 and user_id = $2 and state = 'open' and holds_places order by expires_at desc limit 1)"};
 
 // Paying an order frees the codes of the buyer's other open orders.
 constexpr db::statement lock_codes_of_late_buyer{"billing.lock_codes_of_late_buyer", R"(
@@ -91,6 +93,13 @@ std::optional<int> lock_places(db::transaction& tx, const base::uuid& product_id
 bool is_hoarding(db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id, int pieces)
 {
     return !tx.exec(select_is_hoarding, product_id, user_id, pieces).empty();
+}
+
+std::optional<order> holding_order(
+    db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id)
+{
+    const auto found = tx.exec(select_holding_order, product_id, user_id);
+    return found.empty() ? std::nullopt : std::optional(read_order(found[0]));
 }
 
 bool lock_places_again(db::transaction& tx, const base::uuid& order_id)

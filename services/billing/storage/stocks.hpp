@@ -5,6 +5,7 @@
 // stocks.
 #pragma once
 
+#include "storage/orders.hpp"
 #include "storage/products.hpp"
 
 #include "coursegate/base/uuid.hpp"
@@ -27,6 +28,10 @@ std::optional<int> lock_places(db::transaction& tx, const base::uuid& product_id
 
 // Whether the buyer has held places without paying for so long that the remaining places go to others.
 bool is_hoarding(db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id, int pieces);
+
+// The buyer's unpaid order that holds places of the product, if there is one.
+std::optional<order> holding_order(
+    db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id);
 
 // For late money: whether the expired order's places are still free. Locks them, and the buyer's codes before them.
 bool lock_places_again(db::transaction& tx, const base::uuid& order_id);

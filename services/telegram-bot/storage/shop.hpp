@@ -20,7 +20,8 @@ struct star_product
     std::string title;
     std::int64_t stars = 0;
     std::string seller;
-    std::string contact; // the seller's; may be empty
+    std::string contact;              // the seller's; may be empty
+    std::optional<int> places_left{}; // nullopt: unlimited
 };
 
 struct free_lesson

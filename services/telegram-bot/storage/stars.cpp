@@ -18,8 +18,9 @@ constexpr db::statement select_payable{"telegram.find_payable", R"(
     left join accounts.v_students buyer on buyer.user_id = o.user_id)"};
 
 constexpr db::statement select_offer{"telegram.find_star_offer", R"(
-    select product_id, stars from billing.v_star_offers
-    where course_id = $1 and coalesce(module_id = $2, lesson_id = $3, true) order by stars limit 1)"};
+    select * from (select product_id, stars, (select places_left from billing.v_places_left l where l.product_id = o.product_id)
+      from billing.v_star_offers o where course_id = $1 and coalesce(module_id = $2, lesson_id = $3, true)) offers
+    order by places_left is not distinct from 0, stars limit 1)"};
 
 constexpr db::statement select_invoice{
     "telegram.find_star_invoice", "select from star_invoices where payment_id = $1"};
@@ -65,7 +66,8 @@ std::optional<star_offer> find_star_offer(db::transaction& tx, const wanted_less
     const auto rows = tx.exec(select_offer, l.course_id, l.module_id, l.lesson_id);
     if (rows.empty())
         return std::nullopt;
-    return star_offer{db::get<base::uuid>(rows[0], "product_id"), db::get<std::int64_t>(rows[0], "stars")};
+    return star_offer{db::get<base::uuid>(rows[0], "product_id"), db::get<std::int64_t>(rows[0], "stars"),
+        db::get_optional<int>(rows[0], "places_left")};
 }
 
 bool has_invoice(db::transaction& tx, const base::uuid& payment_id)

@@ -22,11 +22,12 @@ struct payable
 };
 payable find_payable(db::transaction& tx, const base::uuid& payment_id, std::int64_t telegram_id);
 
-// The cheapest product that opens a lesson and is sold for Stars.
+// The cheapest product that opens a lesson and is sold for Stars. A sold-out product comes last.
 struct star_offer
 {
     base::uuid product_id{};
     std::int64_t stars = 0;
+    std::optional<int> places_left{}; // nullopt: unlimited
 };
 struct wanted_lesson
 {

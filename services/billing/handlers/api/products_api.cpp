@@ -34,6 +34,8 @@ product product_in(site::body_reader& body)
     out.until = body.optional_text("until", site::checked_time);
     if (const auto opens = body.optional_text("opens"))
         out.opens = chosen_opening(*opens, "opens");
+    out.places = body.optional_integer("places", 0, most_places_of_product);
+    out.shares_places_with = body.optional_text("shares_places_with", site::checked_uuid);
     out.state = body.optional_text("state").value_or("draft");
     if (out.state != "draft" && out.state != "on_sale" && out.state != "withdrawn")
         throw site::invalid("state", "The state is one of draft, on_sale, withdrawn.");

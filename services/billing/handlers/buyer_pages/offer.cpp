@@ -1,6 +1,7 @@
 #include "handlers/buyer_pages/offer.hpp"
 
 #include "storage/payments.hpp"
+#include "storage/stocks.hpp"
 
 #include "coursegate/site/refused.hpp"
 
@@ -77,6 +78,14 @@ std::string said_size(
            length + (goods.empty() ? "" : " · " + goods);
 }
 
+std::string said_places(const site::page_words& words, std::optional<int> left)
+{
+    if (!left)
+        return {};
+    return *left == 0 ? words.text(say("Sold out"))
+                      : words.plural(say("{n} place left"), say("{n} places left"), *left);
+}
+
 std::string path_of_product(const base::uuid& product_id)
 {
     return "/shop/" + base::to_string(product_id);
@@ -91,6 +100,7 @@ nlohmann::json card_of(const site::page_words& words, const product& p, const st
     const auto* price = usual_price(p.prices, who);
     return {{"path", path_of_product(p.product_id)}, {"title", p.title},
         {"size", said_size(words, own, p.title)}, {"term", said_term(words, p)},
+        {"places_left", said_places(words, p.places_left)},
         {"cover", own.empty() ? std::string() : own.front().cover},
         {"price", price ? shown(*price, words.language()) : std::string()}};
 }
@@ -163,7 +173,7 @@ offered_way offered_way::from(const std::string& key)
 }
 
 std::vector<offered_way> offered_ways(db::transaction& tx, const base::uuid& seller_id,
-    const std::vector<money>& prices, const site::visitor& who)
+    const std::vector<money>& prices, const site::visitor& who, bool runs_out)
 {
     std::vector<offered_way> out;
     for (const auto& price : prices) {
@@ -172,7 +182,8 @@ std::vector<offered_way> offered_ways(db::transaction& tx, const base::uuid& sel
         if (is_in_app(who) && price.currency != currency::stars)
             continue;
         for (const auto& provider : ways_to_pay(tx, seller_id, price))
-            out.push_back({provider, price});
+            if (!runs_out || !is_slow(provider))
+                out.push_back({provider, price});
     }
     std::ranges::stable_sort(
         out, {}, [&](const offered_way& w) { return likelihood(w.price.currency, who); });

@@ -8,6 +8,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -23,6 +24,9 @@ std::string said_term(const site::page_words& words, const product& p);
 // repeat the product's title.
 std::string said_size(
     const site::page_words& words, const std::vector<shown_part>& parts, const std::string& title);
+
+// "3 places left", "Sold out"; empty for an unlimited product.
+std::string said_places(const site::page_words& words, std::optional<int> left);
 
 std::string path_of_product(const base::uuid& product_id);
 // The data for a product's card in the shop (offer_card.part.html). `parts` may include other products'
@@ -52,9 +56,9 @@ struct offered_way
     static offered_way from(const std::string& key);
 };
 
-// The ways to pay that `who` can use, the likeliest first.
+// The ways to pay that `who` can use, the likeliest first. Where places run out, slow ways are left out.
 std::vector<offered_way> offered_ways(db::transaction& tx, const base::uuid& seller_id,
-    const std::vector<money>& prices, const site::visitor& who);
+    const std::vector<money>& prices, const site::visitor& who, bool runs_out);
 
 // The price in the currency that `who` most likely pays with; null if there are no prices.
 const money* usual_price(const std::vector<money>& prices, const site::visitor& who);

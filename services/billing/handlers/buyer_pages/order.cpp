@@ -250,6 +250,9 @@ async::task<http::response> buy_route(const context& d, http::request& request, 
     const nlohmann::json out{{"order_id", base::to_string(order_id)}, {"number", placed.order.number},
         {"title", placed.order.title}, {"path", path_of_purchase(order_id)},
         {"how_it_opens", how_it_opens(site::page_words(d.pages, who), placed.order.opens)},
+        {"held_until", placed.order.holds_places && placed.order.state == order_state::open
+                           ? nlohmann::json(base::to_iso8601(placed.order.expires_at))
+                           : nlohmann::json()},
         {"pay_url", payments.empty() ? std::string() : payments.front().pay_url}};
     co_return http::response::json(201, out);
 }

@@ -36,7 +36,7 @@ std::vector<other_way> other_ways(db::transaction& tx, const order& o, const sit
         prices.push_back(q.total);
     }
     std::vector<other_way> out;
-    for (const auto& way : offered_ways(tx, o.seller_id, prices, who)) {
+    for (const auto& way : offered_ways(tx, o.seller_id, prices, who, o.holds_places)) {
         auto wish = wishes.at(way.price.currency);
         wish.way = way.provider;
         if (!wish.email.empty() || !needs_email(way.provider))

@@ -11,6 +11,7 @@
 #include "storage/refunds.hpp"
 #include "storage/sellers.hpp"
 #include "storage/shop_window.hpp"
+#include "storage/stocks.hpp"
 #include "storage/strangers.hpp"
 
 #include "coursegate/base/encoding.hpp"
@@ -95,6 +96,8 @@ purchase_view read_purchase(db::transaction& tx, const visitor& who, const base:
     const bool is_allowed = !is_in_app(who) || out.order.total.currency == currency::stars;
     if (out.order.state == order_state::open && is_allowed)
         out.ways = ways_to_pay(tx, out.order.seller_id, out.left);
+    if (out.order.holds_places)
+        std::erase_if(out.ways, is_slow);
     out.in_other_currencies = other_ways(tx, out.order, who);
     if (out.order.email.empty() && who.email.empty())
         std::erase_if(out.ways, needs_email);
@@ -194,10 +197,13 @@ purchase_words stage_words(const site::page_words& words, const purchase_view& v
 {
     const auto left = shown(v.left, words.language());
     const auto by = words.moment(v.order.expires_at);
+    const auto until = [&](std::string_view without_places) {
+        return words.text(
+            v.order.holds_places ? say("Your place is held until {by}.") : without_places, {{"by", by}});
+    };
     switch (stage) {
     case purchase_stage::to_choose:
-        return {words.text(say("It can be paid now")),
-            words.text(say("The price is yours until {by}."), {{"by", by}})};
+        return {words.text(say("It can be paid now")), until(say("The price is yours until {by}."))};
     case purchase_stage::preparing:
         return {words.text(say("One moment…")),
             words.text(
@@ -210,18 +216,17 @@ purchase_words stage_words(const site::page_words& words, const purchase_view& v
                 words.text(say(
                     "It opens as soon as the seller sees the money: on working days mostly within a day."))};
         if (v.came == arrival::cancelled)
-            return {words.text(say("You have not paid")),
-                words.text(say("The order waits until {by}."), {{"by", by}})};
+            return {words.text(say("You have not paid")), until(say("The order waits until {by}."))};
         if (v.came == arrival::back)
             return {words.text(say("Not paid yet")),
-                words.text(say("The order waits until {by}."), {{"by", by}}) + " " +
+                until(say("The order waits until {by}.")) + " " +
                     words.text(say("If you have just paid, this page says so in a few seconds."))};
         return {words.text(say("Waiting for your payment")),
             words.text(say("Have you paid already? Then it opens in a few seconds, here and by itself."))};
     case purchase_stage::refused:
         return {words.text(say("The payment did not go through")),
             words.text(said_failure(v.payments.front().detail)) + " " +
-                words.text(say("Nothing was taken."))};
+                words.text(say("Nothing was taken.")) + (v.order.holds_places ? " " + until({}) : "")};
     case purchase_stage::too_little:
         return {words.text(say("{amount} are missing"), {{"amount", left}}),
             words.text(
@@ -245,7 +250,10 @@ purchase_words stage_words(const site::page_words& words, const purchase_view& v
     case purchase_stage::too_late:
         return {words.text(say("The time to pay is over")),
             words.text(
-                say("If your payment is still on its way, it counts all the same: this page will say so."))};
+                v.order.holds_places
+                    ? say("Your place is no longer held. A payment that is still on its way counts if a place is "
+                          "free, and goes back to you otherwise.")
+                    : say("If your payment is still on its way, it counts all the same: this page will say so."))};
     case purchase_stage::cancelled:
         return {words.text(say("The order was cancelled")), words.text(say("Nothing is to be paid."))};
     case purchase_stage::given_back:
@@ -295,6 +303,7 @@ nlohmann::json purchase_data(const site::page_words& words, const purchase_view&
         data["has_pay_lines"] = !p.pay_text.empty();
         data["pay_lines"] = lines_of(p.pay_text);
         data["by"] = words.moment(v.order.expires_at);
+        data["holds_places"] = v.order.holds_places;
         data["leads_on"] = leads_on && !p.pay_url.empty();
     }
     // A buyer who has chosen a way to pay may still switch to another.

@@ -2,6 +2,7 @@
 
 #include "domain/markdown.hpp"
 #include "handlers/buyer_pages/offer.hpp"
+#include "handlers/buyer_pages/purchase.hpp"
 #include "handlers/buyer_pages/story.hpp"
 #include "storage/code_tries.hpp"
 #include "storage/payments.hpp"
@@ -9,6 +10,7 @@
 #include "storage/products.hpp"
 #include "storage/sellers.hpp"
 #include "storage/shop_window.hpp"
+#include "storage/stocks.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/input.hpp"
@@ -119,6 +121,8 @@ struct product_view
     std::optional<order_refusal> refusal;
     bool has_code = false; // a valid promo code is applied
     bool is_had = false;
+    bool is_sold_out = false;                       // for this visitor, who may have a place already
+    std::optional<order> holding;                   // the visitor's unpaid order that holds places
     std::optional<base::time_point> goes_on_from{}; // set if buying would renew: when the visitor's term ends
 };
 
@@ -181,9 +185,13 @@ product_view read_product_view(
         out.renews_until = end_after_renewal(tx, who.user_id, product_id);
     out.refusal = typed.refusal;
     out.goes_on_from = renewable_until(tx, who.user_id, product_id);
-    out.ways = offered_ways(tx, out.what.seller_id, quoted_prices(tx, out, typed, who), who);
+    const bool runs_out = out.what.places_left.has_value();
+    if (runs_out && !who.user_id.is_nil())
+        out.holding = holding_order(tx, product_id, who.user_id);
+    out.is_sold_out = out.what.places_left == 0 && places_for(tx, product_id, who.user_id) == 0;
+    out.ways = offered_ways(tx, out.what.seller_id, quoted_prices(tx, out, typed, who), who, runs_out);
     if (out.has_code && out.ways.empty()) {
-        out.ways = offered_ways(tx, out.what.seller_id, out.what.prices, who);
+        out.ways = offered_ways(tx, out.what.seller_id, out.what.prices, who, runs_out);
         out.has_code = false;
         if (!out.ways.empty())
             out.refusal = order_refusal::code_leaves_too_little;
@@ -259,6 +267,16 @@ nlohmann::json ways_for_page(const site::page_words& words, const product_view& 
     return out;
 }
 
+void add_places(nlohmann::json& data, const site::page_words& words, const product_view& v)
+{
+    data["is_sold_out"] = v.is_sold_out;
+    if (v.is_sold_out || v.what.places_left > 0) // else the visitor has one of the places
+        data["places_left"] = said_places(words, v.what.places_left);
+    if (v.holding)
+        data["holding"] = {{"by", words.moment(v.holding->expires_at)},
+            {"order_path", path_of_purchase(v.holding->order_id)}};
+}
+
 nlohmann::json product_data(const context& d, const site::page_words& words, const product_view& v,
     const typed_order& typed, const visitor& who)
 {
@@ -277,6 +295,7 @@ nlohmann::json product_data(const context& d, const site::page_words& words, con
     for (const auto& p : v.pieces)
         data["pieces"].push_back(
             {{"gives", words.text(p.about)}, {"note", p.note.empty() ? std::string() : words.text(p.note)}});
+    add_places(data, words, v);
     data["is_by_piece"] = v.what.is_by_piece;
     data["story"] = story_data(words, v.story, v.parts.empty() ? std::string() : v.parts.front().cover);
     data["has_modules"] = !v.modules.empty();

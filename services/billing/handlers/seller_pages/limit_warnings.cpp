@@ -29,13 +29,29 @@ std::vector<std::string> limit_warnings(const shop_words& words, const std::vect
         for (const auto& a : accounts) {
             const bool is_offered =
                 a.is_on && std::ranges::find(a.currencies, price.currency) != a.currencies.end();
-            if (is_offered && !is_within_limits(a.provider, price))
+            if (is_offered && !code && p.places_left && is_slow(a.provider))
+                out.push_back(words.text(
+                    texts::say(
+                        "Places are held for ten minutes, so nobody can pay {amount} by bank transfer."),
+                    {{"amount", words.sum(price)}}));
+            else if (is_offered && !is_within_limits(a.provider, price))
                 out.push_back(said_limits(words, a.provider, price.currency) + " " +
                               words.text(texts::say("Nobody can buy “{title}” for {amount} this way."),
                                   {{"title", p.title}, {"amount", words.sum(price)}}));
         }
     }
     return out;
+}
+
+std::string said_level(const shop_words& words, const std::optional<stock_level>& level)
+{
+    if (!level)
+        return {};
+    return words.text(level->held == 0
+                          ? texts::say("Places taken: {taken} of {most}")
+                          : texts::say("Places taken: {taken} of {most}, held and not paid yet: {held}"),
+        {{"taken", std::to_string(level->taken)}, {"most", std::to_string(level->most)},
+            {"held", std::to_string(level->held)}});
 }
 
 } // namespace coursegate::billing

@@ -4,7 +4,9 @@
 #include "handlers/seller_pages/shop.hpp"
 #include "storage/products.hpp"
 #include "storage/provider_accounts.hpp"
+#include "storage/stocks.hpp"
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,5 +19,8 @@ std::string said_limits(const shop_words& words, std::string_view provider, curr
 // With a `code`: only for the prices that the code takes outside the limits.
 std::vector<std::string> limit_warnings(const shop_words& words, const std::vector<seller_account>& accounts,
     const product& p, const promo_code* code = nullptr);
+
+// "28 of 30 places taken, 2 of them held and not paid yet"; empty for an unlimited product.
+std::string said_level(const shop_words& words, const std::optional<stock_level>& level);
 
 } // namespace coursegate::billing

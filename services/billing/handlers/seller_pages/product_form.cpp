@@ -7,6 +7,7 @@
 #include "storage/outline.hpp"
 #include "storage/products.hpp"
 #include "storage/seller_terms.hpp"
+#include "storage/stocks.hpp"
 
 #include "coursegate/site/days.hpp"
 #include "coursegate/site/fields.hpp"
@@ -41,12 +42,12 @@ constexpr auto term_names = std::to_array<std::pair<term, std::string_view>>({
 // The form's fields as typed, to fill the form in again after an error.
 struct typed_product
 {
-    std::string title, about, term = "forever", days, until;
+    std::string title, about, term = "forever", days, until, places, shares_places_with;
     std::string opening{}; // empty: the form did not ask
     std::map<currency, std::string> prices{};
     std::set<std::string> opens{}; // "247644.0.17": course, module, lesson; "247644.0.0.<item>"
 };
-BOOST_DESCRIBE_STRUCT(typed_product, (), (title, about, term, days, until))
+BOOST_DESCRIBE_STRUCT(typed_product, (), (title, about, term, days, until, places, shares_places_with))
 
 std::string key_of(const content& c)
 {
@@ -70,7 +71,7 @@ content content_named(std::string_view key)
 
 typed_product sent_product(site::form& f)
 {
-    auto out = site::read_fields<typed_product>(f, {"days", "until"});
+    auto out = site::read_fields<typed_product>(f, {"days", "until", "places", "shares_places_with"});
     for (const auto c : all_currencies)
         if (auto price = f.text_or(("price-" + std::string(to_string(c))).c_str(), ""); !price.empty())
             out.prices[c] = std::move(price);
@@ -90,11 +91,22 @@ typed_product typed_again(const product& p, const site::reader& seen_by)
     out.days = p.days == 0 ? "" : std::to_string(p.days);
     if (p.until)
         out.until = site::date_of(texts::within_last_day(*p.until), seen_by);
+    out.places = p.places ? std::to_string(*p.places) : "";
+    out.shares_places_with = p.shares_places_with ? base::to_string(*p.shares_places_with) : "";
     for (const auto& m : p.prices)
         out.prices[m.currency] = shop_words::typed(m);
     for (const auto& c : p.contents)
         out.opens.insert(key_of(c));
     return out;
+}
+
+// What is no number becomes -1, which save_places() refuses in words.
+std::optional<int> typed_places(const std::string& text)
+{
+    if (text.empty())
+        return std::nullopt;
+    const bool is_number = text.size() < 9 && text.find_first_not_of("0123456789") == text.npos;
+    return is_number ? std::stoi(text) : -1;
 }
 
 // Returns `p` updated with the typed fields.
@@ -112,6 +124,10 @@ product understood_product(product p, const typed_product& typed, const site::re
     p.until.reset();
     if (const auto day = site::day_named(typed.until, seen_by); day && p.term == term::until)
         p.until = day->to;
+    p.places = typed_places(typed.places);
+    p.shares_places_with.reset();
+    if (!typed.shares_places_with.empty())
+        p.shares_places_with = site::checked_uuid(typed.shares_places_with, "shares_places_with");
     p.prices.clear();
     for (const auto& [c, text] : typed.prices) {
         const auto m = site::typed_money(text, c, "prices");
@@ -148,6 +164,8 @@ struct product_form
     std::optional<product> saved;
     std::vector<shown_part> parts; // of the saved product
     std::vector<seller_account> accounts;
+    std::optional<stock_level> level; // of the saved product
+    std::vector<product> with_places; // the seller's other products whose places can be shared
 };
 
 nlohmann::json contents_json(const product_form& f, const typed_product& typed)
@@ -210,6 +228,29 @@ void add_price_fields(nlohmann::json& data, const shop_words& words, const typed
     }
 }
 
+void read_places(db::transaction& tx, product_form& f, const base::uuid& product_id)
+{
+    f.level = level_of(tx, product_id);
+    f.with_places = products_of(tx, f.shops.now().seller_id);
+    std::erase_if(f.with_places, [&](const product& p) {
+        const bool is_chosen = f.saved && f.saved->shares_places_with == p.product_id;
+        return !is_chosen && (!p.places || p.shares_places_with || p.product_id == product_id);
+    });
+}
+
+void add_place_fields(
+    nlohmann::json& data, const shop_words& words, const product_form& f, const typed_product& typed)
+{
+    data["level"] = said_level(words, f.level);
+    data["shows_places"] = !typed.places.empty() || !typed.shares_places_with.empty();
+    data["can_share"] = !f.with_places.empty();
+    for (const auto& p : f.with_places) {
+        const auto id = base::to_string(p.product_id);
+        data["to_share"].push_back(
+            {{"value", id}, {"text", p.title}, {"chosen", typed.shares_places_with == id}});
+    }
+}
+
 async::task<http::response> show_form(const context& d, const visitor& who, std::optional<std::string> seller,
     base::uuid product_id, std::optional<typed_product> sent, site::fault fault)
 {
@@ -232,6 +273,7 @@ async::task<http::response> show_form(const context& d, const visitor& who, std:
         }
         out.goods = goods_of(tx, courses);
         out.accounts = accounts_of(tx, out.shops.now().seller_id);
+        read_places(tx, out, product_id);
         return out;
     };
     const auto f = co_await d.db.snapshot(body);
@@ -252,7 +294,8 @@ async::task<http::response> show_form(const context& d, const visitor& who, std:
     data.update(site::json_of(typed));
     data["is_owner"] = f.shops.is_owner();
     data["shop_name"] = f.shops.now().name;
-    point_out(data, fault, {"title", "contents", "prices", "days", "until", "about", "opens"});
+    point_out(data, fault,
+        {"title", "contents", "prices", "days", "until", "about", "opens", "places", "shares_places_with"});
     data["can_pass"] = std::ranges::any_of(
         f.shops.now().courses, [](const sold_course& c) { return c.for_buyers_since.has_value(); });
     for (const auto o : {opening::at_once, opening::by_passing})
@@ -273,6 +316,7 @@ async::task<http::response> show_form(const context& d, const visitor& who, std:
         data["terms"].push_back({{"value", std::string(to_string(t))}, {"text", words.text(name)},
             {"chosen", typed.term == to_string(t)}});
     add_price_fields(data, words, typed);
+    add_place_fields(data, words, f, typed);
     data["courses"] = contents_json(f, typed);
     const bool is_by_piece = holds_only_pieces(f, typed);
     data["has_no_term"] = is_by_piece && typed.term == to_string(term::forever);

@@ -1,10 +1,12 @@
 #include "storage/products.hpp"
 #include "handlers/buyer_pages/offer.hpp"
+#include "handlers/seller_pages/limit_warnings.hpp"
 #include "handlers/seller_pages/pages.hpp"
 #include "handlers/seller_pages/shop.hpp"
 #include "storage/openings.hpp"
 #include "storage/outline.hpp"
 #include "storage/shop_window.hpp"
+#include "storage/stocks.hpp"
 
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/page_form.hpp"
@@ -68,6 +70,7 @@ async::task<http::response> products_page(const context& d, http::request& reque
     run_shops shops;
     std::vector<shown_part> parts;
     std::map<std::int64_t, std::vector<outlined_module>> outlines; // of courses for buyers
+    std::map<base::uuid, std::optional<stock_level>> levels;       // by product
     auto body = [&](db::transaction& tx) {
         shops = shops_of(tx, who, asked);
         if (shops.none())
@@ -77,6 +80,9 @@ async::task<http::response> products_page(const context& d, http::request& reque
         for (const auto& p : out)
             ids.push_back(p.product_id);
         parts = parts_of(tx, ids);
+        for (const auto& p : out)
+            if (p.places_left)
+                levels[p.product_id] = level_of(tx, p.product_id);
         for (const auto& c : shops.now().courses)
             if (c.for_buyers_since)
                 outlines.emplace(c.course_id, outline_of(tx, c.course_id));
@@ -96,7 +102,7 @@ async::task<http::response> products_page(const context& d, http::request& reque
                 own.push_back(part);
         data[p.state == "withdrawn" ? "withdrawn" : "products"].push_back(
             {{"path", path_of_offer(p.product_id)}, {"title", p.title}, {"prices", prices_of(words, p)},
-                {"term", said_term(words, p)},
+                {"term", said_term(words, p)}, {"level", said_level(words, levels[p.product_id])},
                 {"size", own.empty() ? std::string() : said_size(words, own, p.title)},
                 {"is_on_sale", p.state == "on_sale"}});
     }

@@ -4,6 +4,7 @@
 #include "handlers/conversation/site_links.hpp"
 #include "handlers/conversation/wording.hpp"
 #include "handlers/students/menu.hpp"
+#include "handlers/students/offers.hpp"
 #include "handlers/students/screens.hpp"
 #include "storage/stars.hpp"
 
@@ -20,6 +21,11 @@ std::string_view why_not_sold(const std::string& refusal)
         return say("You have this already.");
     if (refusal == "price_changed")
         return say("The price has changed. Open the lesson again to see it.");
+    if (refusal == "sold_out")
+        return say("Sold out");
+    if (refusal == "held_too_long")
+        return say("You have held places for half an hour without paying, and others want them. "
+                   "Try again tomorrow, or write to the seller.");
     if (refusal == "not_on_sale")
         return say("This is not sold for Stars any more.");
     return say("That did not work. Try again in a minute.");
@@ -37,7 +43,9 @@ message invoice_message(const turn& t, const nlohmann::json& bought, std::int64_
         out.html += html(t.voice, say("The invoice is not ready yet. Try again in a minute."));
         return out;
     }
-    out.html += html(t.voice, say("The invoice is good for half an hour."));
+    out.html += html(t.voice, bought.value("held_until", nlohmann::json()).is_null()
+                                  ? say("The invoice is good for half an hour.")
+                                  : say("Your place is held for ten minutes."));
     out.rows.push_back(
         {link_to(t.voice.text(say("Pay ⭐ {stars}"), {{"stars", std::to_string(stars)}}), link)});
     return out;
@@ -56,10 +64,13 @@ async::task<void> offer_for_stars(tools& with, const turn& t, const lesson_card&
     if (!offer)
         co_return;
     const auto stars = std::to_string(offer->stars);
-    const auto label = t.voice.text(say("Buy for {stars} ⭐"), {{"stars", stars}});
-    const auto buy_it = is_for_stranger ? in_app(with, "/shop/" + base::to_string(offer->product_id), label,
-                                              t.update.is_group)
-                                        : press(label, "buy_" + in_button(offer->product_id) + "_" + stars);
+    const auto label =
+        t.voice.text(say("Buy for {stars} ⭐"), {{"stars", stars}}) + said_places(t, offer->places_left);
+    const bool opens_page =
+        is_for_stranger || (offer->places_left == 0 && with.has_mini_app); // has the waiting list
+    const auto buy_it =
+        opens_page ? in_app(with, "/shop/" + base::to_string(offer->product_id), label, t.update.is_group)
+                   : press(label, "buy_" + in_button(offer->product_id) + "_" + stars);
     card.rows.insert(card.rows.begin(), std::vector<button>{buy_it});
 }
 

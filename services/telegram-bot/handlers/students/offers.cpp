@@ -58,7 +58,7 @@ void add_course_offer(message& to, const tools& with, const turn& t, const cours
     for (std::size_t i = 0; i < std::min(o.products.size(), most_offered_products); ++i) {
         const auto& p = o.products[i];
         const auto stars = std::to_string(p.stars);
-        to.html += "\n" + title(p.title) + " · " + stars + " ⭐";
+        to.html += "\n" + title(p.title) + " · " + stars + " ⭐" + said_places(t, p.places_left);
         const auto label = is_alone && o.products.size() == 1
                                ? t.voice.text(say("Buy for {stars} ⭐"), {{"stars", stars}})
                                : "🛒 " + shortened(p.title, 36) + " · " + stars + " ⭐";
@@ -67,6 +67,14 @@ void add_course_offer(message& to, const tools& with, const turn& t, const cours
 }
 
 } // namespace
+
+std::string said_places(const turn& t, std::optional<int> left)
+{
+    if (!left)
+        return {};
+    return " · " + (*left == 0 ? t.voice.text(say("Sold out"))
+                               : t.voice.plural(say("{n} place left"), say("{n} places left"), *left));
+}
 
 async::task<message> offers_in(tools& with, const turn& t, const visible_courses& s, std::int64_t only_course)
 {
