@@ -210,6 +210,14 @@ tests:
       - {eval_time: 7m, expr: *ringing}
       - {eval_time: 9m, expr: *ringing, exp_samples: [{labels: '{alertname="CertificatesWait"}', value: 1}]}
 
+  - name: buyers wait for their tickets
+    interval: 1m
+    input_series:
+      - {series: 'coursegate_faults{kind="tickets_missing"}', values: '0 0 1 1 1'}
+    promql_expr_test:
+      - {eval_time: 2m, expr: *ringing}
+      - {eval_time: 4m, expr: *ringing, exp_samples: [{labels: '{alertname="TicketsMissing"}', value: 1}]}
+
   - name: a night without a backup, and one whose backup was broken
     interval: 1m
     input_series:

@@ -75,6 +75,13 @@ groups:
         annotations:
           summary: A certificate has been waiting to be issued for {{ $value | humanizeDuration }}
           runbook: docs/runbook.md#certificateswait
+      - alert: TicketsMissing
+        expr: max(coursegate_faults{kind="tickets_missing"}) > 0
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: Buyers have paid, and have no tickets
+          runbook: docs/runbook.md#ticketsmissing
       - alert: SiteAway
         expr: probe_success{job="site"} == 0
         for: 2m

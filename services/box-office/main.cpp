@@ -1,5 +1,7 @@
 // box-office: shows, their tickets, the door and reminders. Wiring only.
 #include "handlers/context.hpp"
+#include "handlers/tickets/room.hpp"
+#include "storage/accounts.hpp"
 
 #include "coursegate/runtime/accounts.hpp"
 #include "coursegate/runtime/slice_daemon.hpp"
@@ -12,13 +14,14 @@ try {
 
     site::inner_settings inner;
     std::string site_url;
-    runtime::slice_daemon daemon{argc, argv, "box-office",
-        "Shows, their tickets, the door and reminders.",
+    runtime::slice_daemon daemon{argc, argv, "box-office", "Shows, their tickets, the door and reminders.",
         [&](runtime::environment& env) {
             inner = site::read_inner_settings(env);
             site_url = env.url("APP_URL", "where people reach the site");
         }};
     auto& db = daemon.database();
+    runtime::follow_accounts(daemon, {.join = join_accounts, .forget = forget_account});
+    keep_tickets_level(daemon);
 
     const site::pages pages;
     const context d{db, daemon.keys(), pages, site_url};

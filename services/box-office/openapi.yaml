@@ -1,8 +1,280 @@
 # The JSON API of box-office, behind web-gateway; proto-schemas/http/merge puts it beside that of the others.
 tags:
+  - {name: ticket-deeds, description: "Handing tickets over, giving them back, and the keys that sign them."}
   - {name: doors, description: Links that scan tickets.}
 
 paths:
+  /v1/me/tickets/{id}/offer:
+    post:
+      tags: [ticket-deeds]
+      operationId: offerTicket
+      x-scope: me
+      summary: Make a link that hands the ticket over
+      description: >-
+        An older link stops working. The ticket stays the caller's until somebody accepts it.
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      responses:
+        '201':
+          description: The link. Only this answer has it.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/TicketOffer'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409':
+          description: The ticket is used or given back, or its show is over or cancelled; or `limit_reached` after 20 hand-overs.
+          content:
+            application/json:
+              schema: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Error'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+    delete:
+      tags: [ticket-deeds]
+      operationId: withdrawTicketOffer
+      x-scope: me
+      summary: End the link
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+      responses:
+        '204': {description: No link hands the ticket over.}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/me/accepted-tickets:
+    post:
+      tags: [ticket-deeds]
+      operationId: acceptTicket
+      x-scope: me
+      summary: Accept a ticket by its link
+      description: >-
+        The ticket gets a new code, and doors refuse the old one. A link works once.
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [secret]
+              additionalProperties: false
+              properties:
+                secret: {type: string, description: The last part of the link.}
+            example: {secret: 6f1c0a9be2d34c7781f05a3d9c2b4e10}
+      responses:
+        '200':
+          description: The ticket as it is now.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ChangedTicket'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409':
+          description: The ticket is the caller's own.
+          content:
+            application/json:
+              schema: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Error'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/me/tickets/{id}/name:
+    put:
+      tags: [ticket-deeds]
+      operationId: nameTicket
+      x-scope: me
+      summary: Write a companion's name on the ticket
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [name]
+              additionalProperties: false
+              properties:
+                name: {type: string, maxLength: 100, description: 'Empty: the holder comes in person.'}
+            example: {name: Boris Petrov}
+      responses:
+        '200':
+          description: The ticket as it is now.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ChangedTicket'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409':
+          description: The ticket is used or given back, or its show is over or cancelled.
+          content:
+            application/json:
+              schema: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Error'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/me/tickets/{id}/return:
+    get:
+      tags: [ticket-deeds]
+      operationId: getTicketReturnTerms
+      x-scope: me
+      summary: What giving the ticket back would do now
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+      responses:
+        '200':
+          description: The terms, or the obstacle.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/TicketReturnTerms'}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+    post:
+      tags: [ticket-deeds]
+      operationId: returnTicket
+      x-scope: me
+      summary: Give the ticket back, or ask the seller
+      description: >-
+        The body repeats the terms that the holder has read. The money goes to the buyer.
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [currency, amount, needs_answer]
+              additionalProperties: false
+              properties:
+                currency: {type: string}
+                amount: {type: string}
+                needs_answer: {type: boolean}
+            example: {currency: RUB, amount: '500.00', needs_answer: false}
+      responses:
+        '200':
+          description: The ticket as it is now.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ChangedTicket'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409':
+          description: '`outdated`: the terms have changed, or the ticket can no longer go back.'
+          content:
+            application/json:
+              schema: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Error'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/shows/{id}/requests:
+    get:
+      tags: [ticket-deeds]
+      operationId: listTicketRequests
+      x-scope: sales
+      summary: The holders who wait for the seller's answer
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+      responses:
+        '200':
+          description: The oldest first; at most one for each ticket.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/TicketRequests'}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/shows/{id}/requests/{ticket_id}:
+    post:
+      tags: [ticket-deeds]
+      operationId: answerTicketRequest
+      x-scope: sales
+      summary: Refund the ticket in full, or decline
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+        - {name: ticket_id, in: path, required: true, schema: {type: string, format: uuid}}
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [is_granted]
+              additionalProperties: false
+              properties:
+                is_granted: {type: boolean}
+            example: {is_granted: true}
+      responses:
+        '204': {description: The holder is told.}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409':
+          description: No request of this ticket waits.
+          content:
+            application/json:
+              schema: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Error'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/ticket-keys:
+    post:
+      tags: [ticket-deeds]
+      operationId: addTicketKey
+      x-scope: sales
+      summary: Sign new tickets with a new key
+      description: >-
+        For admins. Doors learn of the key when they next reach the site.
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [stolen]
+              additionalProperties: false
+              properties:
+                stolen: {type: boolean, description: 'Doors refuse all older keys: every ticket gets a new code, and printed ones stop working.'}
+            example: {stolen: false}
+      responses:
+        '201':
+          description: The new key.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/TicketKey'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '409':
+          description: '`limit_reached` after 255 keys.'
+          content:
+            application/json:
+              schema: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Error'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/shows/{show_id}/doors:
     get:
       tags: [doors]
@@ -107,6 +379,61 @@ components:
           schema: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Error'}
           example: {error: not_found, message: This show has no such door., field: door_id}
   schemas:
+    ChangedTicket:
+      type: object
+      required: [ticket_id, show_id, number, name, state, is_offered, request]
+      properties:
+        ticket_id: {type: string, format: uuid}
+        show_id: {type: string, format: uuid}
+        number: {type: integer}
+        name: {type: string, description: Of a companion; may be empty.}
+        state: {type: string, enum: [valid, returned]}
+        is_offered: {type: boolean, description: A link that hands the ticket over is open.}
+        request: {type: string, enum: ['', asked, declined], description: For the money back.}
+      example:
+        {ticket_id: 018f3c6e-7b1a-7c3d-9e2f-0a1b2c3d4e5f, show_id: 018f3c6e-7b1a-7c3d-9e2f-0a1b2c3d4e60, number: 17,
+         name: '', state: valid, is_offered: false, request: ''}
+    TicketOffer:
+      type: object
+      required: [secret, url]
+      properties:
+        secret: {type: string}
+        url: {type: string}
+      example: {secret: 6f1c0a9be2d34c7781f05a3d9c2b4e10, url: 'https://school.example.org/take-ticket/6f1c0a9be2d34c7781f05a3d9c2b4e10'}
+    TicketReturnTerms:
+      type: object
+      required: [is_possible]
+      properties:
+        is_possible: {type: boolean}
+        obstacle: {type: string, description: 'Why not, in English. The other members are then left out.'}
+        needs_answer: {type: boolean, description: The seller decides; else the ticket goes back at once.}
+        percent: {type: integer, description: "Of the price, by the seller's scale."}
+        currency: {type: string}
+        amount: {type: string, description: What goes back.}
+      example: {is_possible: true, needs_answer: false, percent: 50, currency: RUB, amount: '250.00'}
+    TicketRequests:
+      type: object
+      required: [requests]
+      properties:
+        requests:
+          type: array
+          items:
+            type: object
+            required: [ticket_id, number, order_id, asked_at, currency, amount]
+            properties:
+              ticket_id: {type: string, format: uuid}
+              number: {type: integer}
+              order_id: {type: string, format: uuid}
+              asked_at: {type: string, format: date-time}
+              currency: {type: string}
+              amount: {type: string}
+      example: {requests: []}
+    TicketKey:
+      type: object
+      required: [number]
+      properties:
+        number: {type: integer}
+      example: {number: 2}
     Door:
       type: object
       required: [door_id, show_id, title, shows_names, opens_at, closes_at, state, url]

@@ -1,10 +1,11 @@
 #include "target.hpp"
 
 #include "domain/sign_in/session.hpp"
+#include "domain/tickets/code.hpp"
 
 using namespace coursegate::web_gateway;
 
-// The Cookie header, the User-Agent that is kept, and where a sign-in leads to.
+// The Cookie header, the User-Agent that is kept, where a sign-in leads to, and a ticket's code in an address.
 void fuzz(std::string_view bytes)
 {
     const auto token = cookie_of(bytes, session_cookie);
@@ -16,4 +17,6 @@ void fuzz(std::string_view bytes)
     must(!next.empty() && next.front() == '/' && next.find('\\') == next.npos &&
              (next.size() < 2 || next[1] != '/'),
         "nobody is sent to another site");
+    if (coursegate::box_office::read_code(bytes))
+        must(bytes.size() == 127, "a ticket's code has one length");
 }

@@ -8,8 +8,7 @@
 // Anybody can read a QR picture, so the code has no name and no price.
 #pragma once
 
-#include "coursegate/base/secret.hpp"
-
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -29,15 +28,18 @@ struct code_facts
     bool operator==(const code_facts&) const = default;
 };
 
-// A private key is any 32 random bytes; its public key has 32 bytes, too. Both functions throw
-// std::runtime_error when OpenSSL fails. The same input gives the same code.
-std::string public_key_of(const base::secret& private_key);
-std::string signed_code(const code_facts& facts, const base::secret& private_key);
+inline constexpr std::size_t facts_size = 15;
+inline constexpr std::size_t signature_size = 64;
+
+// The facts, followed by zeros in the place of the signature (storage/tickets/signature.hpp).
+std::string unsigned_code(const code_facts& facts);
+std::string to_crockford(std::string_view bytes);
+// Facts and signature; empty unless `code` is a whole code whose bits after the last byte are zero.
+std::string bytes_of_code(std::string_view code);
 
 // What a code says, unverified. Takes small letters, and O, I and L for the digits that they resemble.
 // nullopt: `code` is not a code of this format.
 std::optional<code_facts> read_code(std::string_view code);
-bool is_signed_by(std::string_view code, std::string_view public_key);
 
 // "HTTPS://SCHOOL.EXAMPLE/T/<code>". QR pictures of capitals are smaller; a path in `site_url` keeps its case.
 std::string code_address(std::string site_url, std::string_view code);

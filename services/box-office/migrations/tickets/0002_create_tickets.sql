@@ -17,7 +17,9 @@ create table tickets (
     -- holder: gave it back, by the seller's scale; staff: had it refunded in full; billing: has refunded one piece;
     -- order: the whole order is refunded or disputed, and the ticket comes back if the order does
     returned_by text check (returned_by in ('holder', 'staff', 'billing', 'order')),
-    offer_hmac  bytea unique,               -- of the secret in the link that hands the ticket over
+    return_percent  smallint not null default 100 check (return_percent between 0 and 100), -- of the price
+    return_asked_by text,                   -- as in the audit log; null: billing has begun it
+    offer_hash  bytea unique,               -- SHA-256 of the secret in the link that hands the ticket over
     request     text not null default '' check (request in ('', 'asked', 'declined')), -- for the money back
     asked_at    timestamptz,
     unique (order_id, kind_id, nth)
@@ -25,12 +27,13 @@ create table tickets (
 create index tickets_by_holder on tickets (holder_id);
 create index tickets_by_buyer on tickets (buyer_id);
 create index tickets_asked_back on tickets (asked_at) where request = 'asked';
+create index tickets_given_back on tickets (order_id, kind_id) where returned_by <> 'order';
 create index tickets_by_show on tickets (show_id);
 
 -- Cancelled shows whose staff have said that all money goes back, also money that is still on its way.
 create table returned_shows (
     show_id  uuid primary key references shows,
-    asked_at timestamptz not null default now()
+    asked_by text not null -- as in the audit log
 );
 
 -- Ed25519. A ticket is signed by the key that was the newest when the ticket was made; doors get all public keys.

@@ -6,7 +6,7 @@ create view ticket_facts as
     select t.ticket_id, t.number, t.show_id, s.number as show_number, s.title as show_title, s.course_id, s.starts_at,
         s.ends_at, t.kind_id, k.number as kind_number, k.title as kind_title, t.order_id, t.nth, t.buyer_id, t.holder_id,
         t.holder_name, t.issue, t.state, t.created_at, c.scanned_at, s.state = 'cancelled' as is_cancelled,
-        t.offer_hmac is not null and m.may_hand_over as is_offered, t.request, m.may_hand_over,
+        t.offer_hash is not null and m.may_hand_over as is_offered, t.request, m.may_hand_over,
         u.is_unused and t.request = '' and (s.starts_at > now() or s.state = 'cancelled') as may_give_back
     from tickets t
     join shows s using (show_id)
@@ -17,7 +17,7 @@ create view ticket_facts as
 
 -- Runs as its owner, as a view does: a view here can't name those of other slices, which may be migrated later.
 create function admitted_by_course(course bigint, audience text) returns table (user_id uuid, why text)
-language sql stable security definer set search_path = tickets as $$
+language sql stable security definer set search_path = tickets, pg_temp as $$
     select user_id, 'staff' from accounts.v_roles where course_id = course and role = 'author'
     union select user_id, 'staff' from accounts.v_team_members where course_id = course
     union all select s.user_id, 'course' from learning.v_enrolments e join accounts.v_students s using (stepik_user_id)

@@ -2,6 +2,7 @@
 
 #include "domain/tickets/code.hpp"
 #include "storage/shows/shows.hpp"
+#include "storage/tickets/signature.hpp"
 #include "storage/tickets/tickets.hpp"
 
 #include "coursegate/base/encoding.hpp"

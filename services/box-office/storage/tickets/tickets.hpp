@@ -52,8 +52,13 @@ std::optional<ticket> find_ticket(db::transaction& tx, const base::uuid& ticket_
 // somebody else holds must not see its code.
 std::vector<ticket> tickets_of(db::transaction& tx, const base::uuid& user_id);
 
-// Locks a ticket of this holder against scans, refunds and other changes. Throws `refused` (not_found).
+// Both throw `refused` (not_found) for anybody but the holder. The lock keeps scans and other changes out.
+ticket held_ticket(db::transaction& tx, const base::uuid& ticket_id, const base::uuid& holder_id);
 ticket locked_ticket(db::transaction& tx, const base::uuid& ticket_id, const base::uuid& holder_id);
+
+// For storage/accounts.hpp. An open link of `from` ends; a ticket whose holder has left stays valid.
+void join_tickets(db::transaction& tx, const base::uuid& from, const base::uuid& to);
+void forget_tickets(db::transaction& tx, const base::uuid& user_id);
 
 // ---- The level ----
 

@@ -1,5 +1,6 @@
 #include "handlers/context.hpp"
 #include "handlers/door/door_routes.hpp"
+#include "handlers/tickets/room.hpp"
 
 #include <iterator>
 
@@ -13,6 +14,9 @@ std::vector<site::inner_route> routes(const context& d)
     };
     add(door_staff_routes(d));
     add(scanner_routes(d));
+    add(holder_deed_routes(d));
+    add(ticket_request_routes(d));
+    add(ticket_api_routes(d));
     return out;
 }
 

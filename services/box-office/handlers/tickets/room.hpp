@@ -1,0 +1,32 @@
+// The room `tickets` as the daemon sees it: its routes, and the work that keeps tickets level with billing.
+#pragma once
+
+#include "handlers/context.hpp"
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace coursegate::runtime {
+class slice_daemon;
+}
+
+namespace coursegate::box_office {
+
+std::vector<site::inner_route> holder_deed_routes(const context& d); // hand over, name, give back
+std::vector<site::inner_route> ticket_request_routes(const context& d);
+std::vector<site::inner_route> ticket_api_routes(const context& d);
+
+// Hears `entitlement_changed`, and sweeps every ten seconds. Any number of instances may run at once.
+//
+// A crash before an event's COMMIT: the event comes again, or the sweep is first. After COMMIT: the event finds
+// nothing to do. The sweep has a transaction for each order, so an order that fails does not hold up the others.
+void keep_tickets_level(runtime::slice_daemon& daemon);
+
+// The page on which a friend accepts a ticket.
+inline std::string offer_path(std::string_view secret)
+{
+    return "/take-ticket/" + std::string(secret);
+}
+
+} // namespace coursegate::box_office

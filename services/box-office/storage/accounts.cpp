@@ -1,0 +1,17 @@
+#include "storage/accounts.hpp"
+
+#include "storage/tickets/tickets.hpp"
+
+namespace coursegate::box_office {
+
+void join_accounts(db::transaction& tx, const base::uuid& from, const base::uuid& to)
+{
+    join_tickets(tx, from, to);
+}
+
+void forget_account(db::transaction& tx, const base::uuid& user_id)
+{
+    forget_tickets(tx, user_id);
+}
+
+} // namespace coursegate::box_office

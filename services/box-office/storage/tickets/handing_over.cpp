@@ -1,0 +1,107 @@
+#include "storage/tickets/handing_over.hpp"
+
+#include "storage/tickets/ticket_rows.hpp"
+
+#include "coursegate/base/encoding.hpp"
+#include "coursegate/outbox/outbox.hpp"
+#include "coursegate/site/input.hpp"
+#include "coursegate/site/limit_reached.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+namespace coursegate::box_office {
+namespace {
+
+using texts::say;
+
+constexpr int most_hand_overs = 20; // each one sends two notices, and the code has one byte for the issue
+
+constexpr db::statement update_offer{
+    "tickets.set_offer", "update tickets.tickets set offer_hash = $2 where ticket_id = $1"};
+
+constexpr db::statement lock_offered_ticket{
+    "tickets.lock_offer", "select from tickets.tickets where offer_hash = $1 for update"};
+
+constexpr db::statement select_offered_ticket{"tickets.find_offer", R"(
+    select f.* from tickets.tickets t join tickets.ticket_facts f using (ticket_id)
+    where t.offer_hash = $1 and f.may_hand_over)"};
+
+constexpr db::statement update_holder{"tickets.hand_over", R"(
+    update tickets.tickets set holder_id = $2, holder_name = '', issue = issue + 1, offer_hash = null,
+      request = case when request = 'declined' then request else '' end
+    where ticket_id = $1)"};
+
+constexpr db::statement update_holder_name{
+    "tickets.name_ticket", "update tickets.tickets set holder_name = $2 where ticket_id = $1"};
+
+void must_be_handable(const ticket& t)
+{
+    if (const auto obstacle = obstacle_to_handing(t); !obstacle.empty())
+        throw ticket_conflict(obstacle);
+}
+
+} // namespace
+
+std::string_view obstacle_to_handing(const ticket& t)
+{
+    if (t.may_hand_over)
+        return {};
+    if (t.state != "valid")
+        return say("This ticket has been given back.");
+    if (t.scanned_at)
+        return say("This ticket has been used at the door.");
+    if (t.is_cancelled)
+        return say("The event is cancelled.");
+    return t.ends_at <= base::now() ? say("The event is over.")
+                                    : say("This ticket comes with a season pass.");
+}
+
+std::string offer_ticket(db::transaction& tx, const ticket& t)
+{
+    must_be_handable(t);
+    if (t.issue > most_hand_overs)
+        throw site::limit_reached("", {std::string(say("A ticket can be handed over {most} times.")),
+                                          {{"most", std::to_string(most_hand_overs)}}});
+    auto secret = base::to_hex(base::random_bytes(16));
+    tx.exec(update_offer, t.ticket_id, db::bytes(base::sha256(secret)));
+    return secret;
+}
+
+void withdraw_offer(db::transaction& tx, const ticket& t)
+{
+    tx.exec(update_offer, t.ticket_id, nullptr);
+}
+
+std::optional<ticket> find_offer(db::transaction& tx, std::string_view secret)
+{
+    return db::read_first<ticket>(tx.exec(select_offered_ticket, db::bytes(base::sha256(secret))));
+}
+
+std::optional<ticket> accept_ticket(
+    db::transaction& tx, const site::actor& by, std::string_view secret, const base::uuid& user_id)
+{
+    tx.exec(lock_offered_ticket, db::bytes(base::sha256(secret)));
+    const auto t = find_offer(tx, secret);
+    if (!t)
+        return std::nullopt;
+    if (t->holder_id == user_id)
+        throw ticket_conflict(
+            say("This ticket is yours already. Send the link to the person who is to get it."));
+    tx.exec(update_holder, t->ticket_id, user_id);
+    const auto fact = "ticket/" + base::to_string(t->ticket_id) + "/issue/" + std::to_string(t->issue + 1);
+    outbox::add(tx, "box-office",
+        ticket_notice(*t, user_id, fact, say("Your ticket: “{title}”"),
+            say("You have accepted a ticket. “{title}” begins {when}.")));
+    outbox::add(tx, "box-office",
+        ticket_notice(*t, t->holder_id.value(), fact, say("Your ticket has been handed over"),
+            say("Ticket {number} for “{title}” was accepted by your link. Your code for it no longer works.")));
+    audit_ticket(tx, by, "ticket.hand_over", *t);
+    return find_ticket(tx, t->ticket_id);
+}
+
+void name_ticket(db::transaction& tx, const ticket& t, std::string_view name)
+{
+    must_be_handable(t);
+    tx.exec(update_holder_name, t.ticket_id, site::checked_line(name, "name", 100));
+}
+
+} // namespace coursegate::box_office

@@ -1,0 +1,108 @@
+// The signing keys and codes of tickets.hpp. Anybody with a private key can make tickets, so the keys are sealed.
+#include "storage/tickets/signature.hpp"
+#include "storage/tickets/ticket_rows.hpp"
+
+#include "coursegate/base/encoding.hpp"
+#include "coursegate/site/audit.hpp"
+#include "coursegate/site/limit_reached.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <stdexcept>
+
+namespace coursegate::box_office {
+namespace {
+
+constexpr int last_key_number = 255;
+
+constexpr db::statement select_last_key{
+    "tickets.last_key", "select coalesce(max(number), 0) as number from tickets.keys"};
+
+// A door without a network may not know a new key, so a ticket keeps the key of its day.
+constexpr db::statement select_key_of_day{"tickets.key_of_day", R"(
+    select number, private_box from tickets.keys where stolen_at is null
+    order by case when created_at <= $1 then number end desc nulls last, number limit 1)"};
+
+constexpr db::statement select_accepted_keys{"tickets.public_keys",
+    "select number, public_key from tickets.keys where stolen_at is null order by number"};
+
+// Of two transactions that make the same number, the second one takes the key of the first.
+constexpr db::statement insert_signing_key{"tickets.add_key",
+    "insert into tickets.keys (number, public_key, private_box) values ($1, $2, $3) on conflict do nothing"};
+
+constexpr db::statement update_stolen_keys{"tickets.mark_keys_stolen",
+    "update tickets.keys set stolen_at = now() where number < $1 and stolen_at is null"};
+
+constexpr db::statement select_ticket_by_number{
+    "tickets.ticket_by_number", "select * from tickets.ticket_facts where number = $1::bigint"};
+
+void make_signing_key(db::transaction& tx, const base::keyring& boxes, int number)
+{
+    const base::secret key(base::random_bytes(32));
+    tx.exec(insert_signing_key, number, db::bytes(public_key_of(key)),
+        db::bytes(boxes.seal({"tickets.keys", "private_box", std::to_string(number)}, key)));
+}
+
+} // namespace
+
+void ensure_signing_key(db::transaction& tx, const base::keyring& boxes)
+{
+    if (db::get<int>(tx.exec(select_last_key)[0], "number") == 0)
+        make_signing_key(tx, boxes, 1);
+}
+
+int add_signing_key(
+    db::transaction& tx, const base::keyring& boxes, const site::actor& by, bool are_others_stolen)
+{
+    const int number = db::get<int>(tx.exec(select_last_key)[0], "number") + 1;
+    if (number > last_key_number)
+        throw site::limit_reached("", {"A code has room for 255 signing keys, and all have been made.", {}});
+    make_signing_key(tx, boxes, number);
+    if (are_others_stolen)
+        tx.exec(update_stolen_keys, number);
+    site::write_audit(tx, "box-office", by, "ticket.new_key", "ticket-key/" + std::to_string(number), nullptr,
+        {{"stolen", are_others_stolen}});
+    return number;
+}
+
+std::vector<public_key> public_keys(db::transaction& tx)
+{
+    std::vector<public_key> out;
+    for (const auto& row : tx.exec(select_accepted_keys))
+        out.push_back({db::get<int>(row, "number"), db::get_bytes(row, "public_key")});
+    return out;
+}
+
+std::string code_of(db::transaction& tx, const base::keyring& boxes, const ticket& t)
+{
+    const auto rows = tx.exec(select_key_of_day, t.created_at);
+    if (rows.empty())
+        throw std::runtime_error("there is no signing key for tickets");
+    const int number = db::get<int>(rows[0], "number");
+    const auto key = boxes.open(
+        {"tickets.keys", "private_box", std::to_string(number)}, db::get_bytes(rows[0], "private_box"));
+    if (!key.has_value())
+        throw std::runtime_error("SECRET_KEY does not open the signing key " + std::to_string(number));
+    return signed_code({static_cast<std::uint8_t>(number), static_cast<std::uint32_t>(t.show_number),
+                           static_cast<std::uint32_t>(t.number), static_cast<std::uint8_t>(t.kind_number),
+                           static_cast<std::uint8_t>(t.issue)},
+        *key);
+}
+
+std::optional<coded_ticket> find_ticket_by_code(db::transaction& tx, std::string_view code)
+{
+    const auto facts = read_code(code);
+    if (!facts || std::ranges::none_of(public_keys(tx), [&](const public_key& k) {
+            return k.number == facts->key && is_signed_by(code, k.key);
+        }))
+        return std::nullopt;
+    auto found = db::read_first<ticket>(tx.exec(select_ticket_by_number, facts->ticket));
+    // After a backup is restored, a number may have been given out again.
+    if (!found || static_cast<std::uint32_t>(found->show_number) != facts->show)
+        return std::nullopt;
+    const bool is_current = found->issue == facts->issue;
+    return coded_ticket{std::move(*found), is_current};
+}
+
+} // namespace coursegate::box_office

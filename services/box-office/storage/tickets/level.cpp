@@ -1,0 +1,92 @@
+// The level of tickets.hpp. The rules stand in the SQL functions uneven_orders() and level_order().
+#include "storage/tickets/giving_back.hpp"
+#include "storage/tickets/ticket_rows.hpp"
+
+#include "coursegate/outbox/outbox.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <map>
+#include <tuple>
+#include <utility>
+
+namespace coursegate::box_office {
+namespace {
+
+using texts::say;
+
+constexpr db::statement select_uneven_of_buyer{"tickets.uneven_of_buyer", R"(
+    select distinct order_id from tickets.uneven_orders(array(
+      select order_id from billing.v_bought_goods where user_id = $1
+      union select order_id from tickets.tickets where buyer_id = $1 and state = 'valid')) order by 1)"};
+
+// Older shows are left to the event, which the outbox does not lose.
+constexpr db::statement select_uneven_of_all{"tickets.uneven_of_all", R"(
+    with live as (select show_id from tickets.shows where ends_at > now() - interval '1 day')
+    select distinct order_id from tickets.uneven_orders(array(
+      select b.order_id from live join tickets.kinds k using (show_id) join billing.v_bought_goods b on b.item_id = k.kind_id
+      union select order_id from live join tickets.tickets using (show_id) where state = 'valid')))"};
+
+// The last change of each ticket: money for a show that is refunded makes a ticket, and returns it at once.
+constexpr db::statement call_level_order{"tickets.level_order", R"(
+    select distinct on (changed) changed, what from tickets.level_order($1) with ordinality
+    order by changed, ordinality desc)"};
+
+constexpr db::statement select_is_given{
+    "tickets.is_order_given", "select from billing.v_goods_sales where order_id = $1 and is_given"};
+
+void tell_of_new_tickets(db::transaction& tx, const ticket& t, const base::uuid& holder_id, std::string fact)
+{
+    auto n = ticket_notice(t, holder_id, std::move(fact), say("Your ticket: “{title}”"),
+        t.is_cancelled
+            ? say("The event “{title}” is cancelled. You can ask for the money back on your ticket.")
+            : say("“{title}” begins {when}. Your tickets are ready."));
+    if (tx.exec(select_is_given, t.order_id).empty())
+        n.urgent = true; // the buyer is waiting for the ticket
+    else
+        n.sender_course_id = t.course_id;
+    outbox::add(tx, "box-office", n);
+}
+
+} // namespace
+
+void level_order(db::transaction& tx, const base::keyring& boxes, const base::uuid& order_id)
+{
+    // One notice for each person, show and kind of change.
+    std::map<std::tuple<base::uuid, base::uuid, std::string>, std::vector<ticket>> changes;
+    bool is_refund_due = false;
+    for (const auto& row : tx.exec(call_level_order, order_id)) {
+        auto t = find_ticket(tx, db::get<base::uuid>(row, "changed")).value();
+        const auto what = db::get<std::string>(row, "what");
+        if (what == "returned" && t.is_cancelled)
+        { // people know of the cancellation, and billing tells of the money
+            if (!std::exchange(is_refund_due, true))
+                wake_billing(tx, t.course_id);
+        }
+        else if (t.holder_id)
+            changes[{*t.holder_id, t.show_id, what}].push_back(std::move(t));
+    }
+    for (const auto& [key, changed] : changes) {
+        const auto& [holder_id, show_id, what] = key;
+        if (what == "returned") {
+            tell_of_returned(tx, changed);
+            continue;
+        }
+        ensure_signing_key(tx, boxes);
+        const auto occasion = what == "made" ? show_id : base::new_uuid();
+        tell_of_new_tickets(tx, changed.front(), holder_id,
+            "tickets/" + base::to_string(order_id) + "/" + what + "/" + base::to_string(occasion));
+    }
+}
+
+void level_tickets(db::transaction& tx, const base::keyring& boxes, const base::uuid& buyer_id)
+{
+    for (const auto& order_id : db::column<base::uuid>(tx.exec(select_uneven_of_buyer, buyer_id), "order_id"))
+        level_order(tx, boxes, order_id);
+}
+
+std::vector<base::uuid> uneven_orders(db::transaction& tx)
+{
+    return db::column<base::uuid>(tx.exec(select_uneven_of_all), "order_id");
+}
+
+} // namespace coursegate::box_office
