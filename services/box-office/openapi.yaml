@@ -1,5 +1,6 @@
 # The JSON API of box-office, behind web-gateway; proto-schemas/http/merge puts it beside that of the others.
 tags:
+  - {name: shows, description: Shows and the kinds of their tickets. People read “events”.}
   - {name: ticket-deeds, description: "Handing tickets over, giving them back, and the keys that sign them."}
   - {name: doors, description: Links that scan tickets.}
 
@@ -370,8 +371,227 @@ paths:
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
 
+  /v1/shows:
+    get:
+      tags: [shows]
+      operationId: listShows
+      x-scope: sales
+      summary: The shows of one's courses
+      parameters:
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 100, default: 50}}
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/Cursor'
+      responses:
+        '200':
+          description: Those to come, the next one first; then past and cancelled ones.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [shows, next_cursor]
+                properties:
+                  shows: {type: array, items: {$ref: '#/components/schemas/Show'}}
+                  next_cursor: {type: string, nullable: true}
+              example: {shows: [], next_cursor: null}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/shows/{show_id}:
+    parameters:
+      - {name: show_id, in: path, required: true, schema: {type: string, format: uuid}, example: 01900000-0000-7000-8000-000000000035}
+    get:
+      tags: [shows]
+      operationId: getShow
+      x-scope: sales
+      summary: A show with its kinds and totals
+      responses:
+        '200':
+          description: The show.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Show'}
+              example: {show_id: 01900000-0000-7000-8000-000000000035, number: 1, course_id: 247644, title: Open evening, about: '', starts_at: '2030-01-15T16:00:00.000000Z', ends_at: '2030-01-15T18:00:00.000000Z', time_zone: Europe/Moscow, is_online: false, place: Main Street 1, join_url: '', places: 100, audience: tickets, state: announced, sequence: 0, version: 1, changed_at: '2029-12-01T10:00:00.000000Z', path: /events/01900000-0000-7000-8000-000000000035, poster_path: null, kinds: [{kind_id: 01900000-0000-7000-8000-000000000036, number: 1, title: Stalls, currency: RUB, amount: '500.00', places: null, is_on: true}], sold: 2, held: 0, waiting: 0, income: [{currency: RUB, amount: '1000.00'}], missing: [door]}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+    put:
+      tags: [shows]
+      operationId: saveShow
+      x-scope: sales
+      summary: Make or change a show
+      description: >-
+        The caller chooses the id. A change of time, place or link of an announced show tells holders, buyers and the
+        waiting once, and raises `sequence`. A kind that is left out is no longer sold, and its tickets stay valid.
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [course_id, title, starts_at, ends_at, time_zone, kinds]
+              properties:
+                course_id: {type: integer, format: int64, minimum: 1}
+                title: {type: string, minLength: 1, maxLength: 100}
+                about: {type: string, maxLength: 4000, description: Markdown.}
+                starts_at: {type: string, format: date-time, description: Seconds are dropped.}
+                ends_at: {type: string, format: date-time, description: At most 14 days later.}
+                time_zone: {type: string, description: The IANA name of the show's zone.}
+                is_online: {type: boolean, default: false}
+                place: {type: string, maxLength: 200, description: Needed unless the show is online.}
+                join_url: {type: string, maxLength: 500, description: Only the admitted see it.}
+                places: {type: integer, nullable: true, minimum: 1, maximum: 1000000, description: Of all kinds together; not fewer than are sold or held.}
+                audience: {type: string, enum: [tickets, course], default: tickets, description: A show for the course's students has no kinds.}
+                state: {type: string, enum: [draft, announced], default: draft}
+                version: {type: integer, minimum: 0, description: 'That the caller has read; 0 for a new show. Left out: any.'}
+                poster: {type: string, nullable: true, description: 'A JPEG or PNG in Base64. Null removes the poster; left out, it stays.'}
+                kinds:
+                  type: array
+                  maxItems: 8
+                  description: All in one currency; at most one is free.
+                  items:
+                    type: object
+                    additionalProperties: false
+                    required: [title, currency, amount]
+                    properties:
+                      kind_id: {type: string, format: uuid, description: 'Left out: the kind with this title, or a new one.'}
+                      title: {type: string, minLength: 1, maxLength: 40}
+                      currency: {type: string, enum: [RUB, UAH, USD, EUR, USDT, TON, XTR]}
+                      amount: {type: string}
+                      places: {type: integer, nullable: true, minimum: 1, maximum: 1000000}
+            example: {course_id: 247644, title: Open evening, starts_at: '2030-01-15T16:00:00Z', ends_at: '2030-01-15T18:00:00Z', time_zone: Europe/Moscow, place: Main Street 1, places: 100, state: announced, kinds: [{title: Stalls, currency: RUB, amount: '500'}]}
+      responses:
+        '200':
+          description: The show as it is stored.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Show'}
+              example: {show_id: 01900000-0000-7000-8000-000000000035, number: 1, course_id: 247644, title: Open evening, about: '', starts_at: '2030-01-15T16:00:00.000000Z', ends_at: '2030-01-15T18:00:00.000000Z', time_zone: Europe/Moscow, is_online: false, place: Main Street 1, join_url: '', places: 100, audience: tickets, state: announced, sequence: 0, version: 1, changed_at: '2029-12-01T10:00:00.000000Z', path: /events/01900000-0000-7000-8000-000000000035, poster_path: null, kinds: [{kind_id: 01900000-0000-7000-8000-000000000036, number: 1, title: Stalls, currency: RUB, amount: '500.00', places: null, is_on: true}], sold: 2, held: 0, waiting: 0, income: [{currency: RUB, amount: '1000.00'}], missing: [door]}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/ShowConflict'}
+        '412': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Outdated'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+    delete:
+      tags: [shows]
+      operationId: deleteShow
+      x-scope: sales
+      summary: Delete a draft
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      responses:
+        '204': {description: The draft is deleted.}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/ShowConflict'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/shows/{show_id}/cancellation:
+    parameters:
+      - {name: show_id, in: path, required: true, schema: {type: string, format: uuid}, example: 01900000-0000-7000-8000-000000000035}
+    get:
+      tags: [shows]
+      operationId: getShowCancellation
+      x-scope: sales
+      summary: What a cancellation would do, or how far its refunds are
+      responses:
+        '200':
+          description: The counts.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ShowCancellation'}
+              example: {is_cancelled: true, people_to_tell: 1, tickets: 2, money: [{currency: RUB, amount: '1000.00'}], is_refund_ordered: true, orders: {returned: 0, under_way: 0, not_begun: 1, stuck_orders: []}}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+    post:
+      tags: [shows]
+      operationId: cancelShow
+      x-scope: sales
+      summary: Cancel a show, and refund its tickets
+      description: Everybody is told once. A later call can still order the refunds.
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [refund]
+              properties:
+                refund: {type: boolean, description: A member of a team needs the right `refunds` for true.}
+            example: {refund: true}
+      responses:
+        '200':
+          description: The show is cancelled.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ShowCancellation'}
+              example: {is_cancelled: true, people_to_tell: 1, tickets: 2, money: [{currency: RUB, amount: '1000.00'}], is_refund_ordered: true, orders: {returned: 0, under_way: 0, not_begun: 1, stuck_orders: []}}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/ShowConflict'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/me/shows:
+    get:
+      tags: [shows]
+      operationId: listOwnShows
+      x-scope: me
+      summary: The shows to come that I may see
+      description: A kind's `kind_id` is the product to order.
+      responses:
+        '200':
+          description: At most 100, the next one first.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [shows]
+                properties:
+                  shows: {type: array, items: {$ref: '#/components/schemas/OfferedShow'}}
+              example: {shows: []}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
 components:
   responses:
+    ShowConflict:
+      description: The show's state does not allow this, or a limit is reached.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [error, message]
+            properties:
+              error: {type: string, enum: [show_cancelled, show_announced, show_not_announced, limit_reached, idempotency_key_reused]}
+              message: {type: string}
+              field: {type: string}
+          example: {error: show_announced, message: An announced event can only be cancelled.}
     NoShowOrDoor:
       description: '`not_found`: there is no such show or door, or the caller may not see its course.'
       content:
@@ -379,6 +599,95 @@ components:
           schema: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Error'}
           example: {error: not_found, message: This show has no such door., field: door_id}
   schemas:
+    ShowFacts:
+      type: object
+      required: [show_id, number, course_id, title, about, starts_at, ends_at, time_zone, is_online, place, join_url, places, audience, state, sequence, version, changed_at, path, poster_path]
+      properties:
+        show_id: {type: string, format: uuid}
+        number: {type: integer}
+        course_id: {type: integer, format: int64}
+        title: {type: string}
+        about: {type: string}
+        starts_at: {type: string, format: date-time}
+        ends_at: {type: string, format: date-time}
+        time_zone: {type: string}
+        is_online: {type: boolean}
+        place: {type: string}
+        join_url: {type: string, description: Empty for who is not admitted.}
+        places: {type: integer, nullable: true}
+        audience: {type: string, enum: [tickets, course]}
+        state: {type: string, enum: [draft, announced, cancelled]}
+        sequence: {type: integer, description: Grows with each change that people are told of.}
+        version: {type: integer, description: Grows with each change.}
+        changed_at: {type: string, format: date-time}
+        path: {type: string}
+        poster_path: {type: string, nullable: true}
+    ShowSums:
+      type: array
+      items: {type: object, required: [currency, amount], properties: {currency: {type: string}, amount: {type: string}}}
+    Show:
+      allOf:
+        - $ref: '#/components/schemas/ShowFacts'
+        - type: object
+          required: [kinds, sold, held, waiting, income, missing]
+          properties:
+            kinds:
+              type: array
+              items:
+                type: object
+                required: [kind_id, number, title, currency, amount, places, is_on]
+                properties:
+                  kind_id: {type: string, format: uuid}
+                  number: {type: integer}
+                  title: {type: string}
+                  currency: {type: string}
+                  amount: {type: string}
+                  places: {type: integer, nullable: true}
+                  is_on: {type: boolean, description: 'False: no longer sold.'}
+            sold: {type: integer}
+            held: {type: integer, description: Places of unpaid orders.}
+            waiting: {type: integer, description: People in line.}
+            income: {$ref: '#/components/schemas/ShowSums'}
+            missing: {type: array, items: {type: string, enum: [announcement, seller, terms, way_to_pay, link, door, poster]}}
+    OfferedShow:
+      allOf:
+        - $ref: '#/components/schemas/ShowFacts'
+        - type: object
+          required: [kinds, tickets]
+          properties:
+            tickets: {type: integer, description: Valid ones that I hold.}
+            kinds:
+              type: array
+              items:
+                type: object
+                required: [kind_id, title, currency, amount, places_left, can_be_ordered, open_order_id, place_in_line]
+                properties:
+                  kind_id: {type: string, format: uuid}
+                  title: {type: string}
+                  currency: {type: string}
+                  amount: {type: string}
+                  places_left: {type: integer, nullable: true}
+                  can_be_ordered: {type: boolean}
+                  open_order_id: {type: string, format: uuid, nullable: true}
+                  place_in_line: {type: integer, nullable: true}
+    ShowCancellation:
+      type: object
+      required: [is_cancelled, people_to_tell, tickets, money, is_refund_ordered, orders]
+      properties:
+        is_cancelled: {type: boolean}
+        people_to_tell: {type: integer}
+        tickets: {type: integer, description: That are still valid.}
+        money: {$ref: '#/components/schemas/ShowSums'}
+        is_refund_ordered: {type: boolean}
+        orders:
+          type: object
+          description: Those that have cost money.
+          required: [returned, under_way, not_begun, stuck_orders]
+          properties:
+            returned: {type: integer}
+            under_way: {type: integer}
+            not_begun: {type: integer}
+            stuck_orders: {type: array, items: {type: string, format: uuid}, description: The seller has to act.}
     ChangedTicket:
       type: object
       required: [ticket_id, show_id, number, name, state, is_offered, request]

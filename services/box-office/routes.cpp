@@ -1,5 +1,6 @@
 #include "handlers/context.hpp"
 #include "handlers/door/door_routes.hpp"
+#include "handlers/shows/routes.hpp"
 #include "handlers/tickets/room.hpp"
 
 #include <iterator>
@@ -17,6 +18,10 @@ std::vector<site::inner_route> routes(const context& d)
     add(holder_deed_routes(d));
     add(ticket_request_routes(d));
     add(ticket_api_routes(d));
+    add(public_show_routes(d));
+    add(staff_show_routes(d));
+    add(show_form_routes(d));
+    add(show_api_routes(d));
     return out;
 }
 

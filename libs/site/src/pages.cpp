@@ -288,6 +288,7 @@ http::response pages::put_into_frame(
     frame["title"] = inside.title;
     frame["content"] = inside.body;
     frame["part_summary"] = inside.summary;
+    frame["part_picture"] = inside.picture;
     frame["is_unlisted"] = inside.is_unlisted;
     if (inside.is_wide)
         frame["wide"] = true;

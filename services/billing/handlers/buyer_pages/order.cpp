@@ -35,6 +35,26 @@ base::uuid order_named_by(const visitor& who, const std::string& once, const std
     return out;
 }
 
+// The page of a listing knows the price and not the providers, so its key names the provider "any". Without a way to
+// pay the provider is empty, and the order's page says so.
+async::task<offered_way> way_meant_by(
+    const context& d, const visitor& who, base::uuid product_id, std::string key)
+{
+    auto out = offered_way::from(key);
+    if (out.provider != "any")
+        co_return out;
+    out.provider.clear();
+    auto likeliest = [&](db::transaction& tx) {
+        const auto p = find_product(tx, product_id);
+        const auto ways = p ? offered_ways(tx, p->seller_id, {out.price}, who, p->places_left.has_value())
+                            : std::vector<offered_way>();
+        return ways.empty() ? out : ways.front();
+    };
+    if (out.price.parts > 0)
+        out = co_await d.db.read_once(likeliest);
+    co_return out;
+}
+
 async::task<void> ask_for_money(const context& d, base::uuid order_id, std::string way)
 {
     auto want = [&](db::transaction& tx) { return want_payment(tx, order_id, way); };
@@ -117,7 +137,7 @@ async::task<http::response> order_form(const context& d, http::request& request,
     if (is_lent)
         co_return lead_to_own_way(path_with(product_id, typed));
 
-    const auto chosen = offered_way::from(*way);
+    const auto chosen = co_await way_meant_by(d, who, product_id, *way);
     order_wish wish;
     wish.order_id = order_named_by(who, once, *way + "\n" + typed.code);
     wish.product_id = product_id;

@@ -8,4 +8,5 @@ create view v_faults as
     select * from tickets_faults;
 
 create view v_today as
-    select * from tickets_today;
+    select * from tickets_today
+    union all select * from shows_today;

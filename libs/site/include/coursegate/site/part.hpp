@@ -22,9 +22,10 @@ struct page_part
     std::vector<std::string> scripts{};
     std::string summary{};    // plain text for the preview of a link (Open Graph); empty: no preview
     bool is_unlisted = false; // not for search engines
+    std::string picture{};    // the absolute URL of the preview's picture; empty: none
 };
 
-// {"title": …, "body": …, "wide": true, "scripts": […], "summary": …, "unlisted": true}, as part_type.
+// {"title": …, "body": …, "wide": true, "scripts": […], "summary": …, "unlisted": true, "picture": …}, as part_type.
 http::response answer_of(const page_part& p, int status = 200);
 
 // Returns nullopt if `json` is not a part.

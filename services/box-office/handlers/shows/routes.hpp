@@ -1,0 +1,15 @@
+// The pages and the API of shows.
+#pragma once
+
+#include "handlers/context.hpp"
+
+#include <vector>
+
+namespace coursegate::box_office {
+
+std::vector<site::inner_route> public_show_routes(const context& d); // /events
+std::vector<site::inner_route> staff_show_routes(const context& d); // /admin/events: the list, and cancelling
+std::vector<site::inner_route> show_form_routes(const context& d);
+std::vector<site::inner_route> show_api_routes(const context& d);
+
+} // namespace coursegate::box_office

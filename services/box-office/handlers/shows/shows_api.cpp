@@ -1,0 +1,213 @@
+// /v1/shows for the staff, and /v1/me/shows.
+#include "handlers/shows/routes.hpp"
+#include "handlers/shows/typed_show.hpp"
+#include "storage/shows/programme.hpp"
+#include "storage/shows/show_news.hpp"
+#include "storage/shows/show_status.hpp"
+#include "storage/tickets/tickets.hpp"
+
+#include "coursegate/base/encoding.hpp"
+#include "coursegate/site/idempotency.hpp"
+#include "coursegate/site/input.hpp"
+#include "coursegate/site/json_of.hpp"
+#include "coursegate/site/reading.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <utility>
+
+namespace coursegate::box_office {
+namespace {
+
+constexpr int most_places = 1'000'000;
+
+// `kinds` are structs with `currency` and `amount`. The API writes an amount as a decimal.
+template <class Kind>
+nlohmann::json show_json(const show& s, const std::vector<Kind>& kinds)
+{
+    auto out = site::json_of(s);
+    out.erase("poster_id");
+    out["path"] = s.path();
+    out["poster_path"] = s.poster_id ? nlohmann::json(s.poster_path()) : nlohmann::json();
+    out["kinds"] = site::json_of(kinds);
+    for (std::size_t i = 0; i < kinds.size(); ++i)
+        out["kinds"][i]["amount"] =
+            base::decimal_of({kinds[i].amount, base::parse_currency(kinds[i].currency).value()});
+    return out;
+}
+
+nlohmann::json staff_show_json(db::transaction& tx, const show& s)
+{
+    auto out = show_json(s, kinds_of(tx, s.show_id));
+    out.update(site::json_of(status_of(tx, s)));
+    return out;
+}
+
+nlohmann::json cancellation_json(db::transaction& tx, const show& s)
+{
+    const auto count = count_returns(tx, s.show_id);
+    std::vector<base::money> sums;
+    for (const auto& total : count.money)
+        sums.push_back({total.amount, base::parse_currency(total.currency).value()});
+    return {{"is_cancelled", s.is_cancelled()}, {"people_to_tell", count_people_to_tell(tx, s.show_id)},
+        {"tickets", count.tickets}, {"money", site::json_of(sums)}, {"is_refund_ordered", count.is_ordered},
+        {"orders", site::json_of(refund_progress_of(tx, s.show_id))}};
+}
+
+kind kind_in(site::body_reader& body)
+{
+    kind out;
+    out.kind_id = body.optional_text("kind_id", site::checked_uuid).value_or(base::uuid());
+    out.title = body.text("title");
+    out.currency = body.text("currency");
+    const auto currency = base::parse_currency(out.currency);
+    if (!currency)
+        throw site::invalid(
+            body.path("currency"), "The currency is one of RUB, UAH, USD, EUR, USDT, TON, XTR.");
+    const auto price = base::parse_money(body.text("amount"), *currency);
+    if (!price)
+        throw site::invalid(body.path("amount"), "An amount is written 1500 or 1500.50.");
+    out.amount = price->parts;
+    out.places = body.optional_integer("places", 1, most_places);
+    body.finish();
+    return out;
+}
+
+// `poster` is still the file as it was sent.
+show_wish wish_in(const http::request& request)
+{
+    site::body_reader body(request);
+    show_wish out;
+    auto& s = out.what;
+    s.show_id = site::path_uuid(request, "show_id");
+    s.course_id = body.integer("course_id");
+    s.title = body.text("title");
+    s.about = body.optional_text("about").value_or("");
+    s.starts_at = site::checked_time(body.text("starts_at"), "starts_at");
+    s.ends_at = site::checked_time(body.text("ends_at"), "ends_at");
+    s.time_zone = body.text("time_zone");
+    s.is_online = body.optional_flag("is_online").value_or(false);
+    s.place = body.optional_text("place").value_or("");
+    s.join_url = body.optional_text("join_url").value_or("");
+    s.places = body.optional_integer("places", 1, most_places);
+    s.audience = body.optional_text("audience").value_or("tickets");
+    s.state = body.optional_text("state").value_or("draft");
+    out.version = body.optional_integer("version", 0, 1'000'000'000);
+    for (auto& one : body.objects("kinds", most_kinds))
+        out.kinds.push_back(kind_in(one));
+    if (const auto poster = body.nullable_text("poster")) {
+        const auto file = base::from_base64(poster->value_or(""));
+        if (!file.has_value())
+            throw site::invalid("poster", "A poster is a JPEG or a PNG in Base64.");
+        out.poster = *file;
+    }
+    body.finish();
+    return out;
+}
+
+async::task<http::response> list_shows_route(const context& d, http::request& request, const visitor& who)
+{
+    site::query_reader query(request);
+    const auto limit = query.limit(50, 100);
+    const auto skipped = query.skipped();
+    query.finish();
+    auto read = [&](db::transaction& tx) {
+        nlohmann::json out{{"shows", nlohmann::json::array()}, {"next_cursor", nullptr}};
+        for (const auto& s : shows_of_courses(tx, site::rights_of(who).seen_courses(), limit + 1, skipped))
+            if (std::ssize(out["shows"]) < limit)
+                out["shows"].push_back(staff_show_json(tx, s));
+            else
+                out["next_cursor"] = std::to_string(skipped + limit);
+        return out;
+    };
+    co_return http::response::json(200, co_await d.db.snapshot(read));
+}
+
+async::task<http::response> get_show_route(const context& d, http::request& request, const visitor& who)
+{
+    const auto id = site::path_uuid(request, "show_id");
+    site::query_reader(request).finish();
+    auto read = [&](db::transaction& tx) { return staff_show_json(tx, show_to_see(tx, who, id)); };
+    co_return http::response::json(200, co_await d.db.snapshot(read));
+}
+
+async::task<http::response> put_show_route(const context& d, http::request& request, const visitor& who)
+{
+    auto wish = wish_in(request);
+    site::must_change(site::rights_of(who), wish.what.course_id, "course_id");
+    if (wish.poster && !wish.poster->empty())
+        wish.poster = co_await poster_of(*wish.poster);
+    const auto by = who.acting(request);
+    auto save = [&](db::transaction& tx) {
+        return site::json_response(200, staff_show_json(tx, save_show(tx, who, by, wish)));
+    };
+    co_return co_await site::write(d.db, d.keys, request, by, save);
+}
+
+async::task<http::response> delete_show_route(const context& d, http::request& request, const visitor& who)
+{
+    const auto id = site::path_uuid(request, "show_id");
+    const auto by = who.acting(request);
+    auto remove = [&](db::transaction& tx) {
+        delete_draft(tx, who, by, id);
+        return site::kept_response{204, {}};
+    };
+    co_return co_await site::write(d.db, d.keys, request, by, remove);
+}
+
+async::task<http::response> get_cancellation_route(
+    const context& d, http::request& request, const visitor& who)
+{
+    const auto id = site::path_uuid(request, "show_id");
+    site::query_reader(request).finish();
+    auto read = [&](db::transaction& tx) { return cancellation_json(tx, show_to_see(tx, who, id)); };
+    co_return http::response::json(200, co_await d.db.snapshot(read));
+}
+
+async::task<http::response> cancel_show_route(const context& d, http::request& request, const visitor& who)
+{
+    const auto id = site::path_uuid(request, "show_id");
+    site::body_reader body(request);
+    const bool refunds = body.flag("refund");
+    body.finish();
+    const auto by = who.acting(request);
+    auto cancel = [&](db::transaction& tx) {
+        const auto s = cancel_show(tx, who, by, id);
+        if (refunds)
+            refund_show(tx, who, by, s);
+        return site::json_response(200, cancellation_json(tx, s));
+    };
+    co_return co_await site::write(d.db, d.keys, request, by, cancel);
+}
+
+async::task<http::response> own_shows_route(const context& d, http::request& request, const visitor& who)
+{
+    site::query_reader(request).finish();
+    auto read = [&](db::transaction& tx) {
+        nlohmann::json out{{"shows", nlohmann::json::array()}};
+        for (auto s : shows_for(tx, who.user_id)) {
+            const auto mine = admission_of(tx, s.show_id, who.user_id);
+            if (!mine.is_admitted)
+                s.join_url.clear();
+            out["shows"].push_back(show_json(s, offers_of(tx, s.show_id, who.user_id)));
+            out["shows"].back()["tickets"] = mine.tickets;
+        }
+        return out;
+    };
+    co_return http::response::json(200, co_await d.db.snapshot(read));
+}
+
+} // namespace
+
+std::vector<site::inner_route> show_api_routes(const context& d)
+{
+    const auto by = site::with_context(d);
+    return {{"GET", "/v1/shows", by(list_shows_route)}, {"GET", "/v1/shows/{show_id}", by(get_show_route)},
+        {"PUT", "/v1/shows/{show_id}", by(put_show_route)},
+        {"DELETE", "/v1/shows/{show_id}", by(delete_show_route)},
+        {"GET", "/v1/shows/{show_id}/cancellation", by(get_cancellation_route)},
+        {"POST", "/v1/shows/{show_id}/cancellation", by(cancel_show_route)},
+        {"GET", "/v1/me/shows", by(own_shows_route)}};
+}
+
+} // namespace coursegate::box_office

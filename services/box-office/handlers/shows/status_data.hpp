@@ -1,0 +1,14 @@
+// What the staff's pages say of a show in short.
+#pragma once
+
+#include "handlers/context.hpp"
+#include "storage/shows/show_status.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+namespace coursegate::box_office {
+
+// The data of event_status.part.html: the show's time, its totals, its link, and what is still missing.
+nlohmann::json status_data(const context& d, const visitor& who, const show& s, const show_status& status);
+
+} // namespace coursegate::box_office

@@ -1,0 +1,170 @@
+#include "handlers/shows/typed_show.hpp"
+
+#include "coursegate/async/workers.hpp"
+#include "coursegate/base/text.hpp"
+#include "coursegate/images/images.hpp"
+#include "coursegate/site/input.hpp"
+#include "coursegate/site/typed_money.hpp"
+#include "coursegate/site/written.hpp"
+#include "coursegate/site/zones.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <cctz/time_zone.h>
+
+#include <algorithm>
+#include <chrono>
+#include <optional>
+
+namespace coursegate::box_office {
+namespace {
+
+using texts::say;
+
+constexpr auto local_time_format = "%Y-%m-%dT%H:%M"; // as <input type=datetime-local> writes it
+
+// nullopt: the text is no time, or the zone is unknown.
+std::optional<cctz::time_zone::civil_lookup> look_up_start(const typed_show& typed)
+{
+    cctz::time_zone zone;
+    cctz::time_point<cctz::seconds> as_utc;
+    const auto utc = cctz::utc_time_zone();
+    if (typed.starts_at.size() != 16 || !cctz::parse(local_time_format, typed.starts_at, utc, &as_utc) ||
+        !site::is_time_zone(typed.time_zone) || !cctz::load_time_zone(typed.time_zone, &zone))
+        return std::nullopt;
+    const auto civil = cctz::convert(as_utc, utc);
+    if (civil.year() < 2000 || civil.year() > 2200) // base::time_point ends soon after
+        return std::nullopt;
+    return zone.lookup(civil);
+}
+
+base::time_point typed_start(const typed_show& typed)
+{
+    const auto found = look_up_start(typed);
+    if (!found)
+        throw site::wrong("starts_at", say("Choose a day and a time."));
+    if (found->kind == cctz::time_zone::civil_lookup::SKIPPED)
+        throw site::wrong("starts_at",
+            say("This time does not exist: the clocks jump over it that night. Choose another time."));
+    if (found->kind == cctz::time_zone::civil_lookup::REPEATED && typed.repeat != "first" &&
+        typed.repeat != "second")
+        throw site::wrong("starts_at",
+            say("The clocks go back that night and show this time twice. Choose which one you mean."));
+    return typed.repeat == "second" ? found->post : found->pre;
+}
+
+std::optional<int> typed_places(const std::string& text, const std::string& field)
+{
+    if (base::trimmed(text).empty())
+        return std::nullopt;
+    return static_cast<int>(site::checked_number(text, field, 1, 1'000'000));
+}
+
+std::string input_of_kind(std::size_t row, const char* member)
+{
+    return "kinds[" + std::to_string(row) + "]." + member;
+}
+
+} // namespace
+
+typed_show typed_show_of(const site::multipart& form)
+{
+    const auto names = form.names();
+    const auto has = [&](const std::string& name) { return std::ranges::count(names, name) > 0; };
+    const auto text = [&](const std::string& name) { return has(name) ? form.text(name) : std::string(); };
+    typed_show out{text("version"), text("course_id"), text("title"), text("about"), text("starts_at"),
+        text("repeat"), text("time_zone"), text("minutes"), text("where"), text("place"), text("join_url"),
+        text("places"), text("audience"), text("currency")};
+    for (std::size_t row = 0; row < most_kinds && has(input_of_kind(row, "title")); ++row)
+        out.kinds.push_back({text(input_of_kind(row, "kind_id")), text(input_of_kind(row, "title")),
+            text(input_of_kind(row, "amount")), text(input_of_kind(row, "places")),
+            text(input_of_kind(row, "remove"))});
+    const auto is_blank = [](const typed_kind& k) {
+        return (k.kind_id + k.title + k.amount + k.places).empty();
+    };
+    while (!out.kinds.empty() && is_blank(out.kinds.back()))
+        out.kinds.pop_back();
+    return out;
+}
+
+typed_show typed_show_of(const show& s, const std::vector<kind>& kinds)
+{
+    const auto number = [](std::optional<int> n) { return n ? std::to_string(*n) : std::string(); };
+    cctz::time_zone zone;
+    cctz::load_time_zone(s.time_zone, &zone);
+    typed_show out{std::to_string(s.version), std::to_string(s.course_id), s.title, s.about,
+        cctz::format(local_time_format, s.starts_at, zone), {}, s.time_zone,
+        std::to_string((s.ends_at - s.starts_at) / std::chrono::minutes(1)), s.is_online ? "online" : "hall",
+        s.place, s.join_url, number(s.places), s.audience, {}};
+    if (const auto repeats = repeats_of(out); !repeats.empty())
+        out.repeat = repeats.front() == s.starts_at ? "first" : "second";
+    for (const auto& k : kinds) {
+        if (!k.is_on)
+            continue;
+        out.currency = k.currency;
+        auto amount = base::decimal_of({k.amount, base::parse_currency(k.currency).value()});
+        if (amount.ends_with(".00"))
+            amount.resize(amount.size() - 3);
+        out.kinds.push_back({base::to_string(k.kind_id), k.title, amount, number(k.places), {}});
+    }
+    return out;
+}
+
+std::vector<base::time_point> repeats_of(const typed_show& typed)
+{
+    const auto found = look_up_start(typed);
+    if (!found || found->kind != cctz::time_zone::civil_lookup::REPEATED)
+        return {};
+    return {found->pre, found->post};
+}
+
+show_wish wish_of(const typed_show& typed, std::vector<std::size_t>& rows)
+{
+    show_wish out;
+    out.version = static_cast<int>(site::checked_number(typed.version, "version", 0, 1'000'000'000));
+    auto& s = out.what;
+    s.course_id = site::checked_stepik_id(typed.course_id, "course_id");
+    s.title = typed.title;
+    s.about = typed.about;
+    s.starts_at = typed_start(typed);
+    s.ends_at =
+        s.starts_at + std::chrono::minutes(site::checked_number(typed.minutes, "minutes", 1, 14 * 24 * 60));
+    s.time_zone = typed.time_zone;
+    s.is_online = typed.where == "online";
+    s.place = typed.place;
+    s.join_url = typed.join_url;
+    s.places = typed_places(typed.places, "places");
+    s.audience = typed.audience;
+    for (std::size_t row = 0; row < typed.kinds.size() && !s.is_for_course(); ++row) {
+        const auto& t = typed.kinds[row];
+        if (!t.remove.empty() || base::trimmed(t.title + t.amount + t.places).empty())
+            continue;
+        const auto currency = base::parse_currency(typed.currency);
+        if (!currency)
+            throw site::invalid("currency", "This is no currency that the page has offered.");
+        if (base::trimmed(t.amount).empty())
+            throw site::wrong(input_of_kind(row, "amount"), say("Type a price, or 0 for a free place."));
+        kind k;
+        if (!t.kind_id.empty())
+            k.kind_id = site::checked_uuid(t.kind_id, input_of_kind(row, "kind_id"));
+        k.title = t.title;
+        k.currency = typed.currency;
+        k.amount = site::typed_money(t.amount, *currency, input_of_kind(row, "amount")).amount.parts;
+        k.places = typed_places(t.places, input_of_kind(row, "places"));
+        out.kinds.push_back(std::move(k));
+        rows.push_back(row);
+    }
+    return out;
+}
+
+async::task<std::string> poster_of(std::string file)
+{
+    static const async::workers_settings one{"pictures", 1, 8, true};
+    static async::workers thread(one);
+    auto work = [file = std::move(file)] { return images::make_photo(file, {1280, 1280, 160 * 1024}); };
+    const auto jpeg = co_await thread.run(std::move(work));
+    if (!jpeg.has_value())
+        throw site::wrong("poster", say("Choose a JPEG or a PNG of at most 16 megapixels."));
+    co_return *jpeg;
+}
+
+} // namespace coursegate::box_office

@@ -1,0 +1,51 @@
+// The form of a show as it was typed, and the ways between it and a stored show.
+#pragma once
+
+#include "storage/shows/show_changes.hpp"
+
+#include "coursegate/async/task.hpp"
+#include "coursegate/site/multipart.hpp"
+
+#include <boost/describe/class.hpp>
+
+#include <string>
+#include <vector>
+
+namespace coursegate::box_office {
+
+// Its inputs are named "kinds[<row>].<member>".
+struct typed_kind
+{
+    std::string kind_id, title, amount, places, remove;
+};
+BOOST_DESCRIBE_STRUCT(typed_kind, (), (kind_id, title, amount, places, remove))
+
+struct typed_show
+{
+    std::string version, course_id, title, about;
+    std::string starts_at; // "2027-01-05T19:00" by the clocks of time_zone
+    std::string repeat;    // "first" or "second", where the clocks show starts_at twice
+    std::string time_zone, minutes;
+    std::string where; // "hall" or "online"
+    std::string place, join_url, places, audience, currency;
+    std::vector<typed_kind> kinds{};
+};
+BOOST_DESCRIBE_STRUCT(typed_show, (),
+    (version, course_id, title, about, starts_at, repeat, time_zone, minutes, where, place, join_url, places,
+        audience, currency, kinds))
+
+// An input that was not sent is empty.
+typed_show typed_show_of(const site::multipart& form);
+typed_show typed_show_of(const show& s, const std::vector<kind>& kinds);
+
+// The two moments that the typed time can mean; empty unless the clocks show it twice.
+std::vector<base::time_point> repeats_of(const typed_show& typed);
+
+// A draft without id and poster. `rows` gets the form's row for each kind of the wish. Throws `refused` naming the input.
+show_wish wish_of(const typed_show& typed, std::vector<std::size_t>& rows);
+
+// Encodes `file` anew as a JPEG on a thread of its own, so that only its pixels are kept. Throws `refused` naming
+// "poster", or async::busy.
+async::task<std::string> poster_of(std::string file);
+
+} // namespace coursegate::box_office

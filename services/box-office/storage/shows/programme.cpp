@@ -1,0 +1,82 @@
+#include "storage/shows/programme.hpp"
+
+#include "coursegate/db/rows.hpp"
+
+namespace coursegate::box_office {
+namespace {
+
+constexpr db::statement select_programme{"tickets.shows_for", R"(
+    select * from tickets.shows s where state = 'announced' and ends_at > now() and tickets.is_shown_to(s, $1)
+    order by starts_at, show_id limit 100)"};
+
+constexpr db::statement select_is_shown{
+    "tickets.is_shown_to", "select 1 from tickets.shows s where show_id = $1 and tickets.is_shown_to(s, $2)"};
+
+constexpr db::statement select_kind_offers{"tickets.offers_of", R"(
+    select k.kind_id, k.title, k.currency, k.amount,
+        (select places_left::int from billing.v_places_left where product_id = k.kind_id) as places_left,
+        exists (select from billing.v_listed_products where item_id = k.kind_id and is_on_sale and can_be_paid)
+            as can_be_ordered,
+        (select order_id from billing.v_goods_sales where item_id = k.kind_id and user_id = $2 and state = 'open'
+         order by created_at desc limit 1) as open_order_id,
+        (select place_in_line from billing.v_waiting where product_id = k.kind_id and user_id = $2) as place_in_line
+    from tickets.kinds k where k.show_id = $1 and k.is_on and not k.is_pass order by k.number)"};
+
+constexpr db::statement select_admission{"tickets.admission_of", R"(
+    select (select count(*) from tickets.tickets where holder_id = $2 and show_id = $1 and state = 'valid') as tickets,
+        exists (select from tickets.v_admitted where show_id = $1 and user_id = $2) as is_admitted)"};
+
+constexpr db::statement select_show_seller{"tickets.seller_of_show", R"(
+    select p.seller_id, p.seller, p.contact,
+        exists (select from billing.v_sellers_with_terms t where t.seller_id = p.seller_id) as has_terms
+    from tickets.kinds k join billing.v_listed_products p on p.item_id = k.kind_id
+    where k.show_id = $1 and p.seller_id is not null limit 1)"};
+
+constexpr db::statement select_poster{"tickets.find_poster",
+    "select jpeg from tickets.posters join tickets.shows using (show_id) where show_id = $1 and poster_id = $2"};
+
+} // namespace
+
+std::vector<show> shows_for(db::transaction& tx, const base::uuid& user_id)
+{
+    return db::read_all<show>(tx.exec(select_programme, user_id));
+}
+
+std::optional<show> find_show_for(db::transaction& tx, const site::visitor& who, const base::uuid& show_id)
+{
+    auto found = find_show(tx, show_id);
+    if (!found)
+        return std::nullopt;
+    const auto needed = found->is_draft() ? site::right::sales : site::right::member;
+    if (site::rights_of(who, needed).sees(found->course_id) ||
+        !tx.exec(select_is_shown, show_id, who.user_id).empty())
+        return found;
+    return std::nullopt;
+}
+
+std::vector<kind_offer> offers_of(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id)
+{
+    return db::read_all<kind_offer>(tx.exec(select_kind_offers, show_id, user_id));
+}
+
+admission admission_of(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id)
+{
+    if (user_id.is_nil())
+        return {};
+    const auto rows = tx.exec(select_admission, show_id, user_id);
+    return {db::get<std::int64_t>(rows[0], "tickets"), db::get<bool>(rows[0], "is_admitted")};
+}
+
+std::optional<show_seller> seller_of_show(db::transaction& tx, const base::uuid& show_id)
+{
+    return db::read_first<show_seller>(tx.exec(select_show_seller, show_id));
+}
+
+std::optional<std::string> find_poster(
+    db::transaction& tx, const base::uuid& show_id, const base::uuid& poster_id)
+{
+    const auto rows = tx.exec(select_poster, show_id, poster_id);
+    return rows.empty() ? std::nullopt : std::optional(db::get_bytes(rows[0], "jpeg"));
+}
+
+} // namespace coursegate::box_office

@@ -1,0 +1,60 @@
+// The shows as visitors see them: which ones, what is on sale, and what the visitor has.
+#pragma once
+
+#include "storage/shows/shows.hpp"
+
+#include <boost/describe/class.hpp>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::box_office {
+
+// Announced shows that are not over, the next one first; at most 100. A nil `user_id` is a stranger.
+std::vector<show> shows_for(db::transaction& tx, const base::uuid& user_id);
+
+// nullopt: there is no such show, or it is hidden from the visitor.
+std::optional<show> find_show_for(db::transaction& tx, const site::visitor& who, const base::uuid& show_id);
+
+// A kind on sale, as billing knows it now.
+struct kind_offer
+{
+    base::uuid kind_id{};
+    std::string title;
+    std::string currency;
+    std::int64_t amount = 0;          // in the currency's smallest parts
+    std::optional<int> places_left{}; // nullopt: no limit
+    bool can_be_ordered = false;
+    std::optional<base::uuid> open_order_id{}; // the visitor's unpaid order, or offer of the waiting list
+    std::optional<int> place_in_line{};
+};
+BOOST_DESCRIBE_STRUCT(kind_offer, (),
+    (kind_id, title, currency, amount, places_left, can_be_ordered, open_order_id, place_in_line))
+
+std::vector<kind_offer> offers_of(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id);
+
+struct admission
+{
+    std::int64_t tickets = 0; // valid ones that the visitor holds
+    bool is_admitted = false; // by a ticket, as a student or as staff: may see the link
+};
+admission admission_of(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id);
+
+struct show_seller
+{
+    base::uuid seller_id{};
+    std::string seller;
+    std::string contact;
+    bool has_terms = false;
+};
+BOOST_DESCRIBE_STRUCT(show_seller, (), (seller_id, seller, contact, has_terms))
+
+std::optional<show_seller> seller_of_show(db::transaction& tx, const base::uuid& show_id);
+
+// The JPEG. Whoever knows both ids has seen the show.
+std::optional<std::string> find_poster(
+    db::transaction& tx, const base::uuid& show_id, const base::uuid& poster_id);
+
+} // namespace coursegate::box_office

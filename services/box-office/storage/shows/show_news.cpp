@@ -1,0 +1,98 @@
+#include "storage/shows/show_news.hpp"
+
+#include "events/show_changed.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/events/listings_changed.hpp"
+#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/outbox/outbox.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <string_view>
+#include <vector>
+
+namespace coursegate::box_office {
+namespace {
+
+using texts::say;
+
+constexpr db::statement select_people_to_tell{
+    "tickets.people_to_tell", "select * from tickets.people_to_tell($1)"};
+constexpr db::statement select_count_to_tell{
+    "tickets.count_people_to_tell", "select count(*) as n from tickets.people_to_tell($1)"};
+
+// Each text has all that holds now, so a reader who misses one notice loses nothing.
+std::string_view text_of_change(const show& before, const show& after)
+{
+    if (after.is_cancelled())
+        return say(
+            "The event “{title}”, planned for {before}, does not take place. If you have paid, your purchase shows the refund.");
+    if (before.starts_at != after.starts_at)
+        return after.is_online
+                   ? say("“{title}” now begins {when} instead of {before}, online. Tickets stay valid.")
+                   : say("“{title}” now begins {when} instead of {before}. Place: {place}. Tickets stay valid.");
+    return after.is_online
+               ? say("“{title}” begins {when} and ends {over}, online. The link is on the event's page.")
+               : say("“{title}” begins {when} and ends {over}. Place: {place}.");
+}
+
+std::string_view heading_of_change(const show& before, const show& after)
+{
+    if (after.is_cancelled())
+        return say("Cancelled: {title}");
+    if (before.starts_at != after.starts_at || before.ends_at != after.ends_at)
+        return say("New time: {title}");
+    return before.is_online && after.is_online ? say("New link: {title}") : say("New place: {title}");
+}
+
+void tell_people_of_change(db::transaction& tx, const show& before, const show& after)
+{
+    events::notice_wanted n({},
+        "show/" + base::to_string(after.show_id) + "/" + std::to_string(after.sequence),
+        heading_of_change(before, after), text_of_change(before, after), {{"title", after.title}});
+    if (!after.is_online)
+        n.values["place"] = after.place;
+    n.times = {{"when", after.starts_at}, {"before", before.starts_at}, {"over", after.ends_at}};
+    n.leads_to(after.path(), say("To the event"));
+    n.course_id = after.course_id;
+    const bool is_near = std::min(before.starts_at, after.starts_at) < base::now() + std::chrono::hours(24);
+    std::vector<events::envelope> all;
+    for (const auto& row : tx.exec(select_people_to_tell, after.show_id)) {
+        const bool has_asked = db::get<bool>(row, "has_asked");
+        n.user_id = db::get<base::uuid>(row, "user_id");
+        n.urgent = has_asked && (is_near || after.is_cancelled());
+        n.sender_course_id = has_asked ? std::nullopt : std::optional(after.course_id);
+        all.push_back(events::wrap("box-office", n, {}));
+    }
+    if (!all.empty())
+        outbox::add_envelopes(tx, all);
+}
+
+} // namespace
+
+bool is_news(const show& before, const show& after)
+{
+    return !before.is_draft() && (before.starts_at != after.starts_at || before.ends_at != after.ends_at ||
+                                     before.is_online != after.is_online || before.place != after.place ||
+                                     before.join_url != after.join_url || before.state != after.state);
+}
+
+std::int64_t count_people_to_tell(db::transaction& tx, const base::uuid& show_id)
+{
+    return db::get<std::int64_t>(tx.exec(select_count_to_tell, show_id)[0], "n");
+}
+
+void tell_of_change(db::transaction& tx, const show& before, const show& after)
+{
+    if (after.is_draft())
+        return;
+    outbox::add(tx, "box-office", events::listings_changed{after.course_id});
+    outbox::add(tx, "box-office",
+        show_changed{after.show_id, after.course_id, after.title, after.starts_at, after.is_cancelled()});
+    if (after.sequence > before.sequence)
+        tell_people_of_change(tx, before, after);
+}
+
+} // namespace coursegate::box_office

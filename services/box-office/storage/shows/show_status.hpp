@@ -1,0 +1,49 @@
+// The shows as their staff see them: what each has sold, what it still lacks, and how far its refunds are.
+#pragma once
+
+#include "storage/shows/shows.hpp"
+
+#include "coursegate/base/money.hpp"
+
+#include <boost/describe/class.hpp>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::box_office {
+
+// Those to come, the next one first; then the past and cancelled ones, the latest first. nullopt: of all courses.
+std::vector<show> shows_of_courses(
+    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& courses, int limit, int skipped);
+
+struct show_status
+{
+    std::int64_t sold = 0;             // places of paid orders, free ones too
+    std::int64_t held = 0;             // places of unpaid orders
+    std::int64_t waiting = 0;          // people
+    std::vector<base::money> income{}; // less refunds; empty: none
+    // Of "announcement", "seller", "terms", "way_to_pay", "link", "door", "poster". Empty once the show is over or cancelled.
+    std::vector<std::string> missing{};
+};
+BOOST_DESCRIBE_STRUCT(show_status, (), (sold, held, waiting, income, missing))
+
+show_status status_of(db::transaction& tx, const show& s);
+
+// Counts orders that have cost money.
+struct refund_progress
+{
+    std::int64_t returned = 0;
+    std::int64_t under_way = 0;
+    std::int64_t not_begun = 0;
+    std::vector<std::string> stuck_orders{}; // their ids; the seller has to act
+};
+BOOST_DESCRIBE_STRUCT(refund_progress, (), (returned, under_way, not_begun, stuck_orders))
+
+refund_progress refund_progress_of(db::transaction& tx, const base::uuid& show_id);
+
+// The currency of the course's latest show; empty if there is none.
+std::string last_currency_of(db::transaction& tx, std::int64_t course_id);
+
+} // namespace coursegate::box_office
