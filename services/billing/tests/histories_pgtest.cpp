@@ -6,6 +6,7 @@
 #include "storage/order_cleanup.hpp"
 #include "storage/refunds.hpp"
 #include "storage/rights.hpp"
+#include "storage/stocks.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/keyring.hpp"
@@ -16,6 +17,7 @@
 #include <cstdlib>
 #include <iostream>
 #include <random>
+#include <utility>
 
 using namespace coursegate;
 using namespace coursegate::billing;
@@ -101,7 +103,92 @@ public:
             " and a.ends_at is not null = (b.ends_at is not null)"));
     }
 
+    // Two tariffs share the course's places. Another daemon sells seats and boxes, which share a hall.
+    void open_hall()
+    {
+        s_.sql(R"(
+            create table hall as select gen_random_uuid() as item_id, title, 5 as most from unnest('{seat,box,hall}'::text[]) title;
+            create or replace view billing.v_goods as select 'hall'::text as slice, item_id, 5::bigint as course_id, title,
+              '/hall'::text as path from hall where title <> 'hall';
+            create or replace view billing.v_goods_stocks as select 'hall'::text as slice, i.item_id, s.item_id as stock_id, s.most
+              from hall i join hall s on s.title in (i.title, 'hall') where i.title <> 'hall';
+            create table taken_before (stock_id uuid, taken int))");
+        for (const std::string kind : {"seat", "box"}) {
+            s_.sell(kind, "'forever', null", 2000,
+                "5, null, null, (select item_id from hall where title = '" + kind + "')");
+            products_.insert(products_.end(), 2, kind);
+        }
+    }
+
+    // A new buyer orders, and four things happen, to this order or to others.
+    void live_through_history()
+    {
+        buyers_[below(buyers_.size())] = s_.add_buyer();
+        if (orders_.size() > 8)
+            orders_.erase(orders_.begin(), orders_.end() - 8);
+        for (int step = 0; step < 5; ++step) {
+            const auto what = step == 0 ? 0 : below(16);
+            if (what < 3)
+                order_something();
+            else if (what == 3)
+                change_limits();
+            else if (what == 4)
+                lose_a_buyer();
+            else if (what == 5) {
+                s_.sql(
+                    "update billing.orders set returned = returned + 1 where state = 'paid' and returned < quantity - 1");
+                s_.in([](db::transaction& tx) { free_ended_places(tx, 1000); });
+            }
+            else
+                do_something();
+            if (what != 3)
+                CHECK(none("select from billing.stock_levels l join taken_before b using (stock_id)"
+                           " where l.taken > greatest(l.most, b.taken)"));
+            s_.sql(
+                "delete from taken_before; insert into taken_before select stock_id, taken from billing.stock_levels");
+        }
+        compare_places();
+    }
+
+    int sold_out = 0; // refusals
+
 private:
+    // By the orders' own rows, without billing's functions.
+    void compare_places()
+    {
+        s_.in(check_ledger);
+        CHECK(s_.one("select string_agg(what, '; ') from billing.ledger_faults") == "(none)");
+        CHECK(none(R"(
+            with live as (select * from billing.orders where state in ('open', 'paid') and not has_left_place)
+            select from billing.v_stocks s where taken is distinct from coalesce(
+              (select (select coalesce(sum(quantity - returned), 0) from live o
+                  where o.title = h.title or h.title = 'hall' and o.title in ('seat', 'box'))
+                from hall h where h.item_id = s.stock_id),
+              (select count(distinct user_id) from live join billing.products q using (product_id)
+                join billing.products p on p.product_id in (q.product_id, q.shares_places_with) where p.stock_id = s.stock_id)))"));
+    }
+
+    void change_limits()
+    {
+        const auto some = [&](const std::string& value) { return below(4) == 0 ? "null" : value; };
+        s_.sql("update hall set most = " + some(std::to_string(below(12))) + " where title = '" +
+               (below(2) == 0 ? "hall" : "seat") +
+               "'; update billing.products set places = " + some(std::to_string(below(8))) +
+               " where title in ('course', 'week');"
+               " update billing.products set shares_places_with = " +
+               some("'" + s_.text(s_.products.at("course")) + "'") + " where title in ('month', 'module')");
+    }
+
+    // The account is erased, or joined into another.
+    void lose_a_buyer()
+    {
+        const auto gone = std::exchange(buyers_[below(buyers_.size())], s_.add_buyer());
+        if (below(2) == 0)
+            s_.in([&](db::transaction& tx) { forget_buyer(tx, gone); });
+        else
+            s_.in([&](db::transaction& tx) { move_orders(tx, gone, one_of(buyers_)); });
+    }
+
     std::size_t below(std::size_t n) { return random_() % n; }
     template <class T>
     const T& one_of(const std::vector<T>& all)
@@ -127,9 +214,14 @@ private:
 
     void order_something()
     {
-        const auto w = s_.wish(one_of(buyers_), one_of(products_), one_of(codes_));
-        if (const auto out = s_.place(w); !out.refusal)
+        const auto& product = one_of(products_);
+        auto w = s_.wish(one_of(buyers_), product, one_of(codes_));
+        if (product == "seat")
+            w.quantity = static_cast<int>(1 + below(3));
+        const auto out = s_.place(w);
+        if (!out.refusal)
             orders_.push_back(out.order);
+        sold_out += out.refusal == order_refusal::sold_out;
     }
 
     void pay_something()
@@ -230,7 +322,7 @@ private:
     small_shop s_;
     std::mt19937_64 random_;
     const base::keyring keys_{base::secret(base::to_base64(std::string(32, 'k')))};
-    const std::vector<std::string> products_{"course", "module", "lesson", "month", "week"};
+    std::vector<std::string> products_{"course", "module", "lesson", "month", "week"};
     const std::vector<std::string> codes_{"", "", "TEN", "FREE", "LESS", "NONE"};
     std::vector<base::uuid> buyers_;
     std::vector<order> orders_;
@@ -242,14 +334,36 @@ private:
     int lessons_ = 600;
 };
 
+std::uint64_t first_seed()
+{
+    const char* given = std::getenv("TEST_SEED");
+    return given ? std::strtoull(given, nullptr, 10) : std::random_device{}();
+}
+
+// Returns how many orders were refused as sold out.
+int live_through_histories(int shops, int histories_each)
+{
+    int sold_out = 0;
+    for (auto seed = first_seed(); shops > 0; --shops, ++seed) {
+        INFO("TEST_SEED=" << seed << " runs it again");
+        random_shop shop(seed);
+        shop.open_hall();
+        for (int history = 0; history < histories_each; ++history) {
+            CAPTURE(history);
+            shop.live_through_history();
+        }
+        sold_out += shop.sold_out;
+    }
+    return sold_out;
+}
+
 } // namespace
 
 // BILLING_HISTORIES: how many, each 250 steps long; 2 without it.
 TEST_CASE("whatever happens to a shop, each kopeck has an owner and each buyer what was paid for")
 {
-    const char* given = std::getenv("TEST_SEED");
     const char* many = std::getenv("BILLING_HISTORIES");
-    auto seed = given ? std::strtoull(given, nullptr, 10) : std::random_device{}();
+    auto seed = first_seed();
     for (int left = many ? std::atoi(many) : 2; left > 0; --left, ++seed) {
         std::cout << "a shop at random: seed " << seed << " (TEST_SEED=<seed> runs it again)\n";
         CAPTURE(seed);
@@ -261,4 +375,14 @@ TEST_CASE("whatever happens to a shop, each kopeck has an owner and each buyer w
                 shop.compare();
         }
     }
+}
+
+TEST_CASE("whatever happens to a shop, the taken places are those of its orders", "[stocks]")
+{
+    live_through_histories(1, 40);
+}
+
+TEST_CASE("the taken places are those of the orders after 10,000 histories", "[.long][many_stocks]")
+{
+    CHECK(live_through_histories(100, 100) > 1000);
 }
