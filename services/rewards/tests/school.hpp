@@ -35,6 +35,7 @@ public:
             " now() from unnest('{5,6}'::int[]) n, generate_series(1, 4) l;"
             // What billing would say.
             "create table billing.test_goods as select * from billing.v_bought_goods;"
+            "alter table billing.test_goods alter quantity set default 1, alter returned set default 0;"
             "create or replace view billing.v_bought_goods as select * from billing.test_goods");
         clara = add_student("Clara", "Author");
         clara.roles = {"author"};
