@@ -22,13 +22,19 @@ paths:
           application/json:
             schema:
               type: object
-              required: [product_id, way, currency, amount]
+              required: [product_id, currency, amount]
               additionalProperties: false
               properties:
                 product_id: {type: string, format: uuid}
-                way: {type: string, enum: [yookassa, stripe, crypto_pay, stars, transfer]}
+                way: {type: string, enum: [yookassa, stripe, crypto_pay, stars, transfer], description: What costs 0 needs none.}
                 currency: {type: string}
-                amount: {type: string}
+                amount: {type: string, description: The price of all pieces together.}
+                quantity:
+                  type: integer
+                  minimum: 1
+                  maximum: 10
+                  description: More than one only of goods that are sold by the piece, within their limits (else 409 too_many_pieces).
+                from: {type: string, description: 'Where the buyer came from: a short word, which the order keeps as came_by.'}
                 opens:
                   type: string
                   enum: [no_videos, at_once, by_passing, mixed]
@@ -43,13 +49,15 @@ paths:
                 type: object
                 required: [order_id, number, title, how_it_opens, path, pay_url]
                 properties:
+                  state: {$ref: '#/components/schemas/OrderState'}
+                  quantity: {type: integer}
                   order_id: {type: string, format: uuid}
                   number: {type: integer, format: int64}
                   title: {type: string}
                   how_it_opens: {type: string, description: A sentence to show before the buyer pays; empty without videos.}
                   path: {type: string, description: Its page on the site.}
                   held_until: {type: string, format: date-time, nullable: true, description: 'Until when the place is held; null: nothing runs out.'}
-                  pay_url: {type: string, description: 'Where it is paid; empty: its page says how.'}
+                  pay_url: {type: string, description: 'Where it is paid; empty: its page says how, or it is free and paid already.'}
               example:
                 order_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e04
                 number: 1042
@@ -427,10 +435,15 @@ paths:
           application/json:
             schema:
               type: object
-              required: [amount, reason]
+              required: [reason]
               additionalProperties: false
               properties:
                 amount: {type: string, description: In the order's currency. 0 only closes.}
+                pieces:
+                  type: integer
+                  minimum: 1
+                  maximum: 10
+                  description: Instead of amount and closes. So many pieces go back, for their share of the money that is left.
                 closes: {type: boolean, description: 'What was bought, at once. Left out: all that is left closes it, and a part does not.'}
                 reason: {type: string, minLength: 1, maxLength: 500}
             example:
@@ -603,6 +616,9 @@ components:
         total: {$ref: '#/components/schemas/Money'}
         code: {type: string, nullable: true}
         state: {$ref: '#/components/schemas/OrderState'}
+        quantity: {type: integer, description: Pieces; total is the price of all of them.}
+        returned: {type: integer, description: Pieces that were given back one by one.}
+        came_by: {type: string, nullable: true, description: 'The word of ?from= in the link that the buyer followed.'}
         is_given: {type: boolean, description: 'By hand, without money.'}
         created_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Time'}
         paid_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/MaybeTime'}

@@ -3,6 +3,7 @@
 #include "clients/fields.hpp"
 #include "clients/receipts.hpp"
 #include "domain/input_checks.hpp"
+#include "domain/pieces.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/error.hpp"
@@ -54,7 +55,8 @@ nlohmann::json invoice_of(const payment_request& p)
 {
     const auto left = std::chrono::duration_cast<std::chrono::seconds>(p.expires_at - base::now()).count();
     return {{"currency_type", "crypto"}, {"asset", to_string(p.amount.currency)},
-        {"amount", decimal_of(p.amount)}, {"description", fields::shortened(p.title, 1024)},
+        {"amount", decimal_of(p.amount)},
+        {"description", fields::shortened(with_quantity(p.title, p.pieces), 1024)},
         {"payload", p.reference()}, {"paid_btn_name", "callback"}, {"paid_btn_url", p.return_url},
         {"allow_comments", false}, {"expires_in", std::clamp<std::int64_t>(left, 60, longest_invoice)}};
 }

@@ -48,6 +48,7 @@ struct payment_request
     std::string object_id;             // the provider's id; empty until the provider has answered
     money amount;
     std::string title; // of what is bought
+    int pieces = 1;    // that `amount` pays for
     std::int64_t order_number = 0;
     base::uuid order_id{};
     base::uuid user_id{};
@@ -94,6 +95,7 @@ struct refund_request
     bool is_asked_again = false;
     std::string object_id;
     money amount;
+    int pieces = 1; // that `amount` goes back for
     std::string reason;
     payment_request payment;
 };

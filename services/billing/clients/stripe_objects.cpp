@@ -1,6 +1,7 @@
 #include "clients/stripe_objects.hpp"
 
 #include "clients/fields.hpp"
+#include "domain/pieces.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/text.hpp"
@@ -12,7 +13,7 @@
 namespace coursegate::billing::stripe_objects {
 namespace {
 
-using form_fields = std::vector<std::pair<std::string_view, std::string>>;
+using form_fields = std::vector<std::pair<std::string, std::string>>;
 
 constexpr std::size_t longest_name = 250;
 
@@ -68,14 +69,18 @@ std::string session_form(const payment_request& p)
     form_fields out{{"mode", "payment"}, {"success_url", p.return_url},
         {"cancel_url", p.return_url + "?cancelled=1"}, {"client_reference_id", p.reference()},
         {"expires_at", seconds_of(p.first_asked_at + session_lives)}, {"metadata[order]", number},
-        {"line_items[0][quantity]", "1"},
-        {"line_items[0][price_data][currency]", base::lowered(to_string(p.amount.currency))},
-        {"line_items[0][price_data][unit_amount]", std::to_string(p.amount.parts)},
-        {"line_items[0][price_data][product_data][name]", fields::shortened(p.title, longest_name)},
         {"payment_intent_data[description]",
             fields::shortened("№ " + number + " · " + p.title, longest_name)},
         // With Stripe's default, the fee may still be unknown when the payment has succeeded.
         {"payment_intent_data[capture_method]", "automatic"}};
+    int nth = 0;
+    for (const auto& line : receipt_lines(p.amount, p.pieces)) {
+        const auto item = "line_items[" + std::to_string(nth++) + "]";
+        out.emplace_back(item + "[quantity]", std::to_string(line.quantity));
+        out.emplace_back(item + "[price_data][currency]", base::lowered(to_string(p.amount.currency)));
+        out.emplace_back(item + "[price_data][unit_amount]", std::to_string(line.each.parts));
+        out.emplace_back(item + "[price_data][product_data][name]", fields::shortened(p.title, longest_name));
+    }
     // Stripe may refuse an address with other letters. Without an address its page asks the buyer.
     if (!p.email.empty() && std::ranges::all_of(p.email, [](unsigned char c) { return c < 0x80; }))
         out.emplace_back("customer_email", p.email);

@@ -2,6 +2,7 @@
 
 #include "clients/fields.hpp"
 #include "domain/input_checks.hpp"
+#include "domain/pieces.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/error.hpp"
@@ -87,20 +88,21 @@ bool is_of_self_employed(const provider_account& a)
     return fields::text(a.settings, "tax_system") == "self_employed";
 }
 
-// A receipt under law 54-FZ, with one line for the whole amount. The self-employed (law 422-FZ) have neither a
+// A receipt under law 54-FZ, for `pieces` that cost `amount` together. The self-employed (law 422-FZ) have neither a
 // tax system nor VAT.
-nlohmann::json receipt_of(const provider_account& a, const payment_request& p, const money& amount)
+nlohmann::json receipt_of(
+    const provider_account& a, const payment_request& p, const money& amount, int pieces)
 {
     const int vat_code = is_of_self_employed(a) ? 1 : std::stoi(fields::text(a.settings, "vat_code"));
-    nlohmann::json line{{"description", fields::shortened(p.title, title_limit)}, {"quantity", "1.00"},
-        {"amount", amount_json(amount)}, {"vat_code", vat_code}, {"payment_mode", "full_payment"},
-        {"payment_subject", "service"}};
     auto out = nlohmann::json::object();
     out["customer"]["email"] = p.email;
     if (!is_of_self_employed(a))
         out["tax_system_code"] = std::stoi(fields::text(a.settings, "tax_system"));
     out["items"] = nlohmann::json::array();
-    out["items"].push_back(std::move(line));
+    for (const auto& line : receipt_lines(amount, pieces))
+        out["items"].push_back({{"description", fields::shortened(p.title, title_limit)},
+            {"quantity", std::to_string(line.quantity) + ".00"}, {"amount", amount_json(line.each)},
+            {"vat_code", vat_code}, {"payment_mode", "full_payment"}, {"payment_subject", "service"}});
     return out;
 }
 
@@ -111,7 +113,7 @@ std::string payment_body(const provider_account& a, const payment_request& p)
         {"confirmation", {{"type", "redirect"}, {"return_url", p.return_url}}},
         {"description", fields::shortened("№ " + number + " · " + p.title, title_limit)},
         {"metadata", {{"order", number}, {"reference", p.reference()}}},
-        {"receipt", receipt_of(a, p, p.amount)}};
+        {"receipt", receipt_of(a, p, p.amount, p.pieces)}};
     return fields::written(out);
 }
 
@@ -128,7 +130,7 @@ std::string refund_body(const provider_account& a, const refund_request& r)
     nlohmann::json out{{"payment_id", r.payment.object_id}, {"amount", amount_json(r.amount)},
         {"description", description_of(r)}};
     if (r.amount != r.payment.amount)
-        out["receipt"] = receipt_of(a, r.payment, r.amount);
+        out["receipt"] = receipt_of(a, r.payment, r.amount, r.pieces);
     return fields::written(out);
 }
 

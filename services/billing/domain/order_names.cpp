@@ -40,4 +40,20 @@ order_names order_names_in(std::string_view typed)
     return out;
 }
 
+std::string source_of(std::string_view typed)
+{
+    const auto text = input::folded(typed);
+    std::string out;
+    for (std::size_t i = 0, kept = 0; i < text.size() && kept < 32; ++i) {
+        const auto c = static_cast<unsigned char>(text[i]);
+        const bool is_cyrillic = c >= 0xD0 && c <= 0xD2 && (text[i + 1] & 0xC0) == 0x80; // two bytes
+        const bool is_joint = (c == '-' || c == '_') && kept > 0;
+        if (is_cyrillic || is_joint || (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9')) {
+            out.append(text, i, is_cyrillic ? 2 : 1);
+            ++kept;
+        }
+    }
+    return out;
+}
+
 } // namespace coursegate::billing

@@ -20,4 +20,8 @@ struct order_names
 };
 order_names order_names_in(std::string_view typed);
 
+// The word of `?from=` as orders keep it: small Latin and Cyrillic letters, digits, "-" and "_", at most 32 of them.
+// Anything else is left out, because a mistyped link must still sell.
+std::string source_of(std::string_view typed);
+
 } // namespace coursegate::billing

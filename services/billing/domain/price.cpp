@@ -18,7 +18,7 @@ money reduced(const money& price, int percent, const std::optional<money>& less)
     return {price.parts * (100 - percent) / 100, price.currency};
 }
 
-priced with_code(const money& price, const code_offer& c)
+priced with_code(const money& price, const code_offer& c, int quantity)
 {
     if (!c.is_for_it || (c.less && c.less->currency != price.currency))
         return {order_refusal::code_not_for_this, price};
@@ -28,7 +28,9 @@ priced with_code(const money& price, const code_offer& c)
         return {order_refusal::code_used, price};
     if (c.left_over && *c.left_over <= 0)
         return {order_refusal::code_sold_out, price};
-    return {std::nullopt, reduced(price, c.percent, c.less)};
+    const money cheaper{price.parts / (is_for_one_piece(c) ? quantity : 1), price.currency};
+    const auto others = price.parts - cheaper.parts;
+    return {std::nullopt, {others + reduced(cheaper, c.percent, c.less).parts, price.currency}};
 }
 
 } // namespace coursegate::billing

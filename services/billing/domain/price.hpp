@@ -29,6 +29,7 @@ enum class order_refusal
     code_not_for_this,
     code_leaves_too_little, // no way to pay takes the reduced price
     bought_already,         // the buyer already owns the contents for at least as long
+    too_many_pieces,        // more than one order, or one person, may have
     another_order,          // the order id belongs to another product or another buyer
     too_many_codes,         // too many wrong codes within an hour
     too_many_orders,
@@ -52,6 +53,12 @@ struct priced
     std::optional<order_refusal> refusal{};
     money total; // valid only if there is no refusal
 };
-priced with_code(const money& price, const code_offer& c);
+// `price` is that of all pieces. A fixed amount comes off once. A percentage comes off each piece; but a code above
+// 50 % is a present for one guest, and counts for one piece.
+priced with_code(const money& price, const code_offer& c, int quantity = 1);
+inline bool is_for_one_piece(const code_offer& c)
+{
+    return c.percent > 50;
+}
 
 } // namespace coursegate::billing

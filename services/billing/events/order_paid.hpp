@@ -1,4 +1,4 @@
-// order_paid: a buyer has paid an order, or got it free with a promo code. The buyer now has access.
+// order_paid: a buyer has paid an order, or got it free by its price or a promo code. The buyer now has access.
 // billing publishes it once per order, in the transaction that marks the order paid. A gift from staff
 // publishes no order_paid.
 #pragma once
@@ -16,11 +16,13 @@ struct order_paid
     std::int64_t number = 0; // the order number that people see
     base::uuid product_id{};
     std::string title;
-    base::uuid user_id{};              // the account at Coursegate
-    std::int64_t course_id = 0;        // Stepik's id; of several courses, the first
-    std::string total;                 // "1500.00"
-    std::string currency;              // "RUB", "XTR" for Telegram's Stars
-    std::optional<std::string> code{}; // a promo code
+    base::uuid user_id{};                   // the account at Coursegate
+    std::int64_t course_id = 0;             // Stepik's id; of several courses, the first
+    std::string total;                      // "1500.00"
+    std::string currency;                   // "RUB", "XTR" for Telegram's Stars
+    std::optional<std::string> code{};      // a promo code
+    std::optional<std::int64_t> quantity{}; // `total` is the price of all pieces; nothing: one
+    std::optional<std::string> came_by{};   // the word of ?from= in the buyer's link
 
     // "user/<uuid>"
     std::string subject() const { return events::subject_of_user(user_id); }
@@ -35,6 +37,8 @@ struct order_paid
         m.text("total", total);
         m.text("currency", currency);
         m.text("code", code);
+        m.id("quantity", quantity);
+        m.text("came_by", came_by);
     }
 };
 

@@ -1,9 +1,11 @@
 // Handlers of the events that billing subscribes to.
 #pragma once
 
+#include "storage/returns.hpp"
 #include "storage/rights.hpp"
 
 #include "coursegate/events/course_structure_synced.hpp"
+#include "coursegate/events/goods_returned.hpp"
 #include "coursegate/events/subscriptions.hpp"
 
 namespace coursegate::billing {
@@ -18,6 +20,29 @@ struct on_course_structure_synced
     {
         auto body = [&](db::transaction& tx) { follow_structure(tx, e.course_id); };
         co_await db.transact(body);
+        co_return events::verdict::ack();
+    }
+};
+
+// One transaction for each order: a cancelled show's hundreds of orders hold no lock for long, and after a crash the
+// next call goes on with the rest.
+inline async::task<void> follow_all_returns(db::pool& db)
+{
+    const auto due = co_await db.transact(orders_with_due_returns);
+    for (const auto& order_id : due) {
+        auto body = [&](db::transaction& tx) { follow_returns(tx, order_id); };
+        co_await db.transact(body);
+    }
+}
+
+// A timer does the same, so a lost event only delays the refund.
+struct on_goods_returned
+{
+    db::pool& db;
+
+    async::task<events::verdict> operator()(const events::goods_returned&, events::message_context&) const
+    {
+        co_await follow_all_returns(db);
         co_return events::verdict::ack();
     }
 };

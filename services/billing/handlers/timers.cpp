@@ -64,6 +64,9 @@ void start_timers(runtime::slice_daemon& daemon, int years)
     daemon.every(1min, "free-places", [&db] {
         return in_slices(db, [](db::transaction& tx) { return free_ended_places(tx, in_one_transaction); });
     });
+    daemon.subscriptions().on<events::goods_returned>(
+        "billing.returns", "billing.on_goods_returned", on_goods_returned{db});
+    daemon.every(30s, "returns", [&db] { return follow_all_returns(db); });
     daemon.every(10s, "ledger", [&db] { return compare_ledger(db); });
     daemon.every(10s, "unsettled", [&db] { return show_unsettled(db); });
     daemon.every(10min, "remind", [&db] {

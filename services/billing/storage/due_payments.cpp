@@ -24,6 +24,7 @@ constexpr db::statement take_due_ones{"billing.take_due_payments", R"(
           look_at = now() + interval '45 seconds', taken_until = now() + interval '45 seconds'
         from due where p.payment_id = due.payment_id returning p.*, due.again)
     select t.payment_id, t.request_key, t.asked_at, t.again, coalesce(t.object_id, '') as object_id, t.amount,
+      case when t.amount = o.total then o.quantity else 1 end as pieces,
       t.currency, t.looks, o.title, o.number, o.order_id, o.user_id, o.email, o.expires_at, n.telegram_id, a.*,
       o.holds_places and o.state <> 'open' as is_to_close
     from taken t join billing.provider_accounts a using (account_id) join billing.orders o using (order_id)
@@ -39,6 +40,7 @@ constexpr db::statement take_one{"billing.take_payment", R"(
           look_at = now() + interval '45 seconds', taken_until = now() + interval '45 seconds'
         from due where p.payment_id = due.payment_id returning p.*, due.again)
     select t.payment_id, t.request_key, t.asked_at, t.again, coalesce(t.object_id, '') as object_id, t.amount,
+      case when t.amount = o.total then o.quantity else 1 end as pieces,
       t.currency, t.looks, o.title, o.number, o.order_id, o.user_id, o.email, o.expires_at, n.telegram_id, a.*,
       o.holds_places and o.state <> 'open' as is_to_close
     from taken t join billing.provider_accounts a using (account_id) join billing.orders o using (order_id)
@@ -99,6 +101,7 @@ due_payment read_due_payment(const pqxx::row& r, const base::keyring& keys)
     p.is_asked_again = db::get<bool>(r, "again");
     p.object_id = db::get<std::string>(r, "object_id");
     p.amount = read_money(r, "amount", "currency").value();
+    p.pieces = db::get<int>(r, "pieces");
     p.title = db::get<std::string>(r, "title");
     p.order_number = db::get<std::int64_t>(r, "number");
     p.order_id = db::get<base::uuid>(r, "order_id");

@@ -17,7 +17,7 @@ constexpr db::statement take_refunds{"billing.take_due_refunds", R"(
           look_at = now() + interval '45 seconds', taken_until = now() + interval '45 seconds'
         from due where r.refund_id = due.refund_id returning r.*, due.again)
     select t.refund_id, t.request_key, t.asked_at, t.again, coalesce(t.object_id, '') as object_id, t.looks,
-      t.amount, t.reason, p.payment_id, p.currency, p.amount as payment_amount,
+      t.amount, t.pieces, t.reason, p.payment_id, p.currency, p.amount as payment_amount,
       coalesce(p.object_id, '') as payment_object_id, o.title, o.number, o.order_id, o.user_id, o.email,
       n.telegram_id, a.*
     from taken t join billing.payments p using (payment_id) join billing.provider_accounts a using (account_id)
@@ -44,6 +44,7 @@ due_refund read_due_refund(const pqxx::row& r, const base::keyring& keys)
     one.is_asked_again = db::get<bool>(r, "again");
     one.object_id = db::get<std::string>(r, "object_id");
     one.amount = read_money(r, "amount", "currency").value();
+    one.pieces = db::get<int>(r, "pieces");
     one.reason = db::get<std::string>(r, "reason");
     auto& p = one.payment;
     p.payment_id = db::get<base::uuid>(r, "payment_id");

@@ -58,6 +58,9 @@ constexpr db::statement select_is_had{"billing.is_had", R"(
     select not exists (select from billing.unowned_contents(o.user_id, o.contents, o.until, o.by_passing_in)) as is_had
     from billing.orders o where order_id = $1)"};
 
+constexpr db::statement select_piece_limit{
+    "billing.piece_limit", "select most, is_free_place from billing.piece_limit($1, $2)"};
+
 constexpr db::statement update_expiry{"billing.wait_for_money",
     "update billing.orders set expires_at = greatest(expires_at, $2)"
     " where order_id = $1 and state = 'open' and not holds_places"};
@@ -178,6 +181,12 @@ money lacking(db::transaction& tx, const order& o)
 bool is_had(db::transaction& tx, const base::uuid& order_id)
 {
     return db::get<bool>(tx.exec(select_is_had, order_id)[0], "is_had");
+}
+
+piece_limit piece_limit_of(db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id)
+{
+    const auto r = tx.exec(select_piece_limit, product_id, user_id)[0];
+    return {db::get<int>(r, "most"), db::get<bool>(r, "is_free_place")};
 }
 
 void wait_until(db::transaction& tx, const base::uuid& order_id, base::time_point t)

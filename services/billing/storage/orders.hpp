@@ -46,6 +46,8 @@ struct order
     int quantity = 1;                   // the prices are those of all pieces together
     int returned = 0;                   // pieces that were given back one by one
     std::string came_by{};              // the word of ?from=; empty: none
+
+    bool is_free() const { return full_price.parts == 0 && !is_given; } // by its price, not by a code
 };
 
 std::optional<order> find_order(db::transaction& tx, const base::uuid& order_id);
@@ -87,7 +89,7 @@ struct order_wish
     std::optional<money> expected{}; // the price that the page showed; any other price is refused
     std::string way{};               // the way to pay ("yookassa"); empty: the buyer chooses later
     int quantity = 1;                // pieces; `expected` is the price of all of them
-    std::string came_by{};           // as source_of() (domain/pieces.hpp) returns it
+    std::string came_by{};           // as source_of() (domain/order_names.hpp) returns it
 };
 
 struct placed_order
@@ -113,8 +115,17 @@ struct quote
     money full_price;
     money total; // valid only if there is no refusal
     std::optional<base::uuid> code_id{};
+    bool is_code_for_one = false; // of several pieces
 };
 quote quoted(db::transaction& tx, const order_wish& wish);
+
+// How many pieces of a product the buyer may order now, apart from the places that are left.
+struct piece_limit
+{
+    int most = 1;
+    bool is_free_place = false; // the product is free and its places are limited: one for each account
+};
+piece_limit piece_limit_of(db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id);
 
 // Call after money was booked for this order. If the money is enough, marks the order paid and opens what was
 // bought. domain/settling.hpp decides what happens to the rest, and the buyer is notified.

@@ -48,7 +48,8 @@ constexpr db::statement lock_codes{"billing.lock_codes", R"(
 constexpr db::statement select_offer{"billing.product_to_order", R"(
     select state = 'on_sale' and not g.is_paused as is_on_sale,
       coalesce(until <= now(), false) as has_ended, contents = '[]' as is_empty, billing.places_for($1, $2) as places,
-      (select amount from billing.prices where product_id = $1 and currency = $3) as price,
+      (select min(amount) from billing.prices where product_id = $1 and (currency = $3 or amount = 0)) as price,
+      (billing.piece_limit($1, $2)).most as most_pieces,
       jsonb_build_object('seller_id', seller_id, 'title', title, 'term', term, 'days', days, 'until', until,
         'contents', contents) as terms,
       not exists (select from billing.unowned_contents($2, contents, p.until, w.by_passing_in)) as is_owned
@@ -119,10 +120,12 @@ struct product_offer
     bool is_empty = true;
     bool is_owned = false;
     std::optional<std::int64_t> price; // in the buyer's currency
+    int most_pieces = 1;               // by the limits of an order and of a person
     std::optional<int> places;         // that the buyer can order; nothing: unlimited
     std::string terms;                 // JSON
 };
-BOOST_DESCRIBE_STRUCT(product_offer, (), (is_on_sale, has_ended, is_empty, is_owned, price, places, terms))
+BOOST_DESCRIBE_STRUCT(
+    product_offer, (), (is_on_sale, has_ended, is_empty, is_owned, price, most_pieces, places, terms))
 
 product_offer read_offer(db::transaction& tx, const order_wish& w)
 {
@@ -141,8 +144,9 @@ void apply_code(db::transaction& tx, const order_wish& w, quote& price)
     const auto r = found[0];
     auto code = db::read<code_offer>(r);
     code.less = read_money(r, "amount", "currency");
-    const auto [refusal, total] = with_code(price.full_price, code);
-    price = {refusal, price.full_price, total, db::get<base::uuid>(r, "code_id")};
+    const auto [refusal, total] = with_code(price.full_price, code, w.quantity);
+    price = {refusal, price.full_price, total, db::get<base::uuid>(r, "code_id"),
+        w.quantity > 1 && is_for_one_piece(code)};
 }
 
 quote price_of(db::transaction& tx, const order_wish& w, const product_offer& offer)
@@ -153,10 +157,12 @@ quote price_of(db::transaction& tx, const order_wish& w, const product_offer& of
         return {order_refusal::no_such_price, {0, w.currency}, {0, w.currency}};
     const money full_price{*offer.price * w.quantity, w.currency};
     quote out{std::nullopt, full_price, full_price};
-    if (!code_of(w.code).empty())
+    if (!code_of(w.code).empty() && full_price.parts > 0)
         apply_code(tx, w, out);
-    if (offer.is_owned)
+    if (offer.is_owned || offer.most_pieces == 0)
         out.refusal = order_refusal::bought_already;
+    else if (w.quantity > offer.most_pieces)
+        out.refusal = order_refusal::too_many_pieces;
     else if (!out.refusal && w.expected && *w.expected != out.total)
         out.refusal = order_refusal::price_changed;
     return out;
@@ -216,7 +222,7 @@ placed_order place_order(db::transaction& tx, const order_wish& w)
     }
 
     auto offer = read_offer(tx, w);
-    if (offer.is_on_sale && !offer.is_owned && lacks_places(offer, w))
+    if (offer.is_on_sale && !offer.is_owned && offer.most_pieces > 0 && lacks_places(offer, w))
         return {order_refusal::sold_out};
     tx.exec(lock_codes, w.product_id, code_of(w.code), w.user_id);
     const auto price = price_of(tx, w, offer);

@@ -207,13 +207,14 @@ product checked_product(db::transaction& tx, product p)
     std::ranges::sort(p.prices, {}, &money::currency);
     if (std::ranges::adjacent_find(p.prices, {}, &money::currency) != p.prices.end())
         throw wrong("prices", say("There are two prices in one currency."));
-    if (std::ranges::any_of(p.prices, [](const money& m) { return m.parts <= 0; }))
-        throw wrong("prices", say("A price is more than 0. To give something away, make a code of 100 %."));
+    if (p.is_free() && std::ranges::any_of(p.prices, [](const money& m) { return m.parts != 0; }))
+        throw wrong(
+            "prices", say("A price of 0 makes it free for everybody: leave the other currencies empty."));
     if (p.state == "on_sale" && p.contents.empty())
         throw wrong("contents", say("Choose what is in it: the course, or some of its modules or lessons."));
     if (p.state == "on_sale" && p.prices.empty())
         throw wrong("prices", say("What is on sale has a price: write at least one."));
-    if (p.state == "on_sale" && waits_for_terms(tx, p.seller_id))
+    if (p.state == "on_sale" && !p.is_free() && waits_for_terms(tx, p.seller_id))
         throw wrong("state", say("First fill in the seller's details and terms: Sales, “Seller and terms”."));
     return p;
 }
@@ -261,6 +262,11 @@ std::string_view to_string(term t)
 std::optional<term> parse_term(std::string_view word)
 {
     return term_words.find(word);
+}
+
+bool product::is_free() const
+{
+    return std::ranges::any_of(prices, [](const money& m) { return m.parts == 0; });
 }
 
 bool product::opens_lessons() const

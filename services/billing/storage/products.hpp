@@ -64,6 +64,7 @@ struct product
     bool is_paused = false;
 
     bool is_offered() const { return state == "on_sale" && !is_paused; }
+    bool is_free() const;
     bool opens_lessons() const; // false: the product has only other daemons' goods
 };
 // Its columns, and members of the API's answer.

@@ -1,6 +1,7 @@
 #include "storage/refund_requests.hpp"
 
 #include "domain/input_checks.hpp"
+#include "domain/pieces.hpp"
 #include "storage/account_rows.hpp"
 #include "storage/refunds.hpp"
 #include "storage/seller_terms.hpp"
@@ -86,7 +87,8 @@ refund_standing refund_standing_of(db::transaction& tx, const order& o)
     if (auto percent = terms ? terms->percent_back(asked_at - *o.paid_at) : std::nullopt) {
         if (*percent > 0 && o.total.currency == currency::stars) // Telegram returns all Stars or none
             percent = 100;
-        const auto kept = o.total.parts * (100 - *percent) / 100;
+        const auto kept =
+            share_of(o.total, o.quantity - o.returned, o.quantity).parts * (100 - *percent) / 100;
         out.due = money{std::max<std::int64_t>(0, out.left.parts - kept), o.total.currency};
         // A refund by any means answers the request once it covers what is due.
         if (out.state == "asked" && has_refund_since && *percent > 0 && out.due->parts == 0)
@@ -107,8 +109,13 @@ void ask_for_refund(db::transaction& tx, const base::uuid& order_id, const std::
     const auto why = written_line(reason, "reason", 500);
     if (why.empty())
         throw wrong("reason", say("Tell the seller in a few words why."));
-    tx.exec(insert_request, order_id, why);
-    const auto id = base::to_string(order_id);
+    add_refund_request(tx, o, why);
+}
+
+void add_refund_request(db::transaction& tx, const order& o, const std::string& reason)
+{
+    tx.exec(insert_request, o.order_id, reason);
+    const auto id = base::to_string(o.order_id);
     for (const auto& user_id :
         db::column<base::uuid>(tx.exec(select_told_of_request, o.seller_id), "user_id")) {
         events::notice_wanted n(user_id, "sale/" + id + "/refund-asked",

@@ -30,6 +30,8 @@ refund_standing refund_standing_of(db::transaction& tx, const order& o);
 
 // Notifies the seller's staff. Throws `refused` naming "reason", also if the order is unpaid or used up.
 void ask_for_refund(db::transaction& tx, const base::uuid& order_id, const std::string& reason);
+// The same without any check, for a locked order that has no request yet.
+void add_refund_request(db::transaction& tx, const order& o, const std::string& reason);
 
 // Gives `amount` back, and closes what was bought. `reason` is for colleagues: the buyer's own words stay out of the refund and the audit log, which outlive the account. Throws as decide_refund().
 void grant_refund(db::transaction& tx, const site::actor& by, const base::uuid& order_id, const money& amount,

@@ -1,6 +1,7 @@
 #include "storage/refunds.hpp"
 
 #include "domain/input_checks.hpp"
+#include "domain/pieces.hpp"
 #include "storage/account_rows.hpp"
 #include "storage/ledger.hpp"
 #include "storage/order_rows.hpp"
@@ -34,6 +35,9 @@ constexpr db::statement select_left{"billing.left_of_payments", R"(
 constexpr db::statement insert_refund{"billing.decide_refund",
     "insert into billing.refunds (refund_id, payment_id, amount, decided_by, reason, request_key, look_at)"
     " values ($1, $2, $3, $4, $5, $6, now())"};
+
+constexpr db::statement update_pieces{
+    "billing.note_pieces_of_refund", "update billing.refunds set pieces = $2 where refund_id = $1"};
 
 constexpr db::statement select_refunds{"billing.refunds_of", R"(
     select r.*, a.provider, p.currency, o.order_id, o.seller_id, o.number, o.email
@@ -169,6 +173,19 @@ std::vector<refund> decide_refund(db::transaction& tx, const site::actor& by, co
         {{"amount", decimal_of(d.amount)}, {"currency", to_string(d.amount.currency)}, {"closes", closes},
             {"reason", d.reason}});
     return refunds_of(tx, o.order_id);
+}
+
+money refund_share(
+    db::transaction& tx, const site::actor& by, const order& o, int pieces, const std::string& reason)
+{
+    const auto there = what_is_left(tx, o.order_id, o.total.currency);
+    const auto share = share_of({sum_of(there), o.total.currency}, pieces, o.quantity - o.returned);
+    for (const auto& r : begin_refunds(tx, there, share, by.name(), reason)) {
+        book(tx, {o.order_id, o.seller_id}, r.provider, owed_again(r.refund_id, r.amount));
+        if (r.amount == share)
+            tx.exec(update_pieces, r.refund_id, pieces);
+    }
+    return share;
 }
 
 void return_surplus(

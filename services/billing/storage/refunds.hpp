@@ -4,6 +4,7 @@
 #pragma once
 
 #include "clients/provider.hpp"
+#include "storage/orders.hpp"
 
 #include "coursegate/base/keyring.hpp"
 #include "coursegate/db/pool.hpp"
@@ -46,6 +47,11 @@ struct refund_decision
 // order's refunds. Throws `refused` naming "amount" if that exceeds what was paid and is not yet being
 // refunded.
 std::vector<refund> decide_refund(db::transaction& tx, const site::actor& by, const refund_decision& d);
+
+// Refunds the share of `pieces`, among the pieces that the locked, paid order still has, in the money that is neither
+// refunded nor disputed. Returns the share, which may be 0. return_pieces() in storage/returns.cpp calls it.
+money refund_share(
+    db::transaction& tx, const site::actor& by, const order& o, int pieces, const std::string& reason);
 
 // Refunds surplus money automatically. settle() in storage/settling.cpp calls it.
 void return_surplus(

@@ -6,13 +6,15 @@
 
 namespace coursegate::billing {
 
-BOOST_DESCRIBE_STRUCT(shown_entry, (), (entry_id, booking, account, provider, order_id, title, email, at))
+BOOST_DESCRIBE_STRUCT(
+    shown_entry, (), (entry_id, booking, account, provider, order_id, title, email, at, quantity, came_by))
+BOOST_DESCRIBE_STRUCT(order_source, (), (came_by, orders, earned))
 
 namespace {
 
 constexpr db::statement select_entries{"billing.entries", R"(
     select l.entry_id, l.booking, l.account, coalesce(l.provider, '') as provider, l.currency, l.amount,
-      l.order_id, o.number, o.title, o.email, l.at
+      l.order_id, o.number, o.title, o.email, l.at, o.quantity, o.came_by
     from billing.ledger l join billing.orders o using (order_id)
     where l.seller_id = $1 and l.at >= $2 and l.at < $3 and ($4 = '' or l.account = $4)
       and ($5 = '' or l.provider = $5) and ($6 = '' or l.currency = $6)
@@ -57,6 +59,14 @@ constexpr db::statement select_funnel{"billing.funnel_of", R"(
             where p.seller_id = $1 and v.day >= ($2::timestamptz at time zone 'UTC')::date) as seen,
       count(*)::int as ordered, count(paid_at)::int as paid
     from billing.orders where seller_id = $1 and created_at >= $2 and given_by is null)"};
+
+constexpr db::statement select_sources{"billing.sources_of", R"(
+    select o.came_by, count(*)::int as orders, coalesce(-sum(l.amount), 0)::bigint as earned
+    from billing.orders o left join (
+        select order_id, sum(amount) as amount from billing.ledger
+        where seller_id = $1 and currency = $2 and account = 'sales' and at >= $3 group by 1) l using (order_id)
+    where o.seller_id = $1 and o.paid_at >= $3 and o.given_by is null and (o.currency = $2 or o.total = 0)
+    group by 1 order by 2 desc, 1 limit 10)"};
 
 constexpr db::statement select_unowned{"billing.unowned_money", R"(
     select o.order_id, o.number, f.what from billing.ledger_faults f join billing.orders o using (order_id)
@@ -135,6 +145,12 @@ funnel funnel_of(db::transaction& tx, const base::uuid& seller_id, base::time_po
 {
     const auto r = tx.exec(select_funnel, seller_id, since)[0];
     return {db::get<int>(r, "seen"), db::get<int>(r, "ordered"), db::get<int>(r, "paid")};
+}
+
+std::vector<order_source> sources_of(
+    db::transaction& tx, const base::uuid& seller_id, currency c, base::time_point since)
+{
+    return db::read_all<order_source>(tx.exec(select_sources, seller_id, to_string(c), since));
 }
 
 std::vector<unowned_money> unowned(db::transaction& tx, const base::uuid& seller_id)

@@ -38,6 +38,8 @@ struct shown_entry
     std::string title;
     std::string email;
     base::time_point at{};
+    int quantity = 1; // of the order, as the next
+    std::string came_by{};
 };
 // The newest first; `below`: only entries with a smaller entry_id.
 std::vector<shown_entry> entries(
@@ -82,6 +84,17 @@ struct funnel
     int paid = 0; // of the orders in `ordered`
 };
 funnel funnel_of(db::transaction& tx, const base::uuid& seller_id, base::time_point since);
+
+// The paid orders, free ones too, that came by one word of ?from=.
+struct order_source
+{
+    std::string came_by; // empty: the link had none
+    int orders = 0;
+    std::int64_t earned = 0; // in the currency that was asked for, net of refunds
+};
+// The ten sources with the most orders that were paid since `since`.
+std::vector<order_source> sources_of(
+    db::transaction& tx, const base::uuid& seller_id, currency c, base::time_point since);
 
 // Orders in which check_ledger() has found a fault.
 struct unowned_money

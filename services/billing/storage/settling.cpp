@@ -1,5 +1,6 @@
 // settle, take_back, cancel and tell_of_refund: how incoming money and refunds change an order.
 #include "domain/settling.hpp"
+#include "domain/pieces.hpp"
 #include "events/order_paid.hpp"
 #include "events/refund_made.hpp"
 #include "storage/account_rows.hpp"
@@ -32,10 +33,13 @@ using texts::say;
 constexpr db::statement select_buyer{
     "billing.buyer_of_order", "select user_id from billing.orders where order_id = $1"};
 
+// Late money also finds the product owned if the buyer has reached the limit for one person meanwhile.
 constexpr db::statement select_standing{"billing.order_to_settle", R"(
     select o.*, (select code from billing.codes where code_id = o.code_id), at_hand,
       code_id is not null and not holds_use as lacks_use, coalesce(until <= now(), false) as has_ended,
-      not exists (select from billing.unowned_contents(o.user_id, o.contents, o.until, o.by_passing_in)) as is_owned
+      not exists (select from billing.unowned_contents(o.user_id, o.contents, o.until, o.by_passing_in))
+        or o.state = 'expired' and (select had > 0 and o.quantity > most from billing.piece_limit(o.product_id, o.user_id))
+        as is_owned
     from billing.orders o, billing.money_at_hand(o.order_id) where order_id = $1)"};
 
 constexpr db::statement take_use_again{"billing.take_use_again", R"(
@@ -109,7 +113,7 @@ std::string told_amount(db::transaction& tx, const order& o, std::int64_t parts)
 events::notice_wanted notice_about(const order& o, const std::string& what, std::string_view heading,
     std::string_view text, std::map<std::string, std::string> values)
 {
-    values.emplace("title", o.title);
+    values.emplace("title", with_quantity(o.title, o.quantity));
     const auto id = base::to_string(o.order_id);
     events::notice_wanted n(o.user_id, "order/" + id + "/" + what, heading, text, std::move(values));
     n.leads_to("/purchases/" + id, say("To the purchase"));
@@ -118,6 +122,10 @@ events::notice_wanted notice_about(const order& o, const std::string& what, std:
 
 std::string_view text_of_purchase(const order& o)
 {
+    if (o.is_free() && o.opens == opening::no_videos)
+        return o.ends_at ? say("It is free, until {ends}.") : say("It is free.");
+    if (o.is_free())
+        return o.ends_at ? say("It is free, until {ends}. {how}") : say("It is free. {how}");
     if (o.opens == opening::no_videos)
         return o.is_given
                    ? (o.ends_at ? say("It was given to you, until {ends}.") : say("It was given to you."))
@@ -161,6 +169,9 @@ order_paid event_of(const order& o, std::int64_t course_id)
     e.currency = to_string(o.total.currency);
     if (!o.code.empty())
         e.code = o.code;
+    e.quantity = o.quantity;
+    if (!o.came_by.empty())
+        e.came_by = o.came_by;
     return e;
 }
 

@@ -1,5 +1,6 @@
 #include "storage/star_charges.hpp"
 
+#include "domain/pieces.hpp"
 #include "storage/payments.hpp"
 
 #include "coursegate/db/rows.hpp"
@@ -79,7 +80,8 @@ std::optional<star_invoice> find_star_invoice(db::transaction& tx, const base::u
 
 void want_star_invoice(db::transaction& tx, const std::string& bot, const payment_request& p)
 {
-    outbox::add(tx, "billing", events::stars_invoice_wanted{p.payment_id, bot, p.title, p.amount.parts});
+    outbox::add(tx, "billing",
+        events::stars_invoice_wanted{p.payment_id, bot, with_quantity(p.title, p.pieces), p.amount.parts});
 }
 
 std::optional<star_charge> find_star_charge(db::transaction& tx, const payment_request& p)

@@ -1,6 +1,7 @@
 #include "domain/ledger.hpp"
 #include "domain/money.hpp"
 #include "domain/order_names.hpp"
+#include "domain/pieces.hpp"
 #include "domain/price.hpp"
 
 #include "coursegate/site/typed_money.hpp"
@@ -85,4 +86,21 @@ TEST_CASE("each booking sums up to nothing")
         CHECK(b.entries.size() == 2);
         CHECK(sum == 0);
     }
+}
+
+TEST_CASE("the lines of a receipt add up, and a source is a short word")
+{
+    for (const std::int64_t total : {1, 7, 100, 297'500, 299'999})
+        for (int pieces = 1; pieces <= most_pieces; ++pieces) {
+            std::int64_t sum = 0, count = 0;
+            for (const auto& line : receipt_lines({total, currency::rub}, pieces)) {
+                sum += line.quantity * line.each.parts;
+                count += line.quantity;
+            }
+            CHECK(sum == total);
+            CHECK(count == std::min<std::int64_t>(pieces, total));
+        }
+    CHECK(source_of(" Live-42_ВК ") == "live-42_вк");
+    CHECK(source_of("-=cmd('<b>')\xD0") == "cmdb");
+    CHECK(source_of(std::string(500, 'a')).size() == 32);
 }

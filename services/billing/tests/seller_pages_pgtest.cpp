@@ -267,7 +267,7 @@ TEST_CASE("what is wrong with a product or a code is said beside the form, and c
     const std::vector<std::pair<back_office::fields, std::string>> wrong{
         {{{"title", ""}}, "write a title"},
         {{{"price-RUB", "cheap"}}, "“cheap” is no amount"},
-        {{{"price-RUB", "0"}}, "A price is more than 0"},
+        {{{"price-RUB", "0"}, {"price-USD", "5"}}, "A price of 0 makes it free"},
         {{{"opening", "by_passing"}}, "only in a course that is open to buyers only"},
         {{{"term", "days"}}, "For how many days"},
         {{{"term", "until"}}, "Write the last one"},

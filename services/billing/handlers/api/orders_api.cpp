@@ -1,9 +1,11 @@
 #include "handlers/api/orders_api.hpp"
 
 #include "domain/input_checks.hpp"
+#include "domain/pieces.hpp"
 #include "handlers/api/shapes.hpp"
 #include "storage/payments.hpp"
 #include "storage/refunds.hpp"
+#include "storage/returns.hpp"
 #include "storage/sales.hpp"
 #include "storage/strangers.hpp"
 #include "storage/team_limits.hpp"
@@ -128,23 +130,23 @@ async::task<http::response> refund_route(const context& d, http::request& reques
 {
     const auto id = site::path_uuid(request, "order_id");
     site::body_reader body(request);
-    const auto amount = body.text("amount");
-    refund_decision decision;
-    decision.order_id = id;
+    const auto pieces = body.optional_integer("pieces", 1, most_pieces);
+    const auto amount = pieces ? body.optional_text("amount").value_or("") : body.text("amount");
     const auto closes = body.optional_flag("closes");
-    decision.reason = written_line(body.reason(), "reason", 500);
+    const auto reason = written_line(body.reason(), "reason", 500);
     body.finish();
+    if (pieces && (closes || !amount.empty()))
+        throw site::invalid("pieces", "Pieces go back for their share: leave out amount and closes.");
     const auto by = who.acting(request);
     auto work = [&](db::transaction& tx) {
         const auto o = order_seen(tx, who, id);
         shop_to_run(tx, who, o.seller_id);
-        const auto m = parse_money(amount, o.total.currency);
-        if (!m)
+        if (pieces)
+            return_pieces(tx, by, id, *pieces, reason);
+        else if (const auto m = parse_money(amount, o.total.currency))
+            decide_refund(tx, by, {id, *m, closes.value_or(m->parts == 0), reason});
+        else
             throw site::invalid("amount", "An amount is written 1500 or 1500.50.");
-        auto wish = decision;
-        wish.amount = *m;
-        wish.closes = closes.value_or(m->parts == 0);
-        decide_refund(tx, by, wish);
         return site::json_response(200, order_with_money(tx, order_seen(tx, who, id)));
     };
     co_return co_await site::write(d.db, d.keys, request, by, work);

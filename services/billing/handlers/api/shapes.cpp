@@ -31,7 +31,8 @@ nlohmann::json json_of(const order& o)
         {"title", o.title}, {"total", json_of(o.total)}, {"code", json_or_null(o.code)},
         {"state", json_of(o.state)}, {"is_given", o.is_given}, {"created_at", json_of(o.created_at)},
         {"paid_at", json_of(o.paid_at)}, {"ends_at", json_of(o.ends_at)},
-        {"opens", std::string(to_string(o.opens))}};
+        {"opens", std::string(to_string(o.opens))}, {"quantity", o.quantity}, {"returned", o.returned},
+        {"came_by", json_or_null(o.came_by)}};
 }
 
 money money_in(site::body_reader& body)

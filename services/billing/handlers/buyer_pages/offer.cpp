@@ -39,6 +39,8 @@ std::string said_term(const site::page_words& words, const product& p)
 {
     switch (p.term) {
     case term::forever:
+        if (p.is_by_piece && p.is_free())
+            return {};
         return words.text(p.is_by_piece ? say("paid once") : say("for ever"));
     case term::days:
         return words.plural(say("for {n} day"), say("for {n} days"), p.days);
@@ -86,6 +88,19 @@ std::string said_places(const site::page_words& words, std::optional<int> left)
                       : words.plural(say("{n} place left"), say("{n} places left"), *left);
 }
 
+std::string said_price(const site::page_words& words, const money& price)
+{
+    return price.parts == 0 ? words.text(say("Free")) : shown(price, words.language());
+}
+
+std::string said_returned(const site::page_words& words, const order& o)
+{
+    if (o.returned == 0 || o.state != order_state::paid)
+        return {};
+    return words.text(say("{returned} of {quantity} given back"),
+        {{"returned", std::to_string(o.returned)}, {"quantity", std::to_string(o.quantity)}});
+}
+
 std::string path_of_product(const base::uuid& product_id)
 {
     return "/shop/" + base::to_string(product_id);
@@ -102,7 +117,7 @@ nlohmann::json card_of(const site::page_words& words, const product& p, const st
         {"size", said_size(words, own, p.title)}, {"term", said_term(words, p)},
         {"places_left", said_places(words, p.places_left)},
         {"cover", own.empty() ? std::string() : own.front().cover},
-        {"price", price ? shown(*price, words.language()) : std::string()}};
+        {"price", price ? said_price(words, *price) : std::string()}};
 }
 
 std::string way_to_videos(const product& p)

@@ -1,6 +1,7 @@
 // How a product and its ways to pay are described to a buyer, in the buyer's language.
 #pragma once
 
+#include "storage/orders.hpp"
 #include "storage/products.hpp"
 #include "storage/shop_window.hpp"
 
@@ -27,6 +28,10 @@ std::string said_size(
 
 // "3 places left", "Sold out"; empty for an unlimited product.
 std::string said_places(const site::page_words& words, std::optional<int> left);
+// "1 500 ₽", or "Free".
+std::string said_price(const site::page_words& words, const money& price);
+// "1 of 3 given back"; empty unless the order is paid and some of its pieces went back.
+std::string said_returned(const site::page_words& words, const order& o);
 
 std::string path_of_product(const base::uuid& product_id);
 // The data for a product's card in the shop (offer_card.part.html). `parts` may include other products'

@@ -1,6 +1,8 @@
 #include "handlers/buyer_pages/order.hpp"
 
 #include "domain/input_checks.hpp"
+#include "domain/order_names.hpp"
+#include "domain/pieces.hpp"
 #include "handlers/buyer_pages/offer.hpp"
 #include "handlers/buyer_pages/other_ways.hpp"
 #include "handlers/buyer_pages/purchase.hpp"
@@ -102,6 +104,8 @@ std::string_view slug_of(order_refusal r)
         return "price_changed";
     case order_refusal::bought_already:
         return "bought_already";
+    case order_refusal::too_many_pieces:
+        return "too_many_pieces";
     case order_refusal::sold_out:
         return "sold_out";
     case order_refusal::held_too_long:
@@ -120,8 +124,8 @@ async::task<http::response> order_form(const context& d, http::request& request,
 {
     const auto product_id = site::path_uuid(request, "product");
     auto f = site::sent_form(request);
-    const auto once = f.text("once");
-    const auto way = f.text_if_sent("way");     // nothing: the buyer only wants to check the code
+    const auto way = f.text_if_sent("way"); // nothing: the buyer wants to see the price first
+    const auto once = way ? f.text("once") : f.text_or("once", "");
     const auto opens = f.text_if_sent("opens"); // as the page said; nothing: a page of the version before
     typed_order typed;
     typed.email = f.text_or("email", "");
@@ -129,6 +133,9 @@ async::task<http::response> order_form(const context& d, http::request& request,
     typed.wants_offers = f.text_or("wants_offers", "") == "on";
     typed.lesson_id =
         site::checked_number(f.text_or("lesson", "0"), "lesson", 0, std::numeric_limits<std::int64_t>::max());
+    typed.quantity =
+        static_cast<int>(site::checked_number(f.text_or("quantity", "1"), "quantity", 1, most_pieces));
+    typed.came_by = source_of(f.text_or("from", ""));
     f.finish();
     if (!way) // by a redirect, so that the back button and a reload show the discount again
         co_return http::response::redirect(path_with(product_id, typed));
@@ -139,13 +146,15 @@ async::task<http::response> order_form(const context& d, http::request& request,
 
     const auto chosen = co_await way_meant_by(d, who, product_id, *way);
     order_wish wish;
-    wish.order_id = order_named_by(who, once, *way + "\n" + typed.code);
+    wish.order_id = order_named_by(who, once, *way + "\n" + with_quantity(typed.code, typed.quantity));
     wish.product_id = product_id;
     wish.user_id = who.user_id;
     wish.currency = chosen.price.currency;
     wish.code = typed.code;
     wish.expected = chosen.price;
     wish.way = chosen.provider;
+    wish.quantity = typed.quantity;
+    wish.came_by = typed.came_by;
     auto check = [&]() -> async::task<void> {
         if (!typed.email->empty() || needs_email(chosen.provider))
             wish.email = site::checked_email(*typed.email, "email");
@@ -194,7 +203,8 @@ async::task<http::response> order_form(const context& d, http::request& request,
 
 async::task<http::response> lead_back_to_product(const context&, http::request& request, const visitor&)
 {
-    co_return http::response::redirect(path_of_product(site::path_uuid(request, "product")));
+    co_return http::response::redirect(
+        path_with(site::path_uuid(request, "product"), order_in_query(request)));
 }
 
 // A crash leaves at most a payment in the state `wanted`, which the order's page shows.
@@ -230,19 +240,23 @@ async::task<http::response> buy_route(const context& d, http::request& request, 
     site::body_reader body(request);
     order_wish wish;
     wish.product_id = site::checked_uuid(body.text("product_id"), "product_id");
-    const auto way = body.text("way");
+    const auto way = body.optional_text("way").value_or("");
     const auto in = parse_currency(body.text("currency"));
     if (!in)
         throw site::invalid("currency", "The currency is one of RUB, UAH, USD, EUR, USDT, TON, XTR.");
     wish.expected = parse_money(body.text("amount"), *in);
     if (!wish.expected)
         throw site::invalid("amount", "An amount is written 1500 or 1500.50.");
+    if (way.empty() && wish.expected->parts > 0)
+        throw site::invalid("way", "Only what costs 0 needs no way to pay.");
+    wish.quantity = body.optional_integer("quantity", 1, most_pieces).value_or(1);
+    wish.came_by = source_of(body.optional_text("from").value_or(""));
     const auto opens = body.optional_text("opens");
     if (opens && !parse_opening(*opens))
         throw site::invalid("opens", "It is one of no_videos, at_once, by_passing, mixed.");
     body.finish();
     const auto once = request.headers.get("Idempotency-Key");
-    wish.order_id = once ? order_named_by(who, *once, way) : base::new_uuid();
+    wish.order_id = once ? order_named_by(who, *once, with_quantity(way, wish.quantity)) : base::new_uuid();
     wish.user_id = who.user_id;
     wish.email = who.email;
     wish.currency = *in;
@@ -269,6 +283,7 @@ async::task<http::response> buy_route(const context& d, http::request& request, 
     const auto payments = co_await d.db.read_once(look);
     const nlohmann::json out{{"order_id", base::to_string(order_id)}, {"number", placed.order.number},
         {"title", placed.order.title}, {"path", path_of_purchase(order_id)},
+        {"state", std::string(to_string(placed.order.state))}, {"quantity", placed.order.quantity},
         {"how_it_opens", how_it_opens(site::page_words(d.pages, who), placed.order.opens)},
         {"held_until", placed.order.holds_places && placed.order.state == order_state::open
                            ? nlohmann::json(base::to_iso8601(placed.order.expires_at))

@@ -24,6 +24,8 @@ std::vector<other_way> other_ways(db::transaction& tx, const order& o, const sit
         w.email = o.email.empty() ? who.email : o.email;
         w.currency = price.currency;
         w.code = o.code;
+        w.quantity = o.quantity;
+        w.came_by = o.came_by;
         auto q = quoted(tx, w);
         if (q.refusal && !w.code.empty()) {
             w.code.clear();

@@ -1,10 +1,12 @@
 #include "handlers/buyer_pages/purchase.hpp"
 
+#include "domain/pieces.hpp"
 #include "domain/purchase_stage.hpp"
 #include "domain/settling.hpp"
 #include "handlers/buyer_pages/after_paying.hpp"
 #include "handlers/buyer_pages/offer.hpp"
 #include "handlers/buyer_pages/other_ways.hpp"
+#include "handlers/buyer_pages/shop.hpp"
 #include "storage/openings.hpp"
 #include "storage/payments.hpp"
 #include "storage/products.hpp"
@@ -152,6 +154,8 @@ bool tells_refund(const purchase_view& v)
 purchase_words refund_words(const site::page_words& words, const purchase_view& v)
 {
     const auto closed = words.text(say("What you had bought is closed."));
+    if (v.order.is_free())
+        return {words.text(say("The order was cancelled")), words.text(say("Nothing is to be paid."))};
     if (!tells_refund(v))
         return {words.text(say("Refund")), closed};
     const texts::values amount{{"amount", shown(v.refunds.front().amount, words.language())}};
@@ -236,7 +240,9 @@ purchase_words stage_words(const site::page_words& words, const purchase_view& v
         if (v.order.begins_at && *v.order.begins_at > words.now())
             return {words.text(say("Paid")),
                 words.text(say("It goes on from {day}."), {{"day", words.day(*v.order.begins_at)}})};
-        return {words.text(v.order.is_given ? say("A gift for you") : say("Paid: it is yours")),
+        return {words.text(v.order.is_given    ? say("A gift for you")
+                           : v.order.is_free() ? say("It is yours")
+                                               : say("Paid: it is yours")),
             said_use(words, v)};
     case purchase_stage::over:
         return {words.text(say("The time is over")),
@@ -288,15 +294,26 @@ std::string_view said_reason(const refund& r)
     return r.reason == in_short(surplus::owned) ? say("You had it already") : std::string_view(r.reason);
 }
 
+std::string path_to_order_again(const order& o)
+{
+    typed_order typed;
+    if (!o.paid_at) { // the same wish, which was not paid in time
+        typed.quantity = o.quantity;
+        typed.came_by = o.came_by;
+    }
+    return path_with(o.product_id, typed);
+}
+
 nlohmann::json purchase_data(const site::page_words& words, const purchase_view& v, bool leads_on)
 {
     const auto stage = v.stage();
     const auto said = stage_words(words, v, stage);
     const auto path = path_of_purchase(v.order.order_id);
-    nlohmann::json data{{"title", v.order.title}, {"heading", said.heading}, {"sentence", said.sentence},
-        {"path", path}, {"number", std::to_string(v.order.number)}, {"left", shown(v.left, words.language())},
-        {"price", shown(v.order.total, words.language())}, {"waits", waits(stage)},
-        {"is_open", stage == purchase_stage::opened}, {"is_given", v.order.is_given}};
+    nlohmann::json data{{"title", with_quantity(v.order.title, v.order.quantity)}, {"heading", said.heading},
+        {"sentence", said.sentence}, {"path", path}, {"number", std::to_string(v.order.number)},
+        {"left", shown(v.left, words.language())}, {"price", said_price(words, v.order.total)},
+        {"waits", waits(stage)}, {"is_open", stage == purchase_stage::opened},
+        {"is_given", v.order.is_given}};
     if (stage == purchase_stage::to_pay) {
         const auto& p = v.payments.front();
         data["pay_url"] = p.pay_url;
@@ -335,11 +352,12 @@ nlohmann::json purchase_data(const site::page_words& words, const purchase_view&
     const bool is_past = stage == purchase_stage::over || stage == purchase_stage::too_late ||
                          stage == purchase_stage::cancelled || stage == purchase_stage::given_back;
     if (is_past && !v.is_had && v.what && v.what->is_offered())
-        data["again"] = "/shop/" + base::to_string(v.what->product_id);
+        data["again"] = path_to_order_again(v.order);
     data["wants_again"] = stage == purchase_stage::over || stage == purchase_stage::too_late;
     if (v.order.ends_at && stage == purchase_stage::opened)
         data["ends"] = words.last_day(*v.order.ends_at);
-    if (v.order.paid_at && !v.order.is_given)
+    data["returned"] = said_returned(words, v.order);
+    if (v.order.paid_at && v.order.full_price.parts > 0)
         data["paid_on"] = words.day(*v.order.paid_at);
     if (!tells_refund(v))
         for (const auto& r : v.refunds)
@@ -357,6 +375,8 @@ std::string said_state(const site::page_words& words, const order& o)
     case order_state::open:
         return words.text(say("waits for your payment"));
     case order_state::paid:
+        if (o.returned > 0)
+            return said_returned(words, o);
         if (!o.ends_at)
             return words.text(say("for ever"));
         return *o.ends_at > words.now()
@@ -375,8 +395,8 @@ std::string said_state(const site::page_words& words, const order& o)
 nlohmann::json purchase_row(const site::page_words& words, const order& o, bool can_renew)
 {
     const auto path = path_of_purchase(o.order_id);
-    return {{"path", path}, {"title", o.title},
-        {"price", o.is_given ? words.text(say("a gift")) : shown(o.total, words.language())},
+    return {{"path", path}, {"title", with_quantity(o.title, o.quantity)},
+        {"price", o.is_given ? words.text(say("a gift")) : said_price(words, o.total)},
         {"state", said_state(words, o)}, {"to_pay", o.state == order_state::open},
         {"renew", can_renew ? "/shop/" + base::to_string(o.product_id) : std::string()},
         {"receipt", o.paid_at && o.total.parts > 0 ? path + "/receipt" : std::string()}};

@@ -106,6 +106,10 @@ pdf::sheet written_receipt(const site::page_words& words, const receipt_facts& f
     add(say("Buyer"),
         name.empty() || name == o.email ? o.email : name + (o.email.empty() ? "" : ", " + o.email));
     add(say("Purchase"), o.title);
+    if (o.quantity > 1)
+        add(say("Quantity"),
+            std::to_string(o.quantity) + " × " +
+                shown({o.full_price.parts / o.quantity, o.full_price.currency}, words.language()));
     add(say("How videos open"), how_it_opens(words, o.opens));
     if (o.ends_at)
         add(say("Yours until"), words.last_day(*o.ends_at));

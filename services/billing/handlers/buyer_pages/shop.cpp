@@ -1,6 +1,8 @@
 #include "handlers/buyer_pages/shop.hpp"
 
 #include "domain/markdown.hpp"
+#include "domain/order_names.hpp"
+#include "domain/pieces.hpp"
 #include "handlers/buyer_pages/offer.hpp"
 #include "handlers/buyer_pages/purchase.hpp"
 #include "handlers/buyer_pages/story.hpp"
@@ -67,12 +69,14 @@ shop_shelf read_shelf(db::transaction& tx, std::int64_t course_id, std::int64_t 
     return out;
 }
 
-nlohmann::json shelf_data(const site::page_words& words, const shop_shelf& shelf, const visitor& who)
+nlohmann::json shelf_data(
+    const site::page_words& words, const shop_shelf& shelf, const visitor& who, const typed_order& typed = {})
 {
     nlohmann::json data{{"none", shelf.products.empty()}, {"products", nlohmann::json::array()},
         {"heading", words.text(say("Shop"))}};
     for (const auto& p : shelf.products) {
         auto card = card_of(words, p, shelf.parts, who);
+        card["path"] = path_with(p.product_id, typed);
         card["is_had"] = shelf.had.contains(p.product_id);
         data["products"].push_back(std::move(card));
     }
@@ -120,6 +124,9 @@ struct product_view
     std::vector<offered_way> ways;
     std::optional<order_refusal> refusal;
     bool has_code = false; // a valid promo code is applied
+    bool is_code_for_one = false;
+    piece_limit limit;
+    int quantity = 1; // as the visitor wishes, within the limit
     bool is_had = false;
     bool is_sold_out = false;                       // for this visitor, who may have a place already
     std::optional<order> holding;                   // the visitor's unpaid order that holds places
@@ -143,11 +150,12 @@ bool is_about_code(order_refusal r)
 std::vector<money> quoted_prices(
     db::transaction& tx, product_view& v, const typed_order& typed, const visitor& who)
 {
-    const bool tries_code =
-        !typed.code.empty() && !who.user_id.is_nil() && !(typed.refusal && is_about_code(*typed.refusal));
+    const bool tries_code = !typed.code.empty() && !who.user_id.is_nil() && !v.what.is_free() &&
+                            !(typed.refusal && is_about_code(*typed.refusal));
     auto out = v.what.prices;
     for (auto& price : out) {
         order_wish w;
+        w.quantity = v.quantity;
         w.product_id = v.what.product_id;
         w.user_id = who.user_id;
         w.currency = price.currency;
@@ -159,6 +167,7 @@ std::vector<money> quoted_prices(
         else if (!q.refusal && tries_code) {
             price = q.total;
             v.has_code = true;
+            v.is_code_for_one = q.is_code_for_one;
             if (v.refusal == order_refusal::price_changed) // the page shows the code's discount instead
                 v.refusal.reset();
         }
@@ -184,11 +193,19 @@ product_view read_product_view(
     if (!who.user_id.is_nil())
         out.renews_until = end_after_renewal(tx, who.user_id, product_id);
     out.refusal = typed.refusal;
+    out.limit = piece_limit_of(tx, product_id, who.user_id);
+    const auto places = out.what.places_left ? places_for(tx, product_id, who.user_id) : std::nullopt;
+    out.limit.most = std::min(out.limit.most, places.value_or(most_pieces));
+    out.quantity = std::min(typed.quantity, std::max(1, out.limit.most));
+    if (out.quantity < typed.quantity && out.limit.most > 0)
+        out.refusal = order_refusal::too_many_pieces;
+    for (auto& price : out.what.prices) // from here on, the prices are those of all pieces
+        price.parts *= out.quantity;
     out.goes_on_from = renewable_until(tx, who.user_id, product_id);
     const bool runs_out = out.what.places_left.has_value();
     if (runs_out && !who.user_id.is_nil())
         out.holding = holding_order(tx, product_id, who.user_id);
-    out.is_sold_out = out.what.places_left == 0 && places_for(tx, product_id, who.user_id) == 0;
+    out.is_sold_out = places == 0;
     out.ways = offered_ways(tx, out.what.seller_id, quoted_prices(tx, out, typed, who), who, runs_out);
     if (out.has_code && out.ways.empty()) {
         out.ways = offered_ways(tx, out.what.seller_id, out.what.prices, who, runs_out);
@@ -222,6 +239,8 @@ std::string said_refusal(const site::page_words& words, order_refusal r)
             "With this code the price is less than any way to pay takes. Ask the seller for another code."));
     case order_refusal::bought_already:
         return words.text(say("You have this already."));
+    case order_refusal::too_many_pieces:
+        return words.text(say("You can't order so many. Here is the most that you can."));
     case order_refusal::another_order:
         return words.text(say("This page is too old. Please press the button once more."));
     case order_refusal::too_many_codes:
@@ -259,10 +278,12 @@ nlohmann::json ways_for_page(const site::page_words& words, const product_view& 
     auto out = nlohmann::json::array();
     for (const auto& w : v.ways) {
         typed.way = w.key();
-        out.push_back({{"key", w.key()}, {"price", shown(w.price, words.language())},
-            {"is_free", w.price.parts == 0}, {"button", said_button(words, w)},
-            {"sign_in", "/login?next=" + base::percent_encode(path_with(v.what.product_id, typed))},
-            {"how", w.provider.empty() ? std::string() : said_way(words, w.provider)}});
+        out.push_back(
+            {{"key", w.key()}, {"price", said_price(words, w.price)}, {"is_free", w.price.parts == 0},
+                {"take", words.text(v.limit.is_free_place ? say("Take a place") : say("Get it for free"))},
+                {"button", said_button(words, w)},
+                {"sign_in", "/login?next=" + base::percent_encode(path_with(v.what.product_id, typed))},
+                {"how", w.provider.empty() ? std::string() : said_way(words, w.provider)}});
     }
     return out;
 }
@@ -275,6 +296,21 @@ void add_places(nlohmann::json& data, const site::page_words& words, const produ
     if (v.holding)
         data["holding"] = {{"by", words.moment(v.holding->expires_at)},
             {"order_path", path_of_purchase(v.holding->order_id)}};
+}
+
+// Each quantity is a link, so that the buttons name the right price without a script.
+void add_quantities(nlohmann::json& data, const product_view& v, typed_order typed)
+{
+    data["quantity"] = v.quantity == 1 ? std::string() : std::to_string(v.quantity);
+    data["came_by"] = typed.came_by;
+    data["has_quantities"] = v.limit.most > 1;
+    data["is_code_for_one"] = v.has_code && v.is_code_for_one;
+    data["is_free_place"] = v.limit.is_free_place;
+    data["costs_nothing"] = v.what.is_free();
+    typed.way.clear();
+    for (typed.quantity = 1; typed.quantity <= v.limit.most; ++typed.quantity)
+        data["quantities"].push_back({{"n", typed.quantity}, {"chosen", typed.quantity == v.quantity},
+            {"path", path_with(v.what.product_id, typed)}});
 }
 
 nlohmann::json product_data(const context& d, const site::page_words& words, const product_view& v,
@@ -313,6 +349,7 @@ nlohmann::json product_data(const context& d, const site::page_words& words, con
         data["renews_until"] = words.last_day(*v.renews_until);
     data["contact"] = v.sold_by ? v.sold_by->contact : std::string();
 
+    add_quantities(data, v, typed);
     auto ways = ways_for_page(words, v, typed);
     if (!ways.empty()) {
         data["first"].push_back(ways.front());
@@ -372,6 +409,20 @@ bool is_try(const visitor& who, const std::string& code)
 
 } // namespace
 
+typed_order order_in_query(const http::request& request)
+{
+    typed_order typed;
+    typed.code = request.query.get("code").value_or("");
+    typed.way = request.query.get("way").value_or("");
+    if (const auto lesson = request.query.get("lesson"))
+        typed.lesson_id =
+            site::checked_number(*lesson, "lesson", 0, std::numeric_limits<std::int64_t>::max());
+    if (const auto quantity = request.query.get("quantity"))
+        typed.quantity = static_cast<int>(site::checked_number(*quantity, "quantity", 1, most_pieces));
+    typed.came_by = source_of(request.query.get("from").value_or(""));
+    return typed;
+}
+
 std::string path_with(const base::uuid& product_id, const typed_order& typed)
 {
     std::string query;
@@ -381,6 +432,8 @@ std::string path_with(const base::uuid& product_id, const typed_order& typed)
     };
     add("code", typed.code);
     add("lesson", typed.lesson_id == 0 ? std::string() : std::to_string(typed.lesson_id));
+    add("quantity", typed.quantity == 1 ? std::string() : std::to_string(typed.quantity));
+    add("from", typed.came_by);
     add("way", typed.way);
     return path_of_product(product_id) + query;
 }
@@ -416,6 +469,7 @@ async::task<http::response> show_product(
         view.ways.begin(), view.ways.end(), [&](const offered_way& w) { return is_chosen(w, typed); });
     if (may_try)
         co_await end_try(d, who, typed.code, view.refusal);
+    typed.quantity = view.quantity;
     const site::page_words words(d.pages, who);
     const auto part = d.pages.draw("product", product_data(d, words, view, typed, who), reader_of(who));
     const bool is_refused = view.refusal.has_value() || !typed.error.empty();
@@ -426,12 +480,7 @@ async::task<http::response> show_product(
 
 async::task<http::response> product_page(const context& d, http::request& request, const visitor& who)
 {
-    typed_order typed;
-    typed.code = request.query.get("code").value_or("");
-    typed.way = request.query.get("way").value_or("");
-    if (const auto lesson = request.query.get("lesson"))
-        typed.lesson_id =
-            site::checked_number(*lesson, "lesson", 0, std::numeric_limits<std::int64_t>::max());
+    const auto typed = order_in_query(request);
     const auto id = site::path_uuid(request, "product");
     co_return co_await visited_product(d, who, id, typed);
 }
@@ -441,21 +490,18 @@ async::task<http::response> shop_page(const context& d, http::request& request, 
     site::query_reader query(request);
     const auto course_id = query.id("course").value_or(0);
     const auto lesson_id = query.id("lesson").value_or(0);
+    typed_order typed;
+    typed.lesson_id = lesson_id;
+    typed.came_by = source_of(query.text("from").value_or(""));
     const bool is_front = query.text("front").has_value();
     query.finish();
     if (is_front)
         co_return co_await front_part(d, who);
     auto body = [&](db::transaction& tx) { return read_shelf(tx, course_id, lesson_id, who); };
     const auto shelf = co_await d.db.snapshot(body);
-    if (course_id != 0 && shelf.products.size() == 1) {
-        typed_order typed;
-        typed.lesson_id = lesson_id;
+    if (course_id != 0 && shelf.products.size() == 1)
         co_return co_await visited_product(d, who, shelf.products.front().product_id, typed);
-    }
-    auto data = shelf_data(site::page_words(d.pages, who), shelf, who);
-    if (lesson_id != 0)
-        for (auto& card : data["products"])
-            card["path"] = card["path"].get<std::string>() + "?lesson=" + std::to_string(lesson_id);
+    const auto data = shelf_data(site::page_words(d.pages, who), shelf, who, typed);
     co_return answer_of(d.pages.draw("shop", data, reader_of(who)));
 }
 
@@ -470,7 +516,9 @@ async::task<http::response> sellers_shop_page(const context& d, http::request& r
     const auto shelf = co_await d.db.snapshot(body);
     if (!found)
         throw site::not_found("There is no such seller.");
-    auto data = shelf_data(site::page_words(d.pages, who), shelf, who);
+    typed_order typed;
+    typed.came_by = source_of(request.query.get("from").value_or(""));
+    auto data = shelf_data(site::page_words(d.pages, who), shelf, who, typed);
     data["heading"] = found->name;
     co_return answer_of(d.pages.draw("shop", data, reader_of(who)));
 }

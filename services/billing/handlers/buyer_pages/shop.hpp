@@ -15,7 +15,8 @@ namespace coursegate::billing {
 async::task<http::response> shop_page(const context& d, http::request& request, const visitor& who);
 async::task<http::response> sellers_shop_page(const context& d, http::request& request, const visitor& who);
 // ?code=: a promo code; ?lesson=: the lesson that the buyer came from; ?way=: the way to pay that the buyer chose
-// before signing in. No parameter orders anything: shop.js sends the form if this browser has pressed "Buy".
+// before signing in; ?quantity=: how many pieces; ?from=: where the link stood, which the lists of products pass on.
+// No parameter orders anything: shop.js sends the form if this browser has pressed "Buy".
 async::task<http::response> product_page(const context& d, http::request& request, const visitor& who);
 
 // Call before a promo code is checked. Returns too_many_codes if the visitor has typed too many wrong codes
@@ -35,8 +36,12 @@ struct typed_order
     std::int64_t lesson_id = 0;             // that the buyer came from; 0: none
     std::string way{};                      // an offered_way's key, chosen before signing in
     bool wants_offers = false;
+    int quantity = 1;
+    std::string came_by{}; // the word of ?from=
 };
-// The product's address, with the code, the lesson and the way of `typed`.
+// Reads ?code=, ?way=, ?lesson=, ?quantity= and ?from=. Throws `refused` naming "lesson" or "quantity".
+typed_order order_in_query(const http::request& request);
+// The product's address, with what order_in_query() reads.
 std::string path_with(const base::uuid& product_id, const typed_order& typed);
 async::task<http::response> show_product(
     const context& d, const visitor& who, base::uuid product_id, typed_order typed);

@@ -166,7 +166,8 @@ async::task<http::response> ledger_csv(const context& d, http::request& request,
     const site::csv_writer csv(words.language());
     const auto top = csv.row({words.text(say("When")), words.text(say("Order")), words.text(say("Product")),
         words.text(say("Buyer")), words.text(say("What")), words.text(say("Paid by")),
-        words.text(say("Came in")), words.text(say("Went out")), words.text(say("Currency"))});
+        words.text(say("Came in")), words.text(say("Went out")), words.text(say("Currency")),
+        words.text(say("Quantity")), words.text(say("Source"))});
     auto more = [&d, wish, csv, words]() -> async::task<site::csv_piece> {
         auto piece = [&](db::transaction& tx) {
             return entries(tx, wish->filter, wish->below, entries_of_piece);
@@ -180,7 +181,7 @@ async::task<http::response> ledger_csv(const context& d, http::request& request,
             out.rows += csv.row({site::clock_of(r.at, words.seen_by), std::to_string(r.order_number), r.title,
                 r.email, booking_name(words, r.booking), words.provider(r.provider),
                 is_in ? amount : std::string(), is_in ? std::string() : amount,
-                std::string(to_string(r.amount.currency))});
+                std::string(to_string(r.amount.currency)), std::to_string(r.quantity), r.came_by});
         }
         out.is_last = rows.size() < static_cast<std::size_t>(entries_of_piece);
         if (!rows.empty())

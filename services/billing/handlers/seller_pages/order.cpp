@@ -1,5 +1,7 @@
 #include "handlers/seller_pages/order.hpp"
 
+#include "domain/pieces.hpp"
+#include "handlers/buyer_pages/offer.hpp"
 #include "handlers/seller_pages/pages.hpp"
 #include "handlers/seller_pages/shop.hpp"
 #include "storage/disputes.hpp"
@@ -101,8 +103,9 @@ struct order_writer : shop_words
         for (const auto& r : w.refunds) {
             const auto why = r.is_made_there
                                  ? text(say("refunded at {provider}"), {{"provider", provider(r.provider)}})
-                             : r.is_by_itself ? text(r.reason)
-                                              : r.reason;
+                             : r.is_by_itself   ? text(r.reason)
+                             : r.reason.empty() ? text(say("given back"))
+                                                : r.reason;
             add(r.decided_at, text(say("{total} go back: {why}"), {{"total", sum(r.amount)}, {"why", why}}));
             add(r.returned_at, text(say("{total} are back at the buyer"), {{"total", sum(r.amount)}}));
         }
@@ -201,6 +204,12 @@ struct order_writer : shop_words
         }
         if (all.parts > 0)
             data["left"] = amount_for("refund", all);
+        if (const int pieces = w.order.quantity - w.order.returned; pieces > 1)
+            data["piece"] = {{"seen", w.order.returned}, {"of", pieces},
+                {"share", all.parts > 0 ? sum(share_of(all, 1, pieces)) : std::string()},
+                {"is_in_stars", all.parts > 0 && all.currency == currency::stars},
+                {"was_sent", sent.form == "piece"},
+                {"why", sent.form == "piece" ? sent.reason : std::string()}};
         if (all.parts > 0 && !w.doubles.empty())
             data["twice"] = {{"first", std::to_string(w.doubles.front().first_number)},
                 {"amount", typed(all)}, {"total", sum(all)}};
@@ -218,7 +227,7 @@ std::string_view state_name(const order& o)
     case order_state::open:
         return say("waits for money");
     case order_state::paid:
-        return o.is_given ? say("given") : say("paid");
+        return o.is_given ? say("given") : o.is_free() ? say("taken for free") : say("paid");
     case order_state::expired:
         return say("not paid in time");
     case order_state::cancelled:
@@ -249,7 +258,8 @@ async::task<http::response> show_order(
 
     nlohmann::json data{{"error", error}, {"path", path_of_order(order_id)},
         {"number", std::to_string(o.number)}, {"state_word", words.text(state_name(o))}, {"email", o.email},
-        {"has_left", w.has_buyer_left}, {"order_title", o.title},
+        {"has_left", w.has_buyer_left}, {"order_title", with_quantity(o.title, o.quantity)},
+        {"came_by", o.came_by}, {"returned", said_returned(words, o)},
         {"product_path", path_of_offer(o.product_id)}, {"code", o.code},
         {"orders_path", std::string(sales_path) + "/orders" + seller},
         {"entries_path",
@@ -258,7 +268,7 @@ async::task<http::response> show_order(
         {"may_refund", w.may_refund}, {"may_give", w.may_give}, {"once", base::to_string(base::new_uuid())}};
     if (!w.has_buyer_left && !o.is_given && rights_of(who, site::right::students).changes_any())
         data["write_path"] = "/admin/write?student=" + base::to_string(o.user_id);
-    data["total"] = o.is_given ? std::string() : words.sum(o.total);
+    data["total"] = o.is_given ? std::string() : said_price(words, o.total);
     if (o.full_price.parts != o.total.parts && !o.is_given)
         data["full_price"] = words.sum(o.full_price);
     if (o.ends_at)

@@ -19,7 +19,7 @@ order order_to_run(db::transaction& tx, const visitor& who, const base::uuid& or
 struct typed_refund
 {
     std::string amount{}, reason{};
-    std::string_view form{}; // "refund" or "dispute"; empty: another form was sent
+    std::string_view form{}; // "refund", "piece" or "dispute"; empty: another form was sent
 };
 async::task<http::response> show_order(
     const context& d, const visitor& who, base::uuid order_id, std::string error, typed_refund typed);

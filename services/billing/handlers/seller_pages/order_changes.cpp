@@ -8,6 +8,7 @@
 #include "storage/payments.hpp"
 #include "storage/refund_requests.hpp"
 #include "storage/refunds.hpp"
+#include "storage/returns.hpp"
 
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/page_form.hpp"
@@ -60,6 +61,8 @@ void must_be_of_order(bool is_there)
 
 } // namespace
 
+// With "returned", one piece goes back instead of an amount. The field has the number of pieces that had gone back when
+// the page was drawn, so two people who both mean the same piece take back one.
 async::task<http::response> refund_form(const context& d, http::request& request, const visitor& who)
 {
     auto f = site::sent_form(request);
@@ -67,6 +70,7 @@ async::task<http::response> refund_form(const context& d, http::request& request
     const auto amount = f.text_or("amount", "0");
     const bool closes = f.text_or("closes", "") == "on";
     const auto reason = f.text("reason");
+    const auto returned = f.text_if_sent("returned");
     f.finish();
     const auto by = who.acting(request);
     const order_change change = [&](db::transaction& tx, const order& o) {
@@ -77,9 +81,16 @@ async::task<http::response> refund_form(const context& d, http::request& request
         decision.reason = written_line(reason, "reason", 500);
         if (decision.reason.empty())
             throw wrong("reason", say("Write why: a colleague may ask."));
-        decide_refund(tx, by, decision);
+        if (!returned) {
+            decide_refund(tx, by, decision);
+            return;
+        }
+        if (*returned != std::to_string(locked_order(tx, o.order_id).returned))
+            throw wrong(
+                "returned", say("A piece has gone back since this page was opened. Check the order again."));
+        return_pieces(tx, by, o.order_id, 1, decision.reason);
     };
-    const typed_refund typed{amount, reason, "refund"};
+    const typed_refund typed{amount, reason, returned ? "piece" : "refund"};
     co_return co_await change_order(d, request, who, call, change, typed);
 }
 

@@ -36,6 +36,7 @@ struct overview
     sales month;
     std::int64_t spent_on_gifts = 0; // in the month, by the seller's bot; 0 unless `in` is Stars
     billing::funnel funnel;
+    std::vector<order_source> sources;
     std::vector<product> products;
     std::vector<seller_account> accounts;
     std::vector<awaited_payment> awaited;
@@ -67,6 +68,7 @@ overview read_overview(db::transaction& tx, const visitor& who, const std::optio
     if (const auto bot = out.in == currency::stars ? own_bot(tx, id) : std::nullopt)
         out.spent_on_gifts = stars_spent_on_gifts(tx, *bot, days.front());
     out.funnel = funnel_of(tx, id, days.front());
+    out.sources = sources_of(tx, id, out.in, days.front());
     out.products = products_of(tx, id);
     out.accounts = accounts_of(tx, id);
     // What needs attention is read only for those who may see to it.
@@ -108,6 +110,9 @@ std::vector<first_step> first_steps(const overview& o)
     const auto owners = [&](std::string_view page) {
         return o.shops.is_owner() ? o.shops.path(page) : std::string();
     };
+    if (!o.products.empty() &&
+        std::ranges::all_of(o.products, &product::is_free)) // no money, so no legal data
+        return {{is_on_sale, say("Put the product on sale"), say("To the product"), offer}};
     std::vector<first_step> out{
         {is_priced, say("Say what you sell, and for how much"), say("Make a product"), offer},
         {is_paid, say("Choose how you get paid"), say("Choose"), owners("/money")},
@@ -240,6 +245,11 @@ struct overview_writer : shop_words
         for (const auto& p : o.month.providers)
             data["providers"].push_back({{"name", provider(p.provider)}, {"total", sum_of(p.arrived)},
                 {"path", entries_path("provider", span + "&provider=" + p.provider)}});
+        for (const auto& s : o.sources)
+            data["sources"].push_back(
+                {{"came_by", s.came_by}, {"orders", number(s.orders)}, {"total", sum_of(s.earned)}});
+        data["has_sources"] =
+            std::ranges::any_of(o.sources, [](const order_source& s) { return !s.came_by.empty(); });
         data["all_entries"] = entries_path("", span);
     }
 

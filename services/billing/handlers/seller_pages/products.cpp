@@ -25,6 +25,8 @@ using texts::say;
 
 std::string prices_of(const shop_words& words, const product& p)
 {
+    if (p.is_free())
+        return said_price(words, p.prices.front());
     std::string out;
     for (const auto& m : p.prices)
         out += (out.empty() ? "" : " · ") + words.sum(m);

@@ -34,10 +34,14 @@ std::string_view why_not_sold(const std::string& refusal)
 message invoice_message(const turn& t, const nlohmann::json& bought, std::int64_t stars)
 {
     message out;
-    out.html = "⭐ " + bold(bought.value("title", "")) + "\n";
+    out.html = (stars == 0 ? "✅ " : "⭐ ") + bold(bought.value("title", "")) + "\n";
     // The lesson's card may be weeks old. The order keeps its way of opening, so this sentence holds.
     if (const auto how = bought.value("how_it_opens", ""); !how.empty())
         out.html += escaped(how) + "\n";
+    if (stars == 0) {
+        out.html += html(t.voice, say("It is yours: there is nothing to pay."));
+        return out;
+    }
     const auto link = bought.value("pay_url", "");
     if (link.empty()) {
         out.html += html(t.voice, say("The invoice is not ready yet. Try again in a minute."));
@@ -64,8 +68,9 @@ async::task<void> offer_for_stars(tools& with, const turn& t, const lesson_card&
     if (!offer)
         co_return;
     const auto stars = std::to_string(offer->stars);
-    const auto label =
-        t.voice.text(say("Buy for {stars} ⭐"), {{"stars", stars}}) + said_places(t, offer->places_left);
+    const auto label = t.voice.text(offer->stars == 0 ? say("Get it for free") : say("Buy for {stars} ⭐"),
+                           {{"stars", stars}}) +
+                       said_places(t, offer->places_left);
     const bool opens_page =
         is_for_stranger || (offer->places_left == 0 && with.has_mini_app); // has the waiting list
     const auto buy_it =

@@ -58,10 +58,13 @@ void add_course_offer(message& to, const tools& with, const turn& t, const cours
     for (std::size_t i = 0; i < std::min(o.products.size(), most_offered_products); ++i) {
         const auto& p = o.products[i];
         const auto stars = std::to_string(p.stars);
-        to.html += "\n" + title(p.title) + " · " + stars + " ⭐" + said_places(t, p.places_left);
-        const auto label = is_alone && o.products.size() == 1
-                               ? t.voice.text(say("Buy for {stars} ⭐"), {{"stars", stars}})
-                               : "🛒 " + shortened(p.title, 36) + " · " + stars + " ⭐";
+        const auto price = p.stars == 0 ? t.voice.text(say("Free")) : stars + " ⭐";
+        to.html += "\n" + title(p.title) + " · " + price + said_places(t, p.places_left);
+        const auto label =
+            is_alone && o.products.size() == 1
+                ? t.voice.text(
+                      p.stars == 0 ? say("Get it for free") : say("Buy for {stars} ⭐"), {{"stars", stars}})
+                : "🛒 " + shortened(p.title, 36) + " · " + price;
         to.rows.push_back({in_app(with, "/shop/" + base::to_string(p.product_id), label, t.update.is_group)});
     }
 }

@@ -158,6 +158,7 @@ constexpr auto audit_words = std::to_array<std::pair<std::string_view, std::stri
     {"order.cancel", say("An order was cancelled")},
     {"order.decline_refund", say("The seller has declined the refund")},
     {"order.refund", say("Money was paid back")},
+    {"order.return", say("Pieces of an order were given back")},
     {"refund.again", say("A refund was tried again")},
     {"refund.by_hand", say("Money was paid back by hand")},
     {"payment.confirm", say("A payment was confirmed by hand")},

@@ -48,11 +48,12 @@ std::optional<base::uuid> product_in(std::string_view path)
     return id.has_value() ? std::optional(*id) : std::nullopt;
 }
 
-// Empty unless the price is beyond doubt: a promo code changes it, and of several currencies the buyer chooses one.
+// Empty unless the price is beyond doubt: a promo code or a quantity changes it, and of several currencies the buyer chooses one.
 std::string certain_price(const offer_on_sale& offer, const std::string& query, const std::string& language)
 {
     using enum base::currency;
-    if (!http::query::parse(query).get("code").value_or("").empty())
+    const auto asked = http::query::parse(query);
+    if (!asked.get("code").value_or("").empty() || asked.get("quantity").value_or("1") != "1")
         return {};
     const auto is_named = [&](const auto& price) { return query.find(price.first) != query.npos; };
     const bool names_currency = std::ranges::any_of(offer.prices, is_named);
@@ -132,6 +133,8 @@ async::task<std::string> purpose_of(gateway& g, const http::request& request, st
         co_return std::string();
     const auto price = certain_price(*offer, next.substr(std::min(end + 1, next.size())), language);
     const values with{{"title", offer->title}, {"price", price}};
+    if (std::ranges::any_of(offer->prices, [](const auto& one) { return one.second == 0; }))
+        co_return g.pages.text(language, say("Sign in to get “{title}” for free."), with);
     co_return g.pages.text(language,
         price.empty() ? say("Sign in to buy “{title}”.") : say("Sign in to buy “{title}” for {price}."),
         with);

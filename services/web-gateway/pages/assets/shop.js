@@ -70,8 +70,7 @@ const stored = (use) => {
   }
 };
 const order = document.querySelector('#order');
-const product = document.querySelector('#order, .offer form')?.getAttribute('action').replace(/\/order$/, '');
-const opens = document.querySelector('[data-opens]')?.dataset.opens;
+const { product, opens } = document.querySelector('[data-opens]')?.dataset ?? {};
 const partsOf = (way) => Number(way.split(' ').pop());
 const kindOf = (way) => way.slice(0, way.lastIndexOf(' '));
 
@@ -92,7 +91,7 @@ if (order) {
   order.addEventListener('submit', ({ submitter }) => {
     if (!submitter?.name) stored(() => sessionStorage.setItem('receipt', email.value));
   });
-  order.elements.code.addEventListener('keydown', (event) => { // Enter would press "Buy"
+  order.elements.code?.addEventListener('keydown', (event) => { // Enter would press "Buy"
     if (event.key !== 'Enter') return;
     event.preventDefault();
     order.requestSubmit(event.target.nextElementSibling);

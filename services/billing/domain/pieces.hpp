@@ -1,0 +1,44 @@
+// Several pieces in one order: how an amount is divided among them, and how the order is named.
+#pragma once
+
+#include "domain/money.hpp"
+
+#include <string>
+#include <vector>
+
+namespace coursegate::billing {
+
+inline constexpr int most_pieces = 10; // in one order; the table `orders` and piece_limit() repeat it
+
+// The share of `pieces` out of `of` in `whole`, rounded down. All pieces get all of it, so shares that are taken
+// one after the other from what is left add up exactly.
+inline money share_of(const money& whole, int pieces, int of)
+{
+    return {whole.parts / of * pieces + whole.parts % of * pieces / of, whole.currency};
+}
+
+struct receipt_line
+{
+    int quantity = 1;
+    money each;
+};
+// One line, or two whose prices differ by the smallest coin, that add up to `total` exactly. No line costs 0.
+inline std::vector<receipt_line> receipt_lines(const money& total, int pieces)
+{
+    const auto each = total.parts / pieces;
+    const auto dearer = static_cast<int>(total.parts % pieces);
+    std::vector<receipt_line> out;
+    if (each > 0)
+        out.push_back({pieces - dearer, {each, total.currency}});
+    if (dearer > 0)
+        out.push_back({dearer, {each + 1, total.currency}});
+    return out;
+}
+
+// "Premiere × 3"; the title alone for one piece.
+inline std::string with_quantity(const std::string& title, int quantity)
+{
+    return quantity == 1 ? title : title + " × " + std::to_string(quantity);
+}
+
+} // namespace coursegate::billing

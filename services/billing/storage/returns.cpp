@@ -1,0 +1,76 @@
+#include "storage/returns.hpp"
+
+#include "domain/input_checks.hpp"
+#include "storage/account_rows.hpp"
+#include "storage/order_rows.hpp"
+#include "storage/refund_requests.hpp"
+#include "storage/refunds.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/outbox/outbox.hpp"
+#include "coursegate/site/audit.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::billing {
+namespace {
+
+constexpr db::statement count_returned{"billing.count_returned_pieces", R"(
+    update billing.orders set returned = returned + $2 where order_id = $1
+    returning array(select distinct course_id from billing.order_goods where order_id = $1) as courses)"};
+
+constexpr db::statement select_due_orders{
+    "billing.orders_with_due_returns", "select order_id from billing.due_returns order by order_id"};
+
+constexpr db::statement select_due_return{"billing.due_return", R"(
+    select pieces, asked_by, case when pieces = 0 then
+        (select left(string_agg(title, ', '), 500) from billing.v_goods where item_id = any (items)) end as titles
+    from billing.due_returns where order_id = $1)"};
+
+} // namespace
+
+void return_pieces(db::transaction& tx, const site::actor& by, const base::uuid& order_id, int pieces,
+    const std::string& reason)
+{
+    const auto o = locked_order(tx, order_id);
+    const int left = o.state == order_state::paid ? o.quantity - o.returned : 0;
+    if (pieces < 1 || pieces > left)
+        throw wrong(
+            "pieces", texts::say("Pieces that can still go back: {n}."), {{"n", std::to_string(left)}});
+    const auto because = site::cause_of(by);
+    const auto amount = refund_share(tx, by, o, pieces, reason);
+    const auto counted = tx.exec(count_returned, order_id, pieces);
+    if (pieces == left)
+        take_back(tx, order_id, because);
+    else {
+        std::vector<events::envelope> news;
+        for (const auto course_id : db::get<std::vector<std::int64_t>>(counted[0], "courses"))
+            news.push_back(rights_changed(o.user_id, course_id, because));
+        outbox::add_envelopes(tx, news);
+    }
+    site::write_audit(tx, service, by, "order.return",
+        shown_at(tx, o.seller_id, "order/" + std::to_string(o.number)), nullptr,
+        {{"pieces", pieces}, {"amount", decimal_of(amount)}, {"currency", to_string(amount.currency)},
+            {"reason", reason}});
+}
+
+std::vector<base::uuid> orders_with_due_returns(db::transaction& tx)
+{
+    return order_ids(tx.exec(select_due_orders));
+}
+
+void follow_returns(db::transaction& tx, const base::uuid& order_id)
+{
+    const auto o = locked_order(tx, order_id);
+    for (const auto& r : tx.exec(select_due_return, order_id)) {
+        site::actor by;
+        by.who = db::get<std::string>(r, "asked_by");
+        if (const auto pieces = db::get<int>(r, "pieces"); pieces > 0)
+            return_pieces(tx, by, order_id, pieces - o.returned, "");
+        else
+            add_refund_request(tx, o, db::get_optional<std::string>(r, "titles").value_or(o.title));
+    }
+}
+
+} // namespace coursegate::billing
