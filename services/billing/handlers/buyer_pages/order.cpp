@@ -37,15 +37,17 @@ base::uuid order_named_by(const visitor& who, const std::string& once, const std
     return out;
 }
 
-// The page of a listing knows the price and not the providers, so its key names the provider "any". Without a way to
-// pay the provider is empty, and the order's page says so.
+// The page of a listing knows the price of one piece and not the providers, so its key has that price and names the
+// provider "any". Without a way to pay the provider is empty, and the order's page says so.
 async::task<offered_way> way_meant_by(
-    const context& d, const visitor& who, base::uuid product_id, std::string key)
+    const context& d, const visitor& who, base::uuid product_id, std::string key, int quantity)
 {
     auto out = offered_way::from(key);
     if (out.provider != "any")
         co_return out;
     out.provider.clear();
+    out.price.parts =
+        std::min(out.price.parts, std::numeric_limits<std::int64_t>::max() / most_pieces) * quantity;
     auto likeliest = [&](db::transaction& tx) {
         const auto p = find_product(tx, product_id);
         const auto ways = p ? offered_ways(tx, p->seller_id, {out.price}, who, p->places_left.has_value())
@@ -144,7 +146,7 @@ async::task<http::response> order_form(const context& d, http::request& request,
     if (is_lent)
         co_return lead_to_own_way(path_with(product_id, typed));
 
-    const auto chosen = co_await way_meant_by(d, who, product_id, *way);
+    const auto chosen = co_await way_meant_by(d, who, product_id, *way, typed.quantity);
     order_wish wish;
     wish.order_id = order_named_by(who, once, *way + "\n" + with_quantity(typed.code, typed.quantity));
     wish.product_id = product_id;
