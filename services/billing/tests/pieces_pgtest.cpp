@@ -2,6 +2,7 @@
 #include "small_shop.hpp"
 
 #include "storage/ledger.hpp"
+#include "storage/products.hpp"
 #include "storage/refunds.hpp"
 #include "storage/returns.hpp"
 
@@ -128,6 +129,16 @@ TEST_CASE("limits of an order and of a person, codes, and a price of 0", "[piece
     CHECK(s.seats(anna, 1).refusal == order_refusal::bought_already);
 
     s.sql("update billing.prices set amount = 0; update billing.provider_accounts set is_on = false");
+    s.sql("update billing.sellers set needs_terms = true");
+    const auto save_course = [&](std::int64_t price) {
+        s.in([&](db::transaction& tx) {
+            auto course = find_product(tx, s.products.at("course")).value();
+            course.prices.front().parts = price;
+            save_product(tx, tests::clara(), course);
+        });
+    };
+    CHECK_THROWS_WITH(save_course(100), Catch::Contains("details and terms"));
+    save_course(0);
     const auto two = s.seats(s.add_buyer(), 2).order;
     s.give_back(two, 1);
     CHECK(s.sales(two) == "paid 1 0");

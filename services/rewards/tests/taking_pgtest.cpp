@@ -141,6 +141,8 @@ TEST_CASE("an exam is failed, bought again and passed, and no right answer leave
     CHECK(h.obstacle(anna) == "none");
     const auto second = h.start(anna);
     CHECK(h.number("select count(*) from rewards.sittings where order_id = " + h.quoted(order)) == 1);
+    h.sql("update billing.test_goods set quantity = 4, returned = 1");
+    CHECK(h.api(anna, "GET", h.page)["tries_left"] == 2);
     h.answer(anna, second, 0, "barley");
     h.answer(anna, second, 1, "barley");
     CHECK(h.number("select count(*) from rewards.certificates where state = 'issued'") == 0);

@@ -1,0 +1,63 @@
+// The browser's part of shows_orders.py.
+import assert from 'node:assert/strict';
+import { inBrowser } from './rewards_visits.mjs';
+
+const [site, , given] = process.argv.slice(2);
+const asked = JSON.parse(given);
+
+// The buyer is signed out at first. After signing in, the order goes on by itself.
+async function orderThree(page, look) {
+  await page.context().clearCookies();
+  await page.goto(`${site}/shops/${asked.shop}?from=Пост-42`);
+  await page.locator(`a[href^="/shop/${asked.tries}"]`).click();
+  await page.locator('.chips').getByRole('link', { name: '3', exact: true }).click();
+  await page.locator('.price').getByText('за 3 шт.').waitFor();
+  await look(page, 'three');
+  await page.getByRole('link', { name: /^Купить за 900/ }).click();
+  await page.getByText('Войдите, чтобы купить «Попытка».').waitFor();
+  await page.goto(`${site}${asked.buyer[1]}&next=${encodeURIComponent(new URL(page.url()).searchParams.get('next'))}`);
+  await page.locator('main button').first().click();
+  await page.waitForURL(`${asked.sandbox}/yookassa/pay/*`);
+}
+
+async function payInDollars(page) {
+  await page.goto(`${site}/purchases`);
+  await page.getByRole('link', { name: 'Попытка × 3', exact: true }).click();
+  await page.getByRole('button', { name: /15/ }).click();
+  await page.waitForURL(`${asked.sandbox}/stripe/**`);
+  const paid = await fetch(`${asked.sandbox}/control/payments/${page.url().split('/').pop()}/pay`, { method: 'POST', body: '{}' });
+  await page.goto((await paid.json()).return_url);
+  await page.locator('h1.finish').waitFor();
+  return /purchases\/([0-9a-f-]{36})/.exec(page.url())[1];
+}
+
+await inBrowser('orders', async ({ signedIn, inMiniApp, look }) => {
+  const buyer = await signedIn('phone', asked.buyer[0]);
+  await orderThree(buyer, look);
+  const order = await payInDollars(buyer);
+
+  const author = await signedIn('desk', asked.author);
+  await author.goto(`${site}/admin/sales/orders/${order}`);
+  await author.getByText('Источник: пост-42').waitFor();
+  await author.getByText('Оформить возврат 1 шт. из 3').click();
+  await author.getByText(/Покупателю вернётся .?5/).waitFor();
+  await author.locator('#piece-reason').fill('хватит двух');
+  await look(author, 'piece');
+  await author.getByRole('button', { name: 'Вернуть 1 шт.' }).click();
+  await author.getByText('возвращено 1 из 3').waitFor();
+  await buyer.reload();
+  await buyer.getByText('возвращено 1 из 3').waitFor();
+  await look(buyer, 'returned');
+  await author.goto(`${site}/admin/sales?currency=USD`);
+  assert.match(await author.getByRole('row', { name: 'пост-42' }).innerText(), /^пост-42\s+1\s+\D?10\D*$/);
+  await look(author, 'sources');
+
+  const app = await inMiniApp(asked.bot, { id: asked.telegram, first_name: 'Анна', language_code: 'ru' });
+  await app.goto(`${site}/app/shop/${asked.free}${new URL(app.url()).hash}`);
+  await app.getByText('Одно место на человека.').waitFor();
+  assert.doesNotMatch(await app.locator('.offer').innerText(), /₽|Купить|промокод|оферт/i);
+  await look(app, 'free');
+  await app.locator('.card').getByRole('button', { name: 'Занять место' }).click();
+  await app.getByRole('heading', { name: 'Готово!' }).waitFor();
+  await look(app, 'taken');
+});

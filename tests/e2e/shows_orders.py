@@ -1,0 +1,102 @@
+"""Several pieces in one order, their return one by one, free products, and where orders come from (decision 83). The browser's part is
+shows_orders.mjs."""
+import csv
+import io
+import re
+import uuid
+
+from box_office import SELLER, add_person, add_show, buy, pay, seller
+from exam_rows import add_exam
+from phone import OFFSET, link_account
+from world import BOT_TOKEN, COURSE, eventually
+from shop import put_on_sale  # after world, which makes it importable
+from visitor import Refused
+
+
+def refusal(send, *what, **fields):
+    try:
+        send(*what, **fields)
+    except Refused as why:
+        return str(why)
+    raise AssertionError(f"{what} with {fields} was not refused")
+
+
+def refunds_of(world, order):
+    return world.sql("select r.amount, r.state from billing.refunds r join billing.payments using (payment_id)"
+                     " where order_id = %s order by decided_at", order)
+
+
+def give_back(world, order, pieces, expect=(200,)):
+    return world.gateway("POST", f"/v1/orders/{order}/refund", {"pieces": pieces, "reason": "заболел"}, expect=expect)
+
+
+def in_the_browser(school, exam, tries, free):
+    """Three tries: ordered before signing in, paid in another currency, and one given back. A free place in the Mini App."""
+    world, buyer, guest = school.world, add_person(school), add_person(school)
+    telegram = world.control("POST", "/telegram/users", {"first_name": "Анна", "language_code": "ru"})["user"]
+    link_account(world, telegram - OFFSET, guest.id)
+    (shop,), = world.sql("select seller_id::text from billing.products where product_id = %s", tries)
+    school.browse("shows_orders.mjs", author=school.sign_in_link(SELLER), buyer=[school.sign_in_link(buyer.email) for _ in range(2)], shop=shop,
+                  tries=tries, free=free, sandbox=world.sandbox_url, bot=BOT_TOKEN, telegram=telegram)
+    orders = world.sql("select currency, total, quantity, returned, came_by, state from billing.orders where user_id = %s order by number", buyer.id)
+    assert orders == [("RUB", 90000, 3, 0, "пост-42", "expired"), ("USD", 1500, 3, 1, "пост-42", "paid")], orders
+    assert world.sql("select count(*) from rewards.bought_tries(%s, %s)", exam, buyer.id) == [(2,)]
+    assert "Занять место" not in guest.get(f"/shop/{free}")
+    assert world.sql("select state from billing.orders where user_id = %s", guest.id) == [("paid",)]
+
+
+def uneven_shares(school, tries):
+    """The sandbox's YooKassa refuses a receipt whose lines don't add up."""
+    world, author, buyer = school.world, seller(school), add_person(school)
+    world.gateway("PUT", f"/v1/codes/{uuid.uuid4()}", {"code": "RUBLE", "less": {"currency": "RUB", "amount": "1"}, "product_id": tries})
+    page, form = f"/shop/{tries}?quantity=3&code=RUBLE&from=%3Dvk", f"/shop/{tries}/order"
+    for quantity in ("0", "11", "два"):
+        assert ": 400" in refusal(buyer.send, page, form, way="yookassa RUB 89900", quantity=quantity)
+    order = re.search(r"/purchases/([0-9a-f-]{36})", buyer.send(page, form, way="yookassa RUB 89900"))[1]
+    assert give_back(world, order, 1, expect=(400,))["field"] == "pieces", "an unpaid order has nothing to give back"
+    pay(school, order)
+    (event,), = world.sql("select body::jsonb -> 'data' from billing.outbox where type like '%%order_paid%%' and body like %s", f"%{order}%")
+    assert (event["quantity"], event["came_by"], event["total"]) == (3, "vk", "899.00"), event
+
+    path = f"/admin/sales/orders/{order}"
+    author.send(path, f"{path}/refund", reason="заболел")
+    assert "уже вернули" in refusal(author.send, path, f"{path}/refund", reason="заболел", returned="0")
+    eventually(120, "the first share is back", lambda: refunds_of(world, order) == [(29966, "returned")])
+    assert give_back(world, order, 3, expect=(400,))["field"] == "pieces"
+    answer = give_back(world, order, 2)
+    assert (answer["state"], answer["quantity"], answer["returned"], answer["came_by"]) == ("refunded", 3, 3, "vk"), answer
+    eventually(120, "the rest is back", lambda: refunds_of(world, order) == [(29966, "returned"), (59934, "returned")])
+    table = csv.reader(io.StringIO(author.get("/admin/sales/csv")), delimiter=";")
+    assert [row[-5:] for row in table if row and row[3] == buyer.email and row[6]] == [["899,00", "", "RUB", "3", "vk"]]
+
+
+def refused_by_the_provider(school):
+    """The ticket and its place are back at once. The money waits for the seller."""
+    world, buyer, show = school.world, add_person(school), add_show(school, places=3)
+    buy(school, buyer, show, quantity=3)
+    (order,), = world.sql("select order_id::text from billing.orders where user_id = %s", buyer.id)
+    world.control("PUT", "/settings", {"yookassa_refunds": "canceled"})
+    give_back(world, order, 1)
+    eventually(120, "the refund is refused", lambda: refunds_of(world, order) == [(50000, "stuck")])
+    world.control("PUT", "/settings", {"yookassa_refunds": "succeeded"})
+    assert world.sql("select places_left from billing.v_places_left where product_id = %s", show["kinds"][0]["kind_id"]) == [(1,)]
+    eventually(120, "two tickets are left", lambda: world.sql(
+        "select count(*) from tickets.tickets where order_id = %s and state = 'valid'", order) == [(2,)])
+    path = f"/admin/sales/orders/{order}"
+    seller(school).send(path, f"{path}/returned", what="again")
+    eventually(120, "the second try returns the money", lambda: world.sql(
+        "select returned, refunded, refund_state from billing.v_goods_sales where order_id = %s", order) == [(1, 50000, "returned")])
+
+
+def check(school):
+    world, author = school.world, seller(school)
+    exam = add_exam(world, [("text", "Сколько будет 2 + 2?", ["четыре"], [])], "Экзамен", tries=1)
+    form = author.get(f"/admin/sales/new-product?item={exam}")
+    box = re.search(rf'name="(opens-[^"]*{exam})"', form)[1]
+    tries = put_on_sale(author, {"RUB": "300", "USD": "5"}, title="Попытка", **{box: "on", f"opens-{COURSE}.0.0": None})
+    free = put_on_sale(author, {"RUB": "0"}, title="Пробный поток", places="30", **{f"opens-{COURSE}.0.0": "on"})
+    in_the_browser(school, exam, tries, free)
+    uneven_shares(school, tries)
+    refused_by_the_provider(school)
+    for product in (tries, free):
+        author.send(f"/admin/sales/products/{product}", f"/admin/sales/products/{product}/state", state="withdrawn")
