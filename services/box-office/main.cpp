@@ -2,6 +2,7 @@
 #include "handlers/context.hpp"
 #include "handlers/tickets/room.hpp"
 #include "storage/accounts.hpp"
+#include "storage/reminders/reminders.hpp"
 
 #include "coursegate/runtime/accounts.hpp"
 #include "coursegate/runtime/slice_daemon.hpp"
@@ -25,6 +26,9 @@ try {
 
     const site::pages pages;
     const context d{db, daemon.keys(), pages, site_url};
+    daemon.every(std::chrono::seconds(5), "reminders", [&d] { return send_reminders(d.db, d.keys); });
+    daemon.every(std::chrono::hours(1), "purge-reminders",
+        [&db]() -> async::task<void> { co_await db.transact(purge_reminders); });
     site::inner_server server{daemon, inner, pages, routes(d)};
     return daemon.run({}, {server});
 }

@@ -1,10 +1,72 @@
 # The JSON API of box-office, behind web-gateway; proto-schemas/http/merge puts it beside that of the others.
 tags:
+  - {name: wallet, description: "A person's own tickets and calendar."}
   - {name: shows, description: Shows and the kinds of their tickets. People read “events”.}
   - {name: ticket-deeds, description: "Handing tickets over, giving them back, and the keys that sign them."}
   - {name: doors, description: Links that scan tickets.}
 
 paths:
+  /v1/me/tickets:
+    get:
+      tags: [wallet]
+      operationId: listOwnTickets
+      x-scope: me
+      summary: The tickets that one holds or has bought
+      responses:
+        '200':
+          description: By the start of their shows.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [tickets, awaited]
+                properties:
+                  tickets: {type: array, items: {$ref: '#/components/schemas/WalletTicket'}}
+                  awaited: {type: array, items: {type: string}, description: Titles of shows whose tickets are paid for and not made yet.}
+              example: {tickets: [], awaited: []}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/me/ticket-calendar:
+    post:
+      tags: [wallet]
+      operationId: renewTicketCalendar
+      x-scope: me
+      summary: Make the secret address from which a calendar app reads one's shows
+      description: An older address stops working.
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      responses:
+        '200':
+          description: Only this answer has the address.
+          content:
+            application/json:
+              schema: {type: object, required: [address], properties: {address: {type: string}}}
+              example: {address: 'https://school.example/ticket-calendar/00112233445566778899aabbccddeeff/events.ics'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+    delete:
+      tags: [wallet]
+      operationId: endTicketCalendar
+      x-scope: me
+      summary: Switch the calendar's address off
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      responses:
+        '204': {description: There is no address any more.}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/me/tickets/{id}/offer:
     post:
       tags: [ticket-deeds]
@@ -599,6 +661,30 @@ components:
           schema: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Error'}
           example: {error: not_found, message: This show has no such door., field: door_id}
   schemas:
+    WalletTicket:
+      type: object
+      required: [ticket_id, number, show_id, title, starts_at, ends_at, place, kind, standing, companion, is_used, may_hand_over,
+        may_give_back, address, join_url]
+      properties:
+        ticket_id: {type: string, format: uuid}
+        number: {type: integer}
+        show_id: {type: string, format: uuid}
+        title: {type: string}
+        starts_at: {type: string, format: date-time}
+        ends_at: {type: string, format: date-time}
+        place: {type: string, description: Empty for an online show.}
+        kind: {type: string}
+        standing: {type: string, enum: [valid, returned, handed_over, cancelled, over]}
+        companion: {type: string, nullable: true, description: 'Who comes, if not the holder.'}
+        is_used: {type: boolean, description: A door has let the ticket in.}
+        may_hand_over: {type: boolean}
+        may_give_back: {type: boolean}
+        address:
+          type: string
+          nullable: true
+          description: >-
+            What the QR code of a valid ticket says. It opens the ticket's page; `/ticket.pdf` and `/event.ics` lie below it.
+        join_url: {type: string, nullable: true, description: 'Of an online show, for a valid ticket.'}
     ShowFacts:
       type: object
       required: [show_id, number, course_id, title, about, starts_at, ends_at, time_zone, is_online, place, join_url, places, audience, state, sequence, version, changed_at, path, poster_path]

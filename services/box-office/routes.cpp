@@ -2,6 +2,7 @@
 #include "handlers/door/door_routes.hpp"
 #include "handlers/shows/routes.hpp"
 #include "handlers/tickets/room.hpp"
+#include "handlers/wallet/wallet_routes.hpp"
 
 #include <iterator>
 
@@ -22,6 +23,9 @@ std::vector<site::inner_route> routes(const context& d)
     add(staff_show_routes(d));
     add(show_form_routes(d));
     add(show_api_routes(d));
+    add(own_ticket_routes(d));
+    add(coded_ticket_routes(d));
+    add(show_calendar_routes(d));
     return out;
 }
 

@@ -1,6 +1,7 @@
 // The dependencies of the page and API handlers.
 #pragma once
 
+#include "coursegate/async/workers.hpp"
 #include "coursegate/base/keyring.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/inner_server.hpp"
@@ -8,6 +9,7 @@
 #include "coursegate/site/visitor.hpp"
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -21,6 +23,9 @@ struct context
     const base::keyring& keys;
     const site::pages& pages;
     std::string site_url{}; // the site's public URL
+    // Draws the PDFs of tickets, away from the event loop.
+    std::shared_ptr<async::workers> pdf_threads =
+        std::make_shared<async::workers>(async::workers_settings{"pdf", 1, 64, true});
 };
 
 // All routes that slice.json lists.

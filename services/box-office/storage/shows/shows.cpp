@@ -72,16 +72,17 @@ std::string zone_in_words(const texts::voice& words, const std::string& time_zon
     return name == offset ? offset : name + ", " + offset;
 }
 
-time_in_words when_of(const show& s, const texts::catalogue& words, const texts::listener& reader)
+time_in_words when_of(
+    const show& s, const texts::catalogue& words, const texts::listener& reader, base::time_point now)
 {
-    const texts::voice there(words, {reader.language, s.time_zone});
+    const texts::voice there(words, {reader.language, s.time_zone}, now);
     auto local = there.moment(s.starts_at);
     if (s.time_zone != "UTC") // moment() names UTC by itself
         local += " (" + zone_in_words(there, s.time_zone, s.starts_at) + ")";
     if (reader.time_zone == "UTC" ||
         offset_of_zone(reader.time_zone, s.starts_at) == offset_of_zone(s.time_zone, s.starts_at))
         return {local, {}};
-    return {texts::voice(words, reader).moment(s.starts_at), local};
+    return {texts::voice(words, reader, now).moment(s.starts_at), local};
 }
 
 } // namespace coursegate::box_office

@@ -41,8 +41,9 @@ struct time_in_words
     // "5 January at 17:00 (Berlin, UTC+1)"; empty if `own` is by the show's clock.
     std::string local;
 };
-// When the show begins.
-time_in_words when_of(const show& s, const texts::catalogue& words, const texts::listener& reader);
+// When the show begins. With `now` = {} the words have the whole date, and never "today".
+time_in_words when_of(const show& s, const texts::catalogue& words, const texts::listener& reader,
+    base::time_point now = base::now());
 
 // "Moscow, UTC+3": the zone's city in the reader's language where we know it, and its offset at `t`.
 std::string zone_in_words(const texts::voice& words, const std::string& time_zone, base::time_point t);

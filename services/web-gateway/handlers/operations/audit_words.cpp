@@ -44,6 +44,8 @@ constexpr auto audit_words = std::to_array<std::pair<std::string_view, std::stri
     {"calendar.download", say("The calendar was downloaded")},
     {"calendar_link.create", say("An address for a calendar app was made")},
     {"calendar_link.remove", say("The address for a calendar app was switched off")},
+    {"ticket.calendar_on", say("An address for a calendar app was made")},
+    {"ticket.calendar_off", say("The address for a calendar app was switched off")},
     {"import.upload", say("A table of students was looked at")},
     {"import.start", say("A table of students was imported")},
     {"invitation.mail", say("Invitations were sent by e-mail")},

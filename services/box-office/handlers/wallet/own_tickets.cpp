@@ -1,0 +1,145 @@
+// A person's own tickets, as a page and for programs.
+#include "domain/tickets/code.hpp"
+#include "handlers/wallet/wallet_routes.hpp"
+#include "storage/shows/shows.hpp"
+#include "storage/wallet/wallet.hpp"
+
+#include "coursegate/images/qr_code.hpp"
+#include "coursegate/site/json_of.hpp"
+#include "coursegate/site/page_words.hpp"
+#include "coursegate/site/reading.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <exception>
+
+namespace coursegate::box_office {
+namespace {
+
+// A buyer can be here before billing's event. The missing tickets are made at once; if that fails, the sweep makes them.
+async::task<wallet> level_wallet(const context& d, http::request& request, const visitor& who)
+{
+    auto read = [&](db::transaction& tx) { return wallet_of(tx, d.keys, who.user_id); };
+    auto found = co_await d.db.snapshot(read);
+    if (found.awaited.empty())
+        co_return found;
+    auto level = [&](db::transaction& tx) {
+        level_tickets(tx, d.keys, who.user_id);
+        return read(tx);
+    };
+    try {
+        found = co_await d.db.transact(level);
+    }
+    catch (const std::exception& e) {
+        if (async::is_cancellation(e))
+            throw;
+        request.log.warning("a paid ticket can't be made now", {{"error", e.what()}});
+    }
+    co_return found;
+}
+
+nlohmann::json ticket_in_wallet(const context& d, const own_ticket& own, const show& s)
+{
+    const auto& t = own.is;
+    nlohmann::json out{{"ticket_id", base::to_string(t.ticket_id)}, {"ticket_number", t.number},
+        {"kind_title", t.kind_title}, {"is", {{own.standing, true}}}, {"code", own.code}};
+    if (own.standing == "handed_over")
+        return out;
+    out.update(
+        {{"companion", t.holder_name}, {"is_used", t.scanned_at.has_value()}, {"is_offered", t.is_offered},
+            {"may_hand_over", t.may_hand_over}, {"may_give_back", t.may_give_back}});
+    if (t.state == "valid")
+        out["request"][t.request] = true;
+    if (!own.code.empty() && !s.is_online)
+        out["qr"] = qr_on_ticket(d, own.code);
+    return out;
+}
+
+// Shows that lie ahead and need the reader's attention come first, the next one on top. All others are folded.
+async::task<http::response> own_tickets_page(const context& d, http::request& request, const visitor& who)
+{
+    const auto found = co_await level_wallet(d, request, who);
+    const site::page_words words(d.pages, who);
+    nlohmann::json data{{"awaited", nlohmann::json::array()}, {"waits", !found.awaited.empty()},
+        {"has_calendar_link", found.has_calendar_link}, {"earlier", nlohmann::json::array()},
+        {"as_of", texts::voice(d.pages.words(), words.seen_by, {}).moment(words.now())}};
+    for (const auto& title : found.awaited)
+        data["awaited"].push_back({{"show_title", title}});
+    bool has_next = false;
+    for (const auto& [s, tickets] : found.shows) {
+        auto one = show_on_ticket(d, s, who);
+        const auto valid = std::ranges::find(tickets, "valid", &own_ticket::standing);
+        const bool is_valid = valid != tickets.end();
+        for (const auto& t : tickets) {
+            auto line = ticket_in_wallet(d, t, s);
+            line["is_open"] = is_valid && !has_next && !s.is_online && &t == &*valid;
+            one[t.standing == "valid" ? "valid" : "others"].push_back(std::move(line));
+        }
+        one["has_others"] = one.contains("others");
+        if (is_valid)
+            one["admits"] = {{"join_url", s.is_online ? s.join_url : ""}, {"is_second", has_next},
+                {"first_code", valid->code},
+                {"google", site::google_calendar_url(calendar_event_of(d, s, words))}};
+        has_next = has_next || is_valid;
+        const bool is_news =
+            s.is_cancelled() && !s.is_over(words.now()) &&
+            std::ranges::any_of(tickets, [](const auto& t) { return t.standing != "handed_over"; });
+        if (is_valid || is_news)
+            data["ahead"].push_back(std::move(one));
+        else
+            data["earlier"].insert(data["earlier"].begin(), std::move(one));
+    }
+    data["has_earlier"] = !data["earlier"].empty();
+    data["has_none_ahead"] = !data.contains("ahead") && found.awaited.empty();
+    auto part = d.pages.draw("tickets", data, words.seen_by);
+    part.scripts = {d.pages.asset("offline.js")};
+    co_return site::answer_of(part);
+}
+
+async::task<http::response> list_own_tickets(const context& d, http::request& request, const visitor& who)
+{
+    site::query_reader(request).finish();
+    const auto found = co_await level_wallet(d, request, who);
+    const auto text_if = [](bool is, const std::string& text) {
+        return is ? nlohmann::json(text) : nlohmann::json();
+    };
+    nlohmann::json out{{"tickets", nlohmann::json::array()}, {"awaited", found.awaited}};
+    for (const auto& [s, tickets] : found.shows)
+        for (const auto& [t, standing, code] : tickets) {
+            const bool is_held = standing != "handed_over";
+            out["tickets"].push_back({{"ticket_id", site::json_of(t.ticket_id)}, {"number", t.number},
+                {"show_id", site::json_of(s.show_id)}, {"title", s.title},
+                {"starts_at", site::json_of(s.starts_at)}, {"ends_at", site::json_of(s.ends_at)},
+                {"place", s.place}, {"kind", t.kind_title}, {"standing", standing},
+                {"companion", text_if(is_held && !t.holder_name.empty(), t.holder_name)},
+                {"is_used", is_held && t.scanned_at}, {"may_hand_over", is_held && t.may_hand_over},
+                {"may_give_back", is_held && t.may_give_back},
+                {"address", text_if(!code.empty(), code_address(d.site_url, code))},
+                {"join_url", text_if(!code.empty() && s.is_online && !s.join_url.empty(), s.join_url)}});
+        }
+    co_return http::response::json(200, out);
+}
+
+} // namespace
+
+nlohmann::json show_on_ticket(const context& d, const show& s, const visitor& who)
+{
+    const auto when = when_of(s, d.pages.words(), site::reader_of(who), {});
+    return {{"show_title", s.title}, {"show_path", s.path()}, {"when", when.own}, {"when_there", when.local},
+        {"place", s.place}, {"is_online", s.is_online}, {"is_cancelled", s.is_cancelled()}};
+}
+
+nlohmann::json qr_on_ticket(const context& d, const std::string& code)
+{
+    const auto qr = images::qr_code_of(code_address(d.site_url, code));
+    return {{"qr_side", qr.side}, {"qr_path", images::svg_path_of(qr)}};
+}
+
+std::vector<site::inner_route> own_ticket_routes(const context& d)
+{
+    const auto by = site::with_context(d);
+    return {{"GET", "/tickets", by(own_tickets_page)}, {"GET", "/v1/me/tickets", by(list_own_tickets)}};
+}
+
+} // namespace coursegate::box_office

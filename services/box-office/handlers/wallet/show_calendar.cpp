@@ -1,0 +1,111 @@
+// The secret address from which a calendar app reads a person's shows.
+#include "handlers/wallet/wallet_routes.hpp"
+#include "storage/wallet/wallet.hpp"
+
+#include "coursegate/base/encoding.hpp"
+#include "coursegate/site/idempotency.hpp"
+#include "coursegate/site/page_form.hpp"
+#include "coursegate/site/reading.hpp"
+#include "coursegate/site/refused.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::box_office {
+namespace {
+
+using texts::say;
+
+// Returns the new address. If the answer is lost, nobody knows that address, and the next request makes another.
+std::string renew_calendar_link(
+    const context& d, db::transaction& tx, const site::actor& by, const visitor& who)
+{
+    const auto token = base::to_hex(base::random_bytes(16));
+    set_calendar_link(tx, by, who.user_id, token);
+    return d.site_url + "/ticket-calendar/" + token + "/events.ics";
+}
+
+async::task<http::response> calendar_link_form(const context& d, http::request& request, const visitor& who)
+{
+    auto f = site::sent_form(request);
+    const auto what = f.text("what");
+    f.finish();
+    if (what != "renew" && what != "off")
+        throw site::invalid("what", "This is renew or off.");
+    const auto by = who.acting(request);
+    auto change = [&](db::transaction& tx) {
+        if (what == "renew")
+            return renew_calendar_link(d, tx, by, who);
+        set_calendar_link(tx, by, who.user_id, "");
+        return std::string();
+    };
+    const auto address = co_await d.db.transact(change);
+    if (address.empty())
+        co_return http::response::redirect("/tickets");
+    const auto webcal = "webcal" + address.substr(address.find("://"));
+    const nlohmann::json data{{"address", address}, {"webcal", webcal},
+        {"in_app", who.shown.signed_in_by == "mini_app"},
+        {"google", "https://calendar.google.com/calendar/render?cid=" + base::percent_encode(webcal)}};
+    co_return site::answer_of(d.pages.draw("ticket_calendar", data, site::reader_of(who)));
+}
+
+async::task<http::response> change_calendar_link(const context& d, http::request& request, const visitor& who)
+{
+    site::query_reader(request).finish();
+    const auto by = who.acting(request);
+    auto change = [&](db::transaction& tx) {
+        if (request.method == "POST")
+            return site::json_response(200, {{"address", renew_calendar_link(d, tx, by, who)}});
+        set_calendar_link(tx, by, who.user_id, "");
+        return site::kept_response{204, {}};
+    };
+    co_return co_await site::write(d.db, d.keys, request, by, change);
+}
+
+async::task<http::response> subscribed_shows(const context& d, http::request& request, const visitor&)
+{
+    auto read = [&](db::transaction& tx) {
+        return calendar_of_link(tx, request.path_parameters.at("secret_token"));
+    };
+    const auto found = co_await d.db.snapshot(read);
+    if (!found)
+        throw site::not_found("There is no such calendar.");
+    const texts::voice words(d.pages.words(), found->reader);
+    std::vector<site::calendar_event> events;
+    for (const auto& s : found->shows)
+        events.push_back(calendar_event_of(d, s, words));
+    auto out = site::icalendar_answer(words.text(say("My events")), events, words.now());
+    out.headers.set("X-Robots-Tag", "noindex");
+    co_return out;
+}
+
+} // namespace
+
+site::calendar_event calendar_event_of(const context& d, const show& s, const texts::voice& words)
+{
+    site::calendar_event out;
+    out.uid = base::to_string(s.show_id) + "@coursegate";
+    out.starts_at = s.starts_at;
+    out.ends_at = s.ends_at;
+    out.sequence = s.sequence;
+    out.is_cancelled = s.is_cancelled();
+    out.summary = s.title;
+    out.location = s.is_online ? words.text(say("Online")) : s.place;
+    out.url = d.site_url + s.path();
+    out.description = out.url;
+    if (!s.is_for_course())
+        out.description += "\n" + words.text(say("My tickets")) + ": " + d.site_url + "/tickets";
+    return out;
+}
+
+std::vector<site::inner_route> show_calendar_routes(const context& d)
+{
+    const auto by = site::with_context(d);
+    return {
+        {"POST", "/ticket-calendar", by(calendar_link_form)},
+        {"GET", "/ticket-calendar/{secret_token}/events.ics", by(subscribed_shows)},
+        {"POST", "/v1/me/ticket-calendar", by(change_calendar_link)},
+        {"DELETE", "/v1/me/ticket-calendar", by(change_calendar_link)},
+    };
+}
+
+} // namespace coursegate::box_office

@@ -1,0 +1,153 @@
+#include "storage/reminders/reminders.hpp"
+
+#include "storage/shows/shows.hpp"
+#include "storage/wallet/wallet.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/outbox/outbox.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <string>
+
+namespace coursegate::box_office {
+namespace {
+
+using texts::say;
+
+constexpr int reminders_at_once = 200;
+
+struct open_reminder
+{
+    base::uuid show_id{};
+    std::string step;
+};
+BOOST_DESCRIBE_STRUCT(open_reminder, (), (show_id, step))
+
+constexpr db::statement select_open_reminders{"tickets.open_reminders", R"(
+    select s.show_id, r.step from tickets.reminder_steps r
+    join tickets.shows s on s.starts_at <= now() + r.opens and s.starts_at > now() + r.closes
+    where s.state = 'announced' and s.timed_at <= s.starts_at - r.opens - r.known_for
+    order by s.starts_at)"};
+
+// A change of the show waits for this transaction, or is seen by it.
+constexpr db::statement share_reminded_show{
+    "tickets.share_reminded_show", "select * from tickets.shows where show_id = $1 for share"};
+
+// The day's reminder waits here for the end of quiet hours, and not in telegram-bot, which would still send it after
+// a cancellation. All instances insert in one order, so they can't deadlock.
+constexpr db::statement insert_due_reminders{"tickets.insert_due_reminders", R"(
+    with due as (
+        select s.show_id, s.starts_at, r.step, a.user_id, a.is_holder, a.is_staff
+        from tickets.shows s
+        join tickets.reminder_steps r on r.step = $2 and s.starts_at <= now() + r.opens and s.starts_at > now() + r.closes
+        cross join (
+            select user_id, bool_or(why not in ('course', 'staff')) as is_holder, bool_or(why = 'staff') as is_staff
+            from tickets.v_admitted where show_id = $1 group by user_id) a
+        join accounts.v_notice_settings n using (user_id)
+        where s.show_id = $1 and s.timed_at <= s.starts_at - r.opens - r.known_for
+            and not exists (select from tickets.reminders m
+                where (m.show_id, m.starts_at, m.step, m.user_id) = (s.show_id, s.starts_at, r.step, a.user_id))
+            and (select min(t.held_since) > s.starts_at - r.opens - r.known_for or bool_and(t.scanned) from (
+                select t.held_since, exists (select from tickets.scans c where c.ticket_id = t.ticket_id and c.is_let_in) as scanned
+                from tickets.tickets t where t.holder_id = a.user_id and t.show_id = s.show_id and t.state = 'valid') t) is not true
+            and (r.step = 'hour' or tickets.is_quiet_time(now(), n.quiet_from, n.quiet_to, n.time_zone) is not true)
+        order by a.is_holder desc, a.user_id limit $3),
+    new as (
+        insert into tickets.reminders (show_id, starts_at, step, user_id)
+        select show_id, starts_at, step, user_id from due order by user_id on conflict do nothing returning user_id)
+    select user_id, is_holder, is_staff from due join new using (user_id))"};
+
+constexpr db::statement delete_past_reminders{
+    "tickets.purge_reminders", "delete from tickets.reminders where starts_at < now()"};
+
+constexpr db::statement copy_reminders{"tickets.join_reminders", R"(
+    insert into tickets.reminders (show_id, starts_at, step, user_id)
+    select show_id, starts_at, step, $2 from tickets.reminders where user_id = $1 on conflict do nothing)"};
+
+constexpr db::statement delete_reminders_of{
+    "tickets.forget_reminders", "delete from tickets.reminders where user_id = $1"};
+
+struct reminded
+{
+    base::uuid user_id{};
+    bool is_holder = false;
+    bool is_staff = false;
+};
+BOOST_DESCRIBE_STRUCT(reminded, (), (user_id, is_holder, is_staff))
+
+// A holder has asked for the show, so the hour's reminder comes during quiet hours, too, and no sender's limit
+// holds it back. A course's student has not asked, and can refuse the sender.
+void remind(db::transaction& tx, const base::keyring& boxes, const show& s, const std::string& step,
+    const reminded& who)
+{
+    const bool is_hour = step == "hour";
+    events::notice_wanted n(who.user_id,
+        "show_reminder/" + base::to_string(s.show_id) + "/" + base::to_iso8601(s.starts_at) + "/" + step,
+        is_hour ? say("Starting soon: “{title}”") : say("A reminder: “{title}”"),
+        s.is_online ? say("The event begins {when}, online.")
+                    : say("The event begins {when}. Place: {place}"),
+        {{"title", s.title}});
+    if (!s.is_online)
+        n.values["place"] = s.place.empty() ? "—" : s.place;
+    n.times = {{"when", s.starts_at}};
+    n.course_id = s.course_id;
+    n.until = std::min<base::time_point>(s.starts_at, base::now() + std::chrono::hours(1));
+    if (who.is_holder && !s.is_online)
+        n.leads_to("/tickets", say("My tickets"));
+    else
+        n.leads_to(s.path(), say("To the event"));
+    n.urgent = is_hour && who.is_holder;
+    if (n.urgent)
+        n.qr_codes = qr_codes_of(tx, boxes, who.user_id, s.show_id);
+    if (!who.is_holder && !who.is_staff)
+        n.sender_course_id = s.course_id;
+    outbox::add(tx, "box-office", n);
+}
+
+// True: more may be due.
+bool remind_some(db::transaction& tx, const base::keyring& boxes, const open_reminder& open)
+{
+    const auto s = db::read_first<show>(tx.exec(share_reminded_show, open.show_id));
+    if (!s)
+        return false;
+    const auto people =
+        db::read_all<reminded>(tx.exec(insert_due_reminders, open.show_id, open.step, reminders_at_once));
+    for (const auto& who : people)
+        remind(tx, boxes, *s, open.step, who);
+    return !people.empty();
+}
+
+} // namespace
+
+async::task<void> send_reminders(db::pool& db, const base::keyring& boxes)
+{
+    auto look = [](db::transaction& tx) {
+        return db::read_all<open_reminder>(tx.exec(select_open_reminders));
+    };
+    const auto all = co_await db.read_once(look);
+    for (const auto& open : all) {
+        auto some = [&](db::transaction& tx) { return remind_some(tx, boxes, open); };
+        for (bool more = true; more;)
+            more = co_await db.transact(some);
+    }
+}
+
+void purge_reminders(db::transaction& tx)
+{
+    tx.exec(delete_past_reminders);
+}
+
+void join_reminders(db::transaction& tx, const base::uuid& from, const base::uuid& to)
+{
+    tx.exec(copy_reminders, from, to);
+}
+
+void forget_reminders(db::transaction& tx, const base::uuid& user_id)
+{
+    tx.exec(delete_reminders_of, user_id);
+}
+
+} // namespace coursegate::box_office

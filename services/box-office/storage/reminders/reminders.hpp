@@ -1,0 +1,23 @@
+// tickets.reminders: reminds everybody who is admitted to a show a day and an hour before it.
+//
+// A reminder's row and its notice commit together. After a crash before COMMIT the next round finds the reminder
+// due again; after COMMIT the outbox delivers the notice. Of several instances, the one that inserts the row asks.
+#pragma once
+
+#include "coursegate/async/task.hpp"
+#include "coursegate/base/keyring.hpp"
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+
+namespace coursegate::box_office {
+
+// Asks for all reminders that are due, some hundred in each transaction.
+async::task<void> send_reminders(db::pool& db, const base::keyring& boxes);
+
+// Deletes the rows of start times that have passed.
+void purge_reminders(db::transaction& tx);
+
+void join_reminders(db::transaction& tx, const base::uuid& from, const base::uuid& to);
+void forget_reminders(db::transaction& tx, const base::uuid& user_id);
+
+} // namespace coursegate::box_office

@@ -1,0 +1,137 @@
+#include "storage/wallet/wallet.hpp"
+
+#include "storage/shows/shows.hpp"
+
+#include "coursegate/base/encoding.hpp"
+#include "coursegate/db/rows.hpp"
+#include "coursegate/site/audit.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace coursegate::box_office {
+namespace {
+
+constexpr db::statement select_awaited_tickets{"tickets.awaited_tickets", R"(
+    select distinct s.title from billing.v_bought_goods b
+    join tickets.kinds k on k.kind_id = b.item_id join tickets.shows s using (show_id)
+    where b.user_id = $1 and not exists (select from tickets.tickets t where t.order_id = b.order_id and t.kind_id = k.kind_id))"};
+
+constexpr db::statement select_unused_tickets{"tickets.unused_tickets_of_holder", R"(
+    select t.ticket_id from tickets.ticket_facts t join tickets.shows s using (show_id)
+    where t.holder_id = $1 and t.show_id = $2 and t.state = 'valid' and t.scanned_at is null and not s.is_online
+    order by t.number limit 10)"};
+
+constexpr db::statement select_name_of_school{"tickets.name_of_school", "select name from catalog.v_school"};
+
+constexpr db::statement select_calendar_link{
+    "tickets.calendar_link", "select from tickets.calendar_links where user_id = $1"};
+
+constexpr db::statement upsert_calendar_link{"tickets.put_calendar_link", R"(
+    insert into tickets.calendar_links (user_id, token_hash) values ($1, $2)
+    on conflict (user_id) do update set token_hash = excluded.token_hash, created_at = now())"};
+
+constexpr db::statement delete_calendar_link{
+    "tickets.drop_calendar_link", "delete from tickets.calendar_links where user_id = $1"};
+
+constexpr db::statement move_calendar_link{"tickets.move_calendar_link", R"(
+    update tickets.calendar_links set user_id = $2
+    where user_id = $1 and not exists (select from tickets.calendar_links where user_id = $2))"};
+
+constexpr db::statement select_calendar_owner{"tickets.calendar_owner", R"(
+    select l.user_id, s.locale, s.time_zone from tickets.calendar_links l join accounts.v_students s using (user_id)
+    where l.token_hash = $1)"};
+
+// A cancelled show stays after its refund, so that a calendar shows the cancellation and not just a gap.
+constexpr db::statement select_calendar_shows{"tickets.calendar_shows", R"(
+    select s.* from tickets.shows s
+    where s.state <> 'draft' and s.ends_at > now() - interval '1 year' and s.show_id in (
+        select t.show_id from tickets.tickets t join tickets.shows c using (show_id)
+        where t.holder_id = $1 and (t.state = 'valid' or (c.state = 'cancelled' and t.returned_at >= c.timed_at))
+        union select c.show_id from accounts.v_students u join learning.v_enrolments e using (stepik_user_id)
+        join tickets.shows c using (course_id) where u.user_id = $1 and e.left_at is null and c.audience = 'course')
+    order by s.starts_at desc limit 500)"};
+
+std::string standing_of(const ticket& t, const base::uuid& user_id)
+{
+    if (t.holder_id != user_id)
+        return "handed_over";
+    if (t.state != "valid")
+        return "returned";
+    if (t.is_cancelled)
+        return "cancelled";
+    return t.ends_at <= base::now() ? "over" : "valid";
+}
+
+} // namespace
+
+wallet wallet_of(db::transaction& tx, const base::keyring& boxes, const base::uuid& user_id)
+{
+    wallet out;
+    for (auto& t : tickets_of(tx, user_id)) {
+        auto of = std::ranges::find(out.shows, t.show_id, [](const own_show& s) { return s.is.show_id; });
+        if (of == out.shows.end())
+            of = out.shows.insert(of, {find_show(tx, t.show_id).value()});
+        auto standing = standing_of(t, user_id);
+        auto code = standing == "valid" ? code_of(tx, boxes, t) : std::string();
+        of->tickets.push_back({std::move(t), std::move(standing), std::move(code)});
+    }
+    out.awaited = db::column<std::string>(tx.exec(select_awaited_tickets, user_id), "title");
+    out.has_calendar_link = !tx.exec(select_calendar_link, user_id).empty();
+    return out;
+}
+
+std::map<std::string, std::string> qr_codes_of(
+    db::transaction& tx, const base::keyring& boxes, const base::uuid& holder_id, const base::uuid& show_id)
+{
+    std::map<std::string, std::string> out;
+    for (const auto& id :
+        db::column<base::uuid>(tx.exec(select_unused_tickets, holder_id, show_id), "ticket_id")) {
+        const auto t = find_ticket(tx, id).value();
+        const auto caption = "#" + std::to_string(t.number) + " · " + t.show_title + " · " + t.kind_title +
+                             (t.holder_name.empty() ? "" : " · " + t.holder_name);
+        out[caption] = "/T/" + code_of(tx, boxes, t);
+    }
+    return out;
+}
+
+std::string school_name(db::transaction& tx)
+{
+    const auto rows = tx.exec(select_name_of_school);
+    return rows.empty() ? std::string() : db::get_optional<std::string>(rows[0], "name").value_or("");
+}
+
+void set_calendar_link(
+    db::transaction& tx, const site::actor& by, const base::uuid& user_id, const std::string& token)
+{
+    const auto target = "user/" + base::to_string(user_id);
+    if (!token.empty()) {
+        tx.exec(upsert_calendar_link, user_id, db::bytes(base::sha256(token)));
+        site::write_audit(tx, "box-office", by, "ticket.calendar_on", target, nullptr, nullptr);
+    }
+    else if (tx.exec(delete_calendar_link, user_id).affected_rows() > 0)
+        site::write_audit(tx, "box-office", by, "ticket.calendar_off", target, nullptr, nullptr);
+}
+
+std::optional<personal_calendar> calendar_of_link(db::transaction& tx, const std::string& token)
+{
+    const auto owner = tx.exec(select_calendar_owner, db::bytes(base::sha256(token)));
+    if (owner.empty())
+        return std::nullopt;
+    return personal_calendar{
+        {db::get<std::string>(owner[0], "locale"), db::get<std::string>(owner[0], "time_zone")},
+        db::read_all<show>(tx.exec(select_calendar_shows, db::get<base::uuid>(owner[0], "user_id")))};
+}
+
+void join_wallets(db::transaction& tx, const base::uuid& from, const base::uuid& to)
+{
+    tx.exec(move_calendar_link, from, to);
+}
+
+void forget_wallet(db::transaction& tx, const base::uuid& user_id)
+{
+    tx.exec(delete_calendar_link, user_id);
+}
+
+} // namespace coursegate::box_office

@@ -1,0 +1,60 @@
+// What a person sees of their own tickets, and the address from which a calendar app reads their shows.
+#pragma once
+
+#include "domain/shows/show.hpp"
+#include "storage/tickets/tickets.hpp"
+
+#include "coursegate/site/principal.hpp"
+#include "coursegate/texts/voice.hpp"
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::box_office {
+
+struct own_ticket
+{
+    ticket is;
+    // Why the ticket does not admit this person: "returned", "handed_over", "cancelled", "over"; else "valid".
+    std::string standing;
+    std::string code; // of a valid ticket; else empty
+};
+
+struct own_show
+{
+    show is;
+    std::vector<own_ticket> tickets{};
+};
+
+struct wallet
+{
+    std::vector<own_show> shows{};      // by their start
+    std::vector<std::string> awaited{}; // titles of shows whose tickets are paid for and not made yet
+    bool has_calendar_link = false;
+};
+wallet wallet_of(db::transaction& tx, const base::keyring& boxes, const base::uuid& user_id);
+
+// For notice_wanted::qr_codes: the holder's first ten unused tickets of the show. Empty for an online show.
+std::map<std::string, std::string> qr_codes_of(
+    db::transaction& tx, const base::keyring& boxes, const base::uuid& holder_id, const base::uuid& show_id);
+
+std::string school_name(db::transaction& tx);
+
+// Replaces the person's address with one that has the secret `token`; an empty token switches the address off.
+void set_calendar_link(
+    db::transaction& tx, const site::actor& by, const base::uuid& user_id, const std::string& token);
+
+struct personal_calendar
+{
+    texts::listener reader;
+    std::vector<show> shows{}; // for which the person has a ticket or is a student; cancelled ones, too
+};
+std::optional<personal_calendar> calendar_of_link(db::transaction& tx, const std::string& token);
+
+// The address goes to `to`, unless that account has one.
+void join_wallets(db::transaction& tx, const base::uuid& from, const base::uuid& to);
+void forget_wallet(db::transaction& tx, const base::uuid& user_id);
+
+} // namespace coursegate::box_office
