@@ -1,6 +1,6 @@
+#include "handlers/shows/routes.hpp"
 #include "handlers/context.hpp"
 #include "handlers/door/door_routes.hpp"
-#include "handlers/shows/routes.hpp"
 #include "handlers/tickets/room.hpp"
 #include "handlers/wallet/wallet_routes.hpp"
 

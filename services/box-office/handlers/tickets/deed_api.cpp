@@ -67,7 +67,7 @@ async::task<http::response> post_accepted_ticket(const context& d, http::request
     body.finish();
     const auto by = who.acting(request);
     auto change = [&](db::transaction& tx) {
-        const auto accepted = accept_ticket(tx, by, secret, who.user_id);
+        const auto accepted = accept_ticket(tx, d.keys, by, secret, who.user_id);
         if (!accepted)
             throw site::not_found("This link to a ticket no longer works.", "secret");
         return deed_answer(*accepted);

@@ -160,7 +160,8 @@ async::task<http::response> take_offered_ticket(const context& d, http::request&
     const auto by = who.acting(request);
     bool is_taken = false;
     auto change = [&](db::transaction& tx) {
-        is_taken = accept_ticket(tx, by, request.path_parameters.at("secret"), who.user_id).has_value();
+        is_taken =
+            accept_ticket(tx, d.keys, by, request.path_parameters.at("secret"), who.user_id).has_value();
     };
     co_await site::fault_in(d.pages, who, d.db.transact(change)); // the page says why by itself
     if (is_taken)

@@ -2,6 +2,8 @@
 
 create view v_personal_data as
     select * from tickets_personal_data
+    union all select * from wallet_personal_data
+    union all select * from reminders_personal_data
     union all select * from door_personal_data;
 
 create view v_faults as

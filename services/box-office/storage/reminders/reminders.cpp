@@ -1,7 +1,7 @@
 #include "storage/reminders/reminders.hpp"
 
 #include "storage/shows/shows.hpp"
-#include "storage/wallet/wallet.hpp"
+#include "storage/tickets/tickets.hpp"
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/events/notice_wanted.hpp"
@@ -100,8 +100,12 @@ void remind(db::transaction& tx, const base::keyring& boxes, const show& s, cons
     else
         n.leads_to(s.path(), say("To the event"));
     n.urgent = is_hour && who.is_holder;
-    if (n.urgent)
-        n.qr_codes = qr_codes_of(tx, boxes, who.user_id, s.show_id);
+    if (n.urgent) {
+        auto held = tickets_of(tx, who.user_id);
+        std::erase_if(
+            held, [&](const ticket& t) { return t.show_id != s.show_id || t.holder_id != who.user_id; });
+        n.qr_codes = qr_codes_of(tx, boxes, held);
+    }
     if (!who.is_holder && !who.is_staff)
         n.sender_course_id = s.course_id;
     outbox::add(tx, "box-office", n);

@@ -76,8 +76,8 @@ std::optional<ticket> find_offer(db::transaction& tx, std::string_view secret)
     return db::read_first<ticket>(tx.exec(select_offered_ticket, db::bytes(base::sha256(secret))));
 }
 
-std::optional<ticket> accept_ticket(
-    db::transaction& tx, const site::actor& by, std::string_view secret, const base::uuid& user_id)
+std::optional<ticket> accept_ticket(db::transaction& tx, const base::keyring& boxes, const site::actor& by,
+    std::string_view secret, const base::uuid& user_id)
 {
     tx.exec(lock_offered_ticket, db::bytes(base::sha256(secret)));
     const auto t = find_offer(tx, secret);
@@ -88,14 +88,16 @@ std::optional<ticket> accept_ticket(
             say("This ticket is yours already. Send the link to the person who is to get it."));
     tx.exec(update_holder, t->ticket_id, user_id);
     const auto fact = "ticket/" + base::to_string(t->ticket_id) + "/issue/" + std::to_string(t->issue + 1);
-    outbox::add(tx, "box-office",
-        ticket_notice(*t, user_id, fact, say("Your ticket: “{title}”"),
-            say("You have accepted a ticket. “{title}” begins {when}.")));
+    auto accepted = find_ticket(tx, t->ticket_id);
+    auto welcome = ticket_notice(*t, user_id, fact, say("Your ticket: “{title}”"),
+        say("You have accepted a ticket. “{title}” begins {when}."));
+    welcome.qr_codes = qr_codes_of(tx, boxes, {accepted.value()});
+    outbox::add(tx, "box-office", welcome);
     outbox::add(tx, "box-office",
         ticket_notice(*t, t->holder_id.value(), fact, say("Your ticket has been handed over"),
             say("Ticket {number} for “{title}” was accepted by your link. Your code for it no longer works.")));
     audit_ticket(tx, by, "ticket.hand_over", *t);
-    return find_ticket(tx, t->ticket_id);
+    return accepted;
 }
 
 void name_ticket(db::transaction& tx, const ticket& t, std::string_view name)

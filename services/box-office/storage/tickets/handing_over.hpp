@@ -24,8 +24,8 @@ std::optional<ticket> find_offer(db::transaction& tx, std::string_view secret);
 
 // Makes `user_id` the holder, raises the issue, ends the link and tells both people. Takes no place. Returns nullopt
 // as find_offer() does; throws `refused` (conflict) for the holder's own link.
-std::optional<ticket> accept_ticket(
-    db::transaction& tx, const site::actor& by, std::string_view secret, const base::uuid& user_id);
+std::optional<ticket> accept_ticket(db::transaction& tx, const base::keyring& boxes, const site::actor& by,
+    std::string_view secret, const base::uuid& user_id);
 
 // An empty name removes the companion's. The code stays the same. Throws `refused` naming "name".
 void name_ticket(db::transaction& tx, const ticket& t, std::string_view name);

@@ -34,12 +34,15 @@ constexpr db::statement call_level_order{"tickets.level_order", R"(
 constexpr db::statement select_is_given{
     "tickets.is_order_given", "select from billing.v_goods_sales where order_id = $1 and is_given"};
 
-void tell_of_new_tickets(db::transaction& tx, const ticket& t, const base::uuid& holder_id, std::string fact)
+void tell_of_new_tickets(db::transaction& tx, const base::keyring& boxes, const std::vector<ticket>& made,
+    const base::uuid& holder_id, std::string fact)
 {
+    const auto& t = made.front();
     auto n = ticket_notice(t, holder_id, std::move(fact), say("Your ticket: “{title}”"),
         t.is_cancelled
             ? say("The event “{title}” is cancelled. You can ask for the money back on your ticket.")
             : say("“{title}” begins {when}. Your tickets are ready."));
+    n.qr_codes = qr_codes_of(tx, boxes, made);
     if (tx.exec(select_is_given, t.order_id).empty())
         n.urgent = true; // the buyer is waiting for the ticket
     else
@@ -73,7 +76,7 @@ void level_order(db::transaction& tx, const base::keyring& boxes, const base::uu
         }
         ensure_signing_key(tx, boxes);
         const auto occasion = what == "made" ? show_id : base::new_uuid();
-        tell_of_new_tickets(tx, changed.front(), holder_id,
+        tell_of_new_tickets(tx, boxes, changed, holder_id,
             "tickets/" + base::to_string(order_id) + "/" + what + "/" + base::to_string(occasion));
     }
 }

@@ -9,6 +9,7 @@
 #include "coursegate/site/principal.hpp"
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -76,6 +77,10 @@ void level_order(db::transaction& tx, const base::keyring& boxes, const base::uu
 // The code of the current issue. It stays the same until the ticket is handed over or its key is stolen.
 // Throws std::runtime_error if SECRET_KEY does not open the key.
 std::string code_of(db::transaction& tx, const base::keyring& boxes, const ticket& t);
+
+// For notice_wanted::qr_codes: the first ten of these tickets that a door would let in.
+std::map<std::string, std::string> qr_codes_of(
+    db::transaction& tx, const base::keyring& boxes, const std::vector<ticket>& all);
 
 struct coded_ticket
 {

@@ -18,11 +18,6 @@ constexpr db::statement select_awaited_tickets{"tickets.awaited_tickets", R"(
     join tickets.kinds k on k.kind_id = b.item_id join tickets.shows s using (show_id)
     where b.user_id = $1 and not exists (select from tickets.tickets t where t.order_id = b.order_id and t.kind_id = k.kind_id))"};
 
-constexpr db::statement select_unused_tickets{"tickets.unused_tickets_of_holder", R"(
-    select t.ticket_id from tickets.ticket_facts t join tickets.shows s using (show_id)
-    where t.holder_id = $1 and t.show_id = $2 and t.state = 'valid' and t.scanned_at is null and not s.is_online
-    order by t.number limit 10)"};
-
 constexpr db::statement select_name_of_school{"tickets.name_of_school", "select name from catalog.v_school"};
 
 constexpr db::statement select_calendar_link{
@@ -79,20 +74,6 @@ wallet wallet_of(db::transaction& tx, const base::keyring& boxes, const base::uu
     }
     out.awaited = db::column<std::string>(tx.exec(select_awaited_tickets, user_id), "title");
     out.has_calendar_link = !tx.exec(select_calendar_link, user_id).empty();
-    return out;
-}
-
-std::map<std::string, std::string> qr_codes_of(
-    db::transaction& tx, const base::keyring& boxes, const base::uuid& holder_id, const base::uuid& show_id)
-{
-    std::map<std::string, std::string> out;
-    for (const auto& id :
-        db::column<base::uuid>(tx.exec(select_unused_tickets, holder_id, show_id), "ticket_id")) {
-        const auto t = find_ticket(tx, id).value();
-        const auto caption = "#" + std::to_string(t.number) + " · " + t.show_title + " · " + t.kind_title +
-                             (t.holder_name.empty() ? "" : " · " + t.holder_name);
-        out[caption] = "/T/" + code_of(tx, boxes, t);
-    }
     return out;
 }
 

@@ -7,7 +7,6 @@
 #include "coursegate/site/principal.hpp"
 #include "coursegate/texts/voice.hpp"
 
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -35,10 +34,6 @@ struct wallet
     bool has_calendar_link = false;
 };
 wallet wallet_of(db::transaction& tx, const base::keyring& boxes, const base::uuid& user_id);
-
-// For notice_wanted::qr_codes: the holder's first ten unused tickets of the show. Empty for an online show.
-std::map<std::string, std::string> qr_codes_of(
-    db::transaction& tx, const base::keyring& boxes, const base::uuid& holder_id, const base::uuid& show_id);
 
 std::string school_name(db::transaction& tx);
 

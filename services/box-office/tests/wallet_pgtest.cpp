@@ -1,0 +1,126 @@
+#include "storage/reminders/reminders.hpp"
+#include "storage/tickets/tickets.hpp"
+#include "tests/box_office.hpp"
+
+#include <boost/asio/experimental/awaitable_operators.hpp>
+#include <catch2/catch.hpp>
+
+#include <string>
+
+namespace coursegate::box_office::tests {
+namespace {
+
+struct reminded_school : school
+{
+    // Somebody who has held a ticket for a week. `changes` is SQL.
+    site::visitor holder(const std::string& name, const std::string& changes = "nth = 1")
+    {
+        const auto who = add_person(name);
+        sql("insert into tickets.tickets (ticket_id, show_id, kind_id, order_id, nth, buyer_id, holder_id, held_since)"
+            " select gen_random_uuid(), show_id, kind_id, gen_random_uuid(), 1, " +
+            quoted(clara.user_id) + ", " + quoted(who.user_id) +
+            ", now() - interval '7 days' from tickets.kinds;"
+            "update tickets.tickets set " +
+            changes + " where holder_id = " + quoted(who.user_id));
+        return who;
+    }
+    // The show begins in `time`, as people have known for a week.
+    void begins_in(const std::string& time)
+    {
+        sql("update tickets.shows set starts_at = now() + interval '" + time +
+            "';"
+            "update tickets.shows set timed_at = now() - interval '7 days'");
+    }
+    // Two instances send what is due. Returns whom they remind: "Anna hour urgent qr, Clara day".
+    std::string reminded()
+    {
+        using namespace boost::asio::experimental::awaitable_operators;
+        sql("delete from tickets.outbox");
+        testkit::run(loop, [this]() -> async::task<void> {
+            co_await (send_reminders(pool, keys) && send_reminders(pool, keys));
+        });
+        return one(R"(
+            select coalesce(string_agg(concat_ws(' ', u.first_name, split_part(n->>'fact', '/', 4),
+                case when (n->'urgent')::boolean then 'urgent' end, case when n ? 'qr_codes' then 'qr' end,
+                case when n ? 'sender_course_id' then 'refusable' end), ', ' order by u.first_name), '')
+            from (select body::jsonb->'data' as n from tickets.outbox) o join accounts.users u on u.id = (n->>'user_id')::uuid)");
+    }
+};
+
+} // namespace
+
+TEST_CASE("who comes is reminded a day and an hour before, once for each start time", "[wallet]")
+{
+    reminded_school s;
+    s.add_show("audience = 'course'");
+    s.in([&](db::transaction& tx) { ensure_signing_key(tx, s.keys); });
+    s.holder("Anna");
+    s.holder("Returned", "state = 'returned', returned_by = 'staff'");
+    const auto late = s.holder("Late", "held_since = now() - interval '2 hours'");
+    const auto asleep = s.holder("Asleep");
+    s.holder("Friend", "issue = 2, holder_id = " + s.quoted(s.add_person("Gifted").user_id));
+    s.sql(
+        "update accounts.users set time_zone = 'No/Where', quiet_from = (now() at time zone 'UTC') - interval '1 hour',"
+        " quiet_to = (now() at time zone 'UTC') + interval '5 hours' where id = " +
+        s.quoted(asleep.user_id) +
+        ";"
+        "update accounts.users set stepik_user_id = 7 where id = " +
+        s.quoted(s.add_person("Student").user_id) +
+        ";"
+        "insert into learning.enrolments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, found_by)"
+        " values (5, 7, now(), now(), false, gen_random_uuid())");
+
+    s.begins_in("25 hours");
+    CHECK(s.reminded().empty());
+    s.begins_in("23 hours");
+    s.sql("alter table tickets.outbox add constraint crashes check (false) not valid");
+    CHECK_THROWS(testkit::run(s.loop, [&] { return send_reminders(s.pool, s.keys); }));
+    s.sql("alter table tickets.outbox drop constraint crashes");
+    CHECK(s.reminded() == "Anna day, Clara day, Student day refusable");
+    CHECK(s.reminded().empty());
+    s.sql("update accounts.users set quiet_from = null, quiet_to = null where id = " +
+          s.quoted(asleep.user_id));
+    CHECK(s.reminded() == "Asleep day");
+
+    // A new time is news enough at first, and has reminders of its own later.
+    s.sql("update tickets.shows set starts_at = now() + interval '22 hours'");
+    CHECK(s.reminded().empty());
+    s.begins_in("22 hours");
+    CHECK(s.reminded() == "Anna day, Asleep day, Clara day, Student day refusable");
+    s.begins_in("5 hours");
+    CHECK(s.reminded().empty());
+
+    s.begins_in("59 minutes");
+    CHECK(
+        s.reminded() ==
+        "Anna hour urgent qr, Asleep hour urgent qr, Clara hour, Late hour urgent qr, Student hour refusable");
+    s.begins_in("9 minutes");
+    CHECK(s.reminded().empty());
+    s.sql("update tickets.shows set state = 'cancelled'");
+    s.begins_in("58 minutes");
+    CHECK(s.reminded().empty());
+
+    s.in([&](db::transaction& tx) { forget_reminders(tx, late.user_id); });
+    CHECK(s.number("select count(*) from tickets.reminders where user_id = " + s.quoted(late.user_id)) == 0);
+}
+
+TEST_CASE("a paid ticket that can't be made yet is announced, and then shown", "[wallet]")
+{
+    school s;
+    const auto anna = s.add_person();
+    const auto show = s.add_show();
+    s.play("v_bought_goods");
+    s.sql(
+        "insert into billing.test_v_bought_goods (order_id, user_id, item_id, course_id, since, quantity, returned)"
+        " values (gen_random_uuid(), " +
+        s.quoted(anna.user_id) + ", " + s.quoted(show.kind_id) +
+        ", 5, now(), 1, 0);"
+        "alter table tickets.tickets add constraint fails check (false)");
+    CHECK(s.gateway.get(anna, "/tickets").text.find("“Open evening” is paid for.") != std::string::npos);
+    s.sql("alter table tickets.tickets drop constraint fails");
+    const auto page = s.gateway.get(anna, "/tickets").text;
+    CHECK(page.find("is paid for") == std::string::npos);
+    CHECK(page.find("ticket-qr") != std::string::npos);
+}
+
+} // namespace coursegate::box_office::tests
