@@ -112,19 +112,18 @@ async function drawScene({ png, look, seed, mark }) {
 const printed = { side: 300, turn: 0.05, tilt: 0, blur: 0.6, noise: 4, moire: 0, dark: 25, light: 235 };
 export const looks = {
   printed,
-  blurred: { ...printed, turn: 0.2, blur: 2.6, noise: 10 },
+  blurred: { ...printed, turn: 0.2, blur: 3, noise: 10 },
   photographed: { ...printed, side: 330, turn: 0.45, tilt: 0.16, blur: 1, noise: 22, moire: 0.25, dark: 55, light: 205 },
 };
-export const MARK_STEP = 10;
 
-// Writes a film that shows each of `scenes`, { png: a printed page's file, look }, for 1.2 s. Scene n has the mark n × MARK_STEP.
+// Writes a film that shows each of `scenes`, { png: a printed page's file, look }, for 1.2 s. The marks are black and white in turn.
 // Returns the frames as JPEG in base64.
 export async function makeFilm(browser, file, scenes) {
   const page = await browser.newPage();
   await page.evaluate(jsQR);
   const frames = [];
   for (const [nth, { png, look }] of scenes.entries()) {
-    frames.push(await page.evaluate(drawScene, { png: await readFile(png, 'base64'), look, seed: nth + 1, mark: nth * MARK_STEP }));
+    frames.push(await page.evaluate(drawScene, { png: await readFile(png, 'base64'), look, seed: nth + 1, mark: nth % 2 * 255 }));
   }
   await page.close();
   await writeFile(file, Buffer.concat(frames.flatMap((frame) => Array(36).fill(Buffer.from(frame, 'base64')))));

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { chromium } from 'playwright-core';
 import { flags } from './browser.mjs';
-import { MARK_STEP, jsQR, looks, makeFilm, phoneAt, useCamera } from './door_phones.mjs';
+import { jsQR, looks, makeFilm, phoneAt, useCamera } from './door_phones.mjs';
 
 const [site, , what] = process.argv.slice(2);
 const { links, film, papers, queues } = JSON.parse(what);
@@ -11,21 +11,24 @@ const note = (name, ms) => (times[name] ??= []).push(ms);
 const lookOf = (nth) => Object.keys(looks)[nth % 3];
 
 // Runs in the page: notes in `began` when the video first shows each scene.
-function noteScenes(step) {
+function noteScenes() {
   const video = document.getElementById('video');
   const corner = new OffscreenCanvas(1, 1).getContext('2d', { willReadFrequently: true });
-  window.began = {};
+  window.began = []; // without the opening scene
   video.requestVideoFrameCallback(function shown(_, { presentationTime }) {
     corner.drawImage(video, 16, 16, 16, 16, 0, 0, 1, 1);
-    window.began[Math.round(corner.getImageData(0, 0, 1, 1).data[1] / step)] ??= presentationTime;
+    const isWhite = corner.getImageData(0, 0, 1, 1).data[1] > 127;
+    if (isWhite === (window.began.length % 2 === 0)) window.began.push(presentationTime);
     video.requestVideoFrameCallback(shown);
   });
 }
 
 // The holder of paper n is called NnN. Returns the blurred frames.
 async function filmTickets(browser, phone, network, from, count) {
-  const frames = await makeFilm(browser, film, papers.slice(from, from + count).map((png, nth) => ({ png, look: looks[lookOf(nth)] })));
-  await phone.evaluate(noteScenes, MARK_STEP);
+  const opening = { png: papers[0], look: { ...looks.printed, light: looks.printed.dark } }; // no code, while the camera starts
+  const scenes = papers.slice(from, from + count).map((png, nth) => ({ png, look: looks[lookOf(nth)] }));
+  const frames = (await makeFilm(browser, film, [opening, ...scenes])).slice(1);
+  await phone.evaluate(noteScenes);
   await phone.locator('#start').click();
   await phone.waitForFunction((all) => window.verdicts.filter((one) => one.verdict === 'in').length === all, count, { polling: 200 });
   const { verdicts, began } = await phone.evaluate(() => ({ verdicts: window.verdicts, began: window.began }));

@@ -1,5 +1,5 @@
 // Films QR codes: with the browser's BarcodeDetector where it knows them, else with zxing-wasm in a worker.
-const PAUSE = 50; // ms between two frames
+const PAUSE = 30; // ms between two frames
 const MOST_PIXELS = 720; // of a side of the picture that is searched
 
 // A reader takes a canvas and returns the text of a code in it, if there is one.
