@@ -1,7 +1,12 @@
 """A shop whose money is the sandbox's: who sells there clicks it together as any author would."""
+import base64
+import contextlib
 import re
 import struct
+import time
 import zlib
+
+from visitor import Refused
 
 SHOP = {"shop_id": "100500", "secret": "test_sandbox-shop-key", "tax_system": "2", "vat_code": "1"}
 APP = {"secret": "42:sandbox-crypto-pay-token-known-to-all", "receipts": "nobody"}
@@ -71,6 +76,29 @@ def tell_story(author, product):
     for question, answer in (("Я никогда не программировал. Получится?", "Да: курс начинается с первой строки кода."),
                              ("Можно смотреть с телефона?", "Да, на сайте и в Telegram.")):
         author.send("/admin/faq", "/admin/faq", entry=None, question=question, answer=answer)
+
+
+def sell_show(api, control, buyer):
+    """Gives the next show a poster, a price and five places, of which `buyer` buys two. `api(method, path, body)` is the site's API.
+    Returns the path of the show's page."""
+    show = api("GET", "/v1/shows", None)["shows"][0]
+    kept = {name: show[name] for name in ("course_id", "title", "about", "starts_at", "ends_at", "time_zone", "place", "state")}
+    kind = show["kinds"][0]["kind_id"]
+    api("PUT", f"/v1/shows/{show['show_id']}", {**kept, "places": 5, "poster": base64.b64encode(_png(800, 450, _editor)).decode(),
+                                                "kinds": [{"kind_id": kind, "title": "Вход", "currency": "RUB", "amount": "700"}]})
+    deadline = time.monotonic() + 120
+    while time.monotonic() < deadline:  # billing follows the show a moment later
+        show = api("GET", f"/v1/shows/{show['show_id']}", None)
+        if show["sold"]:
+            return show["path"]
+        if not show["held"]:
+            with contextlib.suppress(Refused):
+                buyer.send(show["path"], f"/shop/{kind}/order", quantity="2")
+        for payment in control("GET", "payments", None)["payments"]:
+            if payment["status"] == "pending":
+                control("POST", f"payments/{payment['payment']}/pay", {})
+        time.sleep(0.2)
+    raise Refused(f"{show['path']} has sold nothing")
 
 
 def sell_work(author, course, title, prices, about="", a_day=3):

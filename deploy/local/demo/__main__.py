@@ -5,6 +5,7 @@ stopped by a process that waits for its end (start_guard).
 """
 import contextlib
 import fcntl
+import functools
 import json
 import os
 import pathlib
@@ -25,7 +26,7 @@ import losses  # noqa: E402
 from processes import Trouble, call, say, step, take_port  # noqa: E402
 from system import System  # noqa: E402
 import services  # noqa: E402
-from shop import open_shop, sell_work, show_work, tell_story  # noqa: E402
+from shop import open_shop, sell_show, sell_work, show_work, tell_story  # noqa: E402
 from visitor import Refused, Visitor  # noqa: E402
 
 FOLDER = services.ROOT / ".local" / os.environ.get("DEMO_FOLDER", "demo")
@@ -42,6 +43,8 @@ It runs. Open in a browser:
                      {site}/admin/gifts   the author can thank her with a gift in Telegram
   as a buyer         {site}/shop          Ann buys the course at "YooKassa": its videos open at once
                      {site}/work          homework reviews; the author does them in {site}/admin/work
+  at an event        {site}{show}
+                     this evening, three places left. Maria has two tickets; the author makes a door in {site}/admin/events
   letters            {letters}
   play students      {sandbox}/          pass a step or a lesson by clicking
   on their phones    {sandbox}/phone     write /start to the bot, pass a lesson, and see the notice arrive
@@ -109,15 +112,25 @@ def fill_shop(system, author, student):
         raise Trouble(f"the shop did not open: {why}") from None
 
 
+def ask_site(system, method, path, body):
+    status, answer = call(method, system.place("url", "web-gateway") + path, body, system.secret("ADMIN_API_TOKEN"))
+    if status not in (200, 201):
+        raise Trouble(f"the sample school was not set up: {method} {path} answered {status} {answer}")
+    return answer
+
+
+def add_tickets(system, buyer):
+    """`buyer` is a link that signs somebody in. Returns the path of the show that `coursegate-ctl demo` has announced."""
+    try:
+        return sell_show(functools.partial(ask_site, system), system.control, Visitor(system.place("url", "web-gateway"), buyer))
+    except (Refused, OSError) as why:
+        raise Trouble(f"no tickets were sold: {why}") from None
+
+
 def add_rewards(system):
     """Beside the certificate that `coursegate-ctl demo` has given Maria: a second one that waits for an exam, places, and a gift that waits
     for the author."""
-    def api(method, path, body):
-        status, answer = call(method, system.place("url", "web-gateway") + path, body, system.secret("ADMIN_API_TOKEN"))
-        if status not in (200, 201):
-            raise Trouble(f"the rewards were not set up: {method} {path} answered {status} {answer}")
-        return answer
-
+    api = functools.partial(ask_site, system)
     exam, _ = add_exam(api, losses.COURSE)
     api("PUT", f"/v1/certificate-designs/{uuid.uuid4()}", {
         "courses": [losses.COURSE], "exam_id": exam, "language": "en", "title": "Python Basics, with the exam", "signer": "Vera Ivanova",
@@ -138,11 +151,13 @@ def show_ways_in(system):
         fill_shop(system, make_link(PEOPLE["author"]), make_link(PEOPLE["student"]))
     with step("adding an exam, places and Stars for gifts"):
         add_rewards(system)
+    with step("selling two tickets for this evening"):
+        show = add_tickets(system, make_link(PEOPLE["graduate"]))
     open_door(port, PEOPLE, make_link)
     with open(os.open(CTL, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "w", encoding="ascii") as file:
         json.dump({"pid": os.getpid(), "program": str(system.ctl_program), "environment": system.ctl_settings()}, file)
     say(WHERE.format(door=f"http://127.0.0.1:{port}", sandbox=sandbox, site=site, letters=system.letters, token=token, logs=LOGS, pid=os.getpid(),
-                     daemons=", ".join(f"{d.process.pid} {d.name}" for d in system.daemons),
+                     show=show, daemons=", ".join(f"{d.process.pid} {d.name}" for d in system.daemons),
                      metrics=", ".join(f":{d.admin_port} {d.name}" for d in system.daemons)))
 
 

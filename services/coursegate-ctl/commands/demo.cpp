@@ -9,12 +9,14 @@
 #include "commands/grant_line.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/base/uuid.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <atomic>
+#include <chrono>
 #include <future>
 #include <mutex>
 #include <numeric>
@@ -186,6 +188,30 @@ void graduate_one(json_api& sandbox, json_api& gateway, std::size_t lessons)
     fmt::print("\nmaria@example.org has finished the course; her certificate is {}\n", url);
 }
 
+// A free show with three places, today in Moscow: at 19:00, or later if that is less than an hour away. It lasts
+// past midnight then, and stays on sale until its end. A school with a show to come stays as it is.
+void announce_show(json_api& gateway)
+{
+    using namespace std::chrono;
+    const auto shows =
+        wait_for("the start of box-office", [&] { return std::optional(gateway.get("/v1/shows")["shows"]); });
+    const auto now = base::now();
+    if (!shows.empty() && shows[0]["ends_at"].get<std::string>() > base::to_iso8601(now))
+        return;
+    const base::time_point midnight = floor<days>(now + 3h) - 3h;
+    const auto start =
+        std::clamp<base::time_point>(ceil<hours>(now) + 1h, midnight + 19h, midnight + 23h + 59min);
+    const nlohmann::json kind{{"title", "Вход"}, {"currency", "RUB"}, {"amount", "0"}};
+    const auto show = gateway.put("/v1/shows/" + base::to_string(base::new_uuid()),
+        {{"course_id", sample_course}, {"title", "Вечер живого кода"},
+            {"about",
+                "Напишем вместе **телеграм-бота** с нуля и ответим на вопросы по курсу. Возьмите ноутбук."},
+            {"starts_at", base::to_iso8601(start)}, {"ends_at", base::to_iso8601(start + 2h)},
+            {"time_zone", "Europe/Moscow"}, {"place", "Москва, Тверская, 7"}, {"places", 3},
+            {"state", "announced"}, {"kinds", nlohmann::json::array({kind})}});
+    fmt::print("a show this evening has three places left: {}\n", show["path"].get<std::string>());
+}
+
 } // namespace
 
 std::vector<std::int64_t> new_student_ids(base::time_point now, std::int64_t count)
@@ -274,6 +300,7 @@ int run_demo(runtime::environment& env, const std::vector<std::string>& words)
         return 1;
     }
     graduate_one(sandbox, gateway, lessons.size()); // last, so that no grant waits for the graduate's videos
+    announce_show(gateway);
     fmt::print("\n{} lessons passed, {} videos opened\n", expected, confirmed.load());
     return 0;
 }
