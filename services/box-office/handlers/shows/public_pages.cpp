@@ -201,7 +201,10 @@ async::task<http::response> event_page(const context& d, http::request& request,
             *s, offers_of(tx, id, who.user_id), admission_of(tx, id, who.user_id), seller_of_show(tx, id)};
     };
     const auto v = co_await d.db.snapshot(read);
-    if (!v) { // the same page for a show that is hidden and for one that does not exist
+    // A hidden show and a wrong id get the same answer.
+    if (!v && who.is_known())
+        throw site::not_found("There is no such event.");
+    if (!v) {
         const nlohmann::json data{{"path", request.path}};
         co_return answer_of(d.pages.draw("event_hidden", data, reader_of(who)), 404);
     }

@@ -28,6 +28,7 @@ struct show_form
     typed_show typed{};
     std::vector<site::course_title> courses{};
     std::int64_t to_tell = 0;
+    bool was_sent = false; // `typed` is what the author sent
 };
 
 typed_show blank_show(
@@ -66,15 +67,19 @@ nlohmann::json zone_choices(const site::page_words& words, const std::string& ch
 nlohmann::json form_data(const site::page_words& words, const show_form& f)
 {
     auto typed = f.typed;
-    const auto filled = std::max<std::size_t>(typed.kinds.size(), 1);
-    typed.kinds.resize(std::min(filled + 3, most_kinds));
+    if (!f.was_sent || typed.kinds.empty())
+        typed.kinds.resize(std::clamp<std::size_t>(typed.kinds.size() + 3, 4, most_kinds));
+    std::size_t filled = 1; // the blank rows behind these are folded
+    for (std::size_t row = 0; row < typed.kinds.size(); ++row)
+        if (const auto& k = typed.kinds[row]; !(k.kind_id + k.title + k.amount + k.places).empty())
+            filled = row + 1;
     if (typed.currency.empty())
         typed.currency = words.language() == "ru" ? "RUB" : words.language() == "uk" ? "UAH" : "EUR";
     nlohmann::json data{{"show_id", base::to_string(f.show_id)}, {"typed", site::json_of(typed)},
         {"is_new", !f.stored}, {"is_draft", !f.stored || f.stored->is_draft()},
         {"is_online", typed.where == "online"}, {"is_for_course", typed.audience == "course"},
         {"zones", zone_choices(words, typed.time_zone)}, {"chooses_course", f.courses.size() > 1},
-        {"has_spare_rows", filled < most_kinds}, {"tab", {{"edit", true}}},
+        {"has_spare_rows", filled < typed.kinds.size()}, {"tab", {{"edit", true}}},
         {"heading", f.stored ? f.stored->title : words.text(say("New event"))},
         {"poster", f.stored ? f.stored->poster_path() : std::string()}};
     data["has_kinds"] = !f.stored || f.stored->is_draft() || !f.stored->is_for_course();
@@ -127,6 +132,7 @@ async::task<http::response> draw_show_form(const context& d, const visitor& who,
     if (form.stored ? form.stored->is_cancelled() : form.courses.empty())
         co_return http::response::redirect(
             form.stored ? form.stored->staff_path() + "/cancel" : "/admin/events");
+    form.was_sent = sent.has_value();
     if (sent)
         form.typed = std::move(*sent);
     auto data = form_data(words, form);

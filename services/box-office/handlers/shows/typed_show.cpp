@@ -3,6 +3,7 @@
 #include "coursegate/async/workers.hpp"
 #include "coursegate/base/text.hpp"
 #include "coursegate/images/images.hpp"
+#include "coursegate/input/number.hpp"
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/typed_money.hpp"
 #include "coursegate/site/written.hpp"
@@ -52,11 +53,20 @@ base::time_point typed_start(const typed_show& typed)
     return typed.repeat == "second" ? found->post : found->pre;
 }
 
+int typed_count(const std::string& text, const std::string& field, int most)
+{
+    const auto n = input::number_in(text).value;
+    if (!n || *n < 1 || *n > most)
+        throw site::wrong(
+            field, say("Type a whole number from 1 to {most}."), {{"most", std::to_string(most)}});
+    return static_cast<int>(*n);
+}
+
 std::optional<int> typed_places(const std::string& text, const std::string& field)
 {
     if (base::trimmed(text).empty())
         return std::nullopt;
-    return static_cast<int>(site::checked_number(text, field, 1, 1'000'000));
+    return typed_count(text, field, 1'000'000);
 }
 
 std::string input_of_kind(std::size_t row, const char* member)
@@ -78,11 +88,6 @@ typed_show typed_show_of(const site::multipart& form)
         out.kinds.push_back({text(input_of_kind(row, "kind_id")), text(input_of_kind(row, "title")),
             text(input_of_kind(row, "amount")), text(input_of_kind(row, "places")),
             text(input_of_kind(row, "remove"))});
-    const auto is_blank = [](const typed_kind& k) {
-        return (k.kind_id + k.title + k.amount + k.places).empty();
-    };
-    while (!out.kinds.empty() && is_blank(out.kinds.back()))
-        out.kinds.pop_back();
     return out;
 }
 
@@ -126,8 +131,7 @@ show_wish wish_of(const typed_show& typed, std::vector<std::size_t>& rows)
     s.title = typed.title;
     s.about = typed.about;
     s.starts_at = typed_start(typed);
-    s.ends_at =
-        s.starts_at + std::chrono::minutes(site::checked_number(typed.minutes, "minutes", 1, 14 * 24 * 60));
+    s.ends_at = s.starts_at + std::chrono::minutes(typed_count(typed.minutes, "minutes", 14 * 24 * 60));
     s.time_zone = typed.time_zone;
     s.is_online = typed.where == "online";
     s.place = typed.place;

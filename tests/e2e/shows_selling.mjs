@@ -1,0 +1,64 @@
+// The browser's part of shows_selling.py: an author announces a show without JavaScript, and a stranger in another zone buys tickets.
+import assert from 'node:assert/strict';
+import { inBrowser, reloadUntil } from './rewards_visits.mjs';
+
+const [site, , asked] = process.argv.slice(2);
+const { author, buyer, year, bot } = JSON.parse(asked);
+
+async function announce(page, poster) {
+  await page.goto(`${site}/admin/events`);
+  await page.getByRole('link', { name: 'Новое событие' }).click();
+  await page.getByLabel('Название', { exact: true }).fill('Вечер живого кода');
+  await page.getByLabel('Начало').fill(`${year}-06-05T19:00`);
+  await page.getByLabel('Часовой пояс').selectOption('Europe/Moscow');
+  await page.getByLabel('Всего мест').fill('40');
+  await page.getByLabel('Адрес', { exact: true }).fill('Москва, Тверская, 7');
+  await page.getByLabel('Цена').first().fill('1 500 ₽');
+  await page.getByText('Ещё виды билетов').click();
+  await page.getByLabel('Название билета').nth(1).fill('Студенческий');
+  await page.getByLabel('Цена').nth(1).fill('триста');
+  await page.getByLabel('Не больше').nth(1).fill('3');
+  await page.getByLabel('Описание').fill('Напишем **бота** с нуля.\n\n- Возьмите ноутбук\n- <b>Чай</b> будет');
+  await page.getByRole('button', { name: 'Объявить' }).click();
+  assert.equal(await page.locator('[aria-invalid]').inputValue(), 'триста');
+  await page.locator('[aria-invalid]').fill('300');
+  await page.getByLabel('Афиша').setInputFiles({ name: 'poster.png', mimeType: 'image/png', buffer: poster });
+  await page.getByRole('button', { name: 'Объявить' }).click();
+  return new URL(await page.getByLabel('Ссылка для покупателей').first().inputValue()).pathname;
+}
+
+await inBrowser('shows', async ({ signedIn, inMiniApp, look }) => {
+  const staff = await signedIn('desk', author);
+  const plain = await (await staff.context().browser().newContext({ javaScriptEnabled: false, storageState: await staff.context().storageState() })).newPage();
+  const path = await announce(plain, await staff.screenshot());
+  for (const [name, address] of [['list', '/admin/events'], ['form', `/admin${path}/edit`]]) {
+    await staff.goto(site + address);
+    await look(staff, name);
+  }
+
+  const page = await signedIn('phone', buyer, { timezoneId: 'Asia/Novosibirsk' });
+  const session = await page.context().cookies();
+  await page.context().clearCookies();
+  await page.goto(`${site}${path}?from=poster`);
+  await reloadUntil(page, page.getByText('Осталось 3 места'));
+  await page.getByText(/5 июня.* в 19:00 \(Москва, UTC\+3\)/).waitFor();
+  await page.getByText(/По вашему времени: 5 июня.*23:00/).waitFor();
+  assert.equal(await page.locator('.prose strong').innerText(), 'бота');
+  assert.equal(await page.locator('.prose b').count(), 0);
+  assert.equal((await page.request.get(await page.locator('[property="og:image"]').getAttribute('content'))).headers()['content-type'], 'image/jpeg');
+  await page.getByLabel('Студенческий').check();
+  assert.equal(await page.locator('main .main:visible').count(), 1);
+  await look(page, 'page');
+  await page.locator('select:visible').selectOption({ index: 1 });
+  await page.getByRole('button', { name: 'Купить' }).click();
+  await page.waitForURL(/\/login\?/);
+  await page.context().addCookies(session); // as any way to sign in ends
+  await page.goto(site + new URL(page.url()).searchParams.get('next'), { waitUntil: 'commit' });
+  await page.waitForURL((url) => url.origin !== site, { timeout: 120_000 }); // the provider's page, without another tap
+
+  const app = await inMiniApp(bot, { id: 6_900_000_861, first_name: 'Ира', language_code: 'ru' });
+  await app.getByRole('link', { name: 'События' }).click();
+  await app.locator(`a[href$="${path}"]`).click();
+  await app.getByRole('link', { name: 'Открыть сайт' }).waitFor(); // Telegram allows no roubles
+  await look(app, 'app');
+});
