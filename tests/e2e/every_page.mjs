@@ -8,7 +8,7 @@ import { walkForms, walkRefusals } from './dead_ends.mjs';
 import { signIn } from './sign_in.mjs';
 
 const [site, pictures, what] = process.argv.slice(2);
-const { email, code, course, lesson, student, other, redrive, routes, notices, letter, others, rewards } = JSON.parse(what);
+const { email, code, course, lesson, student, other, redrive, routes, notices, letter, others, rewards, boxOffice } = JSON.parse(what);
 await mkdir(pictures, { recursive: true });
 
 // What answers with something else than a page of its own.
@@ -22,13 +22,21 @@ const notPages = [
   /^\/shop\/\{product\}\/pictures\//, // tests/e2e/shop
   /^\/(posters|covers|school)\//, // pictures and a stylesheet
   /\/(signatures|stickers)\/|\.pdf$/, // files; tests/e2e/rewards
+  /^\/events\/.*\/posters\/|\/events?\.ics$|\/reader\.js$/, // files; tests/e2e/shows
   /^\/app(\/|$)/, // inside Telegram; tests/e2e/mini_app
   /^\/login\/(google|telegram|stepik)/, // off without their settings; tests/e2e/identities
   /^\/(assets\/|openapi\.yaml|healthz|me$|profile\/data$|dashboard\/courses$)/,
 ];
 const filled = { '{course_id}': course, '{lesson_id}': lesson, '{id}': { lessons: lesson, students: student, letters: letter }, '{redrive_id}': redrive, '{provider}': 'transfer' };
 Object.assign(filled, { '{code}': rewards.code, '{question}': rewards.question });
-Object.assign(filled['{id}'], rewards.ids);
+Object.assign(filled, { '{secret_door}': boxOffice.door, '{secret}': boxOffice.offer });
+Object.assign(filled['{id}'], rewards.ids, boxOffice.ids);
+// Routes whose parameter has a name that means something else elsewhere.
+const addresses = {
+  '/T/{secret_code}': `/T/${boxOffice.code}`,
+  '/t/{secret_code}': `/t/${boxOffice.code}`,
+  '/shop/{product}/waiting': `/shop/${boxOffice.kind}/waiting`,
+};
 const queries = {
   '/admin/trouble/failures': `course=${course}&for=itself&reason=`,
   '/admin/trouble/buyers': `course=${course}`,
@@ -48,6 +56,7 @@ const leadsOn = ['/login', '/login/password', '/login/link', '/login/email', '/l
 const shown = { '/': 'home', '/dashboard': 'dashboard', '/lessons/{id}': 'lesson' };
 
 function addressOf(route) {
+  if (addresses[route]) return addresses[route];
   const path = route.replace(/\{[a-z_]+\}/g, (name, at) => {
     const value = typeof filled[name] === 'object' ? filled[name][route.slice(0, at - 1).split('/').pop()] : filled[name];
     assert.ok(value !== undefined, `this test does not know what to put for ${name} of ${route}`);
@@ -256,7 +265,7 @@ try {
       }
       await page.setViewportSize(shape.viewport);
     }
-    for (route of screen === 'phone' ? ['/dashboard', '/lessons/{id}', '/shop/{product}', '/profile'] : []) {
+    for (route of screen === 'phone' ? ['/dashboard', '/lessons/{id}', '/shop/{product}', '/events/{id}', '/profile'] : []) {
       const kilobytes = await firstVisit(browser, await context.cookies(), addressOf(route)) / 1024;
       console.log(`a first visit to ${route}: ${kilobytes.toFixed(1)} KB`);
       if (kilobytes < 5 || kilobytes > 60) faults.push(`a first visit to ${route} takes ${kilobytes.toFixed(1)} KB, not 5 to 60`);
