@@ -39,7 +39,8 @@ const joined_view stocks{"billing.v_goods_stocks", "stocks", {"slice", "text"},
     {{"item_id", "uuid"}, {"stock_id", "uuid"}, {"most", "integer"}}};
 
 const joined_view returned_goods{"billing.v_returned_goods", "returned_goods", {"slice", "text"},
-    {{"order_id", "uuid"}, {"item_id", "uuid"}, {"pieces", "integer"}, {"asked_by", "text"}}};
+    {{"order_id", "uuid"}, {"item_id", "uuid"}, {"pieces", "integer"}, {"asked_by", "text"},
+        {"percents", "integer[]"}}};
 
 const joined_view goods_standings{"billing.v_goods_standings", "goods_standings", {"slice", "text"},
     {{"user_id", "uuid"}, {"item_id", "uuid"}, {"is_had", "boolean"}, {"note", "text"}}};

@@ -45,6 +45,7 @@ struct order
     bool holds_places = false;          // places run out, so `expires_at` is never extended
     int quantity = 1;                   // the prices are those of all pieces together
     int returned = 0;                   // pieces that were given back one by one
+    std::int64_t withheld = 0;          // parts of their price that the seller has kept
     std::string came_by{};              // the word of ?from=; empty: none
 
     bool is_free() const { return full_price.parts == 0 && !is_given; } // by its price, not by a code

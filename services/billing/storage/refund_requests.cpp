@@ -72,6 +72,7 @@ refund_standing refund_standing_of(db::transaction& tx, const order& o)
     if (o.state != order_state::paid || !o.paid_at)
         return out;
     out.left = o.total;
+    out.left.parts -= o.withheld;
     const auto asked_at = found.empty() ? base::now() : db::get<base::time_point>(found[0], "asked_at");
     bool has_refund_since = false;
     for (const auto& r : refunds_of(tx, o.order_id))

@@ -36,6 +36,9 @@ constexpr db::statement insert_refund{"billing.decide_refund",
     "insert into billing.refunds (refund_id, payment_id, amount, decided_by, reason, request_key, look_at)"
     " values ($1, $2, $3, $4, $5, $6, now())"};
 
+constexpr db::statement update_withheld{
+    "billing.withhold", "update billing.orders set withheld = withheld + $2 where order_id = $1"};
+
 constexpr db::statement update_pieces{
     "billing.note_pieces_of_refund", "update billing.refunds set pieces = $2 where refund_id = $1"};
 
@@ -175,11 +178,16 @@ std::vector<refund> decide_refund(db::transaction& tx, const site::actor& by, co
     return refunds_of(tx, o.order_id);
 }
 
-money refund_share(
-    db::transaction& tx, const site::actor& by, const order& o, int pieces, const std::string& reason)
+money refund_share(db::transaction& tx, const site::actor& by, const order& o, int pieces, int percent,
+    const std::string& reason)
 {
     const auto there = what_is_left(tx, o.order_id, o.total.currency);
-    const auto share = share_of({sum_of(there), o.total.currency}, pieces, o.quantity - o.returned);
+    auto share = share_of({std::max<std::int64_t>(0, sum_of(there) - o.withheld), o.total.currency}, pieces,
+        o.quantity - o.returned);
+    if (const auto withheld = share.parts * (100 - percent) / 100; withheld > 0) {
+        share.parts -= withheld;
+        tx.exec(update_withheld, o.order_id, withheld);
+    }
     for (const auto& r : begin_refunds(tx, there, share, by.name(), reason)) {
         book(tx, {o.order_id, o.seller_id}, r.provider, owed_again(r.refund_id, r.amount));
         if (r.amount == share)

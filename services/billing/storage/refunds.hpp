@@ -49,9 +49,10 @@ struct refund_decision
 std::vector<refund> decide_refund(db::transaction& tx, const site::actor& by, const refund_decision& d);
 
 // Refunds the share of `pieces`, among the pieces that the locked, paid order still has, in the money that is neither
-// refunded nor disputed. Returns the share, which may be 0. return_pieces() in storage/returns.cpp calls it.
-money refund_share(
-    db::transaction& tx, const site::actor& by, const order& o, int pieces, const std::string& reason);
+// refunded, disputed nor withheld. Of that share `percent` goes back, and the rest is withheld. Returns what goes back,
+// which may be 0. return_pieces() in storage/returns.cpp calls it.
+money refund_share(db::transaction& tx, const site::actor& by, const order& o, int pieces, int percent,
+    const std::string& reason);
 
 // Refunds surplus money automatically. settle() in storage/settling.cpp calls it.
 void return_surplus(

@@ -28,10 +28,16 @@ constexpr db::statement select_due_return{"billing.due_return", R"(
         (select left(string_agg(title, ', '), 500) from billing.v_goods where item_id = any (items)) end as titles
     from billing.due_returns where order_id = $1)"};
 
+// The pieces $2 to $3, as one row for each percentage.
+constexpr db::statement select_due_percents{"billing.due_percents", R"(
+    select count(*) as pieces, percent from generate_series($2::int, $3::int) n cross join lateral (
+      select greatest(0, least(100, min(percents[n]))) as percent from billing.v_returned_goods where order_id = $1) r
+    group by percent order by min(n))"};
+
 } // namespace
 
 void return_pieces(db::transaction& tx, const site::actor& by, const base::uuid& order_id, int pieces,
-    const std::string& reason)
+    const std::string& reason, int percent)
 {
     const auto o = locked_order(tx, order_id);
     const int left = o.state == order_state::paid ? o.quantity - o.returned : 0;
@@ -39,7 +45,7 @@ void return_pieces(db::transaction& tx, const site::actor& by, const base::uuid&
         throw wrong(
             "pieces", texts::say("Pieces that can still go back: {n}."), {{"n", std::to_string(left)}});
     const auto because = site::cause_of(by);
-    const auto amount = refund_share(tx, by, o, pieces, reason);
+    const auto amount = refund_share(tx, by, o, pieces, percent, reason);
     const auto counted = tx.exec(count_returned, order_id, pieces);
     if (pieces == left)
         take_back(tx, order_id, because);
@@ -67,7 +73,9 @@ void follow_returns(db::transaction& tx, const base::uuid& order_id)
         site::actor by;
         by.who = db::get<std::string>(r, "asked_by");
         if (const auto pieces = db::get<int>(r, "pieces"); pieces > 0)
-            return_pieces(tx, by, order_id, pieces - o.returned, "");
+            for (const auto& some : tx.exec(select_due_percents, order_id, o.returned + 1, pieces))
+                return_pieces(
+                    tx, by, order_id, db::get<int>(some, "pieces"), "", db::get<int>(some, "percent"));
         else
             add_refund_request(tx, o, db::get_optional<std::string>(r, "titles").value_or(o.title));
     }

@@ -11,10 +11,11 @@
 
 namespace coursegate::billing {
 
-// Takes `pieces` more pieces back, and refunds their share of the money that the order has left. The last piece closes
-// the order. Throws `refused` naming "pieces" if the order is not paid, or has fewer pieces left.
+// Takes `pieces` more pieces back, and refunds `percent` of their share of the money that the order has left.
+// The last piece closes the order. Throws `refused` naming "pieces" if the order is not paid, or has
+// fewer pieces left.
 void return_pieces(db::transaction& tx, const site::actor& by, const base::uuid& order_id, int pieces,
-    const std::string& reason);
+    const std::string& reason, int percent = 100);
 
 // The orders of which a slice's `returned_goods` names more pieces than billing has taken back.
 std::vector<base::uuid> orders_with_due_returns(db::transaction& tx);

@@ -204,6 +204,7 @@ struct order_writer : shop_words
         }
         if (all.parts > 0)
             data["left"] = amount_for("refund", all);
+        all.parts -= w.order.withheld;
         if (const int pieces = w.order.quantity - w.order.returned; pieces > 1)
             data["piece"] = {{"seen", w.order.returned}, {"of", pieces},
                 {"share", all.parts > 0 ? sum(share_of(all, 1, pieces)) : std::string()},

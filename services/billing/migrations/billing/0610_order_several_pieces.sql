@@ -53,4 +53,4 @@ create view v_goods_sales as
 -- `coursegate-ctl migrate` puts the slices' views in its place (libs/slices/README.md has the columns).
 create view v_returned_goods as
     select null::text as slice, null::uuid as order_id, null::uuid as item_id, null::integer as pieces,
-        null::text as asked_by where false;
+        null::text as asked_by, null::integer[] as percents where false;
