@@ -137,7 +137,7 @@ async::task<http::response> give_ticket_back(const context& d, http::request& re
 // Opening the page changes nothing, because messengers open links for their previews. The page names no person.
 async::task<http::response> ticket_offer_page(const context& d, http::request& request, const visitor& who)
 {
-    const auto& secret = request.path_parameters.at("secret");
+    const auto& secret = request.path_parameters.at("secret_offer");
     auto read = [&](db::transaction& tx) {
         nlohmann::json data{{"is_open", false}, {"is_known", who.is_known()}};
         if (const auto t = find_offer(tx, secret)) {
@@ -160,8 +160,8 @@ async::task<http::response> take_offered_ticket(const context& d, http::request&
     const auto by = who.acting(request);
     bool is_taken = false;
     auto change = [&](db::transaction& tx) {
-        is_taken =
-            accept_ticket(tx, d.keys, by, request.path_parameters.at("secret"), who.user_id).has_value();
+        is_taken = accept_ticket(tx, d.keys, by, request.path_parameters.at("secret_offer"), who.user_id)
+                       .has_value();
     };
     co_await site::fault_in(d.pages, who, d.db.transact(change)); // the page says why by itself
     if (is_taken)
@@ -182,8 +182,8 @@ std::vector<site::inner_route> holder_deed_routes(const context& d)
         {"POST", "/tickets/{id}/name", by(name_companion)},
         {"GET", "/tickets/{id}/give-back", deed_page(d, "ticket_give_back")},
         {"POST", "/tickets/{id}/give-back", by(give_ticket_back)},
-        {"GET", "/take-ticket/{secret}", by(ticket_offer_page)},
-        {"POST", "/take-ticket/{secret}", by(take_offered_ticket)},
+        {"GET", "/take-ticket/{secret_offer}", by(ticket_offer_page)},
+        {"POST", "/take-ticket/{secret_offer}", by(take_offered_ticket)},
     };
 }
 

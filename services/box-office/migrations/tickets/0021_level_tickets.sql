@@ -102,13 +102,14 @@ create view tickets_today as
         '/admin/events/' || show_id || '/requests' as path, null::text as currency, null::bigint as amount
     from ticket_requests;
 
--- The buyer of a ticket that somebody else holds learns nothing about that person.
+-- The buyer of a ticket that somebody else holds learns nothing about that person. A buyer's `courses` stand in
+-- billing's row of the order.
 create view tickets_personal_data as
     select holder_id as user_id, jsonb_strip_nulls(jsonb_build_object('ticket', number, 'event', show_title,
             'kind', kind_title, 'starts_at', starts_at, 'state', state, 'name', nullif(holder_name, ''),
             'came_in_at', scanned_at, 'refund_request', nullif(request, ''))) as data,
-        case when holder_id = buyer_id then array[course_id] end as courses
+        case when holder_id is distinct from buyer_id then array[course_id] end as courses
     from ticket_facts where holder_id is not null
     union all select buyer_id, jsonb_build_object('ticket', number, 'event', show_title, 'kind', kind_title,
-            'starts_at', starts_at, 'state', 'handed_over'), array[course_id]
+            'starts_at', starts_at, 'state', 'handed_over'), null
     from ticket_facts where buyer_id is not null and holder_id is distinct from buyer_id;
