@@ -1,0 +1,40 @@
+// shows_tickets.mjs SITE PICTURES ASKED: the browser's part of shows_tickets.py.
+import { inBrowser } from './rewards_visits.mjs';
+
+const [site, , given] = process.argv.slice(2);
+const asked = JSON.parse(given);
+const press = (page, name) => page.getByRole('button', { name }).click();
+
+await inBrowser('tickets', async ({ signedIn, look }) => {
+  const screen = process.env.SCREEN ?? 'phone';
+  const [anna, friend, seller] = await Promise.all([signedIn(screen, asked.anna), signedIn(screen, asked.friend), signedIn(screen, asked.seller)]);
+
+  await anna.goto(`${site}/tickets/${asked.tickets[0]}/hand-over`);
+  await press(anna, 'Создать ссылку для друга');
+  const link = await anna.getByLabel('Отправьте эту ссылку другу').inputValue();
+  await look(anna, 'link');
+  await friend.goto(link);
+  await look(friend, 'offer');
+  await press(friend, 'Принять билет');
+  await friend.getByRole('link', { name: 'Вернуть билет' }).click();
+  await friend.getByText(/К возврату: 250\s₽.*50\s% цены/).waitFor();
+  await friend.getByText('Деньги получите не вы').waitFor();
+  await look(friend, 'give-back');
+  await press(friend, 'Вернуть билет');
+  await friend.getByText('Билет возвращён').waitFor();
+
+  await anna.goto(`${site}/tickets/${asked.tickets[2]}/name`);
+  await anna.getByLabel('Кто придёт по этому билету?').fill('Мария Петрова');
+  await look(anna, 'name');
+  await press(anna, 'Сохранить');
+  await anna.getByText('Мария Петрова').first().waitFor();
+
+  await anna.goto(`${site}/tickets/${asked.late}/give-back`);
+  await press(anna, 'Попросить о возврате');
+  await anna.getByText('Мы сообщим ответ продавца').waitFor();
+  await seller.goto(`${site}/admin`);
+  await seller.locator('a[href$="/requests"]').click();
+  await look(seller, 'requests');
+  await press(seller, /Вернуть 500/);
+  await seller.getByText('Просьб без ответа нет').waitFor();
+});
