@@ -160,7 +160,7 @@ def by_the_api(school, show):
     assert "Борис Орлов" in kept_about(anna) and "handed_over" in kept_about(anna) and "Вечер вопросов" in kept_about(friend)
     world.gateway("POST", f"/v1/users/{friend.id}/merge", {"from": anna.id, "dry_run": False, "reason": "one person"})
     eventually(120, "the tickets have moved", lambda: kept_about(anna) == "[]" and "Борис Орлов" in kept_about(friend))
-    world.gateway("DELETE", f"/v1/users/{friend.id}", expect=(200, 204))
+    world.gateway("DELETE", f"/v1/users/{friend.id}", {"reason": "asked for it"}, expect=(200, 204))
     eventually(120, "the person is forgotten", lambda: world.sql(
         "select distinct buyer_id, holder_id, holder_name from tickets.tickets where order_id = %s", bought) == [(None, None, "")])
     world.gateway("POST", f"/v1/orders/{bought}/refund", {"amount": "1000", "reason": "a test"})
