@@ -2,10 +2,8 @@
 
 set local check_function_bodies = off;
 
--- The tickets that were bought one by one. A season has rules of its own.
-create view single_tickets as select t.* from tickets t join kinds k using (kind_id) where k.show_id is not null;
-
 -- A row for each kind of an order whose tickets differ from what is bought, among the orders `among`.
+-- A kind without a show is a season, which has no tickets.
 create function uneven_orders(among uuid[]) returns table (order_id uuid) language sql stable as $$
     select order_id
     from (select b.order_id, k.kind_id, k.show_id, b.quantity, b.returned
@@ -13,7 +11,7 @@ create function uneven_orders(among uuid[]) returns table (order_id uuid) langua
         where b.order_id = any (among) and k.show_id is not null) b
     full join (select order_id, kind_id, count(*) as made, count(*) filter (where state = 'valid') as valid,
             count(*) filter (where returned_by = 'order') as suspended
-        from tickets.single_tickets where order_id = any (among) group by 1, 2) t using (order_id, kind_id)
+        from tickets.tickets where order_id = any (among) group by 1, 2) t using (order_id, kind_id)
     where case when b.quantity is null then t.valid > 0
         else t.made is distinct from b.quantity or t.suspended > 0 or t.valid > b.quantity - b.returned
             or t.valid > 0 and b.show_id in (select show_id from tickets.returned_shows) end
@@ -55,13 +53,11 @@ begin
     end loop;
 
     return query update tickets.tickets set state = 'returned', returned_at = now(), returned_by = 'order'
-        where ticket_id in (select ticket_id from tickets.single_tickets
-            where order_id = the_order and state = 'valid' and kind_id <> all (bought))
-        returning ticket_id, 'returned';
+        where order_id = the_order and state = 'valid' and kind_id <> all (bought) returning ticket_id, 'returned';
     return query update tickets.tickets t
         set state = 'returned', returned_at = now(), returned_by = 'staff', return_asked_by = r.asked_by
         from tickets.returned_shows r
-        where r.show_id = t.show_id and t.order_id = the_order and t.state = 'valid' and t.kind_id = any (bought)
+        where r.show_id = t.show_id and t.order_id = the_order and t.state = 'valid'
         returning t.ticket_id, 'returned';
 end $$;
 
@@ -70,11 +66,11 @@ create view v_returned_goods as
         coalesce((array_agg(return_asked_by order by returned_at desc) filter (where return_asked_by is not null))[1],
             'box-office') as asked_by,
         array_agg(return_percent::integer order by returned_at, nth) as percents
-    from single_tickets where returned_by <> 'order' group by order_id, kind_id;
+    from tickets where returned_by <> 'order' group by order_id, kind_id;
 
 -- Billing's button asks for the money of a whole order, so one ticket that its buyer may not give back removes it.
 create view v_used_goods as
-    select distinct t.order_id, t.kind_id as item_id from single_tickets t join shows s using (show_id)
+    select distinct t.order_id, t.kind_id as item_id from tickets t join shows s using (show_id)
     where t.state = 'valid' and (t.holder_id is distinct from t.buyer_id or s.starts_at <= now() and s.state <> 'cancelled'
         or exists (select from scans c where c.ticket_id = t.ticket_id and c.is_let_in));
 

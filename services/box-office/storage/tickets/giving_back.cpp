@@ -58,7 +58,7 @@ constexpr db::statement update_all_returned{"tickets.return_all", R"(
     update tickets.tickets set state = 'returned', returned_at = clock_timestamp(), returned_by = 'staff',
       return_asked_by = $2, offer_hash = null, request = ''
     where ticket_id in (select ticket_id from tickets.tickets where show_id = $1 and state = 'valid'
-      and kind_id in (select kind_id from tickets.kinds where show_id = $1) order by ticket_id for update))"};
+      order by ticket_id for update))"};
 
 constexpr db::statement select_course_of_show{
     "tickets.course_of_show", "select course_id from tickets.shows where show_id = $1"};
