@@ -5,11 +5,6 @@
 create view v_goods_stocks as
     select null::text as slice, null::uuid as item_id, null::uuid as stock_id, null::integer as most where false;
 
--- A slice limits no item of another slice.
-create view item_stocks as
-    select s.item_id, s.stock_id, greatest(s.most, 0) as most from v_goods_stocks s
-    where s.most is not null and not exists (select from v_goods g where g.item_id = s.item_id and g.slice <> s.slice);
-
 -- stock_id is random: sellers choose product ids, and could choose the id of somebody else's stock.
 alter table products add column places int check (places between 0 and 10000), -- null: unlimited
     add column shares_places_with uuid references products on delete set null, -- also takes that product's places
@@ -63,7 +58,8 @@ create view stock_rules as
         where p.product_id in (q.product_id, q.shares_places_with) order by 1) as sources
     from products p where p.places is not null
     union all
-    select stock_id, false, min(most), array_agg(distinct item_id order by item_id) from item_stocks group by stock_id;
+    select stock_id, false, greatest(min(most), 0), array_agg(distinct item_id order by item_id)
+    from v_goods_stocks where most is not null group by stock_id;
 
 create view stock_levels as
     select r.*, coalesce(s.taken, (count_places(r.of_product, r.sources)).taken) as taken
@@ -79,46 +75,50 @@ returns table (stock_id uuid, of_product boolean, most int, sources uuid[], take
 language plpgsql stable rows 1 set plan_cache_mode = force_generic_plan set enable_seqscan = off set jit = off as $$
 declare
     item uuid;
-    drawn uuid[] := array(select o.stock_id from billing.products p join billing.products o
-        on o.product_id in (p.product_id, p.shares_places_with) where p.product_id = product and o.places is not null);
+    drawn uuid[] := '{}';
 begin
+    for stock_id in select o.stock_id from billing.products p join billing.products o
+        on o.product_id in (p.product_id, p.shares_places_with) where p.product_id = product and o.places is not null
+    loop
+        return query select l.*, 1 from billing.stock_levels l where l.of_product and l.stock_id = product_stocks.stock_id;
+    end loop;
     for item in select c.item_id from billing.product_contents c
             where c.product_id = product and c.item_id is not null and of_order is null
         union all select g.item_id from billing.order_goods g where g.order_id = of_order
-    loop
-        drawn := drawn || array(select distinct s.stock_id from billing.item_stocks s where s.item_id = item);
+    loop -- a slice limits no item of another slice
+        drawn := drawn || array(select s.stock_id from billing.v_goods_stocks s where s.item_id = item and s.most is not null
+            and not exists (select from billing.v_goods g where g.item_id = item and g.slice <> s.slice));
     end loop;
-    if drawn = '{}' then
-        return;
-    end if;
     for stock_id, per_piece in select d, count(*) from unnest(drawn) d group by d order by d loop
-        select l.of_product, l.most, l.sources, l.taken into of_product, most, sources, taken
-        from billing.stock_levels l where l.stock_id = product_stocks.stock_id limit 1;
-        return next;
+        return query select l.*, per_piece from billing.stock_levels l
+            where not l.of_product and l.stock_id = product_stocks.stock_id;
     end loop;
 end $$;
 
--- How many pieces `buyer` can order; null: unlimited. The places of an unpaid order that the new order would replace
--- count as free, and a student keeps the place that the student has. Takes no lock.
-create function places_for(product uuid, buyer uuid, of_order uuid default null) returns int
-language plpgsql stable security definer set search_path = pg_catalog, pg_temp as $$
+-- How many pieces of the product one of its stocks, a row of product_stocks(), has for `buyer`. The places of an unpaid
+-- order that the new order would replace count as free, and a student keeps the place that the student has.
+create function places_in(s record, product uuid, buyer uuid) returns int language plpgsql stable as $$
 declare
-    s record;
-    own int;
-    places int;
+    own int := 0;
 begin
-    for s in select * from billing.product_stocks(product, of_order) loop
-        own := 0;
-        if buyer is not null then
-            select case when s.of_product and w.opens <> 'no_videos' then (count(*) filter (
-                        where o.opens <> 'no_videos' and o.product_id = any (s.sources) and billing.places_taken_by(o) > 0) > 0)::int
-                else coalesce(sum(o.quantity) filter (where o.product_id = product and o.state = 'open'
-                    and not exists (select from billing.ledger l where l.order_id = o.order_id)), 0) end
-            into own from billing.product_opening(product) w left join billing.orders o on o.user_id = buyer group by w.opens;
+    if exists (select from billing.orders o where o.user_id = buyer and o.state in ('open', 'paid')) then
+        if s.of_product and (select opens from billing.product_opening(product)) <> 'no_videos' then
+            own := exists (select from billing.orders o where o.user_id = buyer and o.product_id = any (s.sources)
+                and o.opens <> 'no_videos' and billing.places_taken_by(o) > 0)::int;
+        else
+            select coalesce(sum(o.quantity), 0) into own from billing.orders o
+            where o.user_id = buyer and o.product_id = product and o.state = 'open'
+                and not exists (select from billing.ledger l where l.order_id = o.order_id);
         end if;
-        places := least(places, greatest(own, (s.most - s.taken + own * s.per_piece) / s.per_piece));
-    end loop;
-    return places;
+    end if;
+    return greatest(own, (s.most - s.taken + own * s.per_piece) / s.per_piece);
+end $$;
+
+-- How many pieces `buyer` can order; null: unlimited. Takes no lock.
+create function places_for(product uuid, buyer uuid) returns int
+language plpgsql stable security definer set search_path = pg_catalog, pg_temp as $$
+begin
+    return (select min(billing.places_in(s, product, buyer)) from billing.product_stocks(product) s);
 end $$;
 
 -- No row: the product is unlimited.
@@ -140,6 +140,7 @@ create function lock_seller(seller uuid) returns void language sql as $$
 create function lock_places(product uuid, buyer uuid, of_order uuid default null) returns int language plpgsql as $$
 declare
     s record;
+    places int;
 begin
     perform billing.lock_seller(seller_id) from billing.products where product_id = product;
     set constraints billing.free_places immediate; -- what this transaction has freed so far
@@ -147,8 +148,9 @@ begin
     for s in select * from billing.product_stocks(product, of_order) loop
         insert into billing.stocks as old values (s.stock_id, s.of_product, s.sources, s.taken) on conflict (stock_id)
         do update set of_product = s.of_product, sources = s.sources, taken = s.taken where old.sources <> s.sources;
+        places := least(places, billing.places_in(s, product, buyer));
     end loop;
-    return case when found then billing.places_for(product, buyer, of_order) end;
+    return places;
 end $$;
 
 -- Keeps stocks.taken in step with an order. A product's stock is small and counts people, so it is counted anew.
@@ -179,6 +181,9 @@ create function is_hoarding(product uuid, buyer uuid, pieces int) returns boolea
 declare
     s record;
 begin
+    if not exists (select from billing.orders where user_id = buyer and holds_places and paid_at is null) then
+        return false;
+    end if;
     for s in select * from billing.product_stocks(product) loop
         if (select sum(least(least(o.expires_at, now()) - o.created_at, interval '10 minutes')) from billing.orders o
             where o.user_id = buyer and o.created_at > now() - interval '1 day' and o.holds_places and o.paid_at is null
