@@ -47,7 +47,7 @@ constexpr db::statement lock_codes{"billing.lock_codes", R"(
 // `terms` is the order's copy of the product's fields, read together with the price.
 constexpr db::statement select_offer{"billing.product_to_order", R"(
     select state = 'on_sale' and not g.is_paused as is_on_sale,
-      coalesce(until <= now(), false) as has_ended, contents = '[]' as is_empty, billing.places_for($1, $2) as places,
+      coalesce(until <= now(), false) as has_ended, contents = '[]' as is_empty,
       (select min(amount) from billing.prices where product_id = $1 and (currency = $3 or amount = 0)) as price,
       (billing.piece_limit($1, $2)).most as most_pieces,
       jsonb_build_object('seller_id', seller_id, 'title', title, 'term', term, 'days', days, 'until', until,
@@ -121,8 +121,8 @@ struct product_offer
     bool is_owned = false;
     std::optional<std::int64_t> price; // in the buyer's currency
     int most_pieces = 1;               // by the limits of an order and of a person
-    std::optional<int> places;         // that the buyer can order; nothing: unlimited
-    std::string terms;                 // JSON
+    std::optional<int> places{}; // that the buyer can order; nothing: unlimited. Not set by read_offer()
+    std::string terms;           // JSON
 };
 BOOST_DESCRIBE_STRUCT(
     product_offer, (), (is_on_sale, has_ended, is_empty, is_owned, price, most_pieces, places, terms))
@@ -222,6 +222,7 @@ placed_order place_order(db::transaction& tx, const order_wish& w)
     }
 
     auto offer = read_offer(tx, w);
+    offer.places = places_for(tx, w.product_id, w.user_id);
     if (offer.is_on_sale && !offer.is_owned && offer.most_pieces > 0 && lacks_places(offer, w))
         return {order_refusal::sold_out};
     tx.exec(lock_codes, w.product_id, code_of(w.code), w.user_id);

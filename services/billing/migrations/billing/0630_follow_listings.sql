@@ -37,7 +37,8 @@ create view judged_listings as
             when c.seller_id is null then 'seller'
             when s.needs_terms and not exists (select from seller_terms t where t.seller_id = s.seller_id) then 'terms'
             when not exists (select from provider_accounts a
-                where a.seller_id = s.seller_id and a.is_on and l.currency = any (a.currencies)) then 'way_to_pay'
+                where a.seller_id = s.seller_id and a.is_on and l.currency = any (a.currencies)
+                    and (a.provider <> 'transfer' or places_for(l.item_id, null) is null)) then 'way_to_pay'
             else '' end as missing
     from v_listings l left join seller_courses c using (course_id) left join sellers s using (seller_id);
 
