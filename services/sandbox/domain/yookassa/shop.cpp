@@ -31,6 +31,7 @@ void yookassa_shop::reset()
     shops = {{first_shop, shop{first_shop, first_key, "", true}}};
     payments_.clear();
     refunds_.clear();
+    receipts_.clear();
     payment_places_.clear();
     refund_places_.clear();
     calls_.clear();
@@ -75,11 +76,8 @@ bool yookassa_shop::pay(payment& p)
         return false;
     const auto now = clock_.now();
     p.paid_at = now;
-    if (p.wish.is_captured) {
-        p.state = state::succeeded;
-        p.captured_at = now;
-        tell("payment.succeeded", p.id);
-    }
+    if (p.wish.is_captured)
+        succeed(p);
     else {
         p.state = state::waiting_for_capture;
         p.expires_at = now + std::chrono::days(7);
@@ -107,9 +105,22 @@ void yookassa_shop::capture(payment& p, std::int64_t amount)
     if (amount < 1 || amount > p.amount)
         throw invalid("amount", "Amount to capture is greater than the authorized one");
     p.amount = amount;
+    succeed(p);
+}
+
+void yookassa_shop::succeed(payment& p)
+{
     p.state = state::succeeded;
     p.captured_at = clock_.now();
+    if (!p.wish.items.empty())
+        add_receipt({"", p.shop, p.id, "", p.wish.items, {{"cashless", p.amount}}});
     tell("payment.succeeded", p.id);
+}
+
+const receipt& yookassa_shop::add_receipt(receipt r)
+{
+    r.id = "rt-" + new_id();
+    return receipts_.emplace_back(std::move(r));
 }
 
 void yookassa_shop::cancel(payment& p)
@@ -120,7 +131,7 @@ void yookassa_shop::cancel(payment& p)
 }
 
 refund& yookassa_shop::give_back(
-    payment& p, std::int64_t amount, std::string description, bool has_receipt, std::string by)
+    payment& p, std::int64_t amount, std::string description, receipt_items items, std::string by)
 {
     if (p.state != state::succeeded)
         throw invalid("payment_id", "Only a succeeded payment can be refunded");
@@ -134,7 +145,7 @@ refund& yookassa_shop::give_back(
     r.payment = p.id;
     r.amount = amount;
     r.description = std::move(description);
-    r.has_receipt = has_receipt;
+    r.items = std::move(items);
     r.made_by = std::move(by);
     r.created_at = clock_.now();
     r.state = state::pending;
@@ -152,6 +163,8 @@ void yookassa_shop::settle(refund& r, std::string refused_for)
         return;
     if (refused_for.empty()) {
         r.state = state::succeeded;
+        if (!r.items.empty())
+            add_receipt({"", r.shop, r.payment, r.id, r.items, {{"cashless", r.amount}}});
         tell("refund.succeeded", r.id);
         return;
     }

@@ -15,6 +15,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace coursegate::sandbox::yookassa {
 
@@ -35,6 +36,27 @@ enum class state
 };
 std::string_view to_string(state s);
 
+struct receipt_item
+{
+    std::string description;
+    std::int64_t thousandths = 0; // the quantity
+    std::int64_t price = 0;       // kopecks
+    int vat_code = 1;
+    std::string payment_mode, payment_subject;
+
+    std::int64_t sum() const { return (price * thousandths + 500) / 1000; }
+};
+using receipt_items = std::vector<receipt_item>; // empty: no receipt
+
+// Registered at once. YooKassa makes one for each payment and refund that has items, and the shop can add more.
+struct receipt
+{
+    std::string id, shop, payment;
+    std::string refund; // empty: its type is "payment"
+    receipt_items items;
+    std::vector<std::pair<std::string, std::int64_t>> settlements; // "cashless", "prepayment"; kopecks
+};
+
 struct payment_wish
 {
     std::int64_t amount = 0;  // kopecks
@@ -45,7 +67,7 @@ struct payment_wish
     std::string description;
     std::map<std::string, std::string> metadata;
     std::string customer; // e-mail or phone of the receipt
-    bool has_receipt = false;
+    receipt_items items;
 };
 
 struct payment
@@ -67,7 +89,7 @@ struct refund
     yookassa::state state = yookassa::state::succeeded;
     std::int64_t amount = 0;
     std::string description;
-    bool has_receipt = false;
+    receipt_items items;
     std::string made_by; // "api", "cabinet"
     base::time_point created_at{};
     std::string cancel_reason;
@@ -94,6 +116,7 @@ public:
     std::map<std::string, shop, std::less<>> shops;
     const std::deque<payment>& payments() const { return payments_; } // the oldest first
     const std::deque<refund>& refunds() const { return refunds_; }
+    const std::deque<receipt>& receipts() const { return receipts_; }
     payment* find_payment(std::string_view id);
     refund* find_refund(std::string_view id);
 
@@ -101,7 +124,8 @@ public:
     void capture(payment& p, std::int64_t amount);
     void cancel(payment& p); // the shop cancels a payment that waits for capture
     refund& give_back(
-        payment& p, std::int64_t amount, std::string description, bool has_receipt, std::string by);
+        payment& p, std::int64_t amount, std::string description, receipt_items items, std::string by);
+    const receipt& add_receipt(receipt r); // gives the receipt its id
 
     // Changes caused by the buyer or by time. False: the payment has already ended, and nothing changes.
     bool pay(payment& p);
@@ -116,12 +140,14 @@ public:
     std::function<void(std::string_view event, std::string_view object)> on_news;
 
 private:
+    void succeed(payment& p);
     void tell(std::string_view event, std::string_view object) const;
 
     const base::clock& clock_;
     const settings& settings_;
     std::deque<payment> payments_;
     std::deque<refund> refunds_;
+    std::deque<receipt> receipts_;
     std::map<std::string, std::size_t, std::less<>> payment_places_, refund_places_;
     std::map<std::pair<std::string, std::string>, remembered_call> calls_;
     std::size_t first_open_ = 0; // all payments before this index have ended

@@ -231,7 +231,7 @@ http::response refund_in_cabinet(world& w, const http::request& r)
     try {
         if (p.at_stripe != nullptr)
             return answer(ledger_line(w, w.stripe.give_back(*p.at_stripe, amount, {}, "cabinet")), 201);
-        return answer(ledger_line(w.yookassa.give_back(*p.at_yookassa, *amount, "", false, "cabinet")), 201);
+        return answer(ledger_line(w.yookassa.give_back(*p.at_yookassa, *amount, "", {}, "cabinet")), 201);
     }
     catch (const yookassa::refusal& why) {
         throw conflict("amount", why.what());

@@ -164,6 +164,40 @@ json list_refunds(const world& w, const yookassa::shop& s, const http::request& 
         [](const yookassa::refund& one) { return printed(one); });
 }
 
+json read_receipts(const world& w, const yookassa::shop& s, const http::request& r)
+{
+    const auto& all = w.yookassa.receipts();
+    if (const auto item = r.path_parameters.find("item"); item != r.path_parameters.end()) {
+        const auto one = std::ranges::find(all, item->second, &yookassa::receipt::id);
+        if (one == all.end() || one->shop != s.id)
+            throw yookassa::refusal(
+                404, "not_found", "Receipt " + item->second + " doesn't exist", "receipt_id");
+        return printed(*one);
+    }
+    const auto payment = r.query.get("payment_id"), refund = r.query.get("refund_id");
+    return yookassa_page(
+        all, r,
+        [&](const yookassa::receipt& one) {
+            return one.shop == s.id && (!payment || one.payment == *payment) &&
+                   (!refund || one.refund == *refund);
+        },
+        [](const yookassa::receipt& one) { return printed(one); });
+}
+
+// The answer says "pending", because the cash register has not answered yet. A second call with another key
+// makes a second receipt.
+json add_receipt(world& w, const yookassa::shop& s, const nlohmann::json& body)
+{
+    auto wish = read_receipt(body, s);
+    if (const auto* const refund = w.yookassa.find_refund(wish.refund))
+        wish.payment = refund->payment;
+    if (payment_at(w, s, wish.payment).state != yookassa::state::succeeded)
+        throw invalid("payment_id", "Only a succeeded payment can have a receipt");
+    auto out = printed(w.yookassa.add_receipt(std::move(wish)));
+    out["status"] = "pending";
+    return out;
+}
+
 json read_object_of(world& w, const yookassa::shop& s, const http::request& r, const std::string& object)
 {
     const auto item = r.path_parameters.find("item");
@@ -171,6 +205,8 @@ json read_object_of(world& w, const yookassa::shop& s, const http::request& r, c
         return json{{"account_id", s.id}, {"test", s.secret_key.starts_with("test_")},
             {"fiscalization_enabled", s.sends_receipts},
             {"payment_methods", {"bank_card", "yoo_money", "sbp"}}, {"status", "enabled"}};
+    if (object == "receipts")
+        return read_receipts(w, s, r);
     if (object == "payments")
         return item == r.path_parameters.end() ? list_payments(w, s, r)
                                                : printed(payment_at(w, s, item->second), s);
@@ -198,10 +234,10 @@ json refund_payment(world& w, const yookassa::shop& s, const nlohmann::json& bod
     const auto amount = read_amount(body, "amount");
     const auto why = body.find("description");
     // For a full refund, YooKassa derives the receipt from the payment's receipt.
-    const bool has_receipt =
-        amount == p.amount && !body.contains("receipt") ? p.wish.has_receipt : check_receipt(body, s, amount);
+    auto items =
+        amount == p.amount && !body.contains("receipt") ? p.wish.items : check_receipt(body, s, amount);
     return printed(w.yookassa.give_back(p, amount,
-        why == body.end() || !why->is_string() ? std::string() : why->get<std::string>(), has_receipt,
+        why == body.end() || !why->is_string() ? std::string() : why->get<std::string>(), std::move(items),
         "api"));
 }
 
@@ -230,7 +266,8 @@ try {
     about.detail = "shop " + s.id;
     w.yookassa.expire();
 
-    const bool is_known = object == "payments" || object == "refunds" || (object == "me" && !has_item);
+    const bool is_known =
+        object == "payments" || object == "refunds" || object == "receipts" || (object == "me" && !has_item);
     const bool ends = object == "payments" && (action == "capture" || action == "cancel");
     if (!is_known || (!action.empty() && !ends))
         throw yookassa::refusal(404, "not_found", "There is nothing at this address");
@@ -243,6 +280,7 @@ try {
     return done_once(w, s, r, [&](const nlohmann::json& body) {
         return ends                   ? end_waiting(w, s, r, body)
                : object == "payments" ? open_payment(w, s, r, body)
+               : object == "receipts" ? add_receipt(w, s, body)
                                       : refund_payment(w, s, body);
     });
 }

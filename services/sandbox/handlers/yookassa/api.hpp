@@ -1,4 +1,4 @@
-// YooKassa's API v3, below /yookassa/v3: payments, refunds, /me.
+// YooKassa's API v3, below /yookassa/v3: payments, refunds, receipts, /me.
 #pragma once
 
 #include "coursegate/http/server.hpp"

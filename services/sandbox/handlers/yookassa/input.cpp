@@ -16,6 +16,7 @@ namespace {
 constexpr std::array confirmations{"redirect", "embedded", "qr", "external", "mobile_application"};
 constexpr std::array payment_modes{"full_prepayment", "partial_prepayment", "advance", "full_payment",
     "partial_payment", "credit", "credit_payment"};
+constexpr std::array settlement_types{"cashless", "prepayment", "postpayment", "consideration"};
 constexpr std::array payment_subjects{"commodity", "excise", "job", "service", "gambling_bet",
     "gambling_prize", "lottery", "lottery_prize", "intellectual_activity", "payment", "agent_commission",
     "property_right", "non_operating_gain", "insurance_premium", "sales_tax", "resort_fee", "composite",
@@ -64,8 +65,7 @@ void check_code(
         throw invalid(inside + name, "A number from 1 to " + std::to_string(most) + " is expected");
 }
 
-// Returns price × quantity, in kopecks.
-std::int64_t check_item(const json& item, const std::string& inside)
+yookassa::receipt_item read_item(const json& item, const std::string& inside)
 {
     if (!item.is_object())
         throw invalid(inside, "An object is expected");
@@ -81,7 +81,37 @@ std::int64_t check_item(const json& item, const std::string& inside)
     check_code(item, "vat_code", 12, true, inside);
     check_word(item, "payment_mode", payment_modes, inside);
     check_word(item, "payment_subject", payment_subjects, inside);
-    return (read_amount(item, "amount", inside) * *count + 500) / 1000;
+    return {item.at("description").get<std::string>(), *count, read_amount(item, "amount", inside),
+        item.at("vat_code").get<int>(), read_short_text(item, "payment_mode", 64),
+        read_short_text(item, "payment_subject", 64)};
+}
+
+// Checks the customer and the tax system, too.
+yookassa::receipt_items read_items(const json& receipt, std::int64_t amount, const std::string& inside)
+{
+    const auto& customer = member_of(receipt, "customer");
+    const auto email =
+        customer.is_object() ? read_short_text(customer, "email", 254, inside + "customer.") : "";
+    const auto phone =
+        customer.is_object() ? read_short_text(customer, "phone", 15, inside + "customer.") : "";
+    if (email.empty() && phone.empty())
+        throw invalid(inside + "customer", "Customer's email or phone is expected");
+    if (!email.empty() && email.find('@') == std::string::npos)
+        throw invalid(inside + "customer.email", "Email is malformed");
+    if (phone.find_first_not_of("0123456789") != std::string::npos)
+        throw invalid(inside + "customer.phone", "Digits only are expected, as in 79000000000");
+    check_code(receipt, "tax_system_code", 6, false, inside);
+    const auto& items = member_of(receipt, "items");
+    if (!items.is_array() || items.empty() || items.size() > 100)
+        throw invalid(inside + "items", "From 1 to 100 items are expected");
+    yookassa::receipt_items out;
+    std::int64_t sum = 0;
+    for (std::size_t i = 0; i < items.size(); ++i)
+        sum += out.emplace_back(read_item(items[i], inside + "items[" + std::to_string(i) + "].")).sum();
+    if (sum != amount)
+        throw invalid(inside + "items", "Sum of receipt items " + to_decimal(sum, rouble_digits) +
+                                            " is not the amount " + to_decimal(amount, rouble_digits));
+    return out;
 }
 
 std::map<std::string, std::string> read_metadata(const json& in)
@@ -127,35 +157,43 @@ std::int64_t read_amount(const json& in, const std::string& name, const std::str
     return *out;
 }
 
-bool check_receipt(const json& body, const yookassa::shop& s, std::int64_t amount)
+yookassa::receipt_items check_receipt(const json& body, const yookassa::shop& s, std::int64_t amount)
 {
     const auto& receipt = member_of(body, "receipt");
     if (receipt.is_null() && !s.sends_receipts)
-        return false;
+        return {};
     if (!receipt.is_object())
         throw invalid("receipt", "Receipt is missing or illegal");
-    const auto& customer = member_of(receipt, "customer");
-    const auto email =
-        customer.is_object() ? read_short_text(customer, "email", 254, "receipt.customer.") : "";
-    const auto phone =
-        customer.is_object() ? read_short_text(customer, "phone", 15, "receipt.customer.") : "";
-    if (email.empty() && phone.empty())
-        throw invalid("receipt.customer", "Customer's email or phone is expected");
-    if (!email.empty() && email.find('@') == std::string::npos)
-        throw invalid("receipt.customer.email", "Email is malformed");
-    if (phone.find_first_not_of("0123456789") != std::string::npos)
-        throw invalid("receipt.customer.phone", "Digits only are expected, as in 79000000000");
-    check_code(receipt, "tax_system_code", 6, false, "receipt.");
-    const auto& items = member_of(receipt, "items");
-    if (!items.is_array() || items.empty() || items.size() > 100)
-        throw invalid("receipt.items", "From 1 to 100 items are expected");
+    return read_items(receipt, amount, "receipt.");
+}
+
+yookassa::receipt read_receipt(const json& body, const yookassa::shop& s)
+{
+    if (!s.sends_receipts)
+        throw invalid("", "Receipts are not set up for this shop");
+    const auto type = read_short_text(body, "type", 64);
+    if (type != "payment" && type != "refund")
+        throw invalid("type", "payment or refund is expected");
+    yookassa::receipt out;
+    out.shop = s.id;
+    auto& object = type == "payment" ? out.payment : out.refund;
+    object = read_short_text(body, type + "_id", 36);
+    if (object.empty())
+        throw invalid(type + "_id", "An id is expected");
+    if (member_of(body, "send") != true)
+        throw invalid("send", "true is expected");
+    const auto& settlements = member_of(body, "settlements");
+    if (!settlements.is_array() || settlements.empty())
+        throw invalid("settlements", "At least one settlement is expected");
     std::int64_t sum = 0;
-    for (std::size_t i = 0; i < items.size(); ++i)
-        sum += check_item(items[i], "receipt.items[" + std::to_string(i) + "].");
-    if (sum != amount)
-        throw invalid("receipt.items", "Sum of receipt items " + to_decimal(sum, rouble_digits) +
-                                           " is not the amount " + to_decimal(amount, rouble_digits));
-    return true;
+    for (const auto& one : settlements) {
+        const auto way = read_short_text(one, "type", 64, "settlements.");
+        if (std::ranges::find(settlement_types, way) == settlement_types.end())
+            throw invalid("settlements.type", "Unknown value: " + way);
+        sum += out.settlements.emplace_back(way, read_amount(one, "amount", "settlements.")).second;
+    }
+    out.items = read_items(body, sum, "");
+    return out;
 }
 
 yookassa::payment_wish read_payment(const json& body, const yookassa::shop& s)
@@ -183,8 +221,8 @@ yookassa::payment_wish read_payment(const json& body, const yookassa::shop& s)
     if (returns && !out.return_url.starts_with("http"))
         throw invalid("confirmation.return_url", "An address is expected");
 
-    out.has_receipt = check_receipt(body, s, out.amount);
-    if (out.has_receipt) {
+    out.items = check_receipt(body, s, out.amount);
+    if (!out.items.empty()) {
         const auto& customer = body.at("receipt").at("customer");
         const auto email = read_short_text(customer, "email", 254);
         out.customer = email.empty() ? read_short_text(customer, "phone", 15) : email;

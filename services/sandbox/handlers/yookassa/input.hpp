@@ -16,8 +16,12 @@ std::int64_t read_amount(const nlohmann::json& in, const std::string& name, cons
 yookassa::payment_wish read_payment(const nlohmann::json& body, const yookassa::shop& s);
 
 // Checks a receipt by the rules of 54-FZ: it has a recipient, each item has its tax, and the items sum to the
-// amount. Returns whether there was a receipt. A missing receipt is an error if YooKassa sends the shop's
+// amount. Returns the items; none if there was no receipt. A missing receipt is an error if YooKassa sends the shop's
 // receipts.
-bool check_receipt(const nlohmann::json& body, const yookassa::shop& s, std::int64_t amount);
+yookassa::receipt_items check_receipt(
+    const nlohmann::json& body, const yookassa::shop& s, std::int64_t amount);
+
+// The body of POST /receipts, whose items sum to its settlements. The caller checks `payment` or `refund`.
+yookassa::receipt read_receipt(const nlohmann::json& body, const yookassa::shop& s);
 
 } // namespace coursegate::sandbox

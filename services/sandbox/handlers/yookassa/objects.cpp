@@ -67,7 +67,7 @@ json printed(const yookassa::payment& p, const yookassa::shop& s)
         out["refunded_amount"] = roubles(p.refunded);
     out["paid"] = is_paid;
     out["refundable"] = is_done && p.refunded < p.amount;
-    if (p.wish.has_receipt)
+    if (!p.wish.items.empty())
         out["receipt_registration"] = registration_of(p.state);
     out["metadata"] = json::object();
     for (const auto& [name, value] : p.wish.metadata)
@@ -86,10 +86,26 @@ json printed(const yookassa::refund& r)
         {"created_at", to_milliseconds(r.created_at)}, {"amount", roubles(r.amount)}};
     if (!r.description.empty())
         out["description"] = r.description;
-    if (r.has_receipt)
+    if (!r.items.empty())
         out["receipt_registration"] = registration_of(r.state);
     if (r.state == state::canceled)
         out["cancellation_details"] = json{{"party", "yoo_money"}, {"reason", r.cancel_reason}};
+    return out;
+}
+
+json printed(const yookassa::receipt& r)
+{
+    json out{{"id", r.id}, {"type", r.refund.empty() ? "payment" : "refund"}, {"payment_id", r.payment}};
+    if (!r.refund.empty())
+        out["refund_id"] = r.refund;
+    out["status"] = "succeeded";
+    for (const auto& i : r.items)
+        out["items"].push_back(
+            {{"description", i.description}, {"quantity", static_cast<double>(i.thousandths) / 1000},
+                {"amount", roubles(i.price)}, {"vat_code", i.vat_code}, {"payment_mode", i.payment_mode},
+                {"payment_subject", i.payment_subject}});
+    for (const auto& [type, amount] : r.settlements)
+        out["settlements"].push_back({{"type", type}, {"amount", roubles(amount)}});
     return out;
 }
 
