@@ -26,7 +26,7 @@ const joined_view listings{"billing.v_listings", "listings", {"slice", "text"},
         {"amount", "bigint"}, {"term", "text"}, {"is_on_sale", "boolean"}, {"sells_until", "timestamptz"},
         {"happens_at", "timestamptz"}, {"is_in_person", "boolean"}, {"most_per_order", "integer"},
         {"most_per_person", "integer"}, {"path", "text"}, {"page_title", "text"},
-        {"is_restricted", "boolean"}}};
+        {"is_restricted", "boolean"}, {"staff_path", "text"}}};
 
 const joined_view listing_guests{"billing.v_listing_guests", "listing_guests", {"slice", "text"},
     {{"item_id", "uuid"}, {"user_id", "uuid"}}};

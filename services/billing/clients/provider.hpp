@@ -57,6 +57,8 @@ struct payment_request
     std::string return_url;                    // where the buyer comes back to
     base::time_point expires_at{};
     bool is_to_close = false; // the order's places are free again: read() closes an open payment, if it can
+    bool is_prepayment =
+        false; // for the receipt; of a refund's payment: no second receipt has settled this money
 
     // "<order>/<payment>", which the provider stores with the payment. We compare it before we credit
     // anything.
@@ -98,6 +100,7 @@ struct refund_request
     int pieces = 1; // that `amount` goes back for
     std::string reason;
     payment_request payment;
+    bool is_after_second_receipt = false; // the payment was a prepayment, and has been settled
 };
 
 struct refund_answer
@@ -106,6 +109,16 @@ struct refund_answer
     std::optional<refund_news> news{};
     std::string object_id{};
     std::string detail{}; // "by_hand": the provider can't refund automatically
+    std::string trouble{};
+    std::optional<base::time_point> look_again_at{};
+};
+
+struct receipt_answer
+{
+    bool is_known = true;   // false: the provider has not finished, or the call's outcome is unknown
+    bool is_issued = false; // false, if known: the seller has to issue the receipt
+    std::string object_id{};
+    std::string detail{};
     std::string trouble{};
     std::optional<base::time_point> look_again_at{};
 };
@@ -185,6 +198,13 @@ public:
     {
         listed_page none; // a provider without refunds of its own
         co_return none;
+    }
+
+    // Issues the receipt that settles `p.amount` of a prepayment, unless the payment has such a receipt.
+    virtual async::task<receipt_answer> second_receipt(const provider_account&, const payment_request&)
+    {
+        receipt_answer by_hand; // a provider that makes no receipts
+        co_return by_hand;
     }
 
     // Nothing if the notice is not authentic: it is truncated, or its signature is wrong.

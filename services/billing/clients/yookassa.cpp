@@ -88,6 +88,15 @@ bool is_of_self_employed(const provider_account& a)
     return fields::text(a.settings, "tax_system") == "self_employed";
 }
 
+// A prepayment includes its VAT, so its receipt names the calculated rate: 22/122 in place of 22 %.
+int vat_code_of_prepayment(int vat_code)
+{
+    for (const auto& [plain, calculated] : {std::pair{3, 5}, {4, 6}, {7, 9}, {8, 10}, {11, 12}})
+        if (vat_code == plain)
+            return calculated;
+    return vat_code;
+}
+
 // A receipt under law 54-FZ, for `pieces` that cost `amount` together. The self-employed (law 422-FZ) have neither a
 // tax system nor VAT.
 nlohmann::json receipt_of(
@@ -102,7 +111,9 @@ nlohmann::json receipt_of(
     for (const auto& line : receipt_lines(amount, pieces))
         out["items"].push_back({{"description", fields::shortened(p.title, title_limit)},
             {"quantity", std::to_string(line.quantity) + ".00"}, {"amount", amount_json(line.each)},
-            {"vat_code", vat_code}, {"payment_mode", "full_payment"}, {"payment_subject", "service"}});
+            {"vat_code", p.is_prepayment ? vat_code_of_prepayment(vat_code) : vat_code},
+            {"payment_mode", p.is_prepayment ? "full_prepayment" : "full_payment"},
+            {"payment_subject", "service"}});
     return out;
 }
 
@@ -124,14 +135,42 @@ std::string description_of(const refund_request& r)
 }
 
 // A full refund needs no receipt from us: YooKassa derives it from the payment's receipt. That matters
-// because the buyer's account, and with it the e-mail address, may be gone.
+// because the buyer's account, and with it the e-mail address, may be gone. After a second receipt, the
+// payment's receipt names the wrong mode.
 std::string refund_body(const provider_account& a, const refund_request& r)
 {
     nlohmann::json out{{"payment_id", r.payment.object_id}, {"amount", amount_json(r.amount)},
         {"description", description_of(r)}};
-    if (r.amount != r.payment.amount)
+    if (r.amount != r.payment.amount || (r.is_after_second_receipt && !r.payment.email.empty()))
         out["receipt"] = receipt_of(a, r.payment, r.amount, r.pieces);
     return fields::written(out);
+}
+
+std::string second_receipt_body(const provider_account& a, const payment_request& p)
+{
+    auto out = receipt_of(a, p, p.amount, p.pieces);
+    out.update({{"type", "payment"}, {"payment_id", p.object_id}, {"send", true}});
+    out["settlements"].push_back({{"type", "prepayment"}, {"amount", amount_json(p.amount)}});
+    return fields::written(out);
+}
+
+bool settles_prepayment(const nlohmann::json& receipt)
+{
+    for (const auto& one : fields::member(receipt, "settlements"))
+        if (fields::text(one, "type") == "prepayment")
+            return fields::text(receipt, "type") == "payment";
+    return false;
+}
+
+receipt_answer read_second_receipt(const nlohmann::json& r)
+{
+    receipt_answer out;
+    const auto status = fields::text(r, "status");
+    out.object_id = fields::text(r, "id");
+    out.is_issued = status == "succeeded";
+    out.is_known = out.is_issued || status == "canceled";
+    out.detail = out.is_issued ? "" : status;
+    return out;
 }
 
 // One page of a list: "/payments?created_at.gte=…".
@@ -341,6 +380,31 @@ async::task<refund_answer> yookassa::find(const provider_account& a, const refun
     out.news = refund_news::refused;
     out.detail = "not_found";
     co_return out;
+}
+
+// A retry reads the payment's receipts first, because the key may have expired.
+async::task<receipt_answer> yookassa::second_receipt(const provider_account& a, const payment_request& p)
+{
+    receipt_answer by_hand;
+    if (p.is_asked_again) {
+        auto path = "/receipts?limit=100&payment_id=" + base::percent_encode(p.object_id);
+        const auto known = co_await get(a, std::move(path));
+        if (!known.is_good() && (!known.is_no() || known.is_about_keys()))
+            co_return unclear<receipt_answer>(known);
+        for (const auto& one : fields::member(known.body, "items"))
+            if (settles_prepayment(one))
+                co_return read_second_receipt(one);
+    }
+    if (p.email.empty()) // the buyer's account is gone
+        co_return by_hand;
+    auto body = second_receipt_body(a, p);
+    const auto got = co_await post(a, "/receipts", std::move(body), p.payment_id);
+    if (got.is_good())
+        co_return read_second_receipt(got.body);
+    if (!got.is_no() || got.is_about_keys())
+        co_return unclear<receipt_answer>(got);
+    by_hand.detail = got.problem;
+    co_return by_hand;
 }
 
 // YooKassa tells of disputes by mail only.

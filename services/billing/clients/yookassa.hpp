@@ -31,6 +31,7 @@ public:
     async::task<payment_answer> read(const provider_account& a, const payment_request& p) override;
     async::task<refund_answer> refund(const provider_account& a, const refund_request& r) override;
     async::task<listed_page> reversals(const provider_account& a, const payment_request& p) override;
+    async::task<receipt_answer> second_receipt(const provider_account& a, const payment_request& p) override;
     std::optional<notice> read_notice(const provider_account& a, const received_notice& n) const override;
     async::task<listed_page> list(
         const provider_account& a, base::time_point since, const std::string& from) override;

@@ -19,6 +19,8 @@ settlement settled(const order_standing& o)
         return back(surplus::owned);
     if (o.has_ended)
         return back(surplus::ended);
+    if (o.is_off_sale)
+        return back(surplus::off_sale);
     if (!o.has_places)
         return back(surplus::sold_out);
     if (!o.has_use)
@@ -43,6 +45,8 @@ std::string_view in_short(surplus s)
         return say("The promo code was used up");
     case surplus::ended:
         return say("Its time was over");
+    case surplus::off_sale:
+        return say("It was no longer on sale");
     case surplus::cancelled:
         return say("The order was cancelled");
     }
@@ -75,6 +79,9 @@ std::string_view told(surplus s)
     case surplus::ended:
         return say(
             "{amount} for “{title}” came when its time was over already. The money goes back to where it came from.");
+    case surplus::off_sale:
+        return say(
+            "{amount} for “{title}” came when it was no longer on sale. The money goes back to where it came from.");
     case surplus::cancelled:
         return say("The order of “{title}” was cancelled, so {amount} goes back to where it came from.");
     }

@@ -20,6 +20,7 @@ enum class surplus
     sold_out,  // the order expired, and other buyers took the last places
     code_gone, // the order expired, and other buyers took the promo code's last uses
     ended,     // the product's term ended before the order was paid
+    off_sale,  // the product's listing is no longer sold, as when an event is cancelled or over
     cancelled, // the order was cancelled
 };
 
@@ -32,6 +33,7 @@ struct order_standing
     bool has_ended = false;   // the product's end date has passed
     bool has_use = true;      // the order holds a use of its promo code, or needs none
     bool has_places = true;   // the order holds its places, or they are still free, or it needs none
+    bool is_off_sale = false; // see billing.is_off_sale()
 };
 
 struct settlement

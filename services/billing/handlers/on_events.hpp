@@ -1,11 +1,13 @@
 // Handlers of the events that billing subscribes to.
 #pragma once
 
+#include "storage/listings.hpp"
 #include "storage/returns.hpp"
 #include "storage/rights.hpp"
 
 #include "coursegate/events/course_structure_synced.hpp"
 #include "coursegate/events/goods_returned.hpp"
+#include "coursegate/events/listings_changed.hpp"
 #include "coursegate/events/subscriptions.hpp"
 
 namespace coursegate::billing {
@@ -43,6 +45,19 @@ struct on_goods_returned
     async::task<events::verdict> operator()(const events::goods_returned&, events::message_context&) const
     {
         co_await follow_all_returns(db);
+        co_return events::verdict::ack();
+    }
+};
+
+// A crash before COMMIT: the event comes again. After it: it changes nothing any more.
+struct on_listings_changed
+{
+    db::pool& db;
+
+    async::task<events::verdict> operator()(const events::listings_changed& e, events::message_context&) const
+    {
+        auto body = [&](db::transaction& tx) { follow_listings(tx, e.course_id); };
+        co_await db.transact(body);
         co_return events::verdict::ack();
     }
 };

@@ -30,6 +30,7 @@ payment_worker::payment_worker(
     auto& lists = loops_.add("providers' lists", [this] { return compare_lists(); });
     for (const auto* loop : {&payments, &refunds, &lists})
         db_.on_commit(std::string(payments_topic), loop->waker());
+    loops_.add("second receipts", [this] { return issue_receipts(); });
     auto& reversals = loops_.add("reversals", [this] { return follow_reversals(); });
     db_.on_commit(std::string(reversals_topic), reversals.waker());
 }
@@ -195,6 +196,33 @@ async::task<void> payment_worker::read_reversals(std::shared_ptr<const due_rever
                 {"detail", e.what()}});
     }
     auto body = [&](db::transaction& tx) { note_reversals(tx, *due, listed); };
+    co_await db_.transact(body);
+}
+
+// ---- Second receipts ----
+
+// A full hall's receipts are all due at once. They get half of the calls, so that buyers need not wait.
+async::task<std::chrono::microseconds> payment_worker::issue_receipts()
+{
+    if (calls_.running() >= most_calls / 2)
+        co_return busy_poll;
+    const auto room = static_cast<int>(most_calls / 2 - calls_.running());
+    auto body = [&](db::transaction& tx) { return take_due_receipts(tx, keys_, room); };
+    auto due = co_await db_.transact(body);
+    for (auto& r : due) {
+        const auto one = std::make_shared<const due_receipt>(std::move(r));
+        calls_.spawn("billing.receipt", [this, one] { return issue_receipt(one); });
+    }
+    co_return due.empty() ? std::chrono::microseconds(idle_poll) : busy_poll;
+}
+
+// A crash at any point: the receipt is taken again when its lease ends, and looked up before it is sent again.
+async::task<void> payment_worker::issue_receipt(std::shared_ptr<const due_receipt> due)
+{
+    receipt_answer answer;
+    if (auto* by = partner(due->account.provider))
+        answer = co_await by->second_receipt(due->account, due->payment);
+    auto body = [&](db::transaction& tx) { note_answer(tx, *due, answer); };
     co_await db_.transact(body);
 }
 

@@ -1,5 +1,5 @@
 // Calls the providers: creates the wanted payments and refunds, polls those that may have changed, reads
-// what went back at a provider, and compares the providers' lists with ours.
+// what went back at a provider, issues second receipts, and compares the providers' lists with ours.
 #pragma once
 
 #include "clients/provider.hpp"
@@ -8,6 +8,7 @@
 #include "storage/provider_accounts.hpp"
 #include "storage/refunds.hpp"
 #include "storage/reversals.hpp"
+#include "storage/second_receipts.hpp"
 
 #include "coursegate/async/component.hpp"
 #include "coursegate/async/gate.hpp"
@@ -58,6 +59,7 @@ private:
     async::task<std::chrono::microseconds> pay();
     async::task<std::chrono::microseconds> return_money();
     async::task<std::chrono::microseconds> follow_reversals();
+    async::task<std::chrono::microseconds> issue_receipts();
     async::task<std::chrono::microseconds> compare_lists();
 
     payment_ptr with_way_back(due_payment p) const;
@@ -65,6 +67,7 @@ private:
     async::task<void> look_and_tell(payment_ptr p, std::shared_ptr<async::signal> done);
     async::task<void> send_back(refund_ptr r);
     async::task<void> read_reversals(std::shared_ptr<const due_reversals> due);
+    async::task<void> issue_receipt(std::shared_ptr<const due_receipt> due);
     provider* partner(std::string_view name) const;
 
     async::executor executor_;

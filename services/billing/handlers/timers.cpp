@@ -29,6 +29,14 @@ async::task<void> in_slices(db::pool& db, std::function<int(db::transaction&)> s
         done = co_await db.transact(some);
 }
 
+async::task<void> sweep_listings(db::pool& db)
+{
+    auto follow = [](db::transaction& tx) { follow_listings(tx); };
+    co_await db.transact(follow);
+    for (bool has_more = true; has_more;)
+        has_more = co_await db.transact(take_back_from_former_guest);
+}
+
 async::task<void> compare_ledger(db::pool& db)
 {
     static auto& shown = metrics::get_gauge(
@@ -67,6 +75,9 @@ void start_timers(runtime::slice_daemon& daemon, int years)
     daemon.subscriptions().on<events::goods_returned>(
         "billing.returns", "billing.on_goods_returned", on_goods_returned{db});
     daemon.every(30s, "returns", [&db] { return follow_all_returns(db); });
+    daemon.subscriptions().on<events::listings_changed>(
+        "billing.listings", "billing.on_listings_changed", on_listings_changed{db});
+    daemon.every(5s, "listings", [&db] { return sweep_listings(db); });
     daemon.every(10s, "ledger", [&db] { return compare_ledger(db); });
     daemon.every(10s, "unsettled", [&db] { return show_unsettled(db); });
     daemon.every(10min, "remind", [&db] {

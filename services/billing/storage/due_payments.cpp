@@ -26,7 +26,7 @@ constexpr db::statement take_due_ones{"billing.take_due_payments", R"(
     select t.payment_id, t.request_key, t.asked_at, t.again, coalesce(t.object_id, '') as object_id, t.amount,
       case when t.amount = o.total then o.quantity else 1 end as pieces,
       t.currency, t.looks, o.title, o.number, o.order_id, o.user_id, o.email, o.expires_at, n.telegram_id, a.*,
-      o.holds_places and o.state <> 'open' as is_to_close
+      o.holds_places and o.state <> 'open' as is_to_close, t.is_prepayment
     from taken t join billing.provider_accounts a using (account_id) join billing.orders o using (order_id)
     left join accounts.v_notice_settings n on n.user_id = o.user_id)"};
 
@@ -42,7 +42,7 @@ constexpr db::statement take_one{"billing.take_payment", R"(
     select t.payment_id, t.request_key, t.asked_at, t.again, coalesce(t.object_id, '') as object_id, t.amount,
       case when t.amount = o.total then o.quantity else 1 end as pieces,
       t.currency, t.looks, o.title, o.number, o.order_id, o.user_id, o.email, o.expires_at, n.telegram_id, a.*,
-      o.holds_places and o.state <> 'open' as is_to_close
+      o.holds_places and o.state <> 'open' as is_to_close, t.is_prepayment
     from taken t join billing.provider_accounts a using (account_id) join billing.orders o using (order_id)
     left join accounts.v_notice_settings n on n.user_id = o.user_id)"};
 
@@ -102,6 +102,7 @@ due_payment read_due_payment(const pqxx::row& r, const base::keyring& keys)
     p.object_id = db::get<std::string>(r, "object_id");
     p.amount = read_money(r, "amount", "currency").value();
     p.pieces = db::get<int>(r, "pieces");
+    p.is_prepayment = db::get<bool>(r, "is_prepayment");
     p.title = db::get<std::string>(r, "title");
     p.order_number = db::get<std::int64_t>(r, "number");
     p.order_id = db::get<base::uuid>(r, "order_id");

@@ -19,6 +19,8 @@ constexpr db::statement take_refunds{"billing.take_due_refunds", R"(
     select t.refund_id, t.request_key, t.asked_at, t.again, coalesce(t.object_id, '') as object_id, t.looks,
       t.amount, t.pieces, t.reason, p.payment_id, p.currency, p.amount as payment_amount,
       coalesce(p.object_id, '') as payment_object_id, o.title, o.number, o.order_id, o.user_id, o.email,
+      p.is_prepayment, exists (select from billing.second_receipts s where s.payment_id = p.payment_id
+        and s.state <> 'waiting' and t.refund_id <> all (s.earlier_refunds)) as is_after_second_receipt,
       n.telegram_id, a.*
     from taken t join billing.payments p using (payment_id) join billing.provider_accounts a using (account_id)
     join billing.orders o using (order_id) left join accounts.v_notice_settings n on n.user_id = o.user_id)"};
@@ -50,6 +52,8 @@ due_refund read_due_refund(const pqxx::row& r, const base::keyring& keys)
     p.payment_id = db::get<base::uuid>(r, "payment_id");
     p.object_id = db::get<std::string>(r, "payment_object_id");
     p.amount = read_money(r, "payment_amount", "currency").value();
+    one.is_after_second_receipt = db::get<bool>(r, "is_after_second_receipt");
+    p.is_prepayment = db::get<bool>(r, "is_prepayment") && !one.is_after_second_receipt;
     p.title = db::get<std::string>(r, "title");
     p.order_number = db::get<std::int64_t>(r, "number");
     p.order_id = db::get<base::uuid>(r, "order_id");

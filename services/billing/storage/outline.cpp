@@ -12,7 +12,8 @@ namespace {
 constexpr db::statement select_goods{"billing.goods_of", R"(
     select course_id, item_id, title, t.item_id is not null as is_by_piece
     from billing.v_goods g left join billing.v_goods_terms t using (item_id)
-    where course_id = any ($1) order by title, item_id)"};
+    where course_id = any ($1) and not exists (select from billing.v_listings l where l.item_id = g.item_id)
+    order by title, item_id)"};
 
 } // namespace
 

@@ -47,7 +47,8 @@ constexpr db::statement lock_codes{"billing.lock_codes", R"(
 // `terms` is the order's copy of the product's fields, read together with the price.
 constexpr db::statement select_offer{"billing.product_to_order", R"(
     select state = 'on_sale' and not g.is_paused as is_on_sale,
-      coalesce(until <= now(), false) as has_ended, contents = '[]' as is_empty,
+      coalesce(until <= now(), false) or billing.is_off_sale($1, $2, $3) as has_ended,
+      contents = '[]' as is_empty,
       (select min(amount) from billing.prices where product_id = $1 and (currency = $3 or amount = 0)) as price,
       (billing.piece_limit($1, $2)).most as most_pieces,
       jsonb_build_object('seller_id', seller_id, 'title', title, 'term', term, 'days', days, 'until', until,
@@ -223,7 +224,8 @@ placed_order place_order(db::transaction& tx, const order_wish& w)
 
     auto offer = read_offer(tx, w);
     offer.places = places_for(tx, w.product_id, w.user_id);
-    if (offer.is_on_sale && !offer.is_owned && offer.most_pieces > 0 && lacks_places(offer, w))
+    if (offer.is_on_sale && !offer.has_ended && !offer.is_owned && offer.most_pieces > 0 &&
+        lacks_places(offer, w))
         return {order_refusal::sold_out};
     tx.exec(lock_codes, w.product_id, code_of(w.code), w.user_id);
     const auto price = price_of(tx, w, offer);

@@ -26,17 +26,18 @@ using texts::say;
 
 constexpr db::statement select_products{"billing.products_of",
     "select * from billing.product_rows, billing.product_opening(product_id), billing.product_goods(product_id),"
-    " billing.product_places(product_id) where seller_id = $1 order by created_at desc, product_id desc"};
+    " billing.product_places(product_id), billing.product_listing(product_id)"
+    " where seller_id = $1 and not is_restricted order by created_at desc, product_id desc"};
 
 constexpr db::statement select_product{"billing.find_product",
     "select * from billing.product_rows, billing.product_opening(product_id), billing.product_goods(product_id),"
-    " billing.product_places(product_id) where product_id = $1"};
+    " billing.product_places(product_id), billing.product_listing(product_id) where product_id = $1"};
 
 constexpr db::statement select_on_sale{"billing.on_sale", R"(
     select * from billing.product_rows p, billing.product_opening(p.product_id), billing.product_goods(p.product_id) g,
-      billing.product_places(p.product_id)
-    where p.state = 'on_sale' and not g.is_paused and (p.until is null or p.until > now())
-      and ($1::bigint = 0 or exists (select from billing.product_contents x
+      billing.product_places(p.product_id), billing.product_listing(p.product_id) l
+    where p.state = 'on_sale' and not g.is_paused and not l.is_restricted and (p.until is null or p.until > now())
+      and ($1::bigint = 0 or l.listed_path = '' and exists (select from billing.product_contents x
         where x.product_id = p.product_id and x.course_id = $1))
     order by (select min(case when x.item_id is not null then 2
           when x.module_id is null and x.lesson_id is null then 0 else 1 end)
@@ -45,6 +46,10 @@ constexpr db::statement select_on_sale{"billing.on_sale", R"(
 // Serializes two saves of the same product.
 constexpr db::statement lock_product{
     "billing.lock_product", "select from billing.products where product_id = $1 for no key update"};
+
+constexpr db::statement select_is_listed{"billing.is_listed", R"(
+    select from billing.products where product_id = $1 and listed_by is not null
+    union all select from billing.judged_listings where item_id = $1 and missing <> 'id')"};
 
 constexpr db::statement upsert_product{"billing.save_product", R"(
     insert into billing.products (product_id, seller_id, title, about, term, days, until, state)
@@ -78,7 +83,8 @@ constexpr db::statement count_contents{"billing.count_contents", R"(
     select count(*) from unnest($2::bigint[], $3::bigint[], $4::bigint[], $5::uuid[]) as x (c, m, l, i)
     where exists (select from billing.seller_courses where course_id = c and seller_id = $1)
       and (i = '00000000-0000-0000-0000-000000000000'
-           or (m = 0 and l = 0 and exists (select from billing.v_goods where item_id = i and course_id = c)))
+           or (m = 0 and l = 0 and exists (select from billing.v_goods where item_id = i and course_id = c)
+             and not exists (select from billing.v_listings where item_id = i)))
       and (m = 0 or (l = 0 and exists (select from learning.v_structure where course_id = c and module_id = m)))
       and (l = 0 or exists (select from learning.v_structure where course_id = c and lesson_id = l)))"};
 
@@ -108,6 +114,11 @@ product read_product(const pqxx::row& r)
     out.opens = parse_opening(db::get<std::string>(r, "opens")).value();
     out.is_by_piece = db::get<bool>(r, "is_by_piece");
     out.is_paused = db::get<bool>(r, "is_paused");
+    out.listed_path = db::get<std::string>(r, "listed_path");
+    out.listed_title = db::get<std::string>(r, "listed_title");
+    out.staff_path = db::get<std::string>(r, "staff_path");
+    out.happens_at = db::get_optional<base::time_point>(r, "happens_at");
+    out.is_restricted = db::get<bool>(r, "is_restricted");
     out.days = db::get_optional<int>(r, "days").value_or(0);
     const auto courses = db::get<std::vector<std::int64_t>>(r, "courses");
     const auto modules = db::get<std::vector<std::int64_t>>(r, "modules");
@@ -296,6 +307,9 @@ void save_product(db::transaction& tx, const site::actor& by, const product& wis
     const auto before = find_product(tx, wish.product_id);
     if (before && before->seller_id != wish.seller_id)
         throw site::not_found("There is no such product.", "product_id");
+    if (!tx.exec(select_is_listed, wish.product_id).empty())
+        throw site::refused(site::refusal::conflict, site::slug::invalid_value,
+            "This product follows its event or season, and is changed there.", "product_id");
     if (!before)
         must_have_room_for_product(tx, wish.seller_id);
     auto p = checked_product(tx, wish);

@@ -62,6 +62,12 @@ struct product
     // Read only: see billing.product_goods().
     bool is_by_piece = false;
     bool is_paused = false;
+    // Read only, and empty unless billing keeps the product for another daemon's listing (storage/listings.hpp).
+    std::string listed_path{};  // the page that sells it
+    std::string listed_title{}; // of that page; empty: the product has its own card in the shop
+    std::string staff_path{};   // the page on which it is edited
+    std::optional<base::time_point> happens_at{};
+    bool is_restricted = false;
 
     bool is_offered() const { return state == "on_sale" && !is_paused; }
     bool is_free() const;
@@ -75,12 +81,13 @@ std::vector<product> products_of(db::transaction& tx, const base::uuid& seller_i
 std::optional<product> find_product(db::transaction& tx, const base::uuid& product_id);
 // The products on sale that contain part of this course, which "Buy to open" leads to; `course_id` 0: all
 // products on sale. Products that open the whole course come first, those that open no lesson last. A product
-// whose end date has passed is not on sale.
+// whose end date has passed is not on sale. Listed products open no course, so only `course_id` 0 has them.
 std::vector<product> on_sale(db::transaction& tx, std::int64_t course_id);
 
 // Inserts or replaces the whole product, by its id. Contents must belong to the seller's courses, and a
 // product on sale needs contents and a price. Throws `refused`: naming the wrong field ("title", "about",
-// "days", "until", "contents", "prices", "places", "shares_places_with"); not_found for another seller's product.
+// "days", "until", "contents", "prices", "places", "shares_places_with"); not_found for another seller's product;
+// conflict for a listed product.
 void save_product(db::transaction& tx, const site::actor& by, const product& p);
 
 struct promo_code

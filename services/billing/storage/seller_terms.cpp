@@ -3,6 +3,7 @@
 #include "domain/input_checks.hpp"
 #include "domain/markdown.hpp"
 #include "storage/account_rows.hpp"
+#include "storage/listings.hpp"
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/db/transaction.hpp"
@@ -99,6 +100,7 @@ void save_terms(db::transaction& tx, const site::actor& by, const base::uuid& se
                          {{"most", std::to_string(most_terms_a_day)}}});
     tx.exec(insert_terms, seller_id, t.kind, t.legal_name, t.tax_number, t.offer, t.refunds, t.privacy,
         t.refund_days, t.refund_percents);
+    follow_listings(tx); // some may have waited for the terms
     site::write_audit(tx, "billing", by, "seller.change", shown_at(tx, seller_id, "seller"), nullptr,
         {{"kind", t.kind}, {"legal_name", t.legal_name}, {"refund_days", t.refund_days},
             {"refund_percents", t.refund_percents}});

@@ -37,6 +37,7 @@ constexpr db::statement select_buyer{
 constexpr db::statement select_standing{"billing.order_to_settle", R"(
     select o.*, (select code from billing.codes where code_id = o.code_id), at_hand,
       code_id is not null and not holds_use as lacks_use, coalesce(until <= now(), false) as has_ended,
+      billing.is_off_sale(o.product_id, o.user_id, o.currency) as is_off_sale,
       not exists (select from billing.unowned_contents(o.user_id, o.contents, o.until, o.by_passing_in))
         or o.state = 'expired' and (select had > 0 and o.quantity > most from billing.piece_limit(o.product_id, o.user_id))
         as is_owned
@@ -238,6 +239,7 @@ void settle(db::transaction& tx, const base::uuid& order_id, const events::cause
     const auto o = read_order(r);
     order_standing standing{o.state, o.total.parts, db::get<std::int64_t>(r, "at_hand"),
         db::get<bool>(r, "is_owned"), db::get<bool>(r, "has_ended")};
+    standing.is_off_sale = db::get<bool>(r, "is_off_sale");
     if (settled(standing).pays && o.state == order_state::expired)
         standing.has_places = lock_places_again(tx, order_id);
     if (settled(standing).pays && db::get<bool>(r, "lacks_use"))

@@ -15,8 +15,8 @@ constexpr std::int64_t most_codes = 20'000;
 constexpr std::int64_t most_gifts_a_day = 2000;
 constexpr std::int64_t most_payments = 50; // of one order
 
-constexpr db::statement count_products{
-    "billing.count_products", "select count(*) as n from billing.products where seller_id = $1"};
+constexpr db::statement count_products{"billing.count_products",
+    "select count(*) as n from billing.products where seller_id = $1 and listed_by is null"};
 
 constexpr db::statement count_codes{
     "billing.count_codes", "select count(*) as n from billing.codes where seller_id = $1"};

@@ -39,6 +39,8 @@ std::string said_term(const site::page_words& words, const product& p)
 {
     switch (p.term) {
     case term::forever:
+        if (p.happens_at)
+            return words.moment(*p.happens_at);
         if (p.is_by_piece && p.is_free())
             return {};
         return words.text(p.is_by_piece ? say("paid once") : say("for ever"));

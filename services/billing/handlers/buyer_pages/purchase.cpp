@@ -254,6 +254,10 @@ purchase_words stage_words(const site::page_words& words, const purchase_view& v
                 : words.text(
                       say("Nothing is to be paid. If you paid for it once more, that goes back to you."))};
     case purchase_stage::too_late:
+        if (v.what && !v.what->listed_path.empty() && !v.what->is_offered())
+            return {words.text(say("This is not on sale any more.")),
+                words.text(say(
+                    "Nothing is to be paid. If you have paid all the same, the money goes back by itself."))};
         return {words.text(say("The time to pay is over")),
             words.text(
                 v.order.holds_places
@@ -351,7 +355,7 @@ nlohmann::json purchase_data(const site::page_words& words, const purchase_view&
             {"course_url", courses::stepik_course_link(v.to_enrol->course_id)}};
     const bool is_past = stage == purchase_stage::over || stage == purchase_stage::too_late ||
                          stage == purchase_stage::cancelled || stage == purchase_stage::given_back;
-    if (is_past && !v.is_had && v.what && v.what->is_offered())
+    if (is_past && !v.is_had && v.what && v.what->is_offered() && !v.what->is_restricted)
         data["again"] = path_to_order_again(v.order);
     data["wants_again"] = stage == purchase_stage::over || stage == purchase_stage::too_late;
     if (v.order.ends_at && stage == purchase_stage::opened)

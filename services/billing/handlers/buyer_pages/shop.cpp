@@ -41,9 +41,39 @@ struct shop_shelf
 {
     std::vector<product> products;
     std::vector<shown_part> parts;
-    std::set<base::uuid> had; // products that the visitor owns
+    std::set<std::string> with_other_prices; // pages that sell more than their card shows
+    std::set<base::uuid> had;                // products that the visitor owns
     std::map<base::uuid, std::pair<seller, std::optional<seller_terms>>> sellers; // of the products
 };
+
+std::string listed_path_with(const product& p, const typed_order& typed)
+{
+    return p.listed_path + (typed.came_by.empty() ? "" : "?from=" + base::percent_encode(typed.came_by));
+}
+
+// Of the products that one page sells, such as an event's kinds of tickets, the cheapest that has a place stays.
+void keep_one_of_each_page(shop_shelf& shelf, const visitor& who)
+{
+    const auto rank = [&](const product& p) {
+        const auto* price = usual_price(p.prices, who);
+        return std::pair(p.places_left == 0, price ? price->parts : 0);
+    };
+    std::vector<product> kept;
+    for (auto& p : shelf.products) {
+        const auto other = p.listed_title.empty()
+                               ? kept.end()
+                               : std::ranges::find(kept, p.listed_path, &product::listed_path);
+        if (other == kept.end()) {
+            kept.push_back(std::move(p));
+            continue;
+        }
+        if (other->prices != p.prices)
+            shelf.with_other_prices.insert(p.listed_path);
+        if (rank(p) < rank(*other))
+            *other = std::move(p);
+    }
+    shelf.products = std::move(kept);
+}
 
 shop_shelf read_shelf(db::transaction& tx, std::int64_t course_id, std::int64_t lesson_id, const visitor& who,
     const base::uuid& seller_id = {})
@@ -56,6 +86,7 @@ shop_shelf read_shelf(db::transaction& tx, std::int64_t course_id, std::int64_t 
     const auto opens_it = [&](const product& p) { return opening.contains(p.product_id); };
     if (std::ranges::any_of(out.products, opens_it)) // else show the course's other products
         std::erase_if(out.products, std::not_fn(opens_it));
+    keep_one_of_each_page(out, who);
     std::vector<base::uuid> ids;
     for (const auto& p : out.products)
         ids.push_back(p.product_id);
@@ -78,6 +109,9 @@ nlohmann::json shelf_data(
         auto card = card_of(words, p, shelf.parts, who);
         card["path"] = path_with(p.product_id, typed);
         card["is_had"] = shelf.had.contains(p.product_id);
+        if (!p.listed_title.empty())
+            card.update({{"path", listed_path_with(p, typed)}, {"title", p.listed_title},
+                {"is_least", shelf.with_other_prices.contains(p.listed_path)}});
         data["products"].push_back(std::move(card));
     }
     for (const auto& [id, one] : shelf.sellers)
@@ -123,7 +157,8 @@ struct product_view
     std::optional<base::time_point> renews_until{};
     std::vector<offered_way> ways;
     std::optional<order_refusal> refusal;
-    bool has_code = false; // a valid promo code is applied
+    bool is_off_sale = false; // for this visitor
+    bool has_code = false;    // a valid promo code is applied
     bool is_code_for_one = false;
     piece_limit limit;
     int quantity = 1; // as the visitor wishes, within the limit
@@ -161,6 +196,7 @@ std::vector<money> quoted_prices(
         w.currency = price.currency;
         w.code = tries_code ? typed.code : std::string();
         const auto q = quoted(tx, w);
+        v.is_off_sale = q.refusal == order_refusal::not_on_sale;
         v.is_had = v.is_had || q.refusal == order_refusal::bought_already;
         if (q.refusal && is_about_code(*q.refusal))
             v.refusal = q.refusal;
@@ -179,7 +215,7 @@ product_view read_product_view(
     db::transaction& tx, const base::uuid& product_id, const typed_order& typed, const visitor& who)
 {
     auto found = find_product(tx, product_id);
-    if (!found || (!found->is_offered() && !sees_drafts(who, *found)))
+    if (!found || (!found->is_offered() && found->listed_path.empty() && !sees_drafts(who, *found)))
         throw site::not_found("There is no such product.");
     product_view out;
     out.what = std::move(*found);
@@ -332,6 +368,8 @@ nlohmann::json product_data(const context& d, const site::page_words& words, con
         data["pieces"].push_back(
             {{"gives", words.text(p.about)}, {"note", p.note.empty() ? std::string() : words.text(p.note)}});
     add_places(data, words, v);
+    data["listed_path"] = v.what.listed_path;
+    data["listed_title"] = v.what.listed_title;
     data["is_by_piece"] = v.what.is_by_piece;
     data["story"] = story_data(words, v.story, v.parts.empty() ? std::string() : v.parts.front().cover);
     data["has_modules"] = !v.modules.empty();
@@ -469,6 +507,8 @@ async::task<http::response> show_product(
         view.ways.begin(), view.ways.end(), [&](const offered_way& w) { return is_chosen(w, typed); });
     if (may_try)
         co_await end_try(d, who, typed.code, view.refusal);
+    if (view.is_off_sale && !view.what.listed_path.empty()) // that page says why
+        co_return http::response::redirect(listed_path_with(view.what, typed));
     typed.quantity = view.quantity;
     const site::page_words words(d.pages, who);
     const auto part = d.pages.draw("product", product_data(d, words, view, typed, who), reader_of(who));

@@ -11,6 +11,7 @@
 #include "storage/provider_accounts.hpp"
 #include "storage/refund_requests.hpp"
 #include "storage/refunds.hpp"
+#include "storage/second_receipts.hpp"
 #include "storage/seller_terms.hpp"
 
 #include "coursegate/site/reading.hpp"
@@ -33,6 +34,7 @@ struct whole_order
     std::vector<dispute> disputes;
     money missing;
     std::vector<double_purchase> doubles;
+    std::vector<second_receipt> prepayments;
     bool has_buyer_left = false;
     std::optional<missing_enrolment> to_enrol;
     bool is_self_employed = false; // the seller
@@ -73,6 +75,7 @@ whole_order read_whole_order(db::transaction& tx, const visitor& who, const base
     out.has_buyer_left = has_buyer_left(tx, out.order.user_id);
     if (!holds(who, shop, right::owner)) // taxes are the owner's matter
         return out;
+    out.prepayments = second_receipts_of(tx, order_id);
     const auto terms = terms_of(tx, out.order.seller_id);
     out.is_self_employed =
         (terms && terms->kind == "self_employed") || is_self_employed(accounts_of(tx, out.order.seller_id));
@@ -168,10 +171,29 @@ struct order_writer : shop_words
         return out;
     }
 
+    std::string said_prepayment(const second_receipt& r) const
+    {
+        const texts::values values{{"total", sum(r.amount)}, {"day", r.happens_at ? day(*r.happens_at) : ""}};
+        if (r.state == "issued")
+            return text(say("YooKassa has issued the second receipt, for {total}."), values);
+        if (r.state == "by_hand")
+            return text(say("Issue the second receipt, which settles the prepayment of {total}."), values);
+        if (!r.happens_at)
+            return text(
+                say("{total} is a prepayment for something that was called off: give it back."), values);
+        return text(
+            r.is_automatic
+                ? say("{total} is a prepayment. YooKassa issues the second receipt on {day}.")
+                : say("Issue a receipt for a prepayment of {total}. The second receipt is due on {day}."),
+            values);
+    }
+
     // Only YooKassa sends a self-employed seller's receipts to the tax office.
     nlohmann::json receipt_reminders(const whole_order& w) const
     {
         auto out = nlohmann::json::array();
+        for (const auto& r : w.prepayments)
+            out.push_back(said_prepayment(r));
         if (!w.is_self_employed)
             return out;
         for (const auto& p : w.payments)

@@ -365,6 +365,14 @@ async::task<http::response> product_form_page(const context& d, http::request& r
 {
     const auto id = site::path_uuid(request, "id");
     site::query_reader(request).finish();
+    auto look = [&](db::transaction& tx) {
+        const auto found = find_product(tx, id);
+        return found && !found->staff_path.empty() ? product_to_change(tx, who, id).staff_path
+                                                   : std::string();
+    };
+    const auto elsewhere = co_await d.db.snapshot(look);
+    if (!elsewhere.empty())
+        co_return http::response::redirect(elsewhere);
     const site::fault nothing;
     co_return co_await show_form(d, who, std::nullopt, id, std::nullopt, nothing);
 }

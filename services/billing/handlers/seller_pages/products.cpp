@@ -78,6 +78,7 @@ async::task<http::response> products_page(const context& d, http::request& reque
         if (shops.none())
             return std::vector<product>();
         auto out = products_of(tx, shops.now().seller_id);
+        std::erase_if(out, [](const product& p) { return !p.staff_path.empty() && p.state != "on_sale"; });
         std::vector<base::uuid> ids;
         for (const auto& p : out)
             ids.push_back(p.product_id);

@@ -7,13 +7,14 @@ create view v_listings as
         null::text as currency, null::bigint as amount, null::text as term, null::boolean as is_on_sale,
         null::timestamptz as sells_until, null::timestamptz as happens_at, null::boolean as is_in_person,
         null::integer as most_per_order, null::integer as most_per_person, null::text as path, null::text as page_title,
-        null::boolean as is_restricted
+        null::boolean as is_restricted, null::text as staff_path
     where false;
 create view v_listing_guests as select null::text as slice, null::uuid as item_id, null::uuid as user_id where false;
 
 alter table products add column listed_by text, -- the slice; null: the seller keeps this product
     add column listed_path text,
     add column listed_title text,               -- of the page at listed_path
+    add column staff_path text,                 -- where the listing is edited
     add column happens_at timestamptz,
     add column is_in_person boolean not null default false,
     add column is_restricted boolean not null default false,
@@ -38,7 +39,7 @@ create view judged_listings as
             when s.needs_terms and not exists (select from seller_terms t where t.seller_id = s.seller_id) then 'terms'
             when not exists (select from provider_accounts a
                 where a.seller_id = s.seller_id and a.is_on and l.currency = any (a.currencies)
-                    and (a.provider <> 'transfer' or places_for(l.item_id, null) is null)) then 'way_to_pay'
+                    and not (a.provider = 'transfer' and exists (select from item_stocks i where i.item_id = l.item_id))) then 'way_to_pay'
             else '' end as missing
     from v_listings l left join seller_courses c using (course_id) left join sellers s using (seller_id);
 
@@ -50,3 +51,33 @@ create view v_listed_products as
             and exists (select from products p where p.product_id = l.item_id and p.state = 'on_sale') as is_on_sale,
         l.missing = '' as can_be_paid, l.missing, nullif(l.seller_id, no_seller()) as seller_id, l.seller, l.contact
     from judged_listings l;
+
+-- Always one row. The texts are empty for a product that its seller keeps.
+create function product_listing(of_product uuid) returns table (listed_path text, listed_title text, staff_path text,
+    happens_at timestamptz, is_restricted boolean) language sql stable as $$
+    select coalesce(listed_path, ''), coalesce(listed_title, ''), coalesce(staff_path, ''), happens_at, is_restricted
+    from billing.products where product_id = of_product $$;
+
+-- Whether the product is listed, and this person can't buy it in this currency now. It reads the listing itself, which
+-- may be a moment ahead of the product. In plpgsql, so that orders of other products plan none of this.
+create function is_off_sale(product uuid, buyer uuid, in_currency text) returns boolean language plpgsql stable as $$
+declare
+    p record;
+begin
+    select listed_by, state into p from billing.products where product_id = product;
+    if p.listed_by is null then
+        return false;
+    end if;
+    return p.state <> 'on_sale' or not exists (select from billing.v_listings l
+        where l.item_id = product and l.slice = p.listed_by and l.is_on_sale and coalesce(l.sells_until > now(), true)
+            and not (in_currency = 'XTR' and l.is_in_person and l.amount > 0)
+            and case when l.is_restricted then exists (select from billing.v_listing_guests g
+                where g.item_id = product and g.slice = p.listed_by and g.user_id = buyer) else true end);
+end $$;
+
+-- Free tickets would push the orders for which money has come out of the bot's answer to /paysupport.
+create or replace view v_support_orders as
+    select o.order_id, o.number, o.user_id, o.title, o.state, o.created_at,
+        case when o.currency = 'XTR' then o.total end as stars, s.name as seller, s.contact
+    from orders o join sellers s using (seller_id)
+    where o.given_by is null and o.full_price > 0 and (o.currency = 'XTR' or o.paid_at is not null);

@@ -24,7 +24,7 @@ create view v_listings as
     select kind_id as item_id, course_id, title, about, currency, amount, 'forever' as term, is_on_sale,
         ends_at as sells_until, starts_at as happens_at, not is_online as is_in_person,
         case when amount = 0 then 1 else 10 end as most_per_order, case when amount = 0 then 1 end as most_per_person,
-        '/events/' || show_id as path, page_title, false as is_restricted
+        '/events/' || show_id as path, page_title, false as is_restricted, '/admin/events/' || show_id || '/edit' as staff_path
     from sold_kinds;
 
 -- `show_changed` tells that a row has changed. Drafts and the link of an online show are left out.
