@@ -616,6 +616,105 @@ paths:
         '409': {$ref: '#/components/responses/ShowConflict'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/seasons:
+    get:
+      tags: [shows]
+      operationId: listSeasons
+      x-scope: sales
+      summary: The seasons of one's own courses
+      description: A season admits to all shows with tickets for a month or a year.
+      responses:
+        '200':
+          description: Those on sale first.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [seasons]
+                properties:
+                  seasons: {type: array, items: {$ref: '#/components/schemas/Season'}}
+              example: {seasons: []}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/seasons/{season_id}:
+    put:
+      tags: [shows]
+      operationId: saveSeason
+      x-scope: sales
+      summary: Make or change a season
+      description: The caller chooses the id. `course_id`, `term` and `covers` never change. Stars buy no season.
+      parameters:
+        - {name: season_id, in: path, required: true, schema: {type: string, format: uuid}, example: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d8501}
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [course_id, title, term, currency, amount]
+              additionalProperties: false
+              properties:
+                course_id: {type: integer, format: int64, minimum: 1}
+                title: {type: string, maxLength: 100}
+                term: {type: string, enum: [month, year]}
+                covers: {type: string, enum: [course, seller], description: '`seller` needs the right in each of the seller''s courses.'}
+                currency: {type: string, enum: [RUB, UAH, USD, EUR, USDT, TON]}
+                amount: {type: string, description: A decimal above 0.}
+                is_on: {type: boolean, description: 'false: no longer sold; its holders keep it.'}
+            example: {course_id: 247644, title: Every evening of the month, term: month, currency: RUB, amount: '1500'}
+      responses:
+        '200':
+          description: The season.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Season'}
+              example:
+                season_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d8501
+                course_id: 247644
+                title: Every evening of the month
+                term: month
+                covers: course
+                currency: RUB
+                amount: '1500.00'
+                is_on: true
+                holders: 0
+                missing: ''
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/CourseNotFound'}
+        '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/me/seasons:
+    get:
+      tags: [shows]
+      operationId: listOwnSeasons
+      x-scope: me
+      summary: The seasons that I hold or can buy
+      description: A `season_id` is the product to order. A holder finds a free kind in `/v1/me/shows` where a place is needed.
+      responses:
+        '200':
+          description: At most 20, the held ones first.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [seasons]
+                properties:
+                  seasons: {type: array, items: {$ref: '#/components/schemas/OfferedSeason'}}
+              example: {seasons: []}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/me/shows:
     get:
       tags: [shows]
@@ -685,6 +784,32 @@ components:
           description: >-
             What the QR code of a valid ticket says. It opens the ticket's page; `/ticket.pdf` and `/event.ics` lie below it.
         join_url: {type: string, nullable: true, description: 'Of an online show, for a valid ticket.'}
+    Season:
+      type: object
+      required: [season_id, course_id, title, term, covers, currency, amount, is_on, holders, missing]
+      properties:
+        season_id: {type: string, format: uuid}
+        course_id: {type: integer, format: int64}
+        title: {type: string}
+        term: {type: string, enum: [month, year]}
+        covers: {type: string, enum: [course, seller]}
+        currency: {type: string}
+        amount: {type: string}
+        is_on: {type: boolean}
+        holders: {type: integer}
+        missing: {type: string, description: 'Why nobody can pay: `seller`, `terms` or `way_to_pay`. Empty: nothing.'}
+    OfferedSeason:
+      type: object
+      required: [season_id, title, about, term, currency, amount, is_on_sale]
+      properties:
+        season_id: {type: string, format: uuid}
+        title: {type: string}
+        about: {type: string}
+        term: {type: string, enum: [month, year]}
+        currency: {type: string}
+        amount: {type: string}
+        is_on_sale: {type: boolean}
+        held_until: {type: string, format: date-time, nullable: true}
     ShowFacts:
       type: object
       required: [show_id, number, course_id, title, about, starts_at, ends_at, time_zone, is_online, place, join_url, places, audience, state, sequence, version, changed_at, path, poster_path]

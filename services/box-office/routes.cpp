@@ -1,6 +1,7 @@
 #include "handlers/shows/routes.hpp"
 #include "handlers/context.hpp"
 #include "handlers/door/door_routes.hpp"
+#include "handlers/seasons/routes.hpp"
 #include "handlers/tickets/room.hpp"
 #include "handlers/wallet/wallet_routes.hpp"
 
@@ -26,6 +27,7 @@ std::vector<site::inner_route> routes(const context& d)
     add(own_ticket_routes(d));
     add(coded_ticket_routes(d));
     add(show_calendar_routes(d));
+    add(season_routes(d));
     return out;
 }
 

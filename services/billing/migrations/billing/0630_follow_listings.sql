@@ -22,6 +22,8 @@ alter table products add column listed_by text, -- the slice; null: the seller k
     add column if not exists most_per_person integer;
 
 create view v_seller_courses as select course_id, seller_id from seller_courses;
+-- For a slice whose callers choose the ids of listings.
+create view v_product_ids as select product_id from products;
 
 -- Has the free listings of courses without a seller. Nobody runs this seller's shop, because the seller has no course.
 create function no_seller() returns uuid language sql immutable as $$ select 'ffffffff-ffff-4fff-bfff-ffffffffffff'::uuid $$;

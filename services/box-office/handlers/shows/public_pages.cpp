@@ -1,4 +1,5 @@
 // /events: the shows to come, and the page that sells a show. Its forms go to billing.
+#include "handlers/seasons/routes.hpp"
 #include "handlers/shows/routes.hpp"
 #include "storage/shows/programme.hpp"
 
@@ -29,6 +30,7 @@ struct shown_show
     std::vector<kind_offer> offers;
     admission mine{};
     std::optional<show_seller> seller{};
+    std::vector<season_offer> seasons{};
 };
 
 // What the address asks for. The page ignores what it can't use, because other sites add to links.
@@ -158,7 +160,10 @@ nlohmann::json show_data(const context& d, const site::page_words& words, const 
     const bool joins = has_link && (s.is_for_course() || words.now() >= s.starts_at - joining_begins);
     data["join_url"] = has_link ? s.join_url : std::string();
     data["joins"] = joins;
-    data["has_place"] = joins || v.mine.tickets > 0;
+    add_seasons(data, words, v.seasons);
+    const bool is_in_by_season = data["has_season"] == true && v.mine.is_admitted && s.is_online;
+    data["is_in_by_season"] = is_in_by_season && v.mine.tickets == 0;
+    data["has_place"] = joins || is_in_by_season || v.mine.tickets > 0;
     if (v.mine.tickets > 0)
         std::erase_if(v.offers, [](const kind_offer& k) { return k.amount == 0; });
     data["sells"] = (is_open || s.is_draft()) && !v.offers.empty();
@@ -175,7 +180,9 @@ nlohmann::json show_data(const context& d, const site::page_words& words, const 
 
 async::task<http::response> events_page(const context& d, http::request& request, const visitor& who)
 {
+    std::vector<season_offer> seasons;
     auto read = [&](db::transaction& tx) {
+        seasons = season_offers(tx, who.user_id);
         std::vector<shown_show> out;
         for (const auto& s : shows_for(tx, who.user_id))
             out.push_back(
@@ -187,6 +194,7 @@ async::task<http::response> events_page(const context& d, http::request& request
     nlohmann::json data{{"none", all.empty()}, {"source", query_of_source(asked_in(request).from, '?')}};
     for (const auto& v : all)
         data["shows"].push_back(show_head(d, words, v));
+    add_seasons(data, words, seasons);
     co_return answer_of(d.pages.draw("events", data, reader_of(who)));
 }
 
@@ -197,8 +205,8 @@ async::task<http::response> event_page(const context& d, http::request& request,
         const auto s = find_show_for(tx, who, id);
         if (!s)
             return std::nullopt;
-        return shown_show{
-            *s, offers_of(tx, id, who.user_id), admission_of(tx, id, who.user_id), seller_of_show(tx, id)};
+        return shown_show{*s, offers_of(tx, id, who.user_id), admission_of(tx, id, who.user_id),
+            seller_of_show(tx, id), season_offers(tx, who.user_id, id)};
     };
     const auto v = co_await d.db.snapshot(read);
     // A hidden show and a wrong id get the same answer.

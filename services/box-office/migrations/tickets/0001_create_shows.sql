@@ -44,7 +44,9 @@ create table kinds (
     is_pass   boolean not null default false,
     season    text check (season in ('month', 'year')),
     season_of text check (season_of in ('course', 'seller')),
+    about     text not null default '',    -- of a season: what it admits to
     unique (show_id, number),
     check ((show_id is null) = (season is not null)),
     check ((season is null) = (season_of is null))
 );
+create index seasons_by_course on kinds (course_id) where season is not null;

@@ -12,8 +12,9 @@ create view ticket_facts as
     join shows s using (show_id)
     join kinds k using (kind_id)
     cross join lateral (select min(scanned_at) as scanned_at from scans where ticket_id = t.ticket_id and is_let_in) c
-    cross join lateral (select t.state = 'valid' and c.scanned_at is null and k.season is null as is_unused) u
-    cross join lateral (select u.is_unused and s.state = 'announced' and s.ends_at > now() as may_hand_over) m;
+    cross join lateral (select t.state = 'valid' and c.scanned_at is null as is_unused) u
+    cross join lateral (select u.is_unused and not k.is_pass and s.state = 'announced' and s.ends_at > now()
+        as may_hand_over) m;
 
 -- Runs as its owner, as a view does: a view here can't name those of other slices, which may be migrated later.
 create function admitted_by_course(course bigint, audience text) returns table (user_id uuid, why text)

@@ -20,7 +20,10 @@ constexpr db::statement select_kind_offers{"tickets.offers_of", R"(
         (select order_id from billing.v_goods_sales where item_id = k.kind_id and user_id = $2 and state = 'open'
          order by created_at desc limit 1) as open_order_id,
         (select place_in_line from billing.v_waiting where product_id = k.kind_id and user_id = $2) as place_in_line
-    from tickets.kinds k where k.show_id = $1 and k.is_on and not k.is_pass order by k.number)"};
+    from tickets.kinds k where k.show_id = $1 and k.is_on and (not k.is_pass
+        or exists (select from billing.v_listed_products where item_id = k.kind_id and is_on_sale)
+        and exists (select from tickets.v_listing_guests where item_id = k.kind_id and user_id = $2))
+    order by k.number)"};
 
 constexpr db::statement select_admission{"tickets.admission_of", R"(
     select (select count(*) from tickets.tickets where holder_id = $2 and show_id = $1 and state = 'valid') as tickets,

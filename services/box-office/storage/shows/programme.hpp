@@ -33,6 +33,7 @@ struct kind_offer
 BOOST_DESCRIBE_STRUCT(kind_offer, (),
     (kind_id, title, currency, amount, places_left, can_be_ordered, open_order_id, place_in_line))
 
+// The pass comes first, for a person who may order it (storage/seasons).
 std::vector<kind_offer> offers_of(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id);
 
 struct admission

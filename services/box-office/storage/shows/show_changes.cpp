@@ -1,5 +1,6 @@
 #include "storage/shows/show_changes.hpp"
 
+#include "storage/seasons/seasons.hpp"
 #include "storage/shows/show_news.hpp"
 #include "storage/tickets/tickets.hpp"
 
@@ -295,8 +296,10 @@ show save_show(db::transaction& tx, const site::visitor& who, const site::actor&
     for (const auto& k : kinds)
         tx.exec(upsert_kind, k.kind_id, s.show_id, s.course_id, k.number, k.title, k.currency, k.amount,
             k.places, k.is_on);
-    if (before.is_draft()) // billing has never seen these kinds
-        tx.exec(delete_unsold_kinds, s.show_id);
+    if (before.is_draft()) {
+        keep_pass(tx, after, who.language);
+        tx.exec(delete_unsold_kinds, s.show_id); // billing has never seen these kinds
+    }
     if (!s.poster_id)
         tx.exec(delete_poster, s.show_id);
     else if (s.poster_id != before.poster_id)

@@ -78,8 +78,7 @@ std::string_view obstacle_to_returning(const ticket& t)
             "You have asked for the money back. We will tell you the seller's answer; until then the ticket is valid.");
     if (t.request == "declined")
         return say("The seller has declined the refund. The ticket is still valid.");
-    return t.starts_at <= base::now() ? say("The event has begun.")
-                                      : say("This ticket comes with a season pass.");
+    return say("The event has begun.");
 }
 
 void ask_seller(db::transaction& tx, const ticket& t)

@@ -51,8 +51,9 @@ std::string_view obstacle_to_handing(const ticket& t)
         return say("This ticket has been used at the door.");
     if (t.is_cancelled)
         return say("The event is cancelled.");
-    return t.ends_at <= base::now() ? say("The event is over.")
-                                    : say("This ticket comes with a season pass.");
+    return t.ends_at <= base::now()
+               ? say("The event is over.")
+               : say("This ticket is personal: it comes with your season ticket or your course.");
 }
 
 std::string offer_ticket(db::transaction& tx, const ticket& t)

@@ -108,6 +108,8 @@ constexpr auto audit_words = std::to_array<std::pair<std::string_view, std::stri
     {"design.switch_on", say("Issuing a certificate was switched on")},
     {"design.switch_off", say("Issuing a certificate was switched off")},
     {"places.switch", say("The ranking of a course was switched on or off")},
+    {"season.create", say("A season ticket was made")},
+    {"season.change", say("A season ticket was changed")},
     {"show.create", say("An event was made")},
     {"show.change", say("An event was changed")},
     {"show.cancel", say("An event was cancelled")},

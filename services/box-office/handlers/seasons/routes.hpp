@@ -1,0 +1,21 @@
+// The staff's page of seasons, their API, and how other pages offer them.
+#pragma once
+
+#include "handlers/context.hpp"
+#include "storage/seasons/seasons.hpp"
+
+#include "coursegate/site/page_words.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <vector>
+
+namespace coursegate::box_office {
+
+std::vector<site::inner_route> season_routes(const context& d);
+
+// Adds what season_offers.part.html needs, and `has_season`: the visitor holds one of `offers`.
+void add_seasons(
+    nlohmann::json& data, const site::page_words& words, const std::vector<season_offer>& offers);
+
+} // namespace coursegate::box_office

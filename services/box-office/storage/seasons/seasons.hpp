@@ -1,0 +1,67 @@
+// Seasons: kinds of tickets without a show, which admit to all shows of a course or a seller for a month or a
+// year. billing sells them as listings, and billing.v_bought_goods says who holds one.
+#pragma once
+
+#include "domain/shows/show.hpp"
+
+#include "coursegate/db/pool.hpp"
+#include "coursegate/site/visitor.hpp"
+
+#include <boost/describe/class.hpp>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::box_office {
+
+struct season
+{
+    base::uuid season_id{}; // also billing's item and product
+    std::int64_t course_id = 0;
+    std::string title;
+    std::string term = "month";    // or "year"
+    std::string covers = "course"; // or "seller": all courses of this course's seller
+    std::string currency;
+    std::int64_t amount = 0; // in the currency's smallest parts
+    bool is_on = true;       // false: no longer sold; its holders keep it
+    // Read only.
+    std::int64_t holders = 0;
+    std::string missing{}; // why nobody can pay: see billing.v_listed_products
+};
+BOOST_DESCRIBE_STRUCT(
+    season, (), (season_id, course_id, title, term, covers, currency, amount, is_on, holders, missing))
+
+// nullopt: of all courses.
+std::vector<season> seasons_of(db::transaction& tx, const std::optional<std::vector<std::int64_t>>& courses);
+
+// Makes or changes the season, by its id; idempotent. Its course, term and `covers` never change, because
+// holders have paid for them. A crash before COMMIT changes nothing; after it, the outbox wakes billing. Throws
+// `refused` naming the wrong member; not_found or forbidden for a course that `who` may not change.
+season save_season(db::transaction& tx, const site::visitor& who, const site::actor& by, season wish);
+
+struct season_offer
+{
+    base::uuid season_id{};
+    std::string title;
+    std::string about; // a sentence in the author's language
+    std::string term;
+    std::string currency;
+    std::int64_t amount = 0;
+    bool is_on_sale = false;
+    std::optional<base::time_point> held_until{}; // the visitor holds the season
+};
+BOOST_DESCRIBE_STRUCT(
+    season_offer, (), (season_id, title, about, term, currency, amount, is_on_sale, held_until))
+
+// The seasons that are on sale or that the person holds. With `show_id`: the season that admits the person to
+// this show, else those whose purchase now would. A nil `user_id` is a stranger.
+std::vector<season_offer> season_offers(
+    db::transaction& tx, const base::uuid& user_id, const std::optional<base::uuid>& show_id = {});
+
+// Gives the show its pass: the free kind by which holders of a season, or the students of a show for the
+// course, take a place. Its title is in `language`.
+void keep_pass(db::transaction& tx, const show& s, const std::string& language);
+
+} // namespace coursegate::box_office
