@@ -208,6 +208,140 @@ paths:
         '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/me/waiting:
+    get:
+      tags: [sales]
+      operationId: listWishes
+      x-scope: me
+      summary: The waiting lists that one is on
+      responses:
+        '200':
+          description: At most 20, the oldest first.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [wishes]
+                properties:
+                  wishes: {type: array, items: {$ref: '#/components/schemas/Wish'}}
+              example: {wishes: []}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/me/waiting/{product_id}:
+    parameters:
+      - {name: product_id, in: path, required: true, schema: {type: string, format: uuid}}
+    put:
+      tags: [sales]
+      operationId: joinWaitingList
+      x-scope: me
+      summary: Wait for places of a product that is sold out
+      description: >-
+        A person in line keeps the place and changes the quantity. When the wish fits, it becomes an order. To take that
+        offer, also a free one, order the product with `POST /v1/me/purchases`.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                quantity: {type: integer, minimum: 1, maximum: 10, default: 1}
+                from: {type: string, description: Becomes the order's `came_by`.}
+            example: {quantity: 2}
+      responses:
+        '200':
+          description: The wish.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Wish'}
+              example:
+                product_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e02
+                title: 'Premiere: Stalls'
+                quantity: 2
+                joined_at: '2027-01-05T10:00:00Z'
+                lapses: 0
+                place_in_line: 3
+                places_left: 1
+                order_id: null
+                offered_until: null
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NothingSold'}
+        '409':
+          description: The places can be ordered at once, the caller has an unpaid order, or can't wait for this product.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [error, message]
+                properties:
+                  error: {type: string, enum: [not_sold_out, has_order, bought_already, not_on_sale, line_full, too_many_lines]}
+                  message: {type: string}
+              example: {error: not_sold_out, message: 'Enough places are free: you can order them now.'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+    delete:
+      tags: [sales]
+      operationId: leaveWaitingList
+      x-scope: me
+      summary: Leave a waiting list, or decline its offer
+      responses:
+        '204': {description: 'The caller is not on the list, now or before.'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/products/{product_id}/waiting:
+    get:
+      tags: [sales]
+      operationId: getWaitingList
+      x-scope: sales
+      summary: Who waits for a product, and why they have no offer yet
+      parameters:
+        - {name: product_id, in: path, required: true, schema: {type: string, format: uuid}}
+      responses:
+        '200':
+          description: Those with an offer, then the line; at most 1,000 people.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [places_left, held, people]
+                properties:
+                  places_left: {type: integer, nullable: true}
+                  held: {type: integer, description: Places that unpaid orders and offers hold.}
+                  people:
+                    type: array
+                    items:
+                      type: object
+                      required: [email, quantity, joined_at, lapses, place_in_line, order_id, offered_until, reason]
+                      properties:
+                        email: {type: string}
+                        quantity: {type: integer}
+                        joined_at: {type: string, format: date-time}
+                        lapses: {type: integer}
+                        place_in_line: {type: integer, nullable: true}
+                        order_id: {type: string, format: uuid, nullable: true}
+                        offered_until: {type: string, format: date-time, nullable: true}
+                        reason:
+                          type: string
+                          nullable: true
+                          description: '`paused`, `no_place`, `too_few_places`, `is_ordering`, or `due`: an offer is being made.'
+              example: {places_left: 0, held: 2, people: []}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NothingSold'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/codes:
     get:
       tags: [sales]
@@ -528,6 +662,20 @@ components:
           schema: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Error'}
           example: {error: not_found, message: There is no such order., field: order_id}
   schemas:
+    Wish:
+      type: object
+      description: A wish has a place in line, or else an offer.
+      required: [product_id, title, quantity, joined_at, lapses, place_in_line, places_left, order_id, offered_until]
+      properties:
+        product_id: {type: string, format: uuid}
+        title: {type: string}
+        quantity: {type: integer}
+        joined_at: {type: string, format: date-time}
+        lapses: {type: integer, description: Offers that ran out. The second one ends the wish.}
+        place_in_line: {type: integer, nullable: true}
+        places_left: {type: integer, nullable: true}
+        order_id: {type: string, format: uuid, nullable: true}
+        offered_until: {type: string, format: date-time, nullable: true}
     Money:
       type: object
       required: [currency, amount]

@@ -15,6 +15,9 @@ settlement settled(const order_standing& o)
         return back(o.state == order_state::cancelled ? surplus::cancelled : surplus::twice);
     if (o.at_hand < o.total)
         return o.state == order_state::open ? settlement{} : back(surplus::too_late);
+    if (o.total == 0 &&
+        o.state != order_state::open) // a free offer of the waiting list that nobody has taken
+        return back(surplus::too_late);
     if (o.is_owned)
         return back(surplus::owned);
     if (o.has_ended)

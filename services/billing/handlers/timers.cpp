@@ -8,6 +8,7 @@
 #include "storage/sale_notices.hpp"
 #include "storage/stocks.hpp"
 #include "storage/strangers.hpp"
+#include "storage/waiting_offers.hpp"
 
 #include "coursegate/log/log.hpp"
 #include "coursegate/metrics/metrics.hpp"
@@ -35,6 +36,12 @@ async::task<void> sweep_listings(db::pool& db)
     co_await db.transact(follow);
     for (bool has_more = true; has_more;)
         has_more = co_await db.transact(take_back_from_former_guest);
+}
+
+async::task<void> serve_waiting(db::pool& db)
+{
+    for (bool has_more = true; has_more;)
+        has_more = co_await db.transact(serve_lines);
 }
 
 async::task<void> compare_ledger(db::pool& db)
@@ -66,7 +73,9 @@ void start_timers(runtime::slice_daemon& daemon, int years)
     runtime::follow_accounts(daemon, {.join = move_orders, .forget = forget_buyer});
     daemon.subscriptions().on<events::course_structure_synced>(
         "billing.courses", "billing.on_course_structure_synced", on_course_structure_synced{db});
-    daemon.every(5s, "expire", [&db] {
+    // A place whose hold has ended is offered to the waiting list within 5 s, by these two together.
+    daemon.every(1s, "waiting", [&db] { return serve_waiting(db); });
+    daemon.every(2s, "expire", [&db] {
         return in_slices(db, [](db::transaction& tx) { return expire_orders(tx, in_one_transaction); });
     });
     daemon.every(1min, "free-places", [&db] {

@@ -3,6 +3,7 @@
 #include "storage/order_rows.hpp"
 #include "storage/refund_requests.hpp"
 #include "storage/stocks.hpp"
+#include "storage/waiting.hpp"
 
 #include "coursegate/events/notice_wanted.hpp"
 #include "coursegate/outbox/outbox.hpp"
@@ -113,6 +114,7 @@ int remind_of_ends(db::transaction& tx, int most)
 
 void forget_buyer(db::transaction& tx, const base::uuid& user_id)
 {
+    forget_wishes(tx, user_id); // first, so that no new offer is missed below
     tx.exec(delete_tries_of_who_left, user_id);
     const auto all = order_ids(tx.exec(select_orders_of_who_left, user_id));
     if (all.empty())
@@ -130,6 +132,7 @@ void forget_buyer(db::transaction& tx, const base::uuid& user_id)
 
 void move_orders(db::transaction& tx, const base::uuid& from, const base::uuid& to)
 {
+    move_wishes(tx, from, to);
     const auto moved = order_ids(tx.exec(give_orders, from, to));
     std::set<std::int64_t> courses;
     for (const auto& r : tx.exec(give_rights, from, to))

@@ -24,6 +24,8 @@ std::vector<base::uuid> order_ids(const pqxx::result& rows);
 
 // Locks all of a buyer's orders, in id order, because what one order opens affects the others.
 void lock_orders_of(db::transaction& tx, const base::uuid& user_id);
+// The same, and nobody else makes a new order for the buyer until the transaction ends.
+void lock_buyer_and_orders(db::transaction& tx, const base::uuid& user_id);
 
 // Releases the promo code uses that these orders hold.
 void release_uses(db::transaction& tx, const std::vector<base::uuid>& orders);

@@ -91,6 +91,8 @@ struct order_wish
     std::string way{};               // the way to pay ("yookassa"); empty: the buyer chooses later
     int quantity = 1;                // pieces; `expected` is the price of all of them
     std::string came_by{};           // as source_of() (domain/order_names.hpp) returns it
+    bool is_offer =
+        false; // of the waiting list: takes the places that are due to the line, and stays open even if free
 };
 
 struct placed_order
@@ -147,5 +149,7 @@ order give(db::transaction& tx, const site::actor& by, const order_wish& wish);
 // Cancels an unpaid order, and refunds any money that has arrived for it. Throws `refused` (not_found,
 // conflict).
 void cancel(db::transaction& tx, const site::actor& by, const base::uuid& order_id);
+// The same for an offer of the waiting list, without the audit log. Does nothing if the order is closed.
+void withdraw(db::transaction& tx, const base::uuid& order_id);
 
 } // namespace coursegate::billing

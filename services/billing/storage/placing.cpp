@@ -8,6 +8,7 @@
 #include "storage/payments.hpp"
 #include "storage/shop_limits.hpp"
 #include "storage/stocks.hpp"
+#include "storage/waiting_offers.hpp"
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"
@@ -193,7 +194,20 @@ bool secure_use(db::transaction& tx, const base::uuid& code_id, const base::uuid
     return !ended.empty();
 }
 
-// False: the id belongs to another order. An order that costs nothing is paid at once.
+// The limits on a buyer's own orders.
+std::optional<order_refusal> pace_refusal(
+    db::transaction& tx, const order_wish& w, const product_offer& offer, const quote& price)
+{
+    const auto lately = tx.exec(count_unpaid, w.user_id);
+    if (db::get<std::int64_t>(lately[0], "unpaid") >= unpaid_orders_an_hour ||
+        (price.total.parts == 0 && db::get<std::int64_t>(lately[0], "free") >= free_orders_an_hour))
+        return order_refusal::too_many_orders;
+    if (offer.places && price.total.parts > 0 && is_hoarding(tx, w.product_id, w.user_id, w.quantity))
+        return order_refusal::held_too_long;
+    return std::nullopt;
+}
+
+// False: the id belongs to another order. An order that costs nothing is paid at once, unless it is an offer.
 bool insert(db::transaction& tx, const order_wish& w, const product_offer& offer, const quote& price,
     const std::optional<std::string>& given_by = {}, const events::cause& because = {})
 {
@@ -204,18 +218,23 @@ bool insert(db::transaction& tx, const order_wish& w, const product_offer& offer
         return false;
     if (price.code_id)
         tx.exec(take_use, *price.code_id);
-    if (price.total.parts == 0)
+    if (price.total.parts == 0 && !w.is_offer)
         settle(tx, w.order_id, because);
     return true;
 }
 
 } // namespace
 
+void lock_buyer_and_orders(db::transaction& tx, const base::uuid& user_id)
+{
+    tx.exec(lock_buyer, user_id);
+    lock_orders_of(tx, user_id);
+}
+
 placed_order place_order(db::transaction& tx, const order_wish& w)
 {
     plan_by_index(tx);
-    tx.exec(lock_buyer, w.user_id);
-    lock_orders_of(tx, w.user_id);
+    lock_buyer_and_orders(tx, w.user_id);
     if (const auto known = find_order(tx, w.order_id)) {
         if (known->user_id != w.user_id || known->product_id != w.product_id)
             return {order_refusal::another_order};
@@ -231,13 +250,11 @@ placed_order place_order(db::transaction& tx, const order_wish& w)
     const auto price = price_of(tx, w, offer);
     if (price.refusal)
         return {price.refusal};
-    const auto lately = tx.exec(count_unpaid, w.user_id);
-    if (db::get<std::int64_t>(lately[0], "unpaid") >= unpaid_orders_an_hour ||
-        (price.total.parts == 0 && db::get<std::int64_t>(lately[0], "free") >= free_orders_an_hour))
-        return {order_refusal::too_many_orders};
-    if (offer.places && price.total.parts > 0 && is_hoarding(tx, w.product_id, w.user_id, w.quantity))
-        return {order_refusal::held_too_long};
+    if (const auto refusal = w.is_offer ? std::nullopt : pace_refusal(tx, w, offer, price))
+        return {refusal};
     offer.places = lock_places(tx, w.product_id, w.user_id);
+    if (offer.places && !w.is_offer)
+        *offer.places -= pieces_due_to_line(tx, w.product_id);
     if (lacks_places(offer, w))
         return {order_refusal::sold_out};
     replace_older_orders(tx, w); // only now: a refused buyer keeps the places that the buyer holds
@@ -264,8 +281,7 @@ order give(db::transaction& tx, const site::actor& by, const order_wish& wish)
     auto w = wish;
     w.user_id = db::get<base::uuid>(person[0], "user_id");
     w.email = db::get<std::string>(person[0], "email");
-    tx.exec(lock_buyer, w.user_id);
-    lock_orders_of(tx, w.user_id);
+    lock_buyer_and_orders(tx, w.user_id);
     auto offer = read_offer(tx, w);
     if (offer.is_empty)
         throw site::not_found("There is no such product, or nothing in it.", "product");

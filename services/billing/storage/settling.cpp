@@ -286,6 +286,15 @@ void cancel(db::transaction& tx, const site::actor& by, const base::uuid& order_
     settle(tx, order_id, site::cause_of(by));
 }
 
+void withdraw(db::transaction& tx, const base::uuid& order_id)
+{
+    const auto next = after(locked_order(tx, order_id).state, order_news::cancelled);
+    if (!next)
+        return;
+    close_order(tx, order_id, *next);
+    settle(tx, order_id);
+}
+
 void tell_of_refund(db::transaction& tx, const base::uuid& refund_id, const events::cause& because)
 {
     const auto r = tx.exec(select_refund_made, refund_id)[0];

@@ -4,6 +4,7 @@
 #include "handlers/buyer_pages/receipt.hpp"
 #include "handlers/buyer_pages/shop.hpp"
 #include "handlers/buyer_pages/story.hpp"
+#include "handlers/buyer_pages/waiting.hpp"
 #include "handlers/context.hpp"
 
 namespace coursegate::billing {
@@ -11,7 +12,7 @@ namespace coursegate::billing {
 std::vector<site::inner_route> buyer_pages(const context& d)
 {
     const auto by = site::with_context(d);
-    return {
+    std::vector<site::inner_route> out{
         {"GET", "/shop", by(shop_page)},
         {"GET", "/shop/{product}", by(product_page)},
         {"GET", "/shop/{product}/order", by(lead_back_to_product)},
@@ -26,6 +27,9 @@ std::vector<site::inner_route> buyer_pages(const context& d)
         {"GET", "/purchases/{order}/receipt", by(receipt_file)},
         {"POST", "/v1/me/purchases", by(buy_route)},
     };
+    for (auto& route : waiting_pages(d))
+        out.push_back(std::move(route));
+    return out;
 }
 
 } // namespace coursegate::billing

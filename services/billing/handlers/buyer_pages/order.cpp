@@ -227,7 +227,10 @@ async::task<http::response> pay_form(const context& d, http::request& request, c
         const auto o = own_order(tx, who, order_id);
         if (o.email.empty() && needs_email(way))
             note_email(tx, order_id, who.email);
-        return o.state;
+        if (o.state != order_state::open || o.total.parts > 0)
+            return o.state;
+        settle(tx, order_id); // the buyer takes a free offer of the waiting list
+        return order_state::paid;
     };
     const auto state = co_await d.db.transact(look);
     if (state != order_state::open)

@@ -7,6 +7,7 @@
 #include "handlers/buyer_pages/offer.hpp"
 #include "handlers/buyer_pages/other_ways.hpp"
 #include "handlers/buyer_pages/shop.hpp"
+#include "handlers/buyer_pages/waiting.hpp"
 #include "storage/openings.hpp"
 #include "storage/payments.hpp"
 #include "storage/products.hpp"
@@ -61,6 +62,7 @@ struct purchase_view
     std::optional<seller> sold_by;
     bool is_had = false; // the buyer owns the same through another order
     std::optional<missing_enrolment> to_enrol;
+    std::vector<waiting_wish> wishes; // for the same product
 
     purchase_stage stage() const
     {
@@ -109,6 +111,8 @@ purchase_view read_purchase(db::transaction& tx, const visitor& who, const base:
         out.pieces = pieces_of(tx, out.order.product_id, who.user_id);
     if (needs_passing(out.order.opens))
         out.to_enrol = enrolment_missing_for(tx, order_id);
+    if (out.order.state == order_state::open)
+        out.wishes = wishes_of(tx, who.user_id, out.order.product_id);
     out.sold_by = find_seller(tx, out.order.seller_id);
     if (out.order.state != order_state::open && out.order.state != order_state::paid)
         out.is_had = is_had(tx, order_id);
@@ -370,6 +374,8 @@ nlohmann::json purchase_data(const site::page_words& words, const purchase_view&
     data["has_receipt"] = v.order.paid_at.has_value() && v.order.total.parts > 0;
     data["seller"] = v.sold_by ? v.sold_by->name : std::string();
     add_after_paying(data, words, v.after);
+    if (!v.wishes.empty() && v.wishes.front().order_id == v.order.order_id)
+        add_offer_of_line(data, words, v.order, stage == purchase_stage::to_choose);
     return data;
 }
 
@@ -471,10 +477,12 @@ async::task<http::response> purchase_page(const context& d, http::request& reque
     co_return answer_of(d.pages.draw("purchase", data, reader_of(who)));
 }
 
-async::task<http::response> purchases_page(const context& d, http::request&, const visitor& who)
+async::task<http::response> purchases_page(const context& d, http::request& request, const visitor& who)
 {
     std::set<base::uuid> to_renew;
+    std::vector<waiting_wish> wishes;
     auto body = [&](db::transaction& tx) {
+        wishes = wishes_of(tx, who.user_id);
         to_renew = products_to_renew(tx, who.user_id);
         return orders_of(tx, who.user_id);
     };
@@ -491,6 +499,9 @@ async::task<http::response> purchases_page(const context& d, http::request&, con
         row["is_first"] = o.state == order_state::open && std::exchange(is_first, false);
         data[is_unpaid ? "unpaid" : "purchases"].push_back(std::move(row));
     }
+    data["lines"] = lines_data(words, wishes);
+    data["has_lines"] = !data["lines"].empty();
+    data["has_left_line"] = request.query.get("left").has_value();
     data["has_unpaid"] = !data["unpaid"].empty();
     co_return answer_of(d.pages.draw("purchases", data, reader_of(who)));
 }

@@ -6,6 +6,7 @@
 #include "handlers/buyer_pages/offer.hpp"
 #include "handlers/buyer_pages/purchase.hpp"
 #include "handlers/buyer_pages/story.hpp"
+#include "handlers/buyer_pages/waiting.hpp"
 #include "storage/code_tries.hpp"
 #include "storage/payments.hpp"
 #include "storage/product_views.hpp"
@@ -165,6 +166,7 @@ struct product_view
     bool is_had = false;
     bool is_sold_out = false;                       // for this visitor, who may have a place already
     std::optional<order> holding;                   // the visitor's unpaid order that holds places
+    std::optional<line_standing> line;              // set if a wish may exceed the places that are left
     std::optional<base::time_point> goes_on_from{}; // set if buying would renew: when the visitor's term ends
 };
 
@@ -242,6 +244,8 @@ product_view read_product_view(
     if (runs_out && !who.user_id.is_nil())
         out.holding = holding_order(tx, product_id, who.user_id);
     out.is_sold_out = places == 0;
+    if (runs_out && *out.what.places_left < most_pieces && !out.holding)
+        out.line = standing_in_line(tx, product_id, who.user_id);
     out.ways = offered_ways(tx, out.what.seller_id, quoted_prices(tx, out, typed, who), who, runs_out);
     if (out.has_code && out.ways.empty()) {
         out.ways = offered_ways(tx, out.what.seller_id, out.what.prices, who, runs_out);
@@ -370,6 +374,9 @@ nlohmann::json product_data(const context& d, const site::page_words& words, con
     add_places(data, words, v);
     data["listed_path"] = v.what.listed_path;
     data["listed_title"] = v.what.listed_title;
+    if (v.line && v.what.is_offered())
+        data["line"] = line_data(words,
+            {.product_id = v.what.product_id, .quantity = typed.quantity, .came_by = typed.came_by}, *v.line);
     data["is_by_piece"] = v.what.is_by_piece;
     data["story"] = story_data(words, v.story, v.parts.empty() ? std::string() : v.parts.front().cover);
     data["has_modules"] = !v.modules.empty();
@@ -511,7 +518,9 @@ async::task<http::response> show_product(
         co_return http::response::redirect(listed_path_with(view.what, typed));
     typed.quantity = view.quantity;
     const site::page_words words(d.pages, who);
-    const auto part = d.pages.draw("product", product_data(d, words, view, typed, who), reader_of(who));
+    auto part = d.pages.draw("product", product_data(d, words, view, typed, who), reader_of(who));
+    if (view.is_sold_out)
+        part.scripts.push_back(d.pages.asset("waiting.js"));
     const bool is_refused = view.refusal.has_value() || !typed.error.empty();
     const bool is_too_much =
         view.refusal == order_refusal::too_many_codes || view.refusal == order_refusal::too_many_orders;

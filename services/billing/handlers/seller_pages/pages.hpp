@@ -16,6 +16,8 @@ sales_page products_page, new_product_page, product_form_page, save_product_form
     for_buyers_form;
 sales_page story_form_page, save_story_form;
 sales_page codes_page, save_code_form, switch_code_form;
+// A product's waiting list, as a page and as JSON
+sales_page sellers_line_page, sellers_line_route;
 // Orders
 sales_page orders_page, give_form, order_page, refund_form, cancel_form, arrived_form, returned_form,
     dispute_form, request_answer_form;

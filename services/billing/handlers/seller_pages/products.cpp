@@ -7,6 +7,7 @@
 #include "storage/outline.hpp"
 #include "storage/shop_window.hpp"
 #include "storage/stocks.hpp"
+#include "storage/waiting.hpp"
 
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/page_form.hpp"
@@ -71,6 +72,7 @@ async::task<http::response> products_page(const context& d, http::request& reque
     query.finish();
     run_shops shops;
     std::vector<shown_part> parts;
+    std::vector<base::uuid> awaited;
     std::map<std::int64_t, std::vector<outlined_module>> outlines; // of courses for buyers
     std::map<base::uuid, std::optional<stock_level>> levels;       // by product
     auto body = [&](db::transaction& tx) {
@@ -83,6 +85,7 @@ async::task<http::response> products_page(const context& d, http::request& reque
         for (const auto& p : out)
             ids.push_back(p.product_id);
         parts = parts_of(tx, ids);
+        awaited = awaited_products(tx, shops.now().seller_id);
         for (const auto& p : out)
             if (p.places_left)
                 levels[p.product_id] = level_of(tx, p.product_id);
@@ -107,6 +110,8 @@ async::task<http::response> products_page(const context& d, http::request& reque
             {{"path", path_of_offer(p.product_id)}, {"title", p.title}, {"prices", prices_of(words, p)},
                 {"term", said_term(words, p)}, {"level", said_level(words, levels[p.product_id])},
                 {"size", own.empty() ? std::string() : said_size(words, own, p.title)},
+                {"is_awaited", std::ranges::count(awaited, p.product_id) > 0},
+                {"waiting_path", path_of_offer(p.product_id) + "/waiting"},
                 {"is_on_sale", p.state == "on_sale"}});
     }
     data["any_withdrawn"] = !data["withdrawn"].empty();

@@ -22,6 +22,7 @@ std::vector<site::inner_route> seller_pages(const context& d)
         {"GET", "/admin/sales/products/{id}/page", by(story_form_page)},
         {"POST", "/admin/sales/products/{id}/page", by(save_story_form)},
         {"POST", "/admin/sales/products/{id}/state", by(product_state_form)},
+        {"GET", "/admin/sales/products/{id}/waiting", by(sellers_line_page)},
         {"POST", "/admin/sales/courses/{id}", by(for_buyers_form)},
         {"GET", "/admin/sales/codes", by(codes_page)},
         {"POST", "/admin/sales/codes/{id}", by(save_code_form)},
@@ -41,6 +42,7 @@ std::vector<site::inner_route> seller_pages(const context& d)
         {"POST", "/admin/sales/money/{provider}/state", by(switch_provider_form)},
         {"POST", "/admin/sales/differences/{id}", by(difference_form)},
         {"POST", "/admin/sales/comparison", by(compare_form)},
+        {"GET", "/v1/products/{product_id}/waiting", by(sellers_line_route)},
     };
 }
 

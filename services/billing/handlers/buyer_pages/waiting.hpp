@@ -1,0 +1,31 @@
+// The waiting list as a buyer sees it: its page, its parts on the pages of purchases, and its API.
+#pragma once
+
+#include "handlers/context.hpp"
+#include "storage/orders.hpp"
+#include "storage/waiting.hpp"
+
+#include "coursegate/site/page_words.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <vector>
+
+namespace coursegate::billing {
+
+// The page takes ?quantity= and ?from=, and its form the fields of these names. No parameter joins the line:
+// waiting.js sends the form if this browser has pressed the button before signing in.
+std::vector<site::inner_route> waiting_pages(const context& d);
+
+// The data of join_line.part.html, with `turn` and `delay` for a person in line. Its page loads waiting.js.
+nlohmann::json line_data(
+    const site::page_words& words, const wish_to_wait& typed, const line_standing& standing);
+
+// The data of waiting_lists.part.html: the lines in which the person stands.
+nlohmann::json lines_data(const site::page_words& words, const std::vector<waiting_wish>& wishes);
+
+// Adds the data of offer_of_line.part.html to the page of an open offer. `is_untouched`: no payment was begun.
+void add_offer_of_line(
+    nlohmann::json& data, const site::page_words& words, const order& o, bool is_untouched);
+
+} // namespace coursegate::billing

@@ -1,0 +1,197 @@
+#include "storage/waiting_offers.hpp"
+
+#include "domain/pieces.hpp"
+#include "storage/order_rows.hpp"
+#include "storage/waiting.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/outbox/outbox.hpp"
+#include "coursegate/site/person.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+namespace coursegate::billing {
+namespace {
+
+using texts::say;
+
+constexpr int most_lapses = 2; // else a person who never answers would hold a place for ever
+
+constexpr db::statement select_has_wishes{"billing.has_wishes", "select from billing.waiting limit 1"};
+
+// Here and below, statements over many people skip locked rows and lock nothing else, so they can't deadlock.
+constexpr db::statement requeue_lapsed{"billing.requeue_lapsed_offers", R"(
+    update billing.waiting w set order_id = null, offered_until = null, since = clock_timestamp(), lapses = lapses + 1
+    where order_id = any (array(
+      select l.order_id from billing.waiting l join billing.orders o using (order_id)
+        join billing.products p on p.product_id = l.product_id
+      where o.state = 'expired' and p.state = 'on_sale' and coalesce(p.until > now(), true)
+      limit 200 for update of l skip locked))
+    returning w.*, (select title from billing.products where product_id = w.product_id),
+      (select min(course_id) from billing.product_contents where product_id = w.product_id) as course_id)"};
+
+constexpr db::statement delete_lapsed_wish{
+    "billing.drop_wish", "delete from billing.waiting where product_id = $1 and user_id = $2"};
+
+constexpr db::statement select_first_due{"billing.first_due_wish",
+    "select product_id, user_id from billing.due_wishes(null) order by since limit 1"};
+
+// An offer lasts for half of the time until the event, so that the next person has a chance, too.
+constexpr db::statement lock_due_wish{"billing.lock_due_wish", R"(
+    select w.*, p.title, coalesce((select email from accounts.v_emails where user_id = $2), '') as email,
+      (select min(course_id) from billing.product_contents where product_id = $1) as course_id,
+      coalesce((select currency from billing.prices where product_id = $1
+        order by currency <> w.currency, currency limit 1), w.currency) as priced_in,
+      least(now() + interval '24 hours', p.until, now() + greatest(interval '10 minutes',
+        coalesce((p.happens_at - now()) / 2, interval '24 hours'))) as until
+    from billing.waiting w join billing.products p using (product_id)
+    where w.product_id = $1 and w.user_id = $2 and w.order_id is null
+      and not exists (select from billing.orders o where o.user_id = $2 and o.product_id = $1 and o.state = 'open')
+    for update of w)"};
+
+constexpr db::statement note_offer{"billing.note_offer", R"(
+    with timed as (update billing.orders set expires_at = $4 where order_id = $3)
+    update billing.waiting set order_id = $3, offered_until = $4 where product_id = $1 and user_id = $2)"};
+
+constexpr db::statement delete_ended_wishes{"billing.end_lines", R"(
+    delete from billing.waiting w where (product_id, user_id) in (
+      select l.product_id, l.user_id from billing.waiting l join billing.products p using (product_id)
+      where l.order_id is null and (p.state <> 'on_sale' or p.until <= now()) limit 200 for update of l skip locked)
+    returning w.*, (select title from billing.products where product_id = w.product_id),
+      (select min(course_id) from billing.product_contents where product_id = w.product_id) as course_id)"};
+
+constexpr db::statement select_ended_offer{"billing.ended_offer", R"(
+    select w.*, p.title, (select min(course_id) from billing.product_contents where product_id = w.product_id) as course_id
+    from billing.waiting w join billing.products p using (product_id)
+    where w.order_id is not null and (p.state <> 'on_sale' or p.until <= now()) limit 1)"};
+
+constexpr db::statement select_pieces_due{
+    "billing.pieces_due_to_line", "select billing.pieces_due_to_line($1) as pieces"};
+
+// `r` has the columns of billing.waiting, `title` and `course_id`. `what` happens once for each place in line.
+events::notice_wanted notice_of_wish(
+    const pqxx::row& r, const std::string& what, std::string_view heading, std::string_view text)
+{
+    const auto product = base::to_string(db::get<base::uuid>(r, "product_id"));
+    events::notice_wanted n(db::get<base::uuid>(r, "user_id"),
+        "waiting/" + product + "/" + base::to_iso8601(db::get<base::time_point>(r, "since")) + "/" + what,
+        heading, text,
+        {{"title", with_quantity(db::get<std::string>(r, "title"), db::get<int>(r, "quantity"))}});
+    n.course_id = db::get_optional<std::int64_t>(r, "course_id");
+    return n;
+}
+
+// For a person who is no longer on the list, and may want to join again.
+void drop_wish(db::transaction& tx, const pqxx::row& r, std::string_view why)
+{
+    const auto product_id = db::get<base::uuid>(r, "product_id");
+    tx.exec(delete_lapsed_wish, product_id, db::get<base::uuid>(r, "user_id"));
+    auto n = notice_of_wish(r, "dropped", say("You are off the waiting list"), why);
+    n.leads_to("/shop/" + base::to_string(product_id), say("Look for free places"));
+    outbox::add(tx, service, n);
+}
+
+bool requeue_lapsed_offers(db::transaction& tx)
+{
+    const auto lapsed = tx.exec(requeue_lapsed);
+    for (const auto& r : lapsed) {
+        if (db::get<int>(r, "lapses") >= most_lapses) {
+            drop_wish(tx, r, say("We offered you “{title}” twice, and the time ran out both times."));
+            continue;
+        }
+        auto n = notice_of_wish(r, "lapsed", say("The time for your offer has run out"),
+            say("You are at the end of the line for “{title}” now. We will make you one more offer."));
+        n.leads_to("/shop/" + base::to_string(db::get<base::uuid>(r, "product_id")) + "/waiting",
+            say("To the waiting list"));
+        outbox::add(tx, service, n);
+    }
+    return !lapsed.empty();
+}
+
+void tell_of_offer(db::transaction& tx, const pqxx::row& r, const order& o, base::time_point until)
+{
+    auto n = notice_of_wish(r, "offered", say("Your turn has come: “{title}”"),
+        o.total.parts == 0
+            ? say("We hold your place until {until}. Confirm it, or decline it for the next person.")
+            : say("We hold your order until {until}. Pay it, or decline it for the next person."));
+    n.times = {{"until", until}};
+    n.until = until;
+    n.urgent = true;
+    n.leads_to("/purchases/" + base::to_string(o.order_id), say("To the order"));
+    outbox::add(tx, service, n);
+}
+
+// A wish that can't become an order is dropped, because its places would be kept from everybody else.
+bool make_offer(db::transaction& tx)
+{
+    const auto due = tx.exec(select_first_due);
+    if (due.empty())
+        return false;
+    order_wish w;
+    w.product_id = db::get<base::uuid>(due[0], "product_id");
+    w.user_id = db::get<base::uuid>(due[0], "user_id");
+    lock_buyer_and_orders(tx, w.user_id);
+    const auto locked = tx.exec(lock_due_wish, w.product_id, w.user_id);
+    if (locked.empty()) // another instance was quicker, or the person has left
+        return true;
+    const auto r = locked[0];
+    w.order_id = base::new_uuid();
+    w.email = site::shown_email(db::get<std::string>(r, "email"));
+    w.currency = parse_currency(db::get<std::string>(r, "priced_in")).value();
+    w.quantity = db::get<int>(r, "quantity");
+    w.came_by = db::get<std::string>(r, "came_by");
+    w.is_offer = true;
+    const auto placed = place_order(tx, w);
+    if (placed.refusal == order_refusal::sold_out) // late money or a gift has just taken the places
+        return false;
+    if (placed.refusal) {
+        drop_wish(tx, r, say("You can't order “{title}” any more, or you have it already."));
+        return true;
+    }
+    const auto until = db::get<base::time_point>(r, "until");
+    tx.exec(note_offer, w.product_id, w.user_id, w.order_id, until);
+    tell_of_offer(tx, r, placed.order, until);
+    return true;
+}
+
+void tell_of_ended_line(db::transaction& tx, const pqxx::row& r)
+{
+    outbox::add(tx, service,
+        notice_of_wish(r, "ended", say("The waiting list is closed"),
+            say("“{title}” is not on sale any more. We are sorry that you got no place.")));
+}
+
+// An open offer ends, too: else somebody could pay for an event that was cancelled hours ago.
+bool end_lines(db::transaction& tx)
+{
+    const auto offers = tx.exec(select_ended_offer);
+    if (!offers.empty()) {
+        const auto product_id = db::get<base::uuid>(offers[0], "product_id");
+        const auto user_id = db::get<base::uuid>(offers[0], "user_id");
+        lock_buyer_and_orders(tx, user_id);
+        if (!wishes_of(tx, user_id, product_id).empty()) { // else the offer has just been paid
+            leave_line(tx, product_id, user_id);
+            tell_of_ended_line(tx, offers[0]);
+        }
+        return true;
+    }
+    const auto ended = tx.exec(delete_ended_wishes);
+    for (const auto& r : ended)
+        tell_of_ended_line(tx, r);
+    return !ended.empty();
+}
+
+} // namespace
+
+bool serve_lines(db::transaction& tx)
+{
+    return !tx.exec(select_has_wishes).empty() &&
+           (requeue_lapsed_offers(tx) || make_offer(tx) || end_lines(tx));
+}
+
+int pieces_due_to_line(db::transaction& tx, const base::uuid& product_id)
+{
+    return db::get<int>(tx.exec(select_pieces_due, product_id)[0], "pieces");
+}
+
+} // namespace coursegate::billing
