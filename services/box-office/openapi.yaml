@@ -3,6 +3,7 @@ tags:
   - {name: wallet, description: "A person's own tickets and calendar."}
   - {name: shows, description: Shows and the kinds of their tickets. People read “events”.}
   - {name: ticket-deeds, description: "Handing tickets over, giving them back, and the keys that sign them."}
+  - {name: attendance, description: A show's numbers and people.}
   - {name: doors, description: Links that scan tickets.}
 
 paths:
@@ -410,6 +411,112 @@ paths:
             application/json:
               schema: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Error'}
               example: {error: limit_reached, message: An event may have 50 doors. Several phones can share one link., field: title}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/shows/{show_id}/numbers:
+    get:
+      tags: [attendance]
+      operationId: getShowNumbers
+      x-scope: sales
+      summary: A show's places, its money, and where its buyers came from
+      parameters:
+        - {name: show_id, in: path, required: true, schema: {type: string, format: uuid}, example: 01900000-0000-7000-8000-000000000035}
+      responses:
+        '200':
+          description: Found.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [sold, held, free, waiting, by_season, came, without_ticket, kinds, totals, days, sources]
+                properties:
+                  sold: {type: integer, description: 'Places that are paid for or given, less those that were given back.'}
+                  held: {type: integer, description: Places that unpaid orders and offers of the waiting list hold.}
+                  free: {type: integer, nullable: true, description: 'Null: no limit.'}
+                  waiting: {type: integer, description: People in line.}
+                  by_season: {type: integer, description: Tickets that came with a season ticket.}
+                  came: {type: integer, description: Tickets that a door has let in.}
+                  without_ticket: {type: integer, description: Paid orders that lack a ticket.}
+                  kinds:
+                    type: array
+                    items:
+                      type: object
+                      required: [kind_id, title, sold, held, free, waiting]
+                      properties:
+                        kind_id: {type: string, format: uuid}
+                        title: {type: string}
+                        sold: {type: integer}
+                        held: {type: integer}
+                        free: {type: integer, nullable: true}
+                        waiting: {type: integer}
+                  totals: {type: array, items: {$ref: '#/components/schemas/ShowTakings'}}
+                  days: {type: array, description: The newest first., items: {$ref: '#/components/schemas/ShowTakings'}}
+                  sources: {type: array, description: The 50 with the most places., items: {$ref: '#/components/schemas/ShowTakings'}}
+              example: {sold: 0, held: 2, free: 98, waiting: 0, by_season: 0, came: 0, without_ticket: 0, kinds: [], totals: [], days: [], sources: []}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NoShowOrDoor'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/shows/{show_id}/holders:
+    get:
+      tags: [attendance]
+      operationId: listHolders
+      x-scope: sales
+      summary: Who holds a show's tickets, and who has not come
+      parameters:
+        - {name: show_id, in: path, required: true, schema: {type: string, format: uuid}, example: 01900000-0000-7000-8000-000000000035}
+        - {name: q, in: query, schema: {type: string, maxLength: 100}, description: 'A ticket''s number, or a part of a name or an e-mail.'}
+        - {name: absent, in: query, schema: {type: boolean}, description: Only tickets that no door has let in.}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 500, default: 100}}
+        - {name: cursor, in: query, schema: {type: string}, description: '`next_cursor` of the previous page.'}
+      responses:
+        '200':
+          description: Valid tickets, by their numbers. The counts are those of the whole show.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [holders, next_cursor, tickets, absent, absent_free, without_ticket]
+                properties:
+                  holders:
+                    type: array
+                    items:
+                      type: object
+                      required: [ticket_id, number, name, email, kind, is_free, came_at, free_places_missed]
+                      properties:
+                        ticket_id: {type: string, format: uuid}
+                        number: {type: integer}
+                        name: {type: string}
+                        email: {type: string}
+                        kind: {type: string}
+                        is_free: {type: boolean}
+                        came_at: {type: string, format: date-time, nullable: true}
+                        free_places_missed:
+                          type: integer
+                          description: The course's other past shows with a door for which the holder took a free place. 0 if the holder ever came.
+                  next_cursor: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NextCursor'}
+                  tickets: {type: integer}
+                  absent: {type: integer}
+                  absent_free: {type: integer}
+                  without_ticket:
+                    type: array
+                    description: Paid orders that lack a ticket.
+                    items:
+                      type: object
+                      required: [order_id, email, paid_at]
+                      properties:
+                        order_id: {type: string, format: uuid}
+                        email: {type: string}
+                        paid_at: {type: string, format: date-time}
+              example: {holders: [], next_cursor: null, tickets: 0, absent: 0, absent_free: 0, without_ticket: []}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NoShowOrDoor'}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/shows/{show_id}/doors/{door_id}:
@@ -954,6 +1061,17 @@ components:
       properties:
         number: {type: integer}
       example: {number: 2}
+    ShowTakings:
+      type: object
+      description: Paid orders of one currency. A refund counts where its order does. Bundles count as places, not as money.
+      required: [currency, places, paid, refunded]
+      properties:
+        day: {type: string, format: date, description: 'In `days`: the day of payment, in the show''s zone.'}
+        came_by: {type: string, description: 'In `sources`: the word of `?from=`, or empty.'}
+        currency: {type: string}
+        places: {type: integer}
+        paid: {type: string, description: A decimal amount.}
+        refunded: {type: string}
     Door:
       type: object
       required: [door_id, show_id, title, shows_names, opens_at, closes_at, state, url]

@@ -1,6 +1,7 @@
 #include "handlers/shows/routes.hpp"
 #include "handlers/context.hpp"
 #include "handlers/door/door_routes.hpp"
+#include "handlers/reminders/staff_pages.hpp"
 #include "handlers/seasons/routes.hpp"
 #include "handlers/tickets/room.hpp"
 #include "handlers/wallet/wallet_routes.hpp"
@@ -16,6 +17,8 @@ std::vector<site::inner_route> routes(const context& d)
         out.insert(out.end(), std::make_move_iterator(some.begin()), std::make_move_iterator(some.end()));
     };
     add(door_staff_routes(d));
+    add(numbers_routes(d));
+    add(holders_routes(d));
     add(scanner_routes(d));
     add(holder_deed_routes(d));
     add(ticket_request_routes(d));

@@ -1,0 +1,62 @@
+// The people of a show for its staff: who holds a ticket, who has not come, and who has paid and has no ticket.
+#pragma once
+
+#include "coursegate/base/clock.hpp"
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+
+#include <boost/describe/class.hpp>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::box_office {
+
+// A valid ticket and its holder.
+struct listed_holder
+{
+    base::uuid ticket_id{};
+    int number = 0;    // of the ticket
+    std::string name;  // the companion's, else that of the holder's account; may be empty
+    std::string email; // of the holder's account; empty: none, or the account has ended
+    std::string kind;  // its title
+    bool is_free = false;
+    std::optional<base::time_point> came_at{};
+    // The course's past shows with a door for which the holder took a free place. 0 if the holder came to any show.
+    int free_places_missed = 0;
+};
+BOOST_DESCRIBE_STRUCT(
+    listed_holder, (), (ticket_id, number, name, email, kind, is_free, came_at, free_places_missed))
+
+struct holder_search
+{
+    std::string text{};       // a ticket's number, or a part of a name or an e-mail; empty: all
+    bool only_absent = false; // tickets that no door has let in
+    std::int64_t after = 0;   // the last ticket number of the previous page
+    std::optional<int> most{};
+};
+std::vector<listed_holder> holders_of(db::transaction& tx, const base::uuid& show_id, const holder_search& s);
+
+// Counts of valid tickets.
+struct attendance
+{
+    int tickets = 0;
+    int absent = 0;
+    int absent_free = 0;
+};
+BOOST_DESCRIBE_STRUCT(attendance, (), (tickets, absent, absent_free))
+attendance attendance_of(db::transaction& tx, const base::uuid& show_id);
+
+struct order_without_ticket
+{
+    base::uuid order_id{};
+    std::string email;
+    base::time_point paid_at{};
+};
+BOOST_DESCRIBE_STRUCT(order_without_ticket, (), (order_id, email, paid_at))
+// The oldest first. Normally an order stands here for a second or two after its payment.
+std::vector<order_without_ticket> orders_without_ticket(db::transaction& tx, const base::uuid& show_id);
+
+} // namespace coursegate::box_office

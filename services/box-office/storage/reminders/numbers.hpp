@@ -1,0 +1,56 @@
+// The numbers of a show for its staff: places, money, and where the buyers came from. billing has the facts.
+#pragma once
+
+#include "domain/shows/show.hpp"
+
+#include "coursegate/db/pool.hpp"
+
+#include <boost/describe/class.hpp>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::box_office {
+
+struct kind_numbers
+{
+    base::uuid kind_id{};
+    std::string title;
+    int sold = 0;              // places that are paid for or given, less those that were given back
+    int held = 0;              // by unpaid orders, including the offers of the waiting list
+    std::optional<int> free{}; // within the kind's and the show's limit; nullopt: no limit
+    int waiting = 0;           // people in line
+};
+BOOST_DESCRIBE_STRUCT(kind_numbers, (), (kind_id, title, sold, held, free, waiting))
+
+// The paid orders of one currency that have something in common. A refund counts where its order does.
+struct takings
+{
+    std::string key; // the day of payment in the show's zone ("2027-01-05"), the word of ?from=, or empty
+    std::string currency;
+    int places = 0; // less those that were given back
+    // In the currency's smallest parts. Products that hold more than the ticket are left out.
+    std::int64_t paid = 0;
+    std::int64_t refunded = 0;
+};
+BOOST_DESCRIBE_STRUCT(takings, (), (key, currency, places, paid, refunded))
+
+struct show_numbers
+{
+    int sold = 0; // the sums of `kinds`, here and below
+    int held = 0;
+    std::optional<int> free{};
+    int waiting = 0;
+    int by_season = 0;      // valid tickets that came with a season ticket
+    int came = 0;           // tickets that a door has let in
+    int without_ticket = 0; // orders that are paid and lack a ticket
+    std::vector<kind_numbers> kinds{};
+    std::vector<takings> totals{};
+    std::vector<takings> days{};    // the newest first
+    std::vector<takings> sources{}; // the 50 with the most places
+};
+show_numbers numbers_of(db::transaction& tx, const show& s);
+
+} // namespace coursegate::box_office
