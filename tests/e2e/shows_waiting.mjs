@@ -1,0 +1,53 @@
+// The browser's part of shows_waiting.py.
+import assert from 'node:assert/strict';
+import { inBrowser, reloadUntil } from './rewards_visits.mjs';
+
+const [site, , given] = process.argv.slice(2);
+const asked = JSON.parse(given);
+const press = (page, name) => page.getByRole('button', { name, exact: true }).click();
+
+await inBrowser('waiting', async ({ signedIn, inMiniApp, look }) => {
+  const buyer = await signedIn('phone', asked.links[0]);
+  await buyer.goto(`${site}${asked.line}?quantity=2`);
+  await look(buyer, 'join'); // a link alone puts nobody in line
+  assert.equal(await buyer.locator('h1').innerText(), 'Лист ожидания');
+
+  await buyer.context().clearCookies();
+  await buyer.reload();
+  await press(buyer, 'Встать в очередь');
+  await buyer.waitForURL(/\/login/);
+  const next = new URL(buyer.url()).searchParams.get('next');
+  await buyer.goto(site + asked.links[1]);
+  await buyer.locator('main button').first().click();
+  await buyer.waitForURL((url) => url.pathname !== '/login/link');
+  await buyer.goto(site + next, { waitUntil: 'commit' });
+  await buyer.getByText('Свободных мест пока нет, а вам нужно 2.').waitFor();
+  await look(buyer, 'in-line');
+
+  const app = await inMiniApp(asked.bot, 8435);
+  await app.waitForFunction(() => window.miniApp && document.querySelector('h1'));
+  await app.evaluate((path) => window.miniApp.show(path), asked.line);
+  await press(app, 'Встать в очередь');
+  await app.getByText('Вы в очереди под номером 2').waitFor();
+
+  const seller = await signedIn('desk', asked.seller);
+  await seller.goto(`${site}/admin/sales/orders/${asked.held}`);
+  await seller.locator('form[action$="/cancel"]').evaluate((form) => form.submit());
+  await reloadUntil(buyer, buyer.getByRole('heading', { name: 'Ваша очередь подошла' }));
+  await look(buyer, 'offer');
+  await seller.goto(site + asked.line.replace('/shop', '/admin/sales/products'));
+  await seller.getByText('Свободных мест нет').waitFor();
+  await look(seller, 'seller');
+  await press(app, 'Выйти из очереди');
+  await app.getByText('Вы вышли из очереди.').waitFor();
+
+  await seller.goto(`${site}/admin${asked.shown}`);
+  await seller.getByText('Ссылка, которая считает покупателей').click();
+  await seller.getByLabel('Где вы разместите ссылку').fill('letter');
+  await press(seller, 'Получить ссылку');
+  await seller.locator(`input[value="${site}${asked.shown}?from=letter"]`).waitFor();
+  await look(seller, 'numbers');
+  await seller.getByRole('link', { name: 'кто не пришёл' }).click();
+  await seller.getByText('Не пришли: 3').waitFor();
+  await look(seller, 'people');
+});
