@@ -145,6 +145,22 @@ TEST_CASE("money goes back in parts, up to what was paid, and not again")
     CHECK(p.yoo("GET", "refunds?payment_id=" + id).value["items"].size() == 3);
 }
 
+TEST_CASE("a second receipt adds up to its settlements, and only its key keeps it single")
+{
+    selling p;
+    const auto id = p.paid();
+    auto second = receipt_over("1500.00");
+    second.update({{"type", "payment"}, {"payment_id", id}, {"send", true}});
+    second["settlements"].push_back({{"type", "prepayment"}, {"amount", rub("1400.00")}});
+    CHECK(p.yoo("POST", "receipts", second, "key-1").value["parameter"] == "items");
+    second["settlements"][0]["amount"] = rub("1500.00");
+    for (const auto* key : {"key-2", "key-2", "key-3"})
+        CHECK(p.yoo("POST", "receipts", second, key).value["status"] == "pending");
+    CHECK(p.yoo("GET", "receipts?payment_id=" + id).value["items"].size() == 3);
+    second["payment_id"] = p.yoo("POST", "payments", wish()).value["id"];
+    CHECK(p.yoo("POST", "receipts", second, "key-4").value["parameter"] == "payment_id");
+}
+
 TEST_CASE("payments that nobody pays or captures end by themselves; lists go on from their cursor")
 {
     selling p;

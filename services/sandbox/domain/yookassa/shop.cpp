@@ -98,13 +98,14 @@ bool yookassa_shop::refuse(payment& p, std::string by, std::string reason)
     return true;
 }
 
-void yookassa_shop::capture(payment& p, std::int64_t amount)
+void yookassa_shop::capture(payment& p, std::int64_t amount, receipt_items items)
 {
     if (p.state != state::waiting_for_capture)
         throw invalid("payment_id", "Payment is not in waiting_for_capture status");
     if (amount < 1 || amount > p.amount)
         throw invalid("amount", "Amount to capture is greater than the authorized one");
     p.amount = amount;
+    p.wish.items = std::move(items);
     succeed(p);
 }
 

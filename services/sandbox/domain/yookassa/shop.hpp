@@ -121,7 +121,7 @@ public:
     refund* find_refund(std::string_view id);
 
     payment& open(const shop& s, payment_wish wish);
-    void capture(payment& p, std::int64_t amount);
+    void capture(payment& p, std::int64_t amount, receipt_items items);
     void cancel(payment& p); // the shop cancels a payment that waits for capture
     refund& give_back(
         payment& p, std::int64_t amount, std::string description, receipt_items items, std::string by);

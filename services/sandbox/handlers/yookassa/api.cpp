@@ -249,9 +249,9 @@ json end_waiting(world& w, const yookassa::shop& s, const http::request& r, cons
         return printed(p, s);
     }
     const auto amount = body.contains("amount") ? read_amount(body, "amount") : p.amount;
-    if (body.contains("receipt") || amount != p.amount)
-        check_receipt(body, s, amount);
-    w.yookassa.capture(p, amount);
+    auto items =
+        body.contains("receipt") || amount != p.amount ? check_receipt(body, s, amount) : p.wish.items;
+    w.yookassa.capture(p, amount, std::move(items));
     return printed(p, s);
 }
 
