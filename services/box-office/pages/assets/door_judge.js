@@ -43,5 +43,5 @@ export async function judge(text, ledger, isSigned) {
   if (known?.issue === 0) verdict = 'returned';
   else if (known && read.issue < known.issue) verdict = 'replaced';
   else if (first) verdict = 'double';
-  return { verdict, name: isNewer ? '' : known.name, kind: known?.season ?? kinds[read.kind], first, read };
+  return { verdict, name: isNewer ? '' : known.name, kind: kinds[read.kind], first, read };
 }

@@ -53,7 +53,7 @@ export class Ledger {
   // `entries` has each ticket's first entry at any door.
   index() {
     const { tickets = [], entries = [], doors, door } = this.list ?? {};
-    this.tickets = new Map(tickets.map(([number, issue, name, season]) => [number, { issue, name, season }]));
+    this.tickets = new Map(tickets.map(([number, issue, name]) => [number, { issue, name }]));
     this.entries = new Map(entries.map(([number, seconds, nth]) => [number, { at: seconds * 1000, door: doors[nth] }]));
     for (const { number, at, is_let_in: isLetIn, first } of this.scans)
       if ((isLetIn || first) && !this.entries.has(number)) this.entries.set(number, first ?? { at, door });

@@ -24,8 +24,8 @@ constexpr db::statement select_door_list{"scans.list", R"(
       'doors', (select jsonb_agg(o.title order by o.door_id) from tickets.doors o where o.show_id = s.show_id),
       'tickets', (select coalesce(jsonb_agg(jsonb_build_array(t.number, case when t.state = 'valid' then t.issue else 0 end,
             case when d.shows_names then coalesce(nullif(t.holder_name, ''), trim(concat_ws(' ', n.first_name, n.last_name))) else '' end)
-          || case when k.show_id is null then jsonb_build_array(k.title) else '[]' end order by t.number), '[]')
-        from tickets.tickets t join tickets.kinds k using (kind_id) left join accounts.v_names n on n.user_id = t.holder_id
+          order by t.number), '[]')
+        from tickets.tickets t left join accounts.v_names n on n.user_id = t.holder_id
         where t.show_id = s.show_id),
       'entries', (select coalesce(jsonb_agg(jsonb_build_array(t.number, floor(extract(epoch from e.scanned_at))::bigint,
             (select count(*) from tickets.doors o where o.show_id = s.show_id and o.door_id < e.door_id)) order by t.number), '[]')
