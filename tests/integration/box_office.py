@@ -1,10 +1,13 @@
 """A seller, shows and buyers in a running school (school.py), for the tests of places, tickets and the door."""
+import base64
 import datetime
+import json
 import re
+import urllib.request
 import uuid
 
 from world import COURSE, eventually
-from shop import open_shop  # world knows where it is
+from shop import SHOP, open_shop  # world knows where it is
 
 SELLER = "seller@example.org"
 
@@ -74,3 +77,20 @@ def buy(school, person, show, kind=0, quantity=1, came_by=None):
         return [ticket for ticket, in school.world.sql("select ticket_id::text from tickets.tickets where order_id = %s order by nth", order_id)]
     eventually(120, "the tickets are there", lambda: len(tickets()) == quantity)
     return tickets()
+
+
+def save_again(school, show, **changes):
+    """Saves `show`, an answer of the API, with these changes. Returns the new answer."""
+    kept = {name: show[name] for name in ("course_id", "title", "starts_at", "ends_at", "time_zone", "is_online", "place", "places", "state")}
+    kinds = [{name: kind[name] for name in ("kind_id", "title", "currency", "amount", "places")} for kind in show["kinds"]]
+    return school.world.gateway("PUT", f"/v1/shows/{show['show_id']}", {**kept, "kinds": kinds, **changes})
+
+
+def receipts_of(school, order_id):
+    """What the sandbox's YooKassa has registered for the order's payment, the oldest first: (type, mode, settlement, roubles)."""
+    (payment,), = school.world.sql("select object_id from billing.payments where order_id = %s", order_id)
+    key = base64.b64encode(f"{SHOP['shop_id']}:{SHOP['secret']}".encode()).decode()
+    request = urllib.request.Request(f"{school.world.sandbox_url}/yookassa/v3/receipts?payment_id={payment}", headers={"Authorization": f"Basic {key}"})
+    with urllib.request.urlopen(request, timeout=60) as answer:
+        return [(r["type"], r["items"][0]["payment_mode"], r["settlements"][0]["type"], r["settlements"][0]["amount"]["value"])
+                for r in reversed(json.load(answer)["items"])]

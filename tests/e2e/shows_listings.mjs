@@ -1,0 +1,26 @@
+// The browser's part of shows_listings.py: an author makes a season, and its holder takes a place in a hall with one tap.
+import assert from 'node:assert/strict';
+import { inBrowser } from './rewards_visits.mjs';
+
+const [site, , asked] = process.argv.slice(2);
+const { step, person, show } = JSON.parse(asked);
+
+await inBrowser('seasons', async ({ signedIn, look }) => {
+  const page = await signedIn('phone', person);
+  if (step === 'make') {
+    await page.goto(`${site}/admin/events`);
+    await page.getByRole('link', { name: 'Абонементы' }).click();
+    await page.getByLabel('Название').fill('Все вечера месяца');
+    await page.getByLabel('Цена').fill('1 500 ₽');
+    await page.getByRole('button', { name: 'Начать продажу' }).click();
+    await page.getByText('Изменить').click();
+    await look(page, 'list');
+    return;
+  }
+  await page.goto(site + show);
+  assert.equal(await page.locator('main .main:visible').count(), 1);
+  await look(page, 'show');
+  await page.getByRole('button', { name: 'Занять место' }).click();
+  await page.waitForURL(/\/purchases\//);
+  await page.locator('main a.main[href="/tickets"]').waitFor();
+});
