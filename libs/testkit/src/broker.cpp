@@ -33,7 +33,7 @@ broker::broker(const amqp::topology& t, bool settle) : impl_(std::make_unique<im
     s.connection_name = "testkit";
     // Allows for a busy disk; below the outbox's claim.
     s.confirm_deadline = std::chrono::milliseconds(20'000);
-    s.connect_timeout = std::chrono::milliseconds(3'000);
+    s.connect_timeout = std::chrono::milliseconds(30'000); // beside other tests a login has taken over 3 s
     s.probe_interval = std::chrono::seconds(2);
     amqp::declare(s, t);
     if (settle)
