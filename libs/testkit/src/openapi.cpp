@@ -1,0 +1,232 @@
+#include "coursegate/testkit/openapi.hpp"
+
+#include <yaml-cpp/yaml.h>
+
+#include <algorithm>
+#include <charconv>
+#include <fstream>
+#include <iterator>
+#include <regex>
+#include <stdexcept>
+#include <vector>
+
+namespace coursegate::testkit {
+
+nlohmann::json to_json(const YAML::Node& node)
+{
+    if (node.IsMap()) {
+        auto out = nlohmann::json::object();
+        for (const auto& entry : node)
+            out[entry.first.Scalar()] = to_json(entry.second);
+        return out;
+    }
+    if (node.IsSequence()) {
+        auto out = nlohmann::json::array();
+        for (const auto& entry : node)
+            out.push_back(to_json(entry));
+        return out;
+    }
+    if (!node.IsScalar())
+        return nullptr;
+    const auto& text = node.Scalar();
+    if (node.Tag() == "!") // quoted
+        return text;
+    if (text == "null")
+        return nullptr;
+    if (text == "true" || text == "false")
+        return text == "true";
+    std::int64_t whole = 0;
+    const auto* end = text.data() + text.size();
+    if (const auto [at, ec] = std::from_chars(text.data(), end, whole); ec == std::errc() && at == end)
+        return whole;
+    double real = 0;
+    if (const auto [at, ec] = std::from_chars(text.data(), end, real); ec == std::errc() && at == end)
+        return real;
+    return text;
+}
+
+namespace {
+
+constexpr const char* own_of_gateway = "proto-schemas/http/openapi.yaml";
+
+nlohmann::json read_description(const std::string& file)
+{
+    std::ifstream in(file);
+    if (!in)
+        throw std::runtime_error("can't read " + file);
+    const std::string text((std::istreambuf_iterator<char>(in)), std::istreambuf_iterator<char>());
+    return to_json(YAML::Load(
+        std::regex_replace(text, std::regex(R"((\.\./)+proto-schemas/http/openapi\.yaml#)"), "#")));
+}
+
+bool fits(const std::string& type, const nlohmann::json& value)
+{
+    if (type == "object")
+        return value.is_object();
+    if (type == "array")
+        return value.is_array();
+    if (type == "string")
+        return value.is_string();
+    if (type == "integer")
+        return value.is_number_integer();
+    if (type == "number")
+        return value.is_number();
+    return type == "boolean" && value.is_boolean();
+}
+
+std::vector<std::string> path_segments(const std::string& path)
+{
+    std::vector<std::string> out;
+    for (std::size_t at = 0; at < path.size();) {
+        const auto end = std::min(path.find('/', at + 1), path.size());
+        out.push_back(path.substr(at + 1, end - at - 1));
+        at = end;
+    }
+    return out;
+}
+
+} // namespace
+
+openapi::openapi(const std::string& file) : root_(read_description(file))
+{
+    const auto shared = read_description(own_of_gateway);
+    for (const auto& kind : shared["components"].items())
+        for (const auto& one : kind.value().items())
+            if (auto& known = root_["components"][kind.key()]; !known.contains(one.key()))
+                known[one.key()] = one.value();
+}
+
+const openapi& openapi::instance()
+{
+    static const openapi one(own_of_gateway);
+    return one;
+}
+
+std::set<std::string> openapi::operations() const
+{
+    std::set<std::string> out;
+    for (const auto& path : root_["paths"].items())
+        for (const auto& entry : path.value().items())
+            if (entry.key() != "parameters") {
+                auto method = entry.key();
+                for (auto& c : method)
+                    c = static_cast<char>(std::toupper(c));
+                out.insert(method + " " + path.key());
+            }
+    return out;
+}
+
+std::set<std::string> openapi::slugs() const
+{
+    std::set<std::string> out;
+    for (const auto& slug : root_["components"]["schemas"]["Error"]["properties"]["error"]["enum"])
+        out.insert(slug.get<std::string>());
+    return out;
+}
+
+std::string openapi::fault_of(
+    std::string method, const std::string& target, int status, const nlohmann::json& body) const
+{
+    for (auto& c : method)
+        c = static_cast<char>(std::tolower(c));
+    const auto* item = find_path(target.substr(0, target.find('?')));
+    if (item == nullptr || !item->contains(method))
+        return method + " " + target + " is not described";
+    const auto& responses = (*item)[method]["responses"];
+    const auto code = std::to_string(status);
+    if (!responses.contains(code))
+        return "status " + code + " of " + method + " " + target + " is not described";
+    const auto& response = resolved(responses[code]);
+    if (!response.contains("content"))
+        return body.is_null() ? "" : "a body where none is described";
+    return check(response["content"]["application/json"]["schema"], body, "body");
+}
+
+std::string openapi::check(
+    const nlohmann::json& schema, const nlohmann::json& value, const std::string& where) const
+{
+    const auto s = flat(schema);
+    if (value.is_null())
+        return s.value("nullable", false) || !s.contains("type") ? "" : where + " is null";
+    if (s.contains("type") && !fits(s["type"].get<std::string>(), value))
+        return where + " is " + value.type_name() + ", not " + s["type"].get<std::string>();
+    if (s.contains("enum") && std::find(s["enum"].begin(), s["enum"].end(), value) == s["enum"].end())
+        return where + " is " + value.dump() + ", which is not listed";
+    if (s.contains("pattern") &&
+        !std::regex_match(value.get<std::string>(), std::regex(s["pattern"].get<std::string>())))
+        return where + " does not match " + s["pattern"].get<std::string>();
+    if (s.contains("minimum") && value.get<double>() < s["minimum"].get<double>())
+        return where + " is too small";
+    if (value.is_array() && s.contains("items"))
+        for (std::size_t i = 0; i < value.size(); ++i)
+            if (auto fault = check(s["items"], value[i], where + "[" + std::to_string(i) + "]");
+                !fault.empty())
+                return fault;
+    if (!value.is_object() || !s.contains("properties"))
+        return "";
+    for (const auto& name : s.value("required", nlohmann::json::array()))
+        if (!value.contains(name.get<std::string>()))
+            return where + "." + name.get<std::string>() + " is missing";
+    for (const auto& entry : value.items()) {
+        if (!s["properties"].contains(entry.key())) {
+            if (s.value("additionalProperties", false))
+                continue;
+            return where + "." + entry.key() + " is not described";
+        }
+        if (auto fault = check(s["properties"][entry.key()], entry.value(), where + "." + entry.key());
+            !fault.empty())
+            return fault;
+    }
+    return "";
+}
+
+const nlohmann::json& openapi::resolved(const nlohmann::json& node) const
+{
+    if (!node.contains("$ref"))
+        return node;
+    return resolved(root_.at(nlohmann::json::json_pointer(node["$ref"].get<std::string>().substr(1))));
+}
+
+nlohmann::json openapi::flat(const nlohmann::json& node) const
+{
+    auto out = resolved(node);
+    if (!out.contains("allOf"))
+        return out;
+    const auto parts = out["allOf"];
+    out.erase("allOf");
+    for (const auto& part : parts) {
+        const auto one = flat(part);
+        const auto properties = one.value("properties", nlohmann::json::object());
+        for (const auto& p : properties.items())
+            out["properties"][p.key()] = p.value();
+        for (const auto& r : one.value("required", nlohmann::json::array()))
+            out["required"].push_back(r);
+        if (one.contains("type"))
+            out["type"] = one["type"];
+    }
+    return out;
+}
+
+const nlohmann::json* openapi::find_path(const std::string& path) const
+{
+    const nlohmann::json* best = nullptr;
+    std::size_t best_literals = 0;
+    const auto wanted = path_segments(path);
+    for (const auto& entry : root_["paths"].items()) {
+        const auto parts = path_segments(entry.key());
+        std::size_t literals = 0;
+        bool same = parts.size() == wanted.size();
+        for (std::size_t i = 0; same && i < parts.size(); ++i) {
+            const bool is_parameter = parts[i].front() == '{';
+            same = is_parameter || parts[i] == wanted[i];
+            literals += is_parameter ? 0 : 1;
+        }
+        if (same && (best == nullptr || literals > best_literals)) {
+            best = &entry.value();
+            best_literals = literals;
+        }
+    }
+    return best;
+}
+
+} // namespace coursegate::testkit
