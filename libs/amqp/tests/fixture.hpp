@@ -108,7 +108,7 @@ public:
     }
 
     // Starts the publisher (and the consumer, when something was subscribed), runs the body, stops both.
-    void run(std::function<async::task<void>()> body, std::chrono::milliseconds limit = 60s)
+    void run(testkit::scenario body, std::chrono::milliseconds limit = 60s)
     {
         auto all = [this, &body]() -> async::task<void> {
             out = std::make_unique<amqp::publisher>(loop.get_executor(), settings, wanted);

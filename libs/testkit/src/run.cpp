@@ -11,8 +11,7 @@
 
 namespace coursegate::testkit {
 
-void run_void(
-    boost::asio::io_context& loop, std::function<async::task<void>()> body, std::chrono::milliseconds limit)
+void run_void(boost::asio::io_context& loop, scenario body, std::chrono::milliseconds limit)
 {
     bool done = false;
     std::exception_ptr fault;
@@ -44,7 +43,7 @@ async::task<void> yield()
     co_await boost::asio::post(ex, boost::asio::use_awaitable);
 }
 
-bool eventually(std::chrono::milliseconds limit, const std::function<bool()>& done)
+bool eventually(std::chrono::milliseconds limit, base::move_only_function<bool()> done)
 {
     const auto until = std::chrono::steady_clock::now() + limit;
     for (;;) {
@@ -56,7 +55,7 @@ bool eventually(std::chrono::milliseconds limit, const std::function<bool()>& do
     }
 }
 
-async::task<bool> eventually_async(std::chrono::milliseconds limit, std::function<bool()> done)
+async::task<bool> eventually_async(std::chrono::milliseconds limit, base::move_only_function<bool()> done)
 {
     const auto until = std::chrono::steady_clock::now() + limit;
     for (;;) {

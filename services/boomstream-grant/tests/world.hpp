@@ -19,6 +19,7 @@
 #include "coursegate/events/student_enrolled.hpp"
 #include "coursegate/events/undo_requested.hpp"
 #include "coursegate/testkit/database.hpp"
+#include "coursegate/testkit/run.hpp"
 #include "handlers/on_events.hpp"
 #include "handlers/workers.hpp"
 #include "stub_boomstream.hpp"
@@ -99,8 +100,7 @@ public:
     }
 
     // Runs `body` with the stub and `instances` workers up.
-    void play(
-        std::function<async::task<void>()> body, int instances = 1, std::chrono::milliseconds limit = 120s)
+    void play(testkit::scenario body, int instances = 1, std::chrono::milliseconds limit = 120s)
     {
         testkit::run(
             loop,

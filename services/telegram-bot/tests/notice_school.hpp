@@ -155,7 +155,7 @@ public:
         return one("select body::jsonb->>'text' from telegram.messages order by id desc limit 1");
     }
 
-    void run(std::function<async::task<void>()> body)
+    void run(testkit::scenario body)
     {
         loop.restart();
         testkit::run(loop, std::move(body), 60s);

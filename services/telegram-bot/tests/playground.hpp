@@ -218,7 +218,7 @@ public:
     }
 
     // Runs `body` beside the instances that were added.
-    void play(std::function<async::task<void>()> body, std::chrono::milliseconds limit = 60s)
+    void play(testkit::scenario body, std::chrono::milliseconds limit = 60s)
     {
         testkit::run(
             loop,

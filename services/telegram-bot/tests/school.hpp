@@ -216,7 +216,7 @@ public:
     {
         return testkit::run(loop_, [&]() -> async::task<response> { return u(*with, t); });
     }
-    void run(std::function<async::task<void>()> body) { testkit::run(loop_, std::move(body)); }
+    void run(testkit::scenario body) { testkit::run(loop_, std::move(body)); }
 
     std::unique_ptr<tools> with;
     bot main;

@@ -48,7 +48,7 @@ public:
     }
 
     // Runs `body` with the database and the gateway up.
-    void play(std::function<async::task<void>()> body)
+    void play(testkit::scenario body)
     {
         testkit::run(
             loop,

@@ -86,7 +86,7 @@ public:
     void send_letter();
     std::optional<taken_letter> take_letter(); // the one that is due, as if it were being sent
 
-    void run(std::function<async::task<void>()> body);
+    void run(testkit::scenario body);
 
     // As the owner of the database.
     void sql(const std::string& script);

@@ -365,7 +365,7 @@ void running_gateway::stop()
     });
 }
 
-void running_gateway::run(std::function<async::task<void>()> body)
+void running_gateway::run(testkit::scenario body)
 {
     testkit::run_void(impl_->loop, std::move(body), std::chrono::seconds(60));
 }

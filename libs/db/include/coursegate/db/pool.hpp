@@ -9,6 +9,7 @@
 
 #include "coursegate/async/component.hpp"
 #include "coursegate/base/error.hpp"
+#include "coursegate/base/move_only_function.hpp"
 #include "coursegate/base/secret.hpp"
 
 #include <chrono>
@@ -91,7 +92,7 @@ public:
     template <class F>
     auto transact(F body) -> async::task<std::invoke_result_t<F&, transaction&>>
     {
-        return run_body(std::move(body), commit_mode::at_the_end);
+        return run_body<std::invoke_result_t<F&, transaction&>>(std::move(body), commit_mode::at_the_end);
     }
 
     // Runs one autocommitted statement: one round trip instead of three. A second statement in the body is a
@@ -100,14 +101,14 @@ public:
     template <class F>
     auto autocommit(F body) -> async::task<std::invoke_result_t<F&, transaction&>>
     {
-        return run_body(std::move(body), commit_mode::by_itself);
+        return run_body<std::invoke_result_t<F&, transaction&>>(std::move(body), commit_mode::by_itself);
     }
 
     // Runs one read-only statement: one round trip like autocommit(), with retries like transact().
     template <class F>
     auto read_once(F body) -> async::task<std::invoke_result_t<F&, transaction&>>
     {
-        return run_body(std::move(body), commit_mode::read_once);
+        return run_body<std::invoke_result_t<F&, transaction&>>(std::move(body), commit_mode::read_once);
     }
 
     // Like transact(), for several reads that must be consistent: all statements see the database as it was
@@ -115,7 +116,7 @@ public:
     template <class F>
     auto snapshot(F body) -> async::task<std::invoke_result_t<F&, transaction&>>
     {
-        return run_body(std::move(body), commit_mode::snapshot);
+        return run_body<std::invoke_result_t<F&, transaction&>>(std::move(body), commit_mode::snapshot);
     }
 
     // In-process wake-ups: calls `wake` after a transaction of this pool has named `topic` in
@@ -131,10 +132,10 @@ public:
     }
 
 private:
-    template <class F>
-    auto run_body(F body, commit_mode mode) -> async::task<std::invoke_result_t<F&, transaction&>>
+    // One coroutine for each type of result, not for each of a thousand bodies.
+    template <class R>
+    async::task<R> run_body(base::move_only_function<R(transaction&)> body, commit_mode mode)
     {
-        using R = std::invoke_result_t<F&, transaction&>;
         if constexpr (std::is_void_v<R>) {
             std::function<void(transaction&)> erased = [&body](transaction& tx) { body(tx); };
             co_await run(std::move(erased), mode);
@@ -164,7 +165,17 @@ public:
     template <class F>
     auto transact(F body) -> std::invoke_result_t<F&, transaction&>
     {
-        using R = std::invoke_result_t<F&, transaction&>;
+        return run_body<std::invoke_result_t<F&, transaction&>>(std::move(body));
+    }
+
+    // Statements outside a transaction (CREATE DATABASE, LISTEN); several separated by semicolons are
+    // allowed.
+    void execute_plain(const std::string& sql);
+
+private:
+    template <class R>
+    R run_body(base::move_only_function<R(transaction&)> body)
+    {
         if constexpr (std::is_void_v<R>)
             run([&body](transaction& tx) { body(tx); });
         else {
@@ -173,12 +184,6 @@ public:
             return std::move(*out);
         }
     }
-
-    // Statements outside a transaction (CREATE DATABASE, LISTEN); several separated by semicolons are
-    // allowed.
-    void execute_plain(const std::string& sql);
-
-private:
     void run(const std::function<void(transaction&)>& body);
 
     struct impl;
