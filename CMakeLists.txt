@@ -23,6 +23,7 @@ if(SANITIZE)
   # A third off the build: the check of every pointer before its use, and of its alignment. AddressSanitizer stops at a
   # null pointer by itself, and nothing here casts bytes to wider types.
   add_compile_options(-fno-sanitize=null,alignment)
+  add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-ffold-simple-inlines>) # std::move and std::forward are no functions
   add_link_options(-fsanitize=address,undefined)
 elseif(SANITIZE_THREADS)
   set(CMAKE_CXX_FLAGS_RELEASE "-O0 -g1")
@@ -79,6 +80,10 @@ if(PRECOMPILE)
     target_link_libraries(coursegate_precompiled_tests PRIVATE Boost::headers Threads::Threads fmt::fmt
       nlohmann_json::nlohmann_json PkgConfig::pqxx)
     target_precompile_headers(coursegate_precompiled_tests PRIVATE libs/precompiled_tests.hpp)
+    # A test is compiled for longer than it runs. So an exception in an assertion ends its case, which saves a handler in
+    # each, and AddressSanitizer's checks are calls.
+    target_compile_options(coursegate_precompiled_tests PUBLIC -DCATCH_CONFIG_FAST_COMPILE
+      --param=asan-instrumentation-with-call-threshold=0)
   endif()
 endif()
 

@@ -34,6 +34,7 @@ endfunction()
 function(coursegate_use_precompiled target)
   if(TARGET coursegate_precompiled${ARGN})
     target_precompile_headers(${target} REUSE_FROM coursegate_precompiled${ARGN})
+    target_compile_options(${target} PRIVATE $<TARGET_PROPERTY:coursegate_precompiled${ARGN},INTERFACE_COMPILE_OPTIONS>)
     target_link_libraries(${target} PRIVATE coursegate_precompiled)
     # Before all archives: else the linker may take an instantiation from a member of Boost's, with all that this member defines.
     get_target_property(type ${target} TYPE)

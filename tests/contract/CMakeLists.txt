@@ -39,3 +39,4 @@ target_link_libraries(contract_test PRIVATE coursegate_events coursegate_slices 
 target_compile_definitions(contract_test PRIVATE VALIJSON_USE_EXCEPTIONS=1)
 add_test(NAME contract_test COMMAND contract_test WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
 set_tests_properties(contract_test PROPERTIES LABELS unit TIMEOUT 120)
+coursegate_use_precompiled(contract_test _tests)
