@@ -4,7 +4,9 @@
 #include <pango/pangocairo.h>
 
 #include <algorithm>
-#include <cstring>
+#include <array>
+#include <bit>
+#include <cmath>
 #include <numbers>
 #include <stdexcept>
 
@@ -24,6 +26,7 @@ struct ends_with
 };
 using surface_ptr = std::unique_ptr<cairo_surface_t, ends_with<cairo_surface_destroy>>;
 using cairo_ptr = std::unique_ptr<cairo_t, ends_with<cairo_destroy>>;
+using pattern_ptr = std::unique_ptr<cairo_pattern_t, ends_with<cairo_pattern_destroy>>;
 template <class T>
 using object_ptr = std::unique_ptr<T, ends_with<g_object_unref>>;
 using font_ptr = std::unique_ptr<PangoFontDescription, ends_with<pango_font_description_free>>;
@@ -84,16 +87,44 @@ void clip_to(cairo_t* on, const box& b)
     cairo_clip(on);
 }
 
-void stretch_over(cairo_t* on, const box& into, cairo_surface_t* image, cairo_filter_t filter)
+using curve = std::array<point, 4>; // Bézier: start, two handles, end
+
+// Points lie on a grid of quarter points (0.09 mm): writing and compressing more digits is a tenth of a page's time.
+curve quarter_of(const ellipse& e, int quarter)
 {
-    cairo_save(on);
-    cairo_translate(on, into.x, into.y);
-    cairo_scale(on, into.width / cairo_image_surface_get_width(image),
-        into.height / cairo_image_surface_get_height(image));
-    cairo_set_source_surface(on, image, 0, 0);
-    cairo_pattern_set_filter(cairo_get_source(on), filter);
-    cairo_paint(on);
-    cairo_restore(on);
+    constexpr double k = 0.5523; // four curves with handles of this length are a circle
+    cairo_matrix_t place;
+    cairo_matrix_init_translate(&place, e.centre.x, e.centre.y);
+    cairo_matrix_rotate(&place, e.degrees * std::numbers::pi / 180);
+    cairo_matrix_scale(&place, e.long_radius, e.short_radius);
+    cairo_matrix_rotate(&place, quarter * std::numbers::pi / 2);
+    curve out{{{1, 0}, {1, k}, {k, 1}, {0, 1}}};
+    for (auto& p : out) {
+        cairo_matrix_transform_point(&place, &p.x, &p.y);
+        p = {std::round(p.x * 4) / 4, std::round(p.y * 4) / 4};
+    }
+    return out;
+}
+
+// True if the curve lies wholly beyond one edge of the box, by more than `margin`.
+bool is_outside(const curve& c, const box& b, double margin)
+{
+    const auto [left, right] = std::minmax({c[0].x, c[1].x, c[2].x, c[3].x});
+    const auto [top, bottom] = std::minmax({c[0].y, c[1].y, c[2].y, c[3].y});
+    return right < b.x - margin || left > b.x + b.width + margin || bottom < b.y - margin ||
+           top > b.y + b.height + margin;
+}
+
+pattern_ptr stretched_over(const box& into, cairo_surface_t* image, cairo_filter_t filter)
+{
+    pattern_ptr out(cairo_pattern_create_for_surface(image));
+    cairo_matrix_t to_pixels;
+    cairo_matrix_init_scale(&to_pixels, cairo_image_surface_get_width(image) / into.width,
+        cairo_image_surface_get_height(image) / into.height);
+    cairo_matrix_translate(&to_pixels, -into.x, -into.y);
+    cairo_pattern_set_matrix(out.get(), &to_pixels);
+    cairo_pattern_set_filter(out.get(), filter);
+    return out;
 }
 
 } // namespace
@@ -180,26 +211,22 @@ void page::line(const std::vector<point>& through, colour ink, double thickness)
 
 void page::outline(const std::vector<ellipse>& all, const box& within, colour ink, double thickness)
 {
-    constexpr double k = 0.5523; // four Bézier curves with handles of this length are a circle
     auto* on = d_->on.get();
     cairo_save(on);
     clip_to(on, within);
     // The file gets the curves themselves, and the tolerance only speeds up Cairo's estimate of their bounds. From
     // twice the thickness on, Cairo leaves the lines out.
-    cairo_set_tolerance(on, thickness);
-    for (const auto& e : all) {
-        cairo_save(on);
-        cairo_translate(on, e.centre.x, e.centre.y);
-        cairo_rotate(on, e.degrees * std::numbers::pi / 180);
-        cairo_scale(on, e.long_radius, e.short_radius);
-        cairo_move_to(on, 1, 0);
+    cairo_set_tolerance(on, 1.5 * thickness);
+    for (const auto& e : all)
         for (int quarter = 0; quarter < 4; ++quarter) {
-            cairo_curve_to(on, 1, k, k, 1, 0, 1);
-            cairo_rotate(on, std::numbers::pi / 2);
+            const auto c = quarter_of(e, quarter);
+            if (quarter == 0 || !cairo_has_current_point(on))
+                cairo_move_to(on, c[0].x, c[0].y);
+            if (is_outside(c, within, thickness))
+                cairo_new_sub_path(on);
+            else
+                cairo_curve_to(on, c[1].x, c[1].y, c[2].x, c[2].y, c[3].x, c[3].y);
         }
-        cairo_close_path(on);
-        cairo_restore(on);
-    }
     choose_ink(on, ink);
     cairo_set_line_width(on, thickness);
     cairo_stroke(on);
@@ -209,18 +236,22 @@ void page::outline(const std::vector<ellipse>& all, const box& within, colour in
 void page::squares(const box& into, const std::vector<bool>& is_black, int side)
 {
     constexpr std::size_t scale = 4; // pixels to a square's side: viewers blur a picture of single pixels
-    constexpr std::size_t square_bytes = scale * 4;
     const auto pixels = side * static_cast<int>(scale);
-    const surface_ptr image(cairo_image_surface_create(CAIRO_FORMAT_RGB24, pixels, pixels));
-    auto* to = cairo_image_surface_get_data(image.get());
+    // A stencil of one bit a pixel: compressing a picture in colours takes longer.
+    const surface_ptr stencil(cairo_image_surface_create(CAIRO_FORMAT_A1, pixels, pixels));
+    auto* row = cairo_image_surface_get_data(stencil.get());
     const auto count = static_cast<std::size_t>(side);
-    if (to == nullptr || is_black.size() != count * count)
+    if (row == nullptr || is_black.size() != count * count)
         throw std::runtime_error("the squares of a page make no picture");
-    for (std::size_t y = 0; y < count * scale; ++y) // rows of four-byte pixels have no padding
-        for (std::size_t x = 0; x < count; ++x, to += square_bytes)
-            std::memset(to, is_black[y / scale * count + x] ? 0 : 0xff, square_bytes);
-    cairo_surface_mark_dirty(image.get());
-    stretch_over(d_->on.get(), into, image.get(), CAIRO_FILTER_NEAREST);
+    static_assert(std::endian::native == std::endian::little, "the first pixel is a byte's lowest bit");
+    for (std::size_t y = 0; y < count * scale; ++y, row += cairo_image_surface_get_stride(stencil.get()))
+        for (std::size_t x = 0; x < count; ++x)
+            if (is_black[y / scale * count + x])
+                row[x / 2] |= x % 2 == 0 ? 0x0f : 0xf0;
+    cairo_surface_mark_dirty(stencil.get());
+    fill(into, 0xffffff);
+    choose_ink(d_->on.get(), 0x000000);
+    cairo_mask(d_->on.get(), stretched_over(into, stencil.get(), CAIRO_FILTER_NEAREST).get());
 }
 
 void page::jpeg(const box& into, std::string_view file)
@@ -232,7 +263,8 @@ void page::jpeg(const box& into, std::string_view file)
     if (cairo_surface_set_mime_data(image.get(), CAIRO_MIME_TYPE_JPEG, copy, file.size(), g_free, copy) !=
         CAIRO_STATUS_SUCCESS)
         g_free(copy);
-    stretch_over(d_->on.get(), into, image.get(), CAIRO_FILTER_GOOD);
+    cairo_set_source(d_->on.get(), stretched_over(into, image.get(), CAIRO_FILTER_GOOD).get());
+    cairo_paint(d_->on.get());
 }
 
 std::string page::finish()
