@@ -36,8 +36,9 @@ constexpr db::statement select_bought{"fulfilment.is_bought",
     "select from billing.v_bought_goods where item_id = $1 and (until is null or until > now()) limit 1"};
 
 // The caller chooses a package's id, and billing knows goods by their id alone.
-constexpr db::statement select_other_goods{
-    "fulfilment.other_goods", "select from billing.v_goods where item_id = $1 and slice <> 'fulfilment'"};
+constexpr db::statement select_other_goods{"fulfilment.other_goods", R"(
+    select from billing.v_goods where item_id = $1 and slice <> 'fulfilment'
+    union all select from billing.v_goods_terms where item_id = $1 and slice <> 'fulfilment')"};
 
 constexpr db::statement upsert_package{"fulfilment.save_package", R"(
     insert into fulfilment.packages (package_id, course_id, title, about, category, units_a_day, features, ranges, address_kinds,

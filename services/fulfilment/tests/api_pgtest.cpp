@@ -222,6 +222,20 @@ TEST_CASE("who only looks at the older system's list never makes a dead letter o
     CHECK(w.one("select state || tries from fulfilment.tasks") == "waiting0");
 }
 
+TEST_CASE("a package can't take the id of another slice's item, even of one that is not sold yet")
+{
+    open_workshop w;
+    w.sql(
+        "insert into rewards.exams values (gen_random_uuid(), 6, 'Final', 1, 10, 70, 1, 0);"
+        "insert into rewards.designs (design_id, courses, language, title, text, signer, signer_role, is_sold)"
+        " select gen_random_uuid(), '{6}', 'en', '', '', '', '', is_sold from unnest('{t, f}'::bool[]) is_sold");
+    for (const auto* const item :
+        {"select exam_id from rewards.exams", "select design_id from rewards.designs where is_sold",
+            "select design_id from rewards.designs where not is_sold"})
+        CHECK(w.ask(w.clara, "PUT", "/v1/packages/" + w.one(item), "/v1/packages/{package_id}", 409,
+                  {{"course_id", 5}, {"title", "Mine"}, {"units_a_day", 2}})["field"] == "package_id");
+}
+
 TEST_CASE("a buyer's program uses units, and reads when there is one again")
 {
     open_workshop w;

@@ -10,18 +10,19 @@ create view v_goods as
             || ': ' || e.title
     from exams e join designs d using (exam_id) group by e.exam_id;
 
+-- Also of what is not sold yet, so that no other slice lets a caller take its id.
 create view v_goods_terms as
-    select design_id as item_id, true as is_once, not is_on as is_paused,
+    select design_id as item_id, true as is_once, not (is_on and is_sold) as is_paused,
         case when exam_id is null
             then 'A certificate in your name: a PDF, and a page where anybody can check it. You get it when you have passed all lessons.'
             else 'A certificate in your name: a PDF, and a page where anybody can check it. You get it when you have passed all lessons and the exam.'
         end as about,
         'A refund withdraws the certificate: its page will tell everybody so.' as on_refund
-    from designs where is_sold
-    union all select exam_id, false, not bool_or(is_on),
+    from designs
+    union all select exam_id, false, bool_or(d.is_on) is not true,
         'One more try of the exam. It counts after your free tries, and the pause between tries applies to it, too. A used try is not refunded.' as about,
         'A refund takes the try away.' as on_refund
-    from designs where exam_id is not null group by exam_id;
+    from exams left join designs d using (exam_id) group by exam_id;
 
 create view v_goods_standings as
     select user_id, design_id as item_id, state = 'issued' or withdrawn_by is not null as is_had,

@@ -35,7 +35,8 @@ constexpr db::statement select_full_course{"rewards.course_full_of_designs", R"(
 // The caller chooses a design's id, and billing knows goods by their id alone.
 constexpr db::statement select_other_use_of_id{"rewards.other_use_of_design_id", R"(
     select from rewards.exams where exam_id = $1
-    union all select from billing.v_goods where item_id = $1 and slice <> 'rewards')"};
+    union all select from billing.v_goods where item_id = $1 and slice <> 'rewards'
+    union all select from billing.v_goods_terms where item_id = $1 and slice <> 'rewards')"};
 
 constexpr db::statement upsert_design{"rewards.save_design", R"(
     insert into rewards.designs (design_id, courses, exam_id, language, title, text, signer, signer_role, is_sold)
