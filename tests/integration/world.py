@@ -1,4 +1,4 @@
-"""A whole Coursegate for one test: fresh database, fresh queue names, real daemons as processes, the sandbox.
+"""A whole Coursegate for one test: fresh database, empty queues of its own, real daemons as processes, the sandbox.
 
     with World("first-grant") as world:
         world.start_all()
@@ -28,6 +28,7 @@ import psycopg2
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "deploy" / "local"))
 import services  # noqa: E402
+from spare_queues import SpareQueues, queues_of  # noqa: E402
 from visitor import Visitor  # noqa: E402
 
 DAEMONS = ("web-gateway", "stepik-sync", "boomstream-grant")  # of the main job; telegram-bot is started by who tests it
@@ -156,16 +157,23 @@ class World:
 
     # ---- life cycle ------------------------------------------------------------------------------
     def __enter__(self):
-        # The first world of a build runs all migrations. The others begin with a copy of what that left, so that roles and
-        # queues are all there is to do for them.
+        # The first world of a build runs all migrations. The others begin with a copy of what that left, and with spare queues
+        # where there are some.
         program = (self.bin / "coursegate-ctl").stat()
         migrated = f"it_migrated_{program.st_mtime_ns:x}"
+        self._spares = SpareQueues(tell_broker, migrated)
         with self._server("postgres") as db, db.cursor() as server:
             server.execute("select datname from pg_database where datname like 'it_migrated_%' order by oid desc")
             known = [name for name, in server.fetchall()]
             server.execute(f'CREATE DATABASE "{self.database}"'
                            + (f' TEMPLATE "{migrated}" STRATEGY file_copy' if migrated in known else ""))
-            self.ctl("migrate")
+            if migrated in known and (spare := self._spares.take()):
+                self.prefix = spare
+                roles = ", ".join(services.role(daemon) for daemon in services.daemons())  # rights on a database are not copied with it
+                server.execute(f'REVOKE ALL ON DATABASE "{self.database}" FROM PUBLIC; GRANT CONNECT ON DATABASE "{self.database}" TO {roles}')
+            else:
+                self.ctl("migrate")
+            self._spares.begin(self.prefix)
             if migrated not in known:
                 for old in known[4:]:
                     server.execute(f'DROP DATABASE IF EXISTS "{old}"')
@@ -192,7 +200,8 @@ class World:
         if self._connection:
             self._connection.close()
         self.stop_keeper()
-        self.remove_queues()
+        if kind or not self._spares.hand_on(self.prefix):
+            self.remove_queues()
         with self._server("postgres") as db:
             db.cursor().execute(f'DROP DATABASE IF EXISTS "{self.database}" WITH (FORCE)')
         if kind is None:
@@ -251,8 +260,7 @@ class World:
         if "TEST_SERVERS_DIR" not in os.environ:
             return
         with contextlib.suppress(subprocess.SubprocessError):  # a broker that a test left dead: the next ones don't need these queues
-            tell_broker('[rabbit_amqqueue:delete(Q, false, false, <<"tests">>) || Q <- rabbit_amqqueue:list(<<"/">>), '
-                        f'string:prefix(element(4, amqqueue:get_name(Q)), <<"{self.prefix}.">>) =/= nomatch], ok.')
+            tell_broker(f'[rabbit_amqqueue:delete(Q, false, false, <<"tests">>) || Q <- {queues_of(self.prefix)}], ok.')
 
     # ---- processes -------------------------------------------------------------------------------
     def start(self, daemon, instance=None, ready=True, **env):
