@@ -127,7 +127,7 @@ struct product_offer
     std::string terms;           // JSON
 };
 BOOST_DESCRIBE_STRUCT(
-    product_offer, (), (is_on_sale, has_ended, is_empty, is_owned, price, most_pieces, places, terms))
+    product_offer, (), (is_on_sale, has_ended, is_empty, is_owned, price, most_pieces, terms))
 
 product_offer read_offer(db::transaction& tx, const order_wish& w)
 {
