@@ -6,6 +6,7 @@ import re
 import urllib.request
 import uuid
 
+from phone import Phone
 from world import COURSE, eventually
 from shop import SHOP, open_shop  # world knows where it is
 
@@ -94,3 +95,22 @@ def receipts_of(school, order_id):
     with urllib.request.urlopen(request, timeout=60) as answer:
         return [(r["type"], r["items"][0]["payment_mode"], r["settlements"][0]["type"], r["settlements"][0]["amount"]["value"])
                 for r in reversed(json.load(answer)["items"])]
+
+
+def add_telegram(school, person):
+    """The person has linked Telegram and started the bot. Returns the Phone."""
+    world = school.world
+    phone = Phone(world, world.control("POST", "/telegram/users", {"first_name": "Guest"})["user"])
+    world.sql("update accounts.users set telegram_id = %s, telegram_proved_at = now() where id = %s returning 1", phone.id, person.id)
+    phone.send("/start")
+    phone.sees(limit=120)
+    return phone
+
+
+def let_begin_soon(school, show):
+    """As if days had passed: the show begins in 58 minutes, so its last reminder is due. Returns the start."""
+    world = school.world
+    world.sql("update tickets.tickets set held_since = now() - interval '2 days' where show_id = %s returning 1", show["show_id"])
+    return world.sql("update tickets.shows set starts_at = now() + interval '58 minutes' where show_id = %s;"
+                     "update tickets.shows set timed_at = now() - interval '2 days' where show_id = %s returning starts_at",
+                     show["show_id"], show["show_id"])[0][0]

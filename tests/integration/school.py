@@ -25,6 +25,13 @@ class School:
         eventually(60, "the first sweep is done, so that later passes count as new", lambda: world.sql(
             "select 1 from learning.courses where first_sweep_done_at is not null"))
 
+    @classmethod
+    def around(cls, world):
+        """A school whose daemons and course the caller has set up."""
+        school = cls.__new__(cls)
+        school.world = world
+        return school
+
     def enrol(self, first_name="Anna", last_name="Petrova", locale="en"):
         """A new student with an account: {"user": Stepik's id, "email": …, "id": the account's}."""
         student = self.world.control("POST", "/students", {"course": COURSE, "count": 1})["students"][0]
