@@ -16,9 +16,7 @@ const notPages = [
   /\/(stream|moves|csv|ics|ends\.ics|receipt|file|light)$/, // event streams, tables, papers and files to take away, a word for programs
   /^\/(app\/)?play\//, // one use each; tests/e2e/site
   /^\/certificates\/(keys\/|issuer$|achievements\/|revocations$|.*\.jws$)/, // for validators; tests/e2e/rewards
-  /^\/(T|t|ticket-calendar)\//, // need a ticket; tests/e2e/shows wallet
   /^\/(tickets\/\{id\}|take-ticket)\//, // need a ticket; tests/e2e/shows tickets
-  /^\/door\//, // needs a door's link; tests/e2e/shows door
   /^\/free\//, // needs a ticked lesson; tests/e2e/course
   /^\/shop\/\{product\}\/pictures\//, // tests/e2e/shop
   /^\/(posters|covers|school)\//, // pictures and a stylesheet
