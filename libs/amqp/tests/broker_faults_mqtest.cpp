@@ -130,6 +130,7 @@ TEST_CASE("a broker that no longer answers: confirms are unknown after their dea
     fixture f;
     testkit::tcp_proxy proxy{f.broker.url()};
     f.settings = by_way_of(proxy, f.settings);
+    f.settings.connect_timeout = 3s; // a connection that is opened during the pause waits this long
     f.settings.confirm_deadline = 5s;
     f.settings.heartbeat = 60s; // by which a broker that is away is noticed, too
     const auto body = [&]() -> async::task<void> {

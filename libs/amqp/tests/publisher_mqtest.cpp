@@ -152,6 +152,7 @@ TEST_CASE("start without a broker, or with a wrong password, says dependency_dow
 {
     fixture f;
     boost::asio::io_context loop;
+    f.settings.connect_timeout = 3s; // start() waits twice as long
     auto deaf = f.settings;
     deaf.addresses[0].port = 1; // nobody listens on tcpmux
     auto locked = f.settings;
