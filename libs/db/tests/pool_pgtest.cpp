@@ -1,5 +1,6 @@
 #include "pool_fixture.hpp"
 
+#include "coursegate/db/transact_each.hpp"
 #include "coursegate/testkit/tcp_proxy.hpp"
 
 #include <boost/asio/co_spawn.hpp>
@@ -34,6 +35,25 @@ TEST_CASE("a transaction commits and gives its value to the awaiting coroutine's
     CHECK(n == 42);
     CHECK(inside != std::this_thread::get_id());
     CHECK(after == std::this_thread::get_id());
+    CHECK(f.items() == 1);
+    stop(f.loop, pool);
+}
+
+TEST_CASE("a sweep goes on after a row that fails, and stops when a dependency is down")
+{
+    fixture f;
+    db::pool pool(f.loop.get_executor(), f.options);
+    int calls = 0;
+    const auto body = [&](db::transaction& tx, const base::uuid&) {
+        tx.exec(insert_item, ++calls, "item");
+        if (calls == 1)
+            throw std::out_of_range("a bad row");
+        if (calls == 3)
+            throw base::dependency_down("gone");
+    };
+    const auto sweep = [&] { return db::transact_each(pool, std::vector<base::uuid>(4), "failed", body); };
+    CHECK_THROWS_AS(testkit::run(f.loop, sweep), base::dependency_down);
+    CHECK(calls == 3);
     CHECK(f.items() == 1);
     stop(f.loop, pool);
 }

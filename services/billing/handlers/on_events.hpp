@@ -5,6 +5,7 @@
 #include "storage/returns.hpp"
 #include "storage/rights.hpp"
 
+#include "coursegate/db/transact_each.hpp"
 #include "coursegate/events/course_structure_synced.hpp"
 #include "coursegate/events/goods_returned.hpp"
 #include "coursegate/events/listings_changed.hpp"
@@ -31,10 +32,7 @@ struct on_course_structure_synced
 inline async::task<void> follow_all_returns(db::pool& db)
 {
     const auto due = co_await db.transact(orders_with_due_returns);
-    for (const auto& order_id : due) {
-        auto body = [&](db::transaction& tx) { follow_returns(tx, order_id); };
-        co_await db.transact(body);
-    }
+    co_await db::transact_each(db, due, "the returned pieces of an order can't be refunded", follow_returns);
 }
 
 // A timer does the same, so a lost event only delays the refund.

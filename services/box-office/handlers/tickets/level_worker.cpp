@@ -1,13 +1,11 @@
 #include "handlers/tickets/room.hpp"
 #include "storage/tickets/tickets.hpp"
 
-#include "coursegate/base/error.hpp"
+#include "coursegate/db/transact_each.hpp"
 #include "coursegate/events/entitlement_changed.hpp"
-#include "coursegate/log/log.hpp"
 #include "coursegate/runtime/slice_daemon.hpp"
 
 #include <chrono>
-#include <exception>
 
 namespace coursegate::box_office {
 namespace {
@@ -33,19 +31,8 @@ async::task<void> sweep_tickets(db::pool& db, const base::keyring& boxes)
         return uneven_orders(tx);
     };
     const auto uneven = co_await db.transact(find);
-    for (const auto& order_id : uneven) {
-        auto body = [&](db::transaction& tx) { level_order(tx, boxes, order_id); };
-        try {
-            co_await db.transact(body);
-        }
-        catch (const base::dependency_down&) {
-            throw;
-        }
-        catch (const std::exception& e) {
-            log::error("the tickets of an order can't be made",
-                {{"order_id", base::to_string(order_id)}, {"error", e.what()}});
-        }
-    }
+    auto level = [&](db::transaction& tx, const base::uuid& order_id) { level_order(tx, boxes, order_id); };
+    co_await db::transact_each(db, uneven, "the tickets of an order can't be made", level);
 }
 
 } // namespace

@@ -1,0 +1,26 @@
+#include "coursegate/db/transact_each.hpp"
+
+#include "coursegate/log/log.hpp"
+
+#include <exception>
+
+namespace coursegate::db {
+
+async::task<void> transact_each(pool& db, std::vector<base::uuid> ids, std::string failure,
+    std::function<void(transaction&, const base::uuid&)> body)
+{
+    for (const auto& id : ids) {
+        auto one = [&](transaction& tx) { body(tx, id); };
+        try {
+            co_await db.transact(one);
+        }
+        catch (const base::dependency_down&) {
+            throw;
+        }
+        catch (const std::exception& e) {
+            log::error(failure, {{"id", base::to_string(id)}, {"error", e.what()}});
+        }
+    }
+}
+
+} // namespace coursegate::db
