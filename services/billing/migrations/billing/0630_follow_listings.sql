@@ -41,7 +41,8 @@ create view judged_listings as
             when s.needs_terms and not exists (select from seller_terms t where t.seller_id = s.seller_id) then 'terms'
             when not exists (select from provider_accounts a
                 where a.seller_id = s.seller_id and a.is_on and l.currency = any (a.currencies)
-                    and not (a.provider = 'transfer' and exists (select from item_stocks i where i.item_id = l.item_id))) then 'way_to_pay'
+                    and not (a.provider = 'transfer' and exists (
+                        select from v_goods_stocks i where i.item_id = l.item_id and i.most is not null))) then 'way_to_pay'
             else '' end as missing
     from v_listings l left join seller_courses c using (course_id) left join sellers s using (seller_id);
 
