@@ -55,7 +55,7 @@ async::task<offered_way> way_meant_by(
         return ways.empty() ? out : ways.front();
     };
     if (out.price.parts > 0)
-        out = co_await d.db.read_once(likeliest);
+        out = co_await d.db.snapshot(likeliest);
     co_return out;
 }
 
