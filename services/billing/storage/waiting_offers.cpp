@@ -30,7 +30,7 @@ constexpr db::statement requeue_lapsed{"billing.requeue_lapsed_offers", R"(
     returning w.*, (select title from billing.products where product_id = w.product_id),
       (select min(course_id) from billing.product_contents where product_id = w.product_id) as course_id)"};
 
-constexpr db::statement delete_lapsed_wish{
+constexpr db::statement delete_dropped_wish{
     "billing.drop_wish", "delete from billing.waiting where product_id = $1 and user_id = $2"};
 
 constexpr db::statement select_first_due{"billing.first_due_wish",
@@ -85,7 +85,7 @@ events::notice_wanted notice_of_wish(
 void drop_wish(db::transaction& tx, const pqxx::row& r, std::string_view why)
 {
     const auto product_id = db::get<base::uuid>(r, "product_id");
-    tx.exec(delete_lapsed_wish, product_id, db::get<base::uuid>(r, "user_id"));
+    tx.exec(delete_dropped_wish, product_id, db::get<base::uuid>(r, "user_id"));
     auto n = notice_of_wish(r, "dropped", say("You are off the waiting list"), why);
     n.leads_to("/shop/" + base::to_string(product_id), say("Look for free places"));
     outbox::add(tx, service, n);
@@ -121,6 +121,13 @@ void tell_of_offer(db::transaction& tx, const pqxx::row& r, const order& o, base
     outbox::add(tx, service, n);
 }
 
+void tell_of_ended_line(db::transaction& tx, const pqxx::row& r)
+{
+    outbox::add(tx, service,
+        notice_of_wish(r, "ended", say("The waiting list is closed"),
+            say("“{title}” is not on sale any more. We are sorry that you got no place.")));
+}
+
 // A wish that can't become an order is dropped, because its places would be kept from everybody else.
 bool make_offer(db::transaction& tx)
 {
@@ -144,6 +151,12 @@ bool make_offer(db::transaction& tx)
     const auto placed = place_order(tx, w);
     if (placed.refusal == order_refusal::sold_out) // late money or a gift has just taken the places
         return false;
+    if (placed.refusal == order_refusal::not_on_sale)
+    { // a listing has ended, and its product has not followed yet
+        leave_line(tx, w.product_id, w.user_id);
+        tell_of_ended_line(tx, r);
+        return true;
+    }
     if (placed.refusal) {
         drop_wish(tx, r, say("You can't order “{title}” any more, or you have it already."));
         return true;
@@ -152,13 +165,6 @@ bool make_offer(db::transaction& tx)
     tx.exec(note_offer, w.product_id, w.user_id, w.order_id, until);
     tell_of_offer(tx, r, placed.order, until);
     return true;
-}
-
-void tell_of_ended_line(db::transaction& tx, const pqxx::row& r)
-{
-    outbox::add(tx, service,
-        notice_of_wish(r, "ended", say("The waiting list is closed"),
-            say("“{title}” is not on sale any more. We are sorry that you got no place.")));
 }
 
 // An open offer ends, too: else somebody could pay for an event that was cancelled hours ago.
