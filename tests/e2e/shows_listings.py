@@ -124,7 +124,7 @@ def check_seasons(school):
 
     def pass_of(show):
         return world.sql("select kind_id::text from tickets.kinds where show_id = %s and is_pass", show["show_id"])[0][0]
-    bought = order_in(holder.send(path, f"{path}/order"))
+    bought = order_in(holder.send(path, f"{path}/order", way="any RUB 150000"))
     pay(school, bought)
     assert receipts_of(school, bought) == [("payment", "full_payment", "cashless", "1500.00")]
     assert online["join_url"] in holder.get(online["path"]) and online["join_url"] not in stranger.get(online["path"])
