@@ -41,7 +41,7 @@ await inBrowser('shows', async ({ signedIn, inMiniApp, look }) => {
   await page.context().clearCookies();
   await page.goto(`${site}${path}?from=poster`);
   await reloadUntil(page, page.getByText('Осталось 3 места'));
-  await page.getByText(/5 июня.* в 19:00 \(Москва, UTC\+3\)/).waitFor();
+  assert.equal(await page.locator('time').innerText(), `5 июня ${year} в 19:00 (Москва, UTC+3)`);
   await page.getByText(/По вашему времени: 5 июня.*23:00/).waitFor();
   assert.equal(await page.locator('.prose strong').innerText(), 'бота');
   assert.equal(await page.locator('.prose b').count(), 0);

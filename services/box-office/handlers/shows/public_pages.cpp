@@ -185,8 +185,7 @@ async::task<http::response> events_page(const context& d, http::request& request
         seasons = season_offers(tx, who.user_id);
         std::vector<shown_show> out;
         for (const auto& s : shows_for(tx, who.user_id))
-            out.push_back(
-                {s, offers_of(tx, s.show_id, who.user_id), admission_of(tx, s.show_id, who.user_id)});
+            out.push_back({s, prices_of(tx, s.show_id), {count_held_tickets(tx, s.show_id, who.user_id)}});
         return out;
     };
     const auto all = co_await d.db.snapshot(read);

@@ -9,6 +9,7 @@
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_words.hpp"
 #include "coursegate/site/reading.hpp"
+#include "coursegate/site/refill.hpp"
 #include "coursegate/site/zones.hpp"
 
 #include <nlohmann/json.hpp>
@@ -111,8 +112,8 @@ nlohmann::json form_data(const site::page_words& words, const show_form& f)
 }
 
 // A nil `show_id` is a new show. A form that was sent may be of a show that does not exist yet.
-async::task<http::response> draw_show_form(const context& d, const visitor& who, base::uuid show_id,
-    std::optional<typed_show> sent, std::string error)
+async::task<http::response> draw_show_form(const context& d, const visitor& who, const http::request& request,
+    base::uuid show_id, std::optional<typed_show> sent, std::string error)
 {
     const site::page_words words(d.pages, who);
     auto read = [&](db::transaction& tx) {
@@ -136,24 +137,28 @@ async::task<http::response> draw_show_form(const context& d, const visitor& who,
     if (sent)
         form.typed = std::move(*sent);
     auto data = form_data(words, form);
+    const auto fields = site::sent_fields_of(request);
     data["error"] = error;
+    data["has_lost_poster"] = fields.has_file;
     if (form.stored)
         data["tab"]["without_people"] =
             !site::rights_of(who, site::right::students).sees(form.stored->course_id);
     auto part = d.pages.draw("event_form", data, reader_of(who));
     part.is_wide = true;
+    if (sent) // marks the field; web-gateway does this only for forms without files
+        part.body = site::refill_form(part.body, fields, who.refused_field);
     co_return answer_of(part, error.empty() ? 200 : 422);
 }
 
-async::task<http::response> new_show_page(const context& d, http::request&, const visitor& who)
+async::task<http::response> new_show_page(const context& d, http::request& request, const visitor& who)
 {
     const base::uuid none;
-    co_return co_await draw_show_form(d, who, none, std::nullopt, "");
+    co_return co_await draw_show_form(d, who, request, none, std::nullopt, "");
 }
 
 async::task<http::response> edit_show_page(const context& d, http::request& request, const visitor& who)
 {
-    co_return co_await draw_show_form(d, who, site::path_uuid(request, "id"), std::nullopt, "");
+    co_return co_await draw_show_form(d, who, request, site::path_uuid(request, "id"), std::nullopt, "");
 }
 
 // save_show() counts the kinds of the wish, and the form has empty and removed rows between them.
@@ -203,7 +208,7 @@ async::task<http::response> save_show_form(const context& d, http::request& requ
     const auto error = co_await site::fault_in(d.pages, who, work());
     if (error.empty())
         co_return http::response::redirect("/admin/events/" + base::to_string(show_id));
-    co_return co_await draw_show_form(d, who, show_id, typed, error);
+    co_return co_await draw_show_form(d, who, request, show_id, typed, error);
 }
 
 } // namespace

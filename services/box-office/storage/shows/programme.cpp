@@ -25,9 +25,16 @@ constexpr db::statement select_kind_offers{"tickets.offers_of", R"(
         and exists (select from tickets.v_listing_guests where item_id = k.kind_id and user_id = $2))
     order by k.number)"};
 
-constexpr db::statement select_admission{"tickets.admission_of", R"(
-    select (select count(*) from tickets.tickets where holder_id = $2 and show_id = $1 and state = 'valid') as tickets,
-        exists (select from tickets.v_admitted where show_id = $1 and user_id = $2) as is_admitted)"};
+constexpr db::statement select_kind_prices{"tickets.prices_of", R"(
+    select k.kind_id, k.title, k.currency, k.amount,
+        (select places_left::int from billing.v_places_left where product_id = k.kind_id) as places_left,
+        false as can_be_ordered, null::uuid as open_order_id, null::int as place_in_line
+    from tickets.kinds k where k.show_id = $1 and k.is_on and not k.is_pass)"};
+
+constexpr db::statement select_count_held{"tickets.count_held_tickets",
+    "select count(*) as n from tickets.tickets where holder_id = $2 and show_id = $1 and state = 'valid'"};
+constexpr db::statement select_admission{
+    "tickets.admission_of", "select 1 from tickets.v_admitted where show_id = $1 and user_id = $2 limit 1"};
 
 constexpr db::statement select_show_seller{"tickets.seller_of_show", R"(
     select p.seller_id, p.seller, p.contact,
@@ -62,12 +69,21 @@ std::vector<kind_offer> offers_of(db::transaction& tx, const base::uuid& show_id
     return db::read_all<kind_offer>(tx.exec(select_kind_offers, show_id, user_id));
 }
 
+std::vector<kind_offer> prices_of(db::transaction& tx, const base::uuid& show_id)
+{
+    return db::read_all<kind_offer>(tx.exec(select_kind_prices, show_id));
+}
+
+std::int64_t count_held_tickets(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id)
+{
+    return user_id.is_nil() ? 0 : db::get<std::int64_t>(tx.exec(select_count_held, show_id, user_id)[0], "n");
+}
+
 admission admission_of(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id)
 {
     if (user_id.is_nil())
         return {};
-    const auto rows = tx.exec(select_admission, show_id, user_id);
-    return {db::get<std::int64_t>(rows[0], "tickets"), db::get<bool>(rows[0], "is_admitted")};
+    return {count_held_tickets(tx, show_id, user_id), !tx.exec(select_admission, show_id, user_id).empty()};
 }
 
 std::optional<show_seller> seller_of_show(db::transaction& tx, const base::uuid& show_id)

@@ -36,6 +36,12 @@ BOOST_DESCRIBE_STRUCT(kind_offer, (),
 // The pass comes first, for a person who may order it (storage/seasons).
 std::vector<kind_offer> offers_of(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id);
 
+// The same without what billing says of the visitor and the seller, which costs most. For a list of shows.
+std::vector<kind_offer> prices_of(db::transaction& tx, const base::uuid& show_id);
+
+// The valid tickets that the person holds.
+std::int64_t count_held_tickets(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id);
+
 struct admission
 {
     std::int64_t tickets = 0; // valid ones that the visitor holds

@@ -79,7 +79,7 @@ time_in_words when_of(
     auto local = there.moment(s.starts_at);
     if (s.time_zone != "UTC") // moment() names UTC by itself
         local += " (" + zone_in_words(there, s.time_zone, s.starts_at) + ")";
-    if (reader.time_zone == "UTC" ||
+    if (reader.time_zone.empty() || reader.time_zone == "UTC" ||
         offset_of_zone(reader.time_zone, s.starts_at) == offset_of_zone(s.time_zone, s.starts_at))
         return {local, {}};
     return {texts::voice(words, reader, now).moment(s.starts_at), local};
