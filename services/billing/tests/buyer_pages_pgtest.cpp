@@ -82,7 +82,7 @@ private:
             auto s = slices::find("billing");
             std::erase_if(s.routes, [](const auto& r) {
                 return !r.path.starts_with("/shop") && !r.path.starts_with("/purchases") &&
-                       r.path != "/v1/me/purchases";
+                       !r.path.starts_with("/v1/me/");
             });
             return s;
         }();
