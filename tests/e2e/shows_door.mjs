@@ -18,6 +18,8 @@ function oldPhone() {
   const { now } = Date;
   Date.now = () => now() - 3 * 3600_000;
   performance.now = () => 0;
+  navigator.wakeLock.request = async (what) => { window.keptOn = what; };
+  Object.assign(MediaStreamTrack.prototype, { getCapabilities: () => ({ torch: true }), applyConstraints: async (asked) => { window.lit = asked.advanced[0].torch; } });
   window.BarcodeDetector = class {
     static getSupportedFormats = async () => ['qr_code'];
     detect = async () => (window.filmed ? [{ rawValue: window.filmed }] : []);
@@ -34,7 +36,9 @@ async function makeLinks(author) {
 }
 
 async function refusesBadCodes(front) {
-  shows(await front.scan('https://example.org/menu'), 'garbage', /Это не билет/);
+  await front.locator('#start').focus();
+  await front.keyboard.type('menu\n'); // a hand scanner types wherever the focus is
+  shows(await front.nthVerdict(0), 'garbage', /Это не билет/);
   shows(await front.scan(codes.forged), 'forged', /не настоящий/);
   shows(await front.scan(codes.other_show), 'other_show', /другое событие/);
   shows(await front.scan(codes.returned), 'returned', /возвращён/);
@@ -55,7 +59,6 @@ async function worksOffline(front, yard) {
   shows(await front.scan(codes.twice), 'in', /Борис/);
   shows(await front.scan(later.sold), 'new', /Проходите Партер Билет настоящий/);
   shows(await front.scan(codes.returned_later), 'in', /Борис/);
-  shows(await yard.scan(codes.forged), 'forged', /не настоящий/);
   await front.again();
   shows(await front.scan(codes.twice), 'double', /Борис Орлов Партер Первый проход: \d\d:\d\d · Главный вход/);
   await front.screenshot({ path: `${pictures}/door-red-phone.png`, scale: 'css' });
@@ -66,11 +69,11 @@ async function worksOffline(front, yard) {
   await front.waitForFunction(() => window.verdicts.filter((one) => one.verdict === 'in' && one.text.includes('Анна Петрова')).length === 3);
   await front.again();
 
-  await yard.again();
   await yard.getByRole('button', { name: 'Включить камеру' }).click();
+  await yard.getByRole('button', { name: 'Фонарик' }).click();
+  assert.deepEqual(await yard.evaluate(() => [window.lit, window.keptOn]), [true, 'screen']);
   await yard.evaluate((code) => { window.filmed = code; }, codes.twice);
   shows(await yard.nthVerdict(0), 'in', /Борис/);
-  await yard.again();
 }
 
 useCamera(film);
@@ -83,6 +86,7 @@ await inBrowser('door', async ({ signedIn, look }) => {
   const yard = await phoneAt(browser, site, side, oldPhone);
 
   yard.network.cuts = /\/list$/;
+  shows(await yard.scan(codes.forged), 'forged', /не настоящий/);
   await refusesBadCodes(front);
   const green = await yard.scan(codes.in_russian);
   shows(await yard.nthVerdict(green.nth + 1), 'double', /Первый проход: \d\d:\d\d · Главный вход/);

@@ -60,7 +60,8 @@ def with_phones(school, show, codes):
 def without_script(school, link, code):
     helper = add_person(school)
     helper.cookies.clear()
-    form = {"once": re.search(r'name="once" value="(.*?)"', helper.get(link))[1], "code": f"HTTPS://SCHOOL.EXAMPLE/T/{code}".translate(RUSSIAN_KEYS)}
+    form = {"csrf": "", "once": re.search(r'name="once" value="(.*?)"', helper.get(link))[1],
+            "code": f"HTTPS://SCHOOL.EXAMPLE/T/{code}".translate(RUSSIAN_KEYS)}
     for _ in ("sent", "reloaded"):
         page = helper.get(link, form)
         assert 'data-verdict="in"' in page and "Борис Орлов" in page and "Прошли 9 из 10" in page, page

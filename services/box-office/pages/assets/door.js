@@ -57,6 +57,7 @@ function overrule(scan, answer) {
   else if (performance.now() - shown.at < OVERRULE) {
     scan.is_let_in = false;
     show({ ...answer, first: scan.first }, shown.text, scan);
+    ledger.refresh();
   }
 }
 
@@ -81,7 +82,7 @@ function showState() {
 }
 
 function stayAwake() {
-  if (!document.hidden && !ledger.isClosed) navigator.wakeLock?.request('screen').catch(() => {});
+  if (!ledger.isClosed) navigator.wakeLock?.request('screen').catch(() => {});
 }
 
 function wakeSpeaker() {
@@ -159,8 +160,10 @@ async function start() {
   for (const touch of ['click', 'keydown']) addEventListener(touch, wakeSpeaker);
   addEventListener('online', () => ledger.send().then(() => ledger.refresh()));
   document.addEventListener('visibilitychange', () => {
+    if (document.hidden) return;
     stayAwake();
-    if (!document.hidden && track?.readyState === 'live') part('video').play().catch(() => {});
+    turn = turn.then(() => ledger.load()).then(showState); // the link may have scanned in another tab
+    if (track?.readyState === 'live') part('video').play().catch(() => {});
   });
   stayAwake();
   showState();

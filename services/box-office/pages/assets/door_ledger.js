@@ -23,7 +23,8 @@ export class Ledger {
   }
 
   async load() {
-    const kept = await this.inStore('readonly', store => store.getAll()) ?? [];
+    const kept = await this.inStore('readonly', store => store.getAll());
+    if (!this.isKept) return;
     this.scans = kept.filter(one => one.scan_id).sort((a, b) => a.at - b.at);
     this.list = kept.find(one => one.tickets) ?? null;
     this.index();
