@@ -25,7 +25,7 @@ async function onSite(page, look) {
   const google = new URL(await page.getByRole('link', { name: 'В Google Календарь' }).first().getAttribute('href'));
   assert.match(`${google.searchParams.get('text')} ${google.searchParams.get('dates')}`, /^Вечер вопросов \d{8}T\d{6}Z\/\d{8}T\d{6}Z$/);
   await page.getByText('Прошедшие, возвращённые').click();
-  assert.match(await page.locator('main').innerText(), /Вы передали этот билет[^]*Билет возвращён[^]*Событие отменено[^]*Первая встреча[^]*Событие уже прошло/);
+  assert.match(await page.locator('main').innerText(), /Вы передали этот билет[^]*Билет возвращён[^]*Событие отменено[^]*Первая встреча[^]*Событие закончилось/);
   await look(page, 'tickets');
   await page.locator('summary', { hasText: 'Борис Орлов' }).click();
   await page.locator('.ticket-qr:visible').scrollIntoViewIfNeeded();
@@ -47,8 +47,8 @@ async function offline(context) {
     assert.equal(await codeOnScreen(again), code);
   }
   await context.setOffline(false);
-  await again.goto(`${site}/tickets`);
-  await again.getByRole('button', { name: 'Выйти' }).click();
+  await again.goto(`${site}/profile`);
+  await again.getByRole('button', { name: 'Выйти', exact: true }).click();
   await again.waitForURL(`${site}/login`);
   assert.deepEqual(await again.evaluate(() => caches.keys()), []);
   await context.setOffline(true);
@@ -68,7 +68,7 @@ await inBrowser('wallet', async ({ signedIn, inMiniApp, look }) => {
   assert.match(await desk.getByRole('link', { name: 'Открыть в приложении' }).getAttribute('href'), /^webcal:\/\/.*\/events\.ics$/);
   await look(desk, 'calendar');
 
-  const app = await inMiniApp(bot, { id: telegram, first_name: 'Анна', language_code: 'ru' });
+  const app = await inMiniApp(bot, telegram);
   await app.getByRole('link', { name: 'Билеты', exact: true }).click();
   await app.locator('.ticket-qr:visible').waitFor();
   await look(app, 'app');

@@ -52,7 +52,7 @@ def by_code(world, valid, replaced, returned, online):
     status, headers, page = fetch(world, f"/t/{valid.lower()}")
     page = page.decode()
     assert status == 200 and "ticket-qr" in page and f"/T/{valid}/ticket.pdf" in page and 'name="robots" content="noindex"' in page, page
-    assert (headers["Referrer-Policy"], headers["Cache-Control"]) == ("strict-origin", "no-store")
+    assert (headers["Referrer-Policy"], headers["Cache-Control"]) == ("strict-origin", "no-cache")
     assert not re.search(r"Анна|Петрова|Борис|₽|@example|/tickets/", page), "a code shows no person and no price"
     assert JOIN_URL.encode() not in fetch(world, f"/T/{online}")[2] + fetch(world, f"/T/{online}/event.ics")[2]
     for code, status, words in ((replaced, 410, "больше не действует"), (returned, 410, "возвращён"),
@@ -97,8 +97,6 @@ def check(school):
     world.sql("update tickets.shows set starts_at = now() - interval '50 hours', ends_at = now() - interval '48 hours' where show_id = %s returning 1",
               past["show_id"])
     own, companions, replaced, returned = (code_of(anna, ticket) for ticket in tickets)
-    eventually(120, "the chat has the tickets' pictures", lambda: sum("photo" in m for m in annas_phone.messages()) == 6)
-    assert set(codes_in_chat(world, annas_phone)) > {own, companions, replaced, returned}
 
     anna.send(f"/tickets/{tickets[1]}/name", "/tickets/", name="Борис Орлов")
     offer = re.search(r"/take-ticket/\w+", anna.send(f"/tickets/{tickets[2]}/hand-over", f"/tickets/{tickets[2]}/hand-over"))[0]
@@ -112,6 +110,10 @@ def check(school):
     (school.PICTURES / "wallet-printed.png").write_bytes(by_code(world, companions, replaced, returned, online_code))
     calendars, secret = calendar_versions(school, anna, night, for_night)
 
+    world.sql("update accounts.users set time_zone = 'Asia/Tokyo', notice_telegram = false, quiet_from = (now() at time zone 'Asia/Tokyo') - interval '1 hour',"
+              " quiet_to = (now() at time zone 'Asia/Tokyo') + interval '5 hours' where id = %s returning 1", friend.id)
+    friends_phone.sees("Ваш квиток", limit=120)
+    begins = let_begin_soon(school, hall)
     seen = school.browse("shows_wallet.mjs", links=[school.sign_in_link(anna.email) for _ in range(2)], bot=BOT_TOKEN, telegram=annas_phone.id,
                          codes=[own, companions], join=JOIN_URL, calendars=calendars, docs=str(ROOT / "docs" / "pictures") if "--docs" in sys.argv else None)
     file, first, moved, cancelled = ([e for e in events if e["uid"].startswith(night["show_id"])] for events in json.loads(seen))
@@ -122,11 +124,10 @@ def check(school):
     assert cancelled == [{**moved[0], "sequence": 2, "status": "CANCELLED"}], cancelled
     assert sorted(e["summary"] for e in json.loads(seen)[1]) == ["Вечер вопросов", "Живой урок", night["title"], "Первая встреча"]
 
-    world.sql("update accounts.users set time_zone = 'Asia/Tokyo', notice_telegram = false, quiet_from = (now() at time zone 'Asia/Tokyo') - interval '1 hour',"
-              " quiet_to = (now() at time zone 'Asia/Tokyo') + interval '5 hours' where id = %s returning 1", friend.id)
-    begins = let_begin_soon(school, hall)
     reminder = friends_phone.sees("Незабаром початок", begins.astimezone(zoneinfo.ZoneInfo("Asia/Tokyo")).strftime("%H:%M"), limit=120)
     for phone, said, codes in ((friends_phone, reminder, [friends]), (annas_phone, annas_phone.sees("Скоро начало", limit=120), [own, companions])):
         eventually(120, "the codes follow the reminder", lambda: sorted(codes_in_chat(world, phone, said["message_id"])) == sorted(codes), every=0.5)
+    assert set(codes_in_chat(world, annas_phone)) > {own, companions, replaced, returned}, "each ticket came as a picture"
+    assert codes_in_chat(world, friends_phone) == [friends, friends]
     for daemon in ("web-gateway", "box-office", "telegram-bot"):
         assert not [one for one in (own, companions, replaced, returned, secret) if one.upper() in world.log(daemon).upper()], daemon

@@ -56,7 +56,7 @@ nlohmann::json ticket_in_wallet(const context& d, const own_ticket& own, const s
     return out;
 }
 
-// Shows that lie ahead and need the reader's attention come first, the next one on top. All others are folded.
+// The next show that the reader attends is on top. Cancelled shows follow the coming ones, and all others are folded.
 async::task<http::response> own_tickets_page(const context& d, http::request& request, const visitor& who)
 {
     const auto found = co_await level_wallet(d, request, who);
@@ -86,7 +86,7 @@ async::task<http::response> own_tickets_page(const context& d, http::request& re
             s.is_cancelled() && !s.is_over(words.now()) &&
             std::ranges::any_of(tickets, [](const auto& t) { return t.standing != "handed_over"; });
         if (is_valid || is_news)
-            data["ahead"].push_back(std::move(one));
+            data[is_valid ? "ahead" : "called_off"].push_back(std::move(one));
         else
             data["earlier"].insert(data["earlier"].begin(), std::move(one));
     }
