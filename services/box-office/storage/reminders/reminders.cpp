@@ -40,11 +40,11 @@ constexpr db::statement share_reminded_show{
 // a cancellation. All instances insert in one order, so they can't deadlock.
 constexpr db::statement insert_due_reminders{"tickets.insert_due_reminders", R"(
     with due as (
-        select s.show_id, s.starts_at, r.step, a.user_id, a.is_holder, a.is_staff
+        select s.show_id, s.starts_at, r.step, a.user_id, a.is_holder, a.is_unasked
         from tickets.shows s
         join tickets.reminder_steps r on r.step = $2 and s.starts_at <= now() + r.opens and s.starts_at > now() + r.closes
         cross join (
-            select user_id, bool_or(why not in ('course', 'staff')) as is_holder, bool_or(why = 'staff') as is_staff
+            select user_id, bool_or(why = 'ticket') as is_holder, bool_and(why = 'course') as is_unasked
             from tickets.v_admitted where show_id = $1 group by user_id) a
         join accounts.v_notice_settings n using (user_id)
         where s.show_id = $1 and s.timed_at <= s.starts_at - r.opens - r.known_for
@@ -58,7 +58,7 @@ constexpr db::statement insert_due_reminders{"tickets.insert_due_reminders", R"(
     new as (
         insert into tickets.reminders (show_id, starts_at, step, user_id)
         select show_id, starts_at, step, user_id from due order by user_id on conflict do nothing returning user_id)
-    select user_id, is_holder, is_staff from due join new using (user_id))"};
+    select user_id, is_holder, is_unasked from due join new using (user_id))"};
 
 constexpr db::statement delete_past_reminders{
     "tickets.purge_reminders", "delete from tickets.reminders where starts_at < now()"};
@@ -74,9 +74,9 @@ struct reminded
 {
     base::uuid user_id{};
     bool is_holder = false;
-    bool is_staff = false;
+    bool is_unasked = false; // admitted only as a student of the course
 };
-BOOST_DESCRIBE_STRUCT(reminded, (), (user_id, is_holder, is_staff))
+BOOST_DESCRIBE_STRUCT(reminded, (), (user_id, is_holder, is_unasked))
 
 // A holder has asked for the show, so the hour's reminder comes during quiet hours, too, and no sender's limit
 // holds it back. A course's student has not asked, and can refuse the sender.
@@ -106,7 +106,7 @@ void remind(db::transaction& tx, const base::keyring& boxes, const show& s, cons
             held, [&](const ticket& t) { return t.show_id != s.show_id || t.holder_id != who.user_id; });
         n.qr_codes = qr_codes_of(tx, boxes, held);
     }
-    if (!who.is_holder && !who.is_staff)
+    if (who.is_unasked)
         n.sender_course_id = s.course_id;
     outbox::add(tx, "box-office", n);
 }

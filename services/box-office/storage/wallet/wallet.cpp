@@ -45,7 +45,12 @@ constexpr db::statement select_calendar_shows{"tickets.calendar_shows", R"(
         select t.show_id from tickets.tickets t join tickets.shows c using (show_id)
         where t.holder_id = $1 and (t.state = 'valid' or (c.state = 'cancelled' and t.returned_at >= c.timed_at))
         union select c.show_id from accounts.v_students u join learning.v_enrolments e using (stepik_user_id)
-        join tickets.shows c using (course_id) where u.user_id = $1 and e.left_at is null and c.audience = 'course')
+        join tickets.shows c using (course_id) where u.user_id = $1 and e.left_at is null and c.audience = 'course'
+        union select c.show_id from billing.v_bought_goods b
+        join tickets.kinds k on k.kind_id = b.item_id and k.season is not null
+        join tickets.shows c on b.since < c.ends_at and b.until > c.starts_at
+        join tickets.show_sizes z on z.show_id = c.show_id and not z.needs_pass
+        where b.user_id = $1 and $1 in (select user_id from tickets.season_holders(c)))
     order by s.starts_at desc limit 500)"};
 
 std::string standing_of(const ticket& t, const base::uuid& user_id)

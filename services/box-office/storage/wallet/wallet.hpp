@@ -44,7 +44,7 @@ void set_calendar_link(
 struct personal_calendar
 {
     texts::listener reader;
-    std::vector<show> shows{}; // for which the person has a ticket or is a student; cancelled ones, too
+    std::vector<show> shows{}; // for which the person has a ticket or needs none; cancelled ones, too
 };
 std::optional<personal_calendar> calendar_of_link(db::transaction& tx, const std::string& token);
 
