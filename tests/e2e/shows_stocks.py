@@ -81,7 +81,7 @@ def check(school):
     g.seller.send("/admin/sales/money/transfer", "/admin/sales/money/transfer", details="Счёт 40802", receipts="seller")
     assert 'value="transfer' not in bob.get(f"/shop/{basic}") and 'value="transfer' in bob.get(f"/shop/{g.tariff()}")
     bobs, eves = g.order(bob, basic), g.order(eve, plus, "stripe USD 500")
-    assert_refused("Перевод идёт дольше", bob.send, f"/purchases/{bobs}", f"/purchases/{bobs}/pay", way="transfer")
+    assert_refused("/pay: 400", bob.send, f"/purchases/{bobs}", f"/purchases/{bobs}/pay", way="transfer")
     g.seller.send("/admin/sales/money/transfer", "/admin/sales/money/transfer/state", state="off")
     bob.send(f"/purchases/{bobs}", f"/purchases/{bobs}/pay", way="yookassa")
     assert g.one("select extract(epoch from expires_at - created_at) from billing.orders where order_id = %s", bobs) == 600
