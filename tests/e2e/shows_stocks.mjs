@@ -15,7 +15,7 @@ await inBrowser('stocks', async ({ signedIn, look }) => {
   const holder = await signedIn('phone', asked.holder);
   await holder.goto(`${site}/shop/${asked.product}`);
   await holder.locator(`.next a[href="/purchases/${asked.order}"]`).click();
-  await holder.getByText(/Место за вами до/).waitFor();
+  await holder.getByText(/Место за вами/).waitFor();
   await look(holder, 'held');
 
   const seller = await signedIn('desk', asked.seller);

@@ -75,7 +75,7 @@ class Crowd:
     async def order(self, buyer, product, quantity=1, port=None):
         """The answer's `status` (303: ordered, 0: the server has hung up), `text` and `seconds`."""
         return await self._ask(port or self.port, buyer, f"/shop/{product}/order", {
-            "csrf": self.csrf[buyer], "once": uuid.uuid4(), "way": f"yookassa RUB {50000 * quantity}", "quantity": quantity,
+            "csrf": self.csrf[buyer], "once": uuid.uuid4(), "way": "any RUB 50000", "quantity": quantity,
             "email": f"buyer.{buyer}@example.org"})
 
     @staticmethod

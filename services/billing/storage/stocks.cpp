@@ -16,6 +16,12 @@ namespace {
 constexpr db::statement select_places_for{
     "billing.places_for", "select billing.places_for($1, $2) as places"};
 
+constexpr db::statement select_sold_out_title{"billing.title_if_sold_out", R"(
+    select title from billing.products
+    where product_id = $1 and state = 'on_sale' and not is_restricted and coalesce(until > now(), true)
+      and billing.places_for($1, $2) = 0 and not exists (
+        select from billing.orders where user_id = $2 and product_id = $1 and state in ('open', 'paid')))"};
+
 constexpr db::statement select_locked_places{
     "billing.lock_places", "select billing.lock_places($1, $2) as places"};
 
@@ -83,6 +89,14 @@ constexpr db::statement compare_stocks{"billing.compare_stocks", R"(
 std::optional<int> places_for(db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id)
 {
     return db::get_optional<int>(tx.exec(select_places_for, product_id, user_id)[0], "places");
+}
+
+std::optional<std::string> title_if_sold_out(
+    db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id)
+{
+    plan_by_index(tx);
+    const auto found = tx.exec(select_sold_out_title, product_id, user_id);
+    return found.empty() ? std::nullopt : std::optional(db::get<std::string>(found[0], "title"));
 }
 
 std::optional<int> lock_places(db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id)

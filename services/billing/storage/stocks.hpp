@@ -23,7 +23,12 @@ namespace coursegate::billing {
 // unlimited. Takes no lock. A nil `user_id` is a visitor who has not signed in.
 std::optional<int> places_for(db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id);
 
-// The same under the lock of the seller's stocks: the answer holds until the transaction ends.
+// The product's title, if the product is on sale, has no place for this buyer, and the buyer has not ordered it. Takes
+// no lock.
+std::optional<std::string> title_if_sold_out(
+    db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id);
+
+// places_for() under the lock of the seller's stocks: the answer holds until the transaction ends.
 std::optional<int> lock_places(db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id);
 
 // Whether the buyer has held places without paying for so long that the remaining places go to others.

@@ -10,10 +10,12 @@
 #include "storage/orders.hpp"
 #include "storage/payments.hpp"
 #include "storage/product_pages.hpp"
+#include "storage/stocks.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/page_form.hpp"
+#include "coursegate/site/part.hpp"
 #include "coursegate/site/person.hpp"
 #include "coursegate/site/reading.hpp"
 
@@ -39,24 +41,47 @@ base::uuid order_named_by(const visitor& who, const std::string& once, const std
 
 // The page of a listing knows the price of one piece and not the providers, so its key has that price and names the
 // provider "any". Without a way to pay the provider is empty, and the order's page says so.
-async::task<offered_way> way_meant_by(
-    const context& d, const visitor& who, base::uuid product_id, std::string key, int quantity)
+offered_way way_meant_by(db::transaction& tx, const visitor& who, const base::uuid& product_id,
+    const std::string& key, int quantity)
 {
     auto out = offered_way::from(key);
     if (out.provider != "any")
-        co_return out;
+        return out;
     out.provider.clear();
     out.price.parts =
         std::min(out.price.parts, std::numeric_limits<std::int64_t>::max() / most_pieces) * quantity;
-    auto likeliest = [&](db::transaction& tx) {
-        const auto p = find_product(tx, product_id);
-        const auto ways = p ? offered_ways(tx, p->seller_id, {out.price}, who, p->places_left.has_value())
-                            : std::vector<offered_way>();
-        return ways.empty() ? out : ways.front();
-    };
-    if (out.price.parts > 0)
-        out = co_await d.db.snapshot(likeliest);
-    co_return out;
+    const auto p = out.price.parts > 0 ? find_product(tx, product_id) : std::nullopt;
+    const auto ways = p ? offered_ways(tx, p->seller_id, {out.price}, who, p->places_left.has_value())
+                        : std::vector<offered_way>();
+    return ways.empty() ? out : ways.front();
+}
+
+// Throws `refused` naming "email".
+order_wish wish_of(
+    const visitor& who, const base::uuid& product_id, const typed_order& typed, const offered_way& chosen)
+{
+    order_wish out;
+    out.product_id = product_id;
+    out.user_id = who.user_id;
+    out.currency = chosen.price.currency;
+    out.code = typed.code;
+    out.expected = chosen.price;
+    out.way = chosen.provider;
+    out.quantity = typed.quantity;
+    out.came_by = typed.came_by;
+    if (!typed.email->empty() || needs_email(chosen.provider))
+        out.email = site::checked_email(*typed.email, "email");
+    return out;
+}
+
+// Asks the database nothing: in a rush most buyers get this page, and the product's page takes a dozen queries.
+http::response sold_out_page(const context& d, const visitor& who, const base::uuid& product_id,
+    const std::string& title, const typed_order& typed)
+{
+    const nlohmann::json data{{"title", title}, {"product_path", path_of_product(product_id)},
+        {"line_path", path_of_product(product_id) + "/waiting"}, {"quantity", typed.quantity},
+        {"from", typed.came_by}};
+    return answer_of(d.pages.draw("sold_out", data, reader_of(who)), 422);
 }
 
 async::task<void> ask_for_money(const context& d, base::uuid order_id, std::string way)
@@ -146,31 +171,20 @@ async::task<http::response> order_form(const context& d, http::request& request,
     if (is_lent)
         co_return lead_to_own_way(path_with(product_id, typed));
 
-    const auto chosen = co_await way_meant_by(d, who, product_id, *way, typed.quantity);
-    order_wish wish;
-    wish.order_id = order_named_by(who, once, *way + "\n" + with_quantity(typed.code, typed.quantity));
-    wish.product_id = product_id;
-    wish.user_id = who.user_id;
-    wish.currency = chosen.price.currency;
-    wish.code = typed.code;
-    wish.expected = chosen.price;
-    wish.way = chosen.provider;
-    wish.quantity = typed.quantity;
-    wish.came_by = typed.came_by;
-    auto check = [&]() -> async::task<void> {
-        if (!typed.email->empty() || needs_email(chosen.provider))
-            wish.email = site::checked_email(*typed.email, "email");
-        co_return;
-    };
-    typed.error = co_await site::fault_in(d.pages, who, check());
-    if (!typed.error.empty())
-        co_return co_await show_product(d, who, product_id, typed);
-
+    auto chosen = offered_way::from(*way);
+    const auto order_id = order_named_by(who, once, *way + "\n" + with_quantity(typed.code, typed.quantity));
     typed.refusal = co_await begin_try(d, who, typed.code);
     if (typed.refusal)
         co_return co_await show_product(d, who, product_id, typed);
     placed_order placed;
+    std::optional<std::string> sold_out; // the product's title
     auto place = [&](db::transaction& tx) {
+        sold_out = title_if_sold_out(tx, product_id, who.user_id);
+        if (sold_out)
+            return;
+        chosen = way_meant_by(tx, who, product_id, *way, typed.quantity);
+        auto wish = wish_of(who, product_id, typed, chosen);
+        wish.order_id = order_id;
         placed = place_order(tx, wish);
         if (placed.refusal)
             return;
@@ -187,6 +201,8 @@ async::task<http::response> order_form(const context& d, http::request& request,
     };
     typed.error = co_await site::fault_in(d.pages, who, d.db.transact(place));
     co_await end_try(d, who, typed.code, placed.refusal);
+    if (sold_out)
+        co_return sold_out_page(d, who, product_id, *sold_out, typed);
     if (!typed.error.empty())
         co_return co_await show_product(d, who, product_id, typed);
     if (placed.refusal == order_refusal::price_changed && !typed.code.empty()) // typed, and not applied

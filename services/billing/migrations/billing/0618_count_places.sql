@@ -69,10 +69,12 @@ create view stock_levels as
 create view v_stocks as select stock_id, most, taken, (count_places(of_product, sources)).held from stock_levels;
 
 -- The stocks that a product draws from, and how many places one piece takes from each. With `of_order`, the goods are
--- those of that order, not those that the product holds today.
+-- those of that order, not those that the product holds today. The fixed search_path keeps the cached plans: PostgreSQL
+-- plans anew whenever the callers' paths alternate.
 create function product_stocks(product uuid, of_order uuid default null)
 returns table (stock_id uuid, of_product boolean, most int, sources uuid[], taken int, per_piece int)
-language plpgsql stable rows 1 set plan_cache_mode = force_generic_plan set enable_seqscan = off set jit = off as $$
+language plpgsql stable rows 1 set search_path = pg_catalog, pg_temp
+set plan_cache_mode = force_generic_plan set enable_seqscan = off set jit = off as $$
 declare
     item uuid;
     drawn uuid[] := '{}';
@@ -97,7 +99,8 @@ end $$;
 
 -- How many pieces of the product one of its stocks, a row of product_stocks(), has for `buyer`. The places of an unpaid
 -- order that the new order would replace count as free, and a student keeps the place that the student has.
-create function places_in(s record, product uuid, buyer uuid) returns int language plpgsql stable as $$
+create function places_in(s record, product uuid, buyer uuid) returns int
+language plpgsql stable set search_path = pg_catalog, pg_temp as $$
 declare
     own int := 0;
 begin
