@@ -19,9 +19,11 @@ constexpr db::statement insert_no_seller{"billing.add_no_seller", R"(
       and not exists (select from billing.seller_courses c where c.course_id = l.course_id))
     on conflict do nothing)"};
 
-// Writes only what differs, so that a sweep locks no row that buyers need.
+// Writes only what differs, so that a sweep locks no row that buyers need. Here and below, a sweep leaves out
+// what has been over for a day: such listings only grow in number.
 constexpr db::statement upsert_listed_products{"billing.follow_listings", R"(
-    with listed as (select * from billing.judged_listings where ($1::bigint = 0 or course_id = $1) and missing <> 'id'),
+    with listed as (select * from billing.judged_listings where missing <> 'id'
+        and (course_id = $1::bigint or $1 = 0 and coalesce(sells_until > now() - interval '1 day', true))),
       wanted as (select item_id, seller_id, title, about, term,
           case when is_on_sale and coalesce(sells_until > now(), true) and missing in ('', 'way_to_pay')
             then 'on_sale' else 'withdrawn' end,
@@ -29,7 +31,7 @@ constexpr db::statement upsert_listed_products{"billing.follow_listings", R"(
         from listed
         except select product_id, seller_id, title, about, term, state, listed_by, listed_path, listed_title, staff_path,
           happens_at, is_in_person, is_restricted, most_per_order, most_per_person
-        from billing.products where listed_by is not null),
+        from billing.products where product_id in (select item_id from listed)),
       saved as (insert into billing.products as p (product_id, seller_id, title, about, term, state, listed_by, listed_path,
           listed_title, staff_path, happens_at, is_in_person, is_restricted, most_per_order, most_per_person)
         select * from wanted
@@ -39,14 +41,15 @@ constexpr db::statement upsert_listed_products{"billing.follow_listings", R"(
           is_in_person = excluded.is_in_person, is_restricted = excluded.is_restricted,
           most_per_order = excluded.most_per_order, most_per_person = excluded.most_per_person
         where p.listed_by = excluded.listed_by)
-    update billing.products p set state = 'withdrawn', happens_at = null
+    update billing.products p set state = 'withdrawn'
     where listed_by is not null and state = 'on_sale' and product_id not in (select item_id from listed)
       and ($1 = 0 or exists (select from billing.product_contents c where c.product_id = p.product_id and c.course_id = $1)))"};
 
 constexpr db::statement upsert_listed_parts{"billing.follow_contents_and_prices", R"(
     with listed as (select l.item_id, l.course_id, l.currency, l.amount from billing.judged_listings l
         join billing.products p on p.product_id = l.item_id and p.listed_by = l.slice
-        where ($1::bigint = 0 or l.course_id = $1) and l.missing <> 'id'),
+        where l.missing <> 'id'
+          and (l.course_id = $1::bigint or $1 = 0 and coalesce(l.sells_until > now() - interval '1 day', true))),
       old_contents as (delete from billing.product_contents c using listed l
         where c.product_id = l.item_id and c.course_id <> l.course_id),
       new_contents as (insert into billing.product_contents (product_id, course_id, item_id)
