@@ -92,7 +92,9 @@ async::task<http::response> draw_seasons(
     for (const auto& c : courses)
         data["fresh"]["courses"].push_back({{"value", std::to_string(c.course_id)}, {"label", c.title},
             {"is_chosen", std::to_string(c.course_id) == sent.course_id}});
-    co_return answer_of(d.pages.draw("admin_seasons", data, reader_of(who)), wrong.empty() ? 200 : 422);
+    auto part = d.pages.draw("admin_seasons", data, reader_of(who));
+    part.is_wide = true;
+    co_return answer_of(part, wrong.empty() ? 200 : 422);
 }
 
 async::task<http::response> seasons_page(const context& d, http::request& request, const visitor& who)
