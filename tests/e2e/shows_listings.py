@@ -1,6 +1,7 @@
 """billing follows what box-office lists: products and their end, prepayments and second receipts, Telegram's terms, and seasons. A browser
 makes a season and takes a place with it (shows_listings.mjs). The checks wait for billing's sweeps, so they run side by side."""
 import concurrent.futures
+import html
 import re
 import uuid
 
@@ -16,6 +17,10 @@ def state_of(world, order_id):
 
 def order_in(page):
     return re.search(r"/purchases/([0-9a-f-]{36})", page)[1]
+
+
+def places_left(reader, show):
+    return int(re.search(r"Осталось\s(\d+)\sмест", reader.get(show["path"]))[1])
 
 
 def check_products(school):
@@ -90,6 +95,22 @@ def check_receipts(school):
     assert receipts_of(school, at_the_door) == [("payment", "full_payment", "cashless", "500.00")]
 
 
+def check_reminders(school):
+    world, author = school.world, seller(school)
+    author.send("/admin/sales/money/stripe", "/admin/sales/money/stripe", receipts="seller")
+    show = add_show(school)
+    kind = show["kinds"][0]["kind_id"]
+    show = save_again(school, show, kinds=[{"kind_id": kind, "title": "Вход", "currency": "EUR", "amount": "12"}])
+    eventually(120, "the price is in euros", lambda: world.sql("select 1 from billing.prices where product_id = %s and currency = 'EUR'", kind))
+    paid = order(add_person(school), show)
+    pay(school, paid)
+    assert "Выдайте чек на предоплату 12" in author.get(f"/admin/sales/orders/{paid}")
+    save_again(school, show, starts_at=in_hours(0))
+    eventually(120, "the seller is reminded", lambda: "Выдайте чек зачёта" in author.get(f"/admin/sales/orders/{paid}"), 0.5)
+    today = re.search(rf'href="([^"]*q={kind})"', author.get("/admin"))[1]
+    assert paid in author.get(html.unescape(today))
+
+
 def check_stars(school):
     world, author, buyer = school.world, seller(school), add_person(school)
     author.send("/admin/sales/money/stars", "/admin/sales/money/stars", receipts="nobody")
@@ -102,9 +123,9 @@ def check_stars(school):
     assert world.sql(checkout, invoice) == [("open",)]
     save_again(school, show, is_online=False, place="Москва", kinds=[{"kind_id": kind, "title": "Вход", "currency": "RUB", "amount": "50"}])
     eventually(120, "Telegram's pre-checkout is refused", lambda: world.sql(checkout, invoice) == [("over",)])
-    assert "/order" in buyer.get(show["path"])
+    assert "/order" in buyer.get(f"/shop/{kind}")
     world.sql("update tickets.kinds set currency = 'XTR' where kind_id = %s", kind)  # as a slice would that knows no such rule
-    assert "/order" not in buyer.get(f"/shop/{kind}")
+    eventually(120, "the seat is off sale", lambda: "/order" not in buyer.get(f"/shop/{kind}"), 0.5)
 
 
 def check_seasons(school):
@@ -136,12 +157,13 @@ def check_seasons(school):
     school.browse("shows_listings.mjs", step="take", person=school.sign_in_link(holder.email), show=hall["path"])
     ticket = "select state, may_hand_over from tickets.ticket_facts where holder_id = %s"
     eventually(120, "the holder has a ticket", lambda: world.sql(ticket, holder.id) == [("valid", False)])
-    assert "мест" in refusal(lambda: stranger.get(action, {**fields, "quantity": "2"})) and "Осталось 1 место" in stranger.get(hall["path"])
+    assert " 422 " in refusal(lambda: stranger.get(action, {**fields, "quantity": "2"}))
+    assert places_left(stranger, hall) == 1
 
     world.gateway("POST", f"/v1/orders/{bought}/refund", {"reason": "Передумала"})
     assert online["join_url"] not in holder.get(online["path"])
     eventually(120, "the ticket goes with the season", lambda: world.sql(ticket, holder.id) == [("returned", False)])
-    assert "Осталось 2 места" in stranger.get(hall["path"])
+    assert places_left(stranger, hall) == 2
     world.gateway("PUT", address, {**same, "is_on": False})
     assert path not in holder.get("/events")
 
@@ -164,6 +186,6 @@ def check_students(school):
 
 def check(school):
     seller(school)
-    checks = (check_seasons, check_products, check_without_seller, check_receipts, check_stars, check_students)
+    checks = (check_seasons, check_products, check_without_seller, check_receipts, check_reminders, check_stars, check_students)
     with concurrent.futures.ThreadPoolExecutor(len(checks)) as threads:
         list(threads.map(lambda one: one(school), checks))
