@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { inBrowser, reloadUntil } from './rewards_visits.mjs';
 
 const [site, , asked] = process.argv.slice(2);
-const { author, buyer, year, bot } = JSON.parse(asked);
+const { author, buyer, year, bot, telegram } = JSON.parse(asked);
 
 async function announce(page, poster) {
   await page.goto(`${site}/admin/events`);
@@ -56,8 +56,8 @@ await inBrowser('shows', async ({ signedIn, inMiniApp, look }) => {
   await page.goto(site + new URL(page.url()).searchParams.get('next'), { waitUntil: 'commit' });
   await page.waitForURL((url) => url.origin !== site, { timeout: 120_000 }); // the provider's page, without another tap
 
-  const app = await inMiniApp(bot, { id: 6_900_000_861, first_name: 'Ира', language_code: 'ru' });
-  await app.getByRole('link', { name: 'События' }).click();
+  const app = await inMiniApp(bot, telegram);
+  await app.locator('a[href$="/events"]').first().click();
   await app.locator(`a[href$="${path}"]`).click();
   await app.getByRole('link', { name: 'Открыть сайт' }).waitFor(); // Telegram allows no roubles
   await look(app, 'app');

@@ -5,7 +5,7 @@ import datetime
 import re
 import uuid
 
-from box_office import SELLER, add_person, add_show, buy, in_hours, seller
+from box_office import SELLER, add_person, add_show, add_telegram, buy, in_hours, seller
 from world import BOT_TOKEN, COURSE, eventually
 from visitor import Refused, Visitor, _Forms  # world knows where it is
 
@@ -74,7 +74,7 @@ def check_changes(school):
     buyer, waiter = add_person(school), add_person(school, locale="en")
     buy(school, buyer, show, quantity=2, came_by="post")
     assert ">Ваш билет<" in buyer.get(show["path"])
-    waiter.send(show["path"], f"/shop/{show['kinds'][0]['kind_id']}/waiting")
+    waiter.send(show["path"], f"/shop/{show['kinds'][0]['kind_id']}/waiting", kind=None)
     assert "Your place in line: 1" in waiter.get(show["path"])
     assert "сообщим об этом 2 участникам" in author.get(f"/admin{show['path']}/edit")
 
@@ -143,7 +143,8 @@ def check_audiences(school):
 def check(school):
     seller(school)
     buyer = add_person(school)
-    school.browse("shows_selling.mjs", author=school.sign_in_link(SELLER), buyer=school.sign_in_link(buyer.email), year=NEXT_YEAR, bot=BOT_TOKEN)
+    school.browse("shows_selling.mjs", author=school.sign_in_link(SELLER), buyer=school.sign_in_link(buyer.email), year=NEXT_YEAR, bot=BOT_TOKEN,
+                  telegram=add_telegram(school, add_person(school)).id)
     assert school.world.sql("select quantity, came_by, total from billing.orders where user_id = %s", buyer.id) == [(2, "poster", 60000)]
     check_form(school)
     check_changes(school)

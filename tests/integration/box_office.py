@@ -53,7 +53,8 @@ def add_show(school, kinds=(("Партер", "500", None),), hours=72, **changes
 
 def order(person, show, kind=0, quantity=1, came_by=None):
     """Presses the button on the show's page. Returns the order's id; a free order is paid at once."""
-    page = person.send(show["path"] + (f"?from={came_by}" if came_by else ""), f"/shop/{show['kinds'][kind]['kind_id']}/order", quantity=str(quantity))
+    page = person.send(show["path"] + (f"?from={came_by}" if came_by else ""), f"/shop/{show['kinds'][kind]['kind_id']}/order", quantity=str(quantity),
+                       kind=None)  # the choice of a kind stands between the forms
     return re.search(r"/purchases/([0-9a-f-]{36})", page)[1]
 
 
