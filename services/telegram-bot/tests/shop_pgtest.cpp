@@ -40,6 +40,11 @@ TEST_CASE("a newcomer is greeted with what there is, also after a look into the 
     for (const auto* data : {"courses", "back_5", "lesson_5_504"})
         CHECK_THAT(seen(s.press(data, s.turn_of(stranger))), Contains(buy_it));
     CHECK_THAT(seen(s.command(start)), !Contains("⭐"));
+    s.sql("update billing.products set places = 3");
+    CHECK_THAT(seen(s.command(start, s.turn_of(stranger))), Contains("All of it · 250 ⭐ · 3 places left"));
+    s.sql("update billing.products set places = 0");
+    CHECK_THAT(seen(s.press("lesson_5_504", s.turn_of(stranger))), Contains("[Buy for 250 ⭐ · Sold out]"));
+    s.sql("update billing.products set places = null");
 
     s.sql(
         "insert into accounts.users (id, email, created_by, telegram_id, telegram_proved_at, locale)"
