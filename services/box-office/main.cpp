@@ -26,7 +26,8 @@ try {
 
     const site::pages pages;
     const context d{db, daemon.keys(), pages, site_url};
-    daemon.every(std::chrono::seconds(5), "reminders", [&d] { return send_reminders(d.db, d.keys); });
+    daemon.every(
+        std::chrono::seconds(5), "reminders", [&d] { return send_reminders(d.db, d.keys, d.pages.words()); });
     daemon.every(std::chrono::hours(1), "purge-reminders",
         [&db]() -> async::task<void> { co_await db.transact(purge_reminders); });
     site::inner_server server{daemon, inner, pages, routes(d)};

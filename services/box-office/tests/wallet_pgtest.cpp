@@ -2,8 +2,11 @@
 #include "storage/tickets/tickets.hpp"
 #include "tests/box_office.hpp"
 
+#include "coursegate/testkit/openapi.hpp"
+
 #include <boost/asio/experimental/awaitable_operators.hpp>
 #include <catch2/catch.hpp>
+#include <nlohmann/json.hpp>
 
 #include <string>
 
@@ -37,7 +40,7 @@ struct reminded_school : school
         using namespace boost::asio::experimental::awaitable_operators;
         sql("delete from tickets.outbox");
         testkit::run(loop, [this]() -> async::task<void> {
-            co_await (send_reminders(pool, keys) && send_reminders(pool, keys));
+            co_await (send_reminders(pool, keys, pages.words()) && send_reminders(pool, keys, pages.words()));
         });
         return one(R"(
             select coalesce(string_agg(concat_ws(' ', u.first_name, split_part(n->>'fact', '/', 4),
@@ -74,7 +77,7 @@ TEST_CASE("who comes is reminded a day and an hour before, once for each start t
     CHECK(s.reminded().empty());
     s.begins_in("23 hours");
     s.sql("alter table tickets.outbox add constraint crashes check (false) not valid");
-    CHECK_THROWS(testkit::run(s.loop, [&] { return send_reminders(s.pool, s.keys); }));
+    CHECK_THROWS(testkit::run(s.loop, [&] { return send_reminders(s.pool, s.keys, s.pages.words()); }));
     s.sql("alter table tickets.outbox drop constraint crashes");
     CHECK(s.reminded() == "Anna day, Clara day, Student day refusable");
     CHECK(s.reminded().empty());
@@ -104,7 +107,8 @@ TEST_CASE("who comes is reminded a day and an hour before, once for each start t
     CHECK(s.number("select count(*) from tickets.reminders where user_id = " + s.quoted(late.user_id)) == 0);
 }
 
-TEST_CASE("a paid ticket that can't be made yet is announced, and then shown", "[wallet]")
+TEST_CASE(
+    "a paid ticket that can't be made yet is announced, then shown, and leaves with its holder", "[wallet]")
 {
     school s;
     const auto anna = s.add_person();
@@ -121,6 +125,24 @@ TEST_CASE("a paid ticket that can't be made yet is announced, and then shown", "
     const auto page = s.gateway.get(anna, "/tickets").text;
     CHECK(page.find("is paid for") == std::string::npos);
     CHECK(page.find("ticket-qr") != std::string::npos);
+
+    const testkit::openapi described("services/box-office/openapi.yaml");
+    const auto answer_to = [&](const std::string& method, const std::string& path) {
+        const auto out = nlohmann::json::parse(s.gateway.call(anna, method, path).text);
+        CHECK(described.fault_of(method, path, 200, out) == "");
+        return out;
+    };
+    CHECK(answer_to("GET", "/v1/me/tickets")["tickets"][0]["address"].get<std::string>().starts_with(
+        "HTTPS://SCHOOL.EXAMPLE.ORG/T/"));
+    const auto calendar =
+        answer_to("POST", "/v1/me/ticket-calendar")["address"].get<std::string>().substr(s.d.site_url.size());
+    CHECK(s.gateway.get(s.stranger(), calendar).text.find("SUMMARY:Open evening") != std::string::npos);
+
+    s.sql("update tickets.tickets set issue = 2, holder_id = " + s.quoted(s.clara.user_id));
+    CHECK(answer_to("GET", "/v1/me/tickets")["tickets"][0]["address"].is_null());
+    CHECK(s.gateway.get(s.stranger(), calendar).text.find("VEVENT") == std::string::npos);
+    CHECK(s.gateway.call(anna, "DELETE", "/v1/me/ticket-calendar").status == 204);
+    CHECK(s.gateway.get(s.stranger(), calendar).status == 404);
 }
 
 } // namespace coursegate::box_office::tests

@@ -36,11 +36,11 @@ constexpr db::statement select_open_reminders{"tickets.open_reminders", R"(
 constexpr db::statement share_reminded_show{
     "tickets.share_reminded_show", "select * from tickets.shows where show_id = $1 for share"};
 
-// The day's reminder waits here for the end of quiet hours, and not in telegram-bot, which would still send it after
+// A reminder waits here for the end of quiet hours, and not in telegram-bot, which would still send it after
 // a cancellation. All instances insert in one order, so they can't deadlock.
 constexpr db::statement insert_due_reminders{"tickets.insert_due_reminders", R"(
     with due as (
-        select s.show_id, s.starts_at, r.step, a.user_id, a.is_holder, a.is_unasked
+        select s.show_id, s.starts_at, r.step, a.user_id, a.is_holder, a.is_unasked, n.locale, n.time_zone
         from tickets.shows s
         join tickets.reminder_steps r on r.step = $2 and s.starts_at <= now() + r.opens and s.starts_at > now() + r.closes
         cross join (
@@ -53,12 +53,13 @@ constexpr db::statement insert_due_reminders{"tickets.insert_due_reminders", R"(
             and (select min(t.held_since) > s.starts_at - r.opens - r.known_for or bool_and(t.scanned) from (
                 select t.held_since, exists (select from tickets.scans c where c.ticket_id = t.ticket_id and c.is_let_in) as scanned
                 from tickets.tickets t where t.holder_id = a.user_id and t.show_id = s.show_id and t.state = 'valid') t) is not true
-            and (r.step = 'hour' or tickets.is_quiet_time(now(), n.quiet_from, n.quiet_to, n.time_zone) is not true)
+            and (r.step = 'hour' and a.is_holder
+                or tickets.is_quiet_time(now(), n.quiet_from, n.quiet_to, n.time_zone) is not true)
         order by a.is_holder desc, a.user_id limit $3),
     new as (
         insert into tickets.reminders (show_id, starts_at, step, user_id)
         select show_id, starts_at, step, user_id from due order by user_id on conflict do nothing returning user_id)
-    select user_id, is_holder, is_unasked from due join new using (user_id))"};
+    select user_id, is_holder, is_unasked, locale, time_zone from due join new using (user_id))"};
 
 constexpr db::statement delete_past_reminders{
     "tickets.purge_reminders", "delete from tickets.reminders where starts_at < now()"};
@@ -75,13 +76,15 @@ struct reminded
     base::uuid user_id{};
     bool is_holder = false;
     bool is_unasked = false; // admitted only as a student of the course
+    std::string locale;
+    std::string time_zone;
 };
-BOOST_DESCRIBE_STRUCT(reminded, (), (user_id, is_holder, is_unasked))
+BOOST_DESCRIBE_STRUCT(reminded, (), (user_id, is_holder, is_unasked, locale, time_zone))
 
 // A holder has asked for the show, so the hour's reminder comes during quiet hours, too, and no sender's limit
 // holds it back. A course's student has not asked, and can refuse the sender.
-void remind(db::transaction& tx, const base::keyring& boxes, const show& s, const std::string& step,
-    const reminded& who)
+void remind(db::transaction& tx, const base::keyring& boxes, const texts::catalogue& words, const show& s,
+    const std::string& step, const reminded& who)
 {
     const bool is_hour = step == "hour";
     events::notice_wanted n(who.user_id,
@@ -92,7 +95,8 @@ void remind(db::transaction& tx, const base::keyring& boxes, const show& s, cons
         {{"title", s.title}});
     if (!s.is_online)
         n.values["place"] = s.place.empty() ? "—" : s.place;
-    n.times = {{"when", s.starts_at}};
+    // `times` would give UTC to a reader whose zone we don't know; this gives the show's clock.
+    n.values["when"] = when_of(s, words, {who.locale, who.time_zone}).own;
     n.course_id = s.course_id;
     n.until = std::min<base::time_point>(s.starts_at, base::now() + std::chrono::hours(1));
     if (who.is_holder && !s.is_online)
@@ -112,7 +116,8 @@ void remind(db::transaction& tx, const base::keyring& boxes, const show& s, cons
 }
 
 // True: more may be due.
-bool remind_some(db::transaction& tx, const base::keyring& boxes, const open_reminder& open)
+bool remind_some(
+    db::transaction& tx, const base::keyring& boxes, const texts::catalogue& words, const open_reminder& open)
 {
     const auto s = db::read_first<show>(tx.exec(share_reminded_show, open.show_id));
     if (!s)
@@ -120,20 +125,20 @@ bool remind_some(db::transaction& tx, const base::keyring& boxes, const open_rem
     const auto people =
         db::read_all<reminded>(tx.exec(insert_due_reminders, open.show_id, open.step, reminders_at_once));
     for (const auto& who : people)
-        remind(tx, boxes, *s, open.step, who);
+        remind(tx, boxes, words, *s, open.step, who);
     return !people.empty();
 }
 
 } // namespace
 
-async::task<void> send_reminders(db::pool& db, const base::keyring& boxes)
+async::task<void> send_reminders(db::pool& db, const base::keyring& boxes, const texts::catalogue& words)
 {
     auto look = [](db::transaction& tx) {
         return db::read_all<open_reminder>(tx.exec(select_open_reminders));
     };
     const auto all = co_await db.read_once(look);
     for (const auto& open : all) {
-        auto some = [&](db::transaction& tx) { return remind_some(tx, boxes, open); };
+        auto some = [&](db::transaction& tx) { return remind_some(tx, boxes, words, open); };
         for (bool more = true; more;)
             more = co_await db.transact(some);
     }

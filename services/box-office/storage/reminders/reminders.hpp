@@ -8,11 +8,12 @@
 #include "coursegate/base/keyring.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
+#include "coursegate/texts/catalogue.hpp"
 
 namespace coursegate::box_office {
 
 // Asks for all reminders that are due, some hundred in each transaction.
-async::task<void> send_reminders(db::pool& db, const base::keyring& boxes);
+async::task<void> send_reminders(db::pool& db, const base::keyring& boxes, const texts::catalogue& words);
 
 // Deletes the rows of start times that have passed.
 void purge_reminders(db::transaction& tx);
