@@ -54,8 +54,9 @@ await inBrowser('orders', async ({ signedIn, inMiniApp, look }) => {
   assert.match(await author.getByRole('row', { name: 'пост-42' }).innerText(), /^пост-42\s+1\s+\D?10\D*$/);
   await look(author, 'sources');
 
-  const app = await inMiniApp(asked.bot, { id: asked.telegram, first_name: 'Анна', language_code: 'ru' });
-  await app.goto(`${site}/app/shop/${asked.free}${new URL(app.url()).hash}`);
+  const app = await inMiniApp(asked.bot, asked.telegram);
+  await app.waitForFunction(() => window.miniApp && document.querySelector('h1'));
+  await app.evaluate((path) => window.miniApp.show(path), `/shop/${asked.free}`);
   await app.getByText('Одно место на человека.').waitFor();
   assert.doesNotMatch(await app.locator('.offer').innerText(), /₽|Купить|промокод|оферт/i);
   await look(app, 'free');

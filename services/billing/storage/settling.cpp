@@ -303,7 +303,7 @@ void tell_of_refund(db::transaction& tx, const base::uuid& refund_id, const even
     outbox::add(tx, service,
         notice_about(o, "refund/" + base::to_string(refund_id), say("{amount} is back with you"),
             say("For “{title}”. A bank may take some days to show it."),
-            {{"amount", told_amount(tx, o, amount.parts)}}),
+            {{"amount", told_amount(tx, o, amount.parts)}, {"title", o.title}}),
         because);
     if (db::get<std::string>(r, "decided_by") == service)
         return;
