@@ -4,6 +4,7 @@ import { inBrowser, reloadUntil } from './rewards_visits.mjs';
 
 const [site, , given] = process.argv.slice(2);
 const asked = JSON.parse(given);
+const product = asked.line.replace('/waiting', '');
 const press = (page, name) => page.getByRole('button', { name, exact: true }).click();
 
 await inBrowser('waiting', async ({ signedIn, inMiniApp, look }) => {
@@ -13,7 +14,9 @@ await inBrowser('waiting', async ({ signedIn, inMiniApp, look }) => {
   assert.equal(await buyer.locator('h1').innerText(), 'Лист ожидания');
 
   await buyer.context().clearCookies();
-  await buyer.reload();
+  await buyer.goto(site + product);
+  await look(buyer, 'sold-out');
+  await buyer.getByLabel('Сколько мест вам нужно').selectOption('2');
   await press(buyer, 'Встать в очередь');
   await buyer.waitForURL(/\/login/);
   const next = new URL(buyer.url()).searchParams.get('next');
@@ -24,9 +27,8 @@ await inBrowser('waiting', async ({ signedIn, inMiniApp, look }) => {
   await buyer.getByText('Свободных мест пока нет, а вам нужно 2.').waitFor();
   await look(buyer, 'in-line');
 
-  const app = await inMiniApp(asked.bot, 8435);
-  await app.waitForFunction(() => window.miniApp && document.querySelector('h1'));
-  await app.evaluate((path) => window.miniApp.show(path), asked.line);
+  const app = await inMiniApp(asked.bot, asked.telegram);
+  await app.goto(`${site}/app${product}${new URL(app.url()).hash}`);
   await press(app, 'Встать в очередь');
   await app.getByText('Вы в очереди под номером 2').waitFor();
 
@@ -44,7 +46,7 @@ await inBrowser('waiting', async ({ signedIn, inMiniApp, look }) => {
   await seller.goto(`${site}/admin${asked.shown}`);
   await seller.getByText('Ссылка, которая считает покупателей').click();
   await seller.getByLabel('Где вы разместите ссылку').fill('letter');
-  await press(seller, 'Получить ссылку');
+  await press(seller, 'Создать ссылку');
   await seller.locator(`input[value="${site}${asked.shown}?from=letter"]`).waitFor();
   await look(seller, 'numbers');
   await seller.getByRole('link', { name: 'кто не пришёл' }).click();

@@ -3,6 +3,7 @@ billing's waiting_pgtest has the moments between a freed place and its offer; lo
 import re
 
 from box_office import SELLER, add_person, add_show, buy, order, pay, seller
+from phone import OFFSET, link_account
 from world import BOT_TOKEN, COURSE, call, eventually
 from visitor import Refused  # world knows where it is
 
@@ -42,13 +43,14 @@ def wishes_for_several(school):
     assert call(world.gateway_url, "PUT", wish, {}, key)[1]["error"] == "not_sold_out"
     buy(school, add_person(school, "Олег", "=Орлов"), show, quantity=2, came_by="vk")
     assert "под номером 1" in family.send(show["path"] + "?from=tg", line_of(show), quantity="2")
-    single.send(line_of(show, 1), line_of(show, 1))
+    single.send(line_of(show, 1), line_of(show, 1), quantity="1")
     assert call(world.gateway_url, "PUT", wish, {"quantity": 11}, key)[1]["field"] == "quantity"
     assert call(world.gateway_url, "PUT", wish, {"quantity": 3}, key)[1]["place_in_line"] == 2
 
     set_places(world, show, 3)
     offer = offer_of(world, single)
     is_told(world, single, "offered")
+    assert "В ближайшие сутки" in seller(school).get("/admin")
     hours, = world.sql("select extract(epoch from expires_at - created_at) / 3600 from billing.orders where order_id = %s", offer)[0]
     assert 4 < hours <= 5, f"half of the time until the show, not {hours} hours"
     assert "Вы вышли из очереди" in single.send(f"/purchases/{offer}", line_of(show, 1) + "/leave")
@@ -77,7 +79,8 @@ def numbers_and_people(school, show):
     last, = world.gateway("GET", f"{api}/holders?cursor={first['next_cursor']}")["holders"]
     assert last["name"] == "Семён Волков" and len(world.gateway("GET", f"{api}/holders?q=%D0%B2%D0%BE%D0%BB%D0%BA")["holders"]) == 2
     let_in(world, show, last["ticket_id"])
-    assert seller(school).get(f"{tab}/people/csv?absent=true").count("Партер") == 3
+    rows = seller(school).get(f"{tab}/people/csv?absent=true").splitlines()
+    assert rows[0].startswith("\ufeffБилет;") and len(rows) == 4, rows
 
     order_id, = world.sql("select order_id::text from tickets.tickets where ticket_id = %s", first["holders"][0]["ticket_id"])[0]
     world.gateway("POST", f"/v1/orders/{order_id}/refund", {"amount": "100", "reason": "A bad seat"})
@@ -133,5 +136,7 @@ def check(school):
     show = add_show(school, places=2)
     holder = add_person(school)
     held = order(holder, show, quantity=2)
+    telegram = school.world.control("POST", "/telegram/users", {"first_name": "Ира", "language_code": "ru"})["user"]
+    link_account(school.world, telegram - OFFSET, add_person(school).id)
     school.browse("shows_waiting.mjs", seller=school.sign_in_link(SELLER), links=[school.sign_in_link(add_person(school).email) for _ in range(2)],
-                  line=line_of(show), held=held, shown=shown["path"], bot=BOT_TOKEN)
+                  line=line_of(show), held=held, shown=shown["path"], bot=BOT_TOKEN, telegram=telegram)

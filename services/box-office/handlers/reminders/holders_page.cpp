@@ -103,9 +103,8 @@ async::task<http::response> people_file(const context& d, http::request& request
     const auto people = co_await read_people(d, who, site::path_uuid(request, "id"), search);
     const site::page_words words(d.pages, who);
     const site::csv_writer csv(who.language);
-    auto out = site::csv_writer::beginning() +
-               csv.row({words.text(say("Ticket")), words.text(say("Name")), words.text(say("E-mail")),
-                   words.text(say("Kind of ticket")), words.text(say("Came in"))});
+    auto out = csv.row({words.text(say("Ticket")), words.text(say("Name")), words.text(say("E-mail")),
+        words.text(say("Kind of ticket")), words.text(say("Time of entry"))});
     for (const auto& h : people.holders)
         out += csv.row({std::to_string(h.number), h.name, h.email, h.kind,
             h.came_at ? base::to_iso8601(*h.came_at) : std::string()});
