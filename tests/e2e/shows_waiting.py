@@ -55,6 +55,7 @@ def wishes_for_several(school):
     assert 4 < hours <= 5, f"half of the time until the show, not {hours} hours"
     assert "Вы вышли из очереди" in single.send(f"/purchases/{offer}", line_of(show, 1) + "/leave")
     assert "Свободно 1 место, а вам нужно 2" in family.get(line_of(show))
+    assert "Нужно больше мест?" in single.get(show["path"])
     listed = world.gateway("GET", f"/v1/products/{show['kinds'][0]['kind_id']}/waiting")
     assert [(one["email"], one["reason"]) for one in listed["people"]] == [(family.email, "too_few_places"), (program.email, "too_few_places")]
 

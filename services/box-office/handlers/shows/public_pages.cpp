@@ -115,6 +115,7 @@ nlohmann::json offer_data(const site::page_words& words, const visitor& who, con
                       : is_sold_out(k) ? most_in_an_order
                                        : std::min(k.places_left.value_or(most_in_an_order), most_in_an_order);
     out["chooses_quantity"] = most > 1;
+    out["may_want_more"] = k.amount > 0 && most < most_in_an_order;
     for (int n = 1; n <= most; ++n) {
         const auto pieces = std::to_string(n);
         out["quantities"].push_back(
