@@ -160,7 +160,7 @@ def check_seasons(school):
     assert " 422 " in refusal(lambda: stranger.get(action, {**fields, "quantity": "2"}))
     assert places_left(stranger, hall) == 1
 
-    world.gateway("POST", f"/v1/orders/{bought}/refund", {"reason": "Передумала"})
+    world.gateway("POST", f"/v1/orders/{bought}/refund", {"amount": "1500", "reason": "Передумала"})
     assert online["join_url"] not in holder.get(online["path"])
     eventually(120, "the ticket goes with the season", lambda: world.sql(ticket, holder.id) == [("returned", False)])
     assert places_left(stranger, hall) == 2
