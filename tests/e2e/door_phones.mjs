@@ -43,7 +43,7 @@ function noteVerdicts() {
 // Opens the door's `path` on a phone without an account, and waits until it is ready. `prepare` runs in each of its pages.
 export async function phoneAt(browser, site, path, prepare = () => {}) {
   const network = await networkTo(site);
-  const page = await (await browser.newContext({ ...screens.phone, locale: 'ru-RU' })).newPage();
+  const page = await (await browser.newContext({ ...screens.phone, deviceScaleFactor: 1, locale: 'ru-RU' })).newPage();
   const errors = [];
   page.setDefaultTimeout(120_000);
   page.on('pageerror', (e) => errors.push(e.message));
@@ -81,30 +81,33 @@ export async function phoneAt(browser, site, path, prepare = () => {}) {
 async function drawScene({ png, look, seed, mark }) {
   const paper = await createImageBitmap(await (await fetch(`data:image/png;base64,${png}`)).blob());
   const context = (width, height) => Object.assign(document.createElement('canvas'), { width, height }).getContext('2d', { willReadFrequently: true });
-  const flat = context(paper.width, paper.height);
+  const { width, height } = paper;
+  const flat = context(width, height);
   flat.drawImage(paper, 0, 0);
-  const { data: ink } = flat.getImageData(0, 0, paper.width, paper.height);
-  const { topLeftCorner: from, bottomRightCorner: to } = window.jsQR(ink, paper.width, paper.height).location;
+  const { data: ink } = flat.getImageData(0, 0, width, height);
+  const { topLeftCorner: from, bottomRightCorner: to } = window.jsQR(ink, width, height).location;
   const random = () => { seed = (seed * 48271) % 2147483647; return seed / 2147483647; };
   const { side, turn, tilt, blur, noise, moire, dark, light } = look;
   const [cos, sin] = [Math.cos(turn), Math.sin(turn)];
   const sharp = context(1280, 720);
   const frame = sharp.createImageData(1280, 720);
+  const pixels = new Uint32Array(frame.data.buffer);
+  const opaque = (grey) => 0xff000000 | 0x010101 * Math.max(0, Math.min(255, Math.round(grey)));
   for (let i = 0; i < 1280 * 720; i++) {
     const [x, y] = [(i % 1280 - 640) / side, (Math.floor(i / 1280) - 360) / side];
     const scale = (to.x - from.x) / (1 + tilt * (x + y / 2));
     const [u, v] = [Math.floor((from.x + to.x) / 2 + (x * cos - y * sin) * scale), Math.floor((from.y + to.y) / 2 + (x * sin + y * cos) * scale)];
-    const white = u >= 0 && v >= 0 && u < paper.width && v < paper.height ? ink[4 * (v * paper.width + u) + 1] / 255 : 0.3;
+    const white = u >= 0 && v >= 0 && u < width && v < height ? ink[4 * (v * width + u) + 1] / 255 : 0.3;
     const grey = dark + (light - dark) * white * (1 - moire * (1 + Math.sin(90 * x + 35 * y + 40 * x * y)) / 2);
-    frame.data.fill(grey, 4 * i, 4 * i + 3)[4 * i + 3] = 255;
+    pixels[i] = opaque(grey);
   }
   sharp.putImageData(frame, 0, 0);
   const seen = context(1280, 720);
   seen.filter = `blur(${blur}px)`;
   seen.drawImage(sharp.canvas, 0, 0);
-  const noisy = seen.getImageData(0, 0, 1280, 720);
-  for (let i = 0; i < noisy.data.length; i += 4) noisy.data.fill(noisy.data[i] + (random() - 0.5) * 2 * noise, i, i + 3)[i + 3] = 255;
-  seen.putImageData(noisy, 0, 0);
+  const { data: soft } = seen.getImageData(0, 0, 1280, 720);
+  for (let i = 0; i < pixels.length; i++) pixels[i] = opaque(soft[4 * i] + (random() - 0.5) * 2 * noise);
+  seen.putImageData(frame, 0, 0);
   Object.assign(seen, { filter: 'none', fillStyle: `rgb(${mark} ${mark} ${mark})` }).fillRect(0, 0, 64, 64);
   return seen.canvas.toDataURL('image/jpeg', 0.7).split(',')[1];
 }

@@ -66,6 +66,7 @@ try {
       assert.equal(seen.verdict, queues[door].indexOf(code) < nth ? 'double' : 'in');
       note('offline, hand scanner', seen.at - seen.typedAt);
     }
+    await phone.again(); // else the server could still overrule the last green
   }
   await Promise.all(phones.map((phone) => phone.reconnect()));
   assert.deepEqual(phones.flatMap((phone) => phone.errors), []);
