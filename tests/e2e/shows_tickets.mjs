@@ -6,8 +6,7 @@ const asked = JSON.parse(given);
 const press = (page, name) => page.getByRole('button', { name }).click();
 
 await inBrowser('tickets', async ({ signedIn, look }) => {
-  const screen = process.env.SCREEN ?? 'phone';
-  const [anna, friend, seller] = await Promise.all([signedIn(screen, asked.anna), signedIn(screen, asked.friend), signedIn(screen, asked.seller)]);
+  const [anna, friend, seller] = await Promise.all([signedIn('phone', asked.anna), signedIn('phone', asked.friend), signedIn('desk', asked.seller)]);
 
   await anna.goto(`${site}/tickets/${asked.tickets[0]}/hand-over`);
   await press(anna, 'Создать ссылку для друга');
