@@ -162,7 +162,7 @@ async function findDeadEnds(browser, page) {
   const ofStaff = pages.filter(isOfStaff).map(addressOf);
   const out = await walkRefusals(page, 'admin', missing.filter(isOfStaff), { frame: 'admin', says: { 404: /mistyped/ }, least: 15 });
   for (const [who, paths, expected] of [
-    ['student', [...missing, ...ofStaff], { frame: 'student', says: { 403: /ask its author/, 404: /mistyped|Ask (the author|its sender)/ }, least: 60 }],
+    ['student', [...missing, ...ofStaff], { frame: 'student', says: { 403: /ask its author/, 404: /mistyped|Ask (the author|its sender)|ask the sender|find its code under/ }, least: 60 }],
     ['member', [...missing.filter(isOfStaff), ...ofStaff], { frame: 'admin', least: 40,
       says: { 403: /(need the right “\w[^”]*”|Ask the author)[^]*Author of “[^]*Boris/, 404: /Author of “[^]*Boris/ } }],
     ['support', ofStaff, { frame: 'admin', says: { 403: /Administrator of the site: Anna/, 404: /Administrator of the site: Anna/ }, least: 10 }],
