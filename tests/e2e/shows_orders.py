@@ -49,10 +49,10 @@ def uneven_shares(school, tries):
     """The sandbox's YooKassa refuses a receipt whose lines don't add up."""
     world, author, buyer = school.world, seller(school), add_person(school)
     world.gateway("PUT", f"/v1/codes/{uuid.uuid4()}", {"code": "RUBLE", "less": {"currency": "RUB", "amount": "1"}, "product_id": tries})
-    page, form = f"/shop/{tries}?quantity=3&code=RUBLE&from=%3Dvk", f"/shop/{tries}/order"
+    page, form = f"/shop/{tries}?quantity=3&from=%3Dvk", f"/shop/{tries}/order"
     for quantity in ("0", "11", "два"):
         assert ": 400" in refusal(buyer.send, page, form, way="yookassa RUB 89900", quantity=quantity)
-    order = re.search(r"/purchases/([0-9a-f-]{36})", buyer.send(page, form, way="yookassa RUB 89900"))[1]
+    order = re.search(r"/purchases/([0-9a-f-]{36})", buyer.send(page, form, way="yookassa RUB 89900", code="RUBLE"))[1]
     assert give_back(world, order, 1, expect=(400,))["field"] == "pieces", "an unpaid order has nothing to give back"
     pay(school, order)
     (event,), = world.sql("select body::jsonb -> 'data' from billing.outbox where type like '%%order_paid%%' and body like %s", f"%{order}%")
