@@ -32,6 +32,7 @@ channels:
     x-published-by: [billing, guest-list, monitor, web-gateway]
     x-read-by:
       - {service: boomstream-grant, queue: boomstream-grant.changes}
+      - {service: box-office, queue: box-office.tickets}
       - {service: rewards, queue: rewards.certificates}
       - {service: web-gateway, queue: web-gateway.feed}
     bindings:
@@ -68,7 +69,7 @@ channels:
   notice_wanted.v1:
     description: >-
       A person shall be told something, once, in the right channel and hour.
-    x-published-by: [billing, fulfilment, guest-list, rewards, web-gateway, webhook-sender]
+    x-published-by: [billing, box-office, fulfilment, guest-list, rewards, web-gateway, webhook-sender]
     x-read-by:
       - {service: telegram-bot, queue: telegram-bot.notices}
       - {service: web-gateway, queue: web-gateway.feed}
@@ -87,7 +88,7 @@ channels:
   audit_noted.v1:
     description: >-
       A person has changed something in a daemon that does not keep the audit log itself. web-gateway writes it there, once.
-    x-published-by: [billing, fulfilment, guest-list, rewards, telegram-bot, webhook-sender]
+    x-published-by: [billing, box-office, fulfilment, guest-list, rewards, telegram-bot, webhook-sender]
     x-read-by:
       - {service: web-gateway, queue: web-gateway.audit}
     bindings:
@@ -104,7 +105,7 @@ channels:
                 data: {$ref: '../proto-schemas/events/audit_noted.v1.schema.json'}
   order_paid.v1:
     description: >-
-      An order was paid, or cost nothing by a promo code; what it opens is open. Once per order.
+      An order was paid, or cost nothing by its price or a promo code; what it opens is open. Once per order.
     x-published-by: [billing]
     x-read-by:
       - {service: web-gateway, queue: web-gateway.feed}
@@ -247,6 +248,62 @@ channels:
             - $ref: '../proto-schemas/events/envelope.v1.schema.json'
             - properties:
                 data: {$ref: '../proto-schemas/events/audit_completed.v1.schema.json'}
+  listings_changed.v1:
+    description: >-
+      What a daemon offers through billing has changed, such as a kind of ticket.
+    x-published-by: [box-office]
+    x-read-by:
+      - {service: billing, queue: billing.listings}
+      - {service: web-gateway, queue: web-gateway.feed}
+    bindings:
+      amqp: {$ref: '#/components/channelBindings/events'}
+    subscribe:
+      operationId: receive_listings_changed
+      message:
+        name: listings_changed
+        schemaFormat: application/schema+json;version=draft-07
+        payload:
+          allOf:
+            - $ref: '../proto-schemas/events/envelope.v1.schema.json'
+            - properties:
+                data: {$ref: '../proto-schemas/events/listings_changed.v1.schema.json'}
+  goods_returned.v1:
+    description: >-
+      Pieces of one or many orders were given back, and billing refunds them.
+    x-published-by: [box-office]
+    x-read-by:
+      - {service: billing, queue: billing.returns}
+      - {service: web-gateway, queue: web-gateway.feed}
+    bindings:
+      amqp: {$ref: '#/components/channelBindings/events'}
+    subscribe:
+      operationId: receive_goods_returned
+      message:
+        name: goods_returned
+        schemaFormat: application/schema+json;version=draft-07
+        payload:
+          allOf:
+            - $ref: '../proto-schemas/events/envelope.v1.schema.json'
+            - properties:
+                data: {$ref: '../proto-schemas/events/goods_returned.v1.schema.json'}
+  show_changed.v1:
+    description: >-
+      A show is announced, changed or cancelled. A draft has no event.
+    x-published-by: [box-office]
+    x-read-by:
+      - {service: web-gateway, queue: web-gateway.feed}
+    bindings:
+      amqp: {$ref: '#/components/channelBindings/events'}
+    subscribe:
+      operationId: receive_show_changed
+      message:
+        name: show_changed
+        schemaFormat: application/schema+json;version=draft-07
+        payload:
+          allOf:
+            - $ref: '../proto-schemas/events/envelope.v1.schema.json'
+            - properties:
+                data: {$ref: '../services/box-office/events/show_changed.v1.schema.json'}
   unit_used.v1:
     description: >-
       A buyer has used a unit of a package. Somebody has to do now what it is for.
@@ -706,6 +763,7 @@ channels:
     x-read-by:
       - {service: billing, queue: billing.accounts}
       - {service: boomstream-grant, queue: boomstream-grant.changes}
+      - {service: box-office, queue: box-office.accounts}
       - {service: fulfilment, queue: fulfilment.accounts}
       - {service: guest-list, queue: guest-list.accounts}
       - {service: rewards, queue: rewards.accounts}
