@@ -33,7 +33,6 @@ async function onSite(page, look) {
   await page.getByRole('link', { name: 'Страница билета' }).click();
   await page.waitForURL(/\/T\//);
   await page.getByText('откроется даже без сети').waitFor();
-  await look(page, 'ticket');
 }
 
 // In a tab of its own, because a page without a network complains in the console.
@@ -63,7 +62,6 @@ await inBrowser('wallet', async ({ signedIn, inMiniApp, look }) => {
   const desk = await signedIn('desk', links[1]);
   await desk.goto(`${site}/tickets`);
   await desk.getByText('Все мои события в календаре').click();
-  await look(desk, 'tickets');
   await desk.getByRole('button', { name: 'Получить адрес' }).click();
   assert.match(await desk.getByRole('link', { name: 'Открыть в приложении' }).getAttribute('href'), /^webcal:\/\/.*\/events\.ics$/);
   await look(desk, 'calendar');
