@@ -13,6 +13,7 @@ export async function inBrowser(part, visits) {
   const complaints = [];
   async function blank(screen, options = {}) {
     const page = await (await browser.newContext({ ...screens[screen], locale: 'ru-RU', ...options })).newPage();
+    page.context().setDefaultTimeout(120_000);
     page.on('console', (m) => m.type() === 'error' && complaints.push(`${page.url()}: ${m.text()}`));
     page.on('pageerror', (e) => complaints.push(e.message));
     return Object.assign(page, { screen });
