@@ -68,6 +68,15 @@ std::int64_t lesson_of(const std::optional<http::sse_event>& e)
 
 } // namespace
 
+TEST_CASE("the log keeps a notice without its QR codes")
+{
+    auto e = passed(5, 1);
+    e.data = R"({"course_id":5,"qr_codes":{"Ticket 1":"/T/0123"},"text":"Your ticket"})";
+    const auto kept = record_of(e).event;
+    CHECK(kept.find("Your ticket") != std::string::npos);
+    CHECK(kept.find("/T/0123") == std::string::npos);
+}
+
 TEST_CASE("a stream shows what happens from now on, with id, type and data")
 {
     running_gateway g;

@@ -58,11 +58,22 @@ on_event::on_event(async::executor ex, db::pool& db)
           {.pause = gathering, .isolate_failures = true})
 {}
 
+std::string without_qr_codes(std::string event)
+{
+    if (event.find("\"qr_codes\"") == std::string::npos)
+        return event;
+    auto all = nlohmann::json::parse(event, nullptr, false);
+    if (!all.is_object() || !all.contains("data") || !all["data"].is_object())
+        return event;
+    all["data"].erase("qr_codes");
+    return all.dump();
+}
+
 feed_record record_of(const events::envelope& e)
 {
     feed_record out;
     out.event_id = e.id;
-    out.event = e.to_body();
+    out.event = without_qr_codes(e.to_body());
     out.type = e.type;
     note_about(out, nlohmann::json::parse(e.data, nullptr, false));
     return out;

@@ -9,6 +9,8 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include <string>
+
 namespace coursegate::web_gateway {
 
 // Takes one message at a time and writes many at once: what arrives while a transaction is under way goes
@@ -30,6 +32,9 @@ private:
     // Without batches, 2 cores log 2,100 events a second instead of 5,200.
     async::batcher<feed_record> records_;
 };
+
+// The JSON of an event without a notice's `qr_codes`. Such a code lets its bearer in, and staff read events.
+std::string without_qr_codes(std::string event);
 
 feed_record record_of(const events::envelope& e);
 // Whom and what an event is about, by its `data`.

@@ -97,7 +97,7 @@ async::task<found_letters> dead_letters::search(std::string queue, letter_filter
             if (!which.takes(letter))
                 return;
             if (out.letters.size() < most_bodies)
-                letter.body = shortened(m.body);
+                letter.body = shortened(without_qr_codes(m.body));
             out.letters.push_back(std::move(letter));
         });
         out.more = seen == most_looked_at;
