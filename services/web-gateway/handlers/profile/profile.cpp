@@ -361,6 +361,7 @@ async::task<http::response> delete_account_form(gateway& g, http::request& reque
     stranger.language = who.language;
     auto out = g.pages.show("farewell", nlohmann::json::object(), stranger);
     out.headers.add("Set-Cookie", clear_cookie(session_cookie));
+    out.headers.set("Clear-Site-Data", "\"storage\""); // such as the offline copy of the person's tickets
     co_return out;
 }
 
