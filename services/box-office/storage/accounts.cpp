@@ -9,7 +9,6 @@ namespace coursegate::box_office {
 void join_accounts(db::transaction& tx, const base::uuid& from, const base::uuid& to)
 {
     join_tickets(tx, from, to);
-    join_wallets(tx, from, to);
     join_reminders(tx, from, to);
 }
 

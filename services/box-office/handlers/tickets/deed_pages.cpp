@@ -1,9 +1,11 @@
 // The pages on which a holder hands a ticket over, names a companion or gives the ticket back, and the page on which
 // a friend accepts it.
 #include "handlers/tickets/room.hpp"
+#include "handlers/wallet/wallet_routes.hpp"
 #include "storage/shows/shows.hpp"
 #include "storage/tickets/giving_back.hpp"
 #include "storage/tickets/handing_over.hpp"
+#include "storage/wallet/wallet.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/input.hpp"
@@ -157,13 +159,18 @@ async::task<http::response> ticket_offer_page(const context& d, http::request& r
 async::task<http::response> take_offered_ticket(const context& d, http::request& request, const visitor& who)
 {
     site::sent_form(request).finish();
+    const auto& secret = request.path_parameters.at("secret_offer");
     const auto by = who.acting(request);
+    bool is_lent = false;
     bool is_taken = false;
     auto change = [&](db::transaction& tx) {
-        is_taken = accept_ticket(tx, d.keys, by, request.path_parameters.at("secret_offer"), who.user_id)
-                       .has_value();
+        const auto offered = find_offer(tx, secret);
+        is_lent = offered && is_session_lent(tx, who.session_id, offered->course_id);
+        is_taken = !is_lent && accept_ticket(tx, d.keys, by, secret, who.user_id).has_value();
     };
     co_await site::fault_in(d.pages, who, d.db.transact(change)); // the page says why by itself
+    if (is_lent) // another author's ticket would end the session, which may be the person's only way in
+        co_return lead_to_own_way(offer_path(secret));
     if (is_taken)
         co_return http::response::redirect("/tickets");
     co_return co_await ticket_offer_page(d, request, who);

@@ -31,6 +31,10 @@ async::task<http::response> calendar_link_form(const context& d, http::request& 
     f.finish();
     if (what != "renew" && what != "off")
         throw site::invalid("what", "This is renew or off.");
+    auto look = [&](db::transaction& tx) { return what == "renew" && is_session_lent(tx, who.session_id); };
+    const bool is_lent = co_await d.db.read_once(look);
+    if (is_lent) // the address would outlive the session, and show the lender other authors' shows
+        co_return lead_to_own_way("/tickets");
     const auto by = who.acting(request);
     auto change = [&](db::transaction& tx) {
         if (what == "renew")
@@ -79,6 +83,11 @@ async::task<http::response> subscribed_shows(const context& d, http::request& re
 }
 
 } // namespace
+
+http::response lead_to_own_way(const std::string& next)
+{
+    return http::response::redirect("/profile/way-in?needed=1&next=" + base::percent_encode(next));
+}
 
 site::calendar_event calendar_event_of(const context& d, const show& s, const texts::voice& words)
 {

@@ -3,9 +3,11 @@
 set local check_function_bodies = off;
 
 -- These two have no `security definer`, so that PostgreSQL plans them as a part of a look-up by user_id.
+-- A Stepik number that an author has only noted counts in that author's courses alone (decision 22).
 create function students_of_course(course bigint) returns table (user_id uuid) language sql stable as $$
     select s.user_id from learning.v_enrolments e join accounts.v_students s using (stepik_user_id)
     where e.course_id = course and e.left_at is null
+        and not exists (select from accounts.v_stepik_notes n where n.user_id = s.user_id and course <> all (n.courses))
 $$;
 create function all_accounts() returns table (user_id uuid) language sql stable as $$
     select user_id from accounts.v_students

@@ -21,8 +21,7 @@ create function admitted_by_course(course bigint, audience text) returns table (
 language sql stable security definer set search_path = tickets, pg_temp as $$
     select user_id, 'staff' from accounts.v_roles where course_id = course and role = 'author'
     union select user_id, 'staff' from accounts.v_team_members where course_id = course
-    union all select s.user_id, 'course' from learning.v_enrolments e join accounts.v_students s using (stepik_user_id)
-    where audience = 'course' and e.course_id = course and e.left_at is null
+    union all select user_id, 'course' from students_of_course(course) where audience = 'course'
 $$;
 
 -- A person may have several rows. `why` is ticket, course or staff.

@@ -30,9 +30,8 @@ constexpr db::statement upsert_calendar_link{"tickets.put_calendar_link", R"(
 constexpr db::statement delete_calendar_link{
     "tickets.drop_calendar_link", "delete from tickets.calendar_links where user_id = $1"};
 
-constexpr db::statement move_calendar_link{"tickets.move_calendar_link", R"(
-    update tickets.calendar_links set user_id = $2
-    where user_id = $1 and not exists (select from tickets.calendar_links where user_id = $2))"};
+constexpr db::statement select_lent_session{"tickets.is_session_lent", R"(
+    select from accounts.v_lent_sessions where session_id = $1 and ($2::bigint is null or $2 <> all (courses)))"};
 
 constexpr db::statement select_calendar_owner{"tickets.calendar_owner", R"(
     select l.user_id, s.locale, s.time_zone from tickets.calendar_links l join accounts.v_students s using (user_id)
@@ -46,6 +45,7 @@ constexpr db::statement select_calendar_shows{"tickets.calendar_shows", R"(
         where t.holder_id = $1 and (t.state = 'valid' or (c.state = 'cancelled' and t.returned_at >= c.timed_at))
         union select c.show_id from accounts.v_students u join learning.v_enrolments e using (stepik_user_id)
         join tickets.shows c using (course_id) where u.user_id = $1 and e.left_at is null and c.audience = 'course'
+            and tickets.is_shown_to(c, $1)
         union select c.show_id from billing.v_bought_goods b
         join tickets.kinds k on k.kind_id = b.item_id and k.season is not null
         join tickets.shows c on b.since < c.ends_at and b.until > c.starts_at
@@ -110,9 +110,9 @@ std::optional<personal_calendar> calendar_of_link(db::transaction& tx, const std
         db::read_all<show>(tx.exec(select_calendar_shows, db::get<base::uuid>(owner[0], "user_id")))};
 }
 
-void join_wallets(db::transaction& tx, const base::uuid& from, const base::uuid& to)
+bool is_session_lent(db::transaction& tx, const base::uuid& session_id, std::optional<std::int64_t> course_id)
 {
-    tx.exec(move_calendar_link, from, to);
+    return !tx.exec(select_lent_session, session_id, course_id).empty();
 }
 
 void forget_wallet(db::transaction& tx, const base::uuid& user_id)

@@ -7,6 +7,7 @@
 #include "coursegate/site/principal.hpp"
 #include "coursegate/texts/voice.hpp"
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -48,8 +49,12 @@ struct personal_calendar
 };
 std::optional<personal_calendar> calendar_of_link(db::transaction& tx, const std::string& token);
 
-// The address goes to `to`, unless that account has one.
-void join_wallets(db::transaction& tx, const base::uuid& from, const base::uuid& to);
+// Whether an author's code or link has begun the session (docs/security.md). With `course_id`: and that author does
+// not have this course.
+bool is_session_lent(
+    db::transaction& tx, const base::uuid& session_id, std::optional<std::int64_t> course_id = {});
+
+// Also for an account that is joined to another: whoever knows its address must not read the other's shows.
 void forget_wallet(db::transaction& tx, const base::uuid& user_id);
 
 } // namespace coursegate::box_office
