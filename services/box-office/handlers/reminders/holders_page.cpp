@@ -74,7 +74,8 @@ async::task<http::response> people_page(const context& d, http::request& request
         {"has_tabs", site::rights_of(who, site::right::sales).sees(s.course_id)},
         {"has_tickets", people.counts.tickets > 0}, {"has_absent_free", people.counts.absent_free > 0},
         {"has_scans", people.counts.absent < people.counts.tickets}, {"any", !people.holders.empty()},
-        {"is_for_course", s.is_for_course()}, {"any_without_ticket", !people.without_ticket.empty()}});
+        {"is_for_course", s.is_for_course() && s.is_online && !s.places},
+        {"any_without_ticket", !people.without_ticket.empty()}});
     if (site::rights_of(who, site::right::exports).sees(s.course_id))
         data["csv"] = s.staff_path() + "/people/csv" + same_search;
     if (site::drop_extra_row(people.holders, holders_on_a_page))
