@@ -35,7 +35,7 @@ constexpr db::statement select_takings{"tickets.select_takings", R"(
     order by day desc, places desc, key, currency)"};
 
 constexpr db::statement count_show_tickets{"tickets.count_show_tickets", R"(
-    select count(*) filter (where t.state = 'valid' and k.season is not null)::int as by_season,
+    select count(*) filter (where t.state = 'valid' and k.is_pass)::int as by_season,
       count(*) filter (where exists (select from tickets.scans where ticket_id = t.ticket_id and is_let_in))::int as came
     from tickets.tickets t join tickets.kinds k using (kind_id) where t.show_id = $1)"};
 
@@ -53,8 +53,11 @@ show_numbers numbers_of(db::transaction& tx, const show& s)
         out.waiting += k.waiting;
         out.free = out.free && k.free ? std::optional(*out.free + *k.free) : std::nullopt;
     }
-    if (out.free && s.places) // the kinds share the show's places
-        out.free = std::clamp(*s.places - out.sold - out.held, 0, *out.free);
+    const auto counts = tx.exec(count_show_tickets, s.show_id);
+    out.by_season = s.is_for_course() ? 0 : db::get<int>(counts[0], "by_season");
+    out.came = db::get<int>(counts[0], "came");
+    if (out.free && s.places) // the kinds and the pass share the show's places
+        out.free = std::clamp(*s.places - out.sold - out.held - out.by_season, 0, *out.free);
     for (const auto& r : tx.exec(select_takings, s.show_id, s.time_zone)) {
         const auto list = db::get<std::string>(r, "list");
         (list == "days"         ? out.days
@@ -63,9 +66,6 @@ show_numbers numbers_of(db::transaction& tx, const show& s)
             .push_back(db::read<takings>(r));
     }
     out.sources.resize(std::min(out.sources.size(), most_sources_shown));
-    const auto counts = tx.exec(count_show_tickets, s.show_id);
-    out.by_season = db::get<int>(counts[0], "by_season");
-    out.came = db::get<int>(counts[0], "came");
     out.without_ticket = static_cast<int>(orders_without_ticket(tx, s.show_id).size());
     return out;
 }
