@@ -33,7 +33,7 @@ constexpr db::statement select_door_list{"scans.list", R"(
     from tickets.door_facts d join tickets.shows s using (show_id) where d.door_id = $1)"};
 
 constexpr db::statement lock_scanned_tickets{"scans.lock_tickets", R"(
-    select from tickets.tickets where show_id = $1 and number = any($2::bigint[]) order by number for no key update)"};
+    select from tickets.tickets where show_id = $1 and number = any($2::bigint[]) order by ticket_id for no key update)"};
 
 constexpr db::statement insert_scan{"scans.take", R"(
     select $2::uuid as scan_id, coalesce(v.objection, 'in') as verdict, v.first_at, v.first_door, k.title as kind,
