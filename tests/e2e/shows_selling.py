@@ -70,8 +70,10 @@ def check_form(school):
 
 def check_changes(school):
     world, author = school.world, seller(school)
-    show = add_show(school, kinds=(("Партер", "500", 2), ("Балкон", "300", None)), places=10)
+    show = add_show(school, kinds=(("Партер", "500", 2), ("Балкон", "300", None)), places=10, hours=20)  # so near that notices come at any hour
     buyer, waiter = add_person(school), add_person(school, locale="en")
+    phone = add_telegram(school, waiter)
+    world.sql("update accounts.users set locale = 'en', time_zone = 'Asia/Tokyo' where id = %s returning 1", waiter.id)
     buy(school, buyer, show, quantity=2, came_by="post")
     assert ">Ваш билет<" in buyer.get(show["path"])
     waiter.send(show["path"], f"/shop/{show['kinds'][0]['kind_id']}/waiting", kind=None)
@@ -85,6 +87,8 @@ def check_changes(school):
     change(author, show, place="Москва, Арбат, 1")
     both = sorted([buyer.id, waiter.id])
     eventually(120, "both hear of the new place", lambda: told(world, show) == [(person, 1) for person in both])
+    in_tokyo = datetime.datetime.fromisoformat(show["starts_at"]) + datetime.timedelta(hours=9)
+    phone.sees("New place", f"at {in_tokyo:%H:%M} and ends", "Арбат", limit=120)
     change(author, show, **{"kinds[0].remove": "on"})
     now = world.gateway("GET", f"/v1/shows/{show['show_id']}")
     assert ([kind["is_on"] for kind in now["kinds"]], now["sold"], now["sequence"]) == ([False, True], 2, 1), now
@@ -97,7 +101,11 @@ def check_changes(school):
     assert " 403 " in refusal(lambda: member.send(cancel, cancel, refund="yes"))
     assert re.search(r"К возврату: 2 билета на 1\s000\s₽", member.send(cancel, cancel))
     assert cancel in author.get("/admin")
+    world.control("PUT", "/settings", {"yookassa_refunds": "canceled"})
     author.send(cancel, cancel, refund="yes")
+    order = eventually(120, "the refused refund is listed", lambda: re.search(r"/admin/sales/orders/[0-9a-f-]{36}", author.get(cancel)))[0]
+    world.control("PUT", "/settings", {"yookassa_refunds": "succeeded"})
+    author.send(order, f"{order}/returned", what="again")
     eventually(120, "the money is back", lambda: "Возвращено заказов: 1 из 1" in author.get(cancel))
     eventually(120, "the buyer hears of the cancellation", lambda: (buyer.id, 2) in told(world, show))
     assert max(sequence for _, sequence in told(world, show)) == 2
