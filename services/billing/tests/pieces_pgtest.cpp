@@ -1,7 +1,9 @@
 // Several pieces in one order, their return one by one, and free orders. tests/e2e/shows_orders.py has the pages.
 #include "small_shop.hpp"
 
+#include "storage/disputes.hpp"
 #include "storage/ledger.hpp"
+#include "storage/payments.hpp"
 #include "storage/products.hpp"
 #include "storage/refunds.hpp"
 #include "storage/returns.hpp"
@@ -92,6 +94,19 @@ TEST_CASE("pieces go back once each, for shares that add up", "[pieces]")
     CHECK_THROWS_WITH(
         s.in([&](db::transaction& tx) { return_pieces(tx, tests::clara(), three.order_id, 1, ""); }),
         Catch::Contains("can still go back: 0"));
+
+    const auto disputed = s.seats(s.add_buyer(), 1).order;
+    s.buy(disputed);
+    const auto claim = s.in([&](db::transaction& tx) {
+        const auto paid = payments_of(tx, disputed.order_id).at(0);
+        return open_dispute(tx, tests::clara(), paid.payment_id, paid.amount, "");
+    });
+    s.give_back(disputed, 1);
+    CHECK(s.sales(disputed) == "paid 0 0");
+    s.in(
+        [&](db::transaction& tx) { close_dispute(tx, tests::clara(), claim.dispute_id, dispute_news::won); });
+    s.give_back(disputed, 1);
+    CHECK(s.sales(disputed) == "refunded 1 100000 under_way");
 
     // A seat that was sold with the course has no price of its own.
     s.sell("both", "'forever', null", 150000, "5, null, null");

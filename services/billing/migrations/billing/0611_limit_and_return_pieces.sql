@@ -38,6 +38,7 @@ end $$;
 
 -- Paid orders with pieces that a slice has taken back and billing has not. `pieces` counts from the order's beginning.
 -- An order of several things has no price for one of them. Unless all have come back, `pieces` is 0 and the seller is asked.
+-- Disputed money can't be refunded, so the order waits for the end of its dispute.
 create view due_returns as
     select o.order_id, x.pieces, x.asked_by, x.items
     from orders o join (
@@ -50,6 +51,8 @@ create view due_returns as
         case when back.kinds = jsonb_array_length(o.contents) and back.least_pieces > o.returned
             then least(back.least_pieces, o.quantity) else 0 end as pieces) x
     where o.state = 'paid' and back.most_pieces > o.returned
+        and not exists (select from payments p join disputes d using (payment_id)
+            where p.order_id = o.order_id and d.state = 'opened')
         and (x.pieces > 0 or o.total > 0 and not exists (select from refund_requests q where q.order_id = o.order_id));
 
 create or replace view v_offers as

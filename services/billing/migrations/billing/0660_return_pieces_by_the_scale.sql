@@ -6,12 +6,15 @@ alter table orders add column withheld bigint not null default 0 check (withheld
 
 -- A row for each paid order. `rest`: the money of the pieces that are left, and `piece`: that of the next one, both in
 -- the currency's smallest part. `percent`: by the scale of the order's day, as storage/seller_terms.cpp reads it; null
--- without a scale. Telegram returns all Stars of a payment or none.
+-- without a scale. Telegram returns all Stars of a payment or none. During a dispute a piece has no price, and would
+-- escape the scale.
 create view v_return_terms as
     select o.order_id, o.currency, m.rest, m.rest / greatest(1, o.quantity - o.returned) as piece,
         case when t.percent > 0 and o.currency = 'XTR' then 100 else t.percent end as percent,
         jsonb_array_length(o.contents) = 1 as is_alone,
-        jsonb_array_length(o.contents) = 1 and (o.currency <> 'XTR' or o.quantity = 1 or o.total = 0) as is_by_the_piece
+        jsonb_array_length(o.contents) = 1 and (o.currency <> 'XTR' or o.quantity = 1 or o.total = 0)
+            and not exists (select from payments p join disputes d using (payment_id)
+                where p.order_id = o.order_id and d.state = 'opened') as is_by_the_piece
     from orders o
     cross join lateral (
         select greatest(0, coalesce(sum(greatest(0, p.amount
