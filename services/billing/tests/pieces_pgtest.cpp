@@ -154,6 +154,9 @@ TEST_CASE("limits of an order and of a person, codes, and a price of 0", "[piece
     };
     CHECK_THROWS_WITH(save_course(100), Catch::Contains("details and terms"));
     save_course(0);
+    CHECK_FALSE(s.seats(anna, 1, "", "month").refusal);
+    CHECK_FALSE(s.seats(anna, 1, "", "month").refusal);
+    CHECK(s.seats(anna, 1, "", "month").refusal == order_refusal::bought_already);
     const auto two = s.seats(s.add_buyer(), 2).order;
     s.give_back(two, 1);
     CHECK(s.sales(two) == "paid 1 0");

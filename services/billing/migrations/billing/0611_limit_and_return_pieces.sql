@@ -25,7 +25,9 @@ begin
     end if;
     if exists (select from billing.prices where product_id = of_product and amount = 0) then
         is_free_place := billing.places_for(of_product, null) is not null;
-        per_person := case when is_free_place then 1 else per_person end;
+        -- The running term and the next: else a buyer could collect years while a month is free.
+        per_person := case when is_free_place then 1 when p.term in ('days', 'month', 'year') then least(per_person, 2)
+            else per_person end;
     end if;
     if per_person is not null then
         -- A new order replaces the buyer's unpaid one, unless a part of its money has come.
