@@ -64,4 +64,15 @@ read_amount typed_money(std::string_view text, currency c, const std::string& fi
     return {*m, read.value->is_guessed};
 }
 
+bool is_token_price(const base::money& price)
+{
+    constexpr base::money least_real_prices[] = {{100'00, currency::rub}, {50'00, currency::uah},
+        {1'00, currency::usd}, {1'00, currency::eur}, {1'000'000, currency::usdt},
+        {500'000'000, currency::ton}, {50, currency::stars}};
+    for (const auto& least : least_real_prices)
+        if (least.currency == price.currency)
+            return price.parts < least.parts;
+    return false;
+}
+
 } // namespace coursegate::site

@@ -20,9 +20,6 @@ constexpr provider_limits known_limits[] = {
     {"stars", currency::stars, 1, 100'000},                        // the view v_star_offers repeats the most
 };
 
-constexpr money least_real_prices[] = {{100'00, currency::rub}, {50'00, currency::uah}, {1'00, currency::usd},
-    {1'00, currency::eur}, {1'000'000, currency::usdt}, {500'000'000, currency::ton}, {50, currency::stars}};
-
 } // namespace
 
 std::optional<amount_limits> limits_of(std::string_view provider, currency c)
@@ -37,14 +34,6 @@ bool is_within_limits(std::string_view provider, const money& amount)
 {
     const auto l = limits_of(provider, amount.currency);
     return !l || (amount.parts >= l->least.parts && amount.parts <= l->most.parts);
-}
-
-bool is_token_price(const money& price)
-{
-    for (const auto& least : least_real_prices)
-        if (least.currency == price.currency)
-            return price.parts < least.parts;
-    return false;
 }
 
 } // namespace coursegate::billing

@@ -19,7 +19,4 @@ std::optional<amount_limits> limits_of(std::string_view provider, currency c);
 
 bool is_within_limits(std::string_view provider, const money& amount);
 
-// Whether the price is so near 0 that it gives a product away: below about one dollar.
-bool is_token_price(const money& price);
-
 } // namespace coursegate::billing

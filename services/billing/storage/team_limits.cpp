@@ -1,9 +1,9 @@
 #include "storage/team_limits.hpp"
 
 #include "domain/input_checks.hpp"
-#include "domain/limits.hpp"
 
 #include "coursegate/db/transaction.hpp"
+#include "coursegate/site/typed_money.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
 #include <algorithm>
@@ -48,6 +48,12 @@ bool gives_more(const product& now, const product& before)
     const auto was_in = [&](const content& c) { return std::ranges::count(before.contents, c) > 0; };
     return !std::ranges::all_of(now.contents, was_in) ||
            std::tie(now.term, now.days, now.until) != std::tie(before.term, before.days, before.until);
+}
+
+bool admits_more(const product& now, const product& before)
+{
+    return (before.places && (!now.places || *now.places > *before.places)) ||
+           (before.shares_places_with && now.shares_places_with != before.shares_places_with);
 }
 
 bool is_lowered(const money& price, const product& before)
@@ -150,7 +156,8 @@ void save_product_as(db::transaction& tx, const site::actor& by, const site::vis
         holds(who, shop, right::large_codes) ? std::vector<promo_code>() : codes_of(tx, p.seller_id);
     for (const auto& price : now.prices) {
         const bool is_cheaper = is_more || is_lowered(price, *before);
-        if ((is_cheaper || is_back) && is_token_price(price) && !may_give(who, now))
+        if ((is_cheaper || is_back || admits_more(now, *before)) && site::is_token_price(price) &&
+            !may_give(who, now))
             throw wrong(
                 "prices", say("Such a price gives the product away. The shop's owner can allow that."));
         // A percentage for all products takes the same share of any price, as its maker meant.

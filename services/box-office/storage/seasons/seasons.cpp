@@ -7,6 +7,7 @@
 #include "coursegate/site/course_titles.hpp"
 #include "coursegate/site/json_of.hpp"
 #include "coursegate/site/limit_reached.hpp"
+#include "coursegate/site/typed_money.hpp"
 #include "coursegate/site/written.hpp"
 #include "coursegate/texts/voice.hpp"
 
@@ -152,6 +153,13 @@ season save_season(db::transaction& tx, const site::visitor& who, const site::ac
             before->term != wish.term ? "term" : "covers", "A season keeps this. Make another season.");
     else if (audited_season(*before) == audited_season(wish))
         return *before;
+    const bool is_cheaper =
+        !before || !before->is_on || before->currency != wish.currency || wish.amount < before->amount;
+    if (wish.is_on && is_cheaper &&
+        site::is_token_price({wish.amount, base::parse_currency(wish.currency).value()}) &&
+        !site::rights_of(who, site::right::free_access).changes(wish.course_id))
+        throw site::wrong(
+            "amount", say("Such a price gives the ticket away. The course's owner can allow that."));
     const auto about =
         voice_of_author(who.language)
             .text(

@@ -9,6 +9,7 @@
 #include "coursegate/site/json_of.hpp"
 #include "coursegate/site/limit_reached.hpp"
 #include "coursegate/site/markdown.hpp"
+#include "coursegate/site/typed_money.hpp"
 #include "coursegate/site/written.hpp"
 #include "coursegate/site/zones.hpp"
 #include "coursegate/texts/catalogue.hpp"
@@ -195,6 +196,25 @@ std::vector<kind> kinds_after(db::transaction& tx, const show_wish& wish, std::v
     return all;
 }
 
+// For a member of the team without the right `free_access`. `after` is kinds_after() of `before`.
+void refuse_giving_away(
+    const show_wish& wish, const std::vector<kind>& before, const std::vector<kind>& after)
+{
+    if (std::ranges::none_of(before, [](const kind& k) { return k.amount > 0; }))
+        return;
+    for (const auto& k : after) {
+        const auto old = std::ranges::find(before, k.kind_id, &kind::kind_id);
+        const bool is_cheaper =
+            old == before.end() || !old->is_on || old->currency != k.currency || k.amount < old->amount;
+        if (!k.is_on || !is_cheaper ||
+            !site::is_token_price({k.amount, base::parse_currency(k.currency).value()}))
+            continue;
+        const auto row = std::ranges::find(wish.kinds, k.title, &kind::title) - wish.kinds.begin();
+        throw site::wrong(field_of_kind(static_cast<std::size_t>(row), "amount"),
+            say("Such a price gives the ticket away. The course's owner can allow that."));
+    }
+}
+
 // What the audit log keeps. The link lets people in, so the log only says whether there is one.
 nlohmann::json audited_show(const show& s, const std::vector<kind>& kinds)
 {
@@ -288,6 +308,8 @@ show save_show(db::transaction& tx, const site::visitor& who, const site::actor&
             site::refusal::outdated);
     if (!is_new)
         check_changed_show(before, s);
+    if (!before.is_draft() && !site::rights_of(who, site::right::free_access).changes(s.course_id))
+        refuse_giving_away(wish, kinds_before, kinds);
     if (s.is_over(base::now()) && (is_news(before, s) || before.is_draft()))
         throw site::wrong("starts_at", say("This time has passed."));
     refuse_fewer_than_taken(tx, s.show_id, std::nullopt, before.places, s.places, "places");

@@ -18,4 +18,7 @@ struct read_amount
 // naming `field`, also for the sign of another currency.
 read_amount typed_money(std::string_view text, base::currency c, const std::string& field);
 
+// Whether the price is so near 0 that it gives a product away: below about one dollar.
+bool is_token_price(const base::money& price);
+
 } // namespace coursegate::site
