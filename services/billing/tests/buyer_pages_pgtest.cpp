@@ -499,6 +499,10 @@ TEST_CASE("a way to pay is not offered for a price that it does not take, nor wh
     s.sql(
         "update billing.prices set amount = 5000 where currency = 'RUB';" // transfers stay off
         "insert into billing.codes (code_id, seller_id, code, percent) select gen_random_uuid(), seller_id, 'ALMOST', 99 from billing.sellers");
+    s.sql("insert into billing.codes (code_id, seller_id, code, amount, currency)"
+          " select gen_random_uuid(), seller_id, 'TEN', 1000, 'RUB' from billing.sellers");
+    CHECK(s.value_of(s.shown(path + "?code=TEN"), "way") ==
+          "yookassa RUB 4000");                          // the other currencies have no discount
     const auto reduced = s.shown(path + "?code=ALMOST"); // 0.50 roubles, 20 cents, 0.2 USDT
     CHECK(says(reduced, "value=\"crypto_pay USDT 200000\""));
     for (const auto* way : {"value=\"yookassa", "value=\"stripe"})

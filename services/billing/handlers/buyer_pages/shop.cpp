@@ -183,14 +183,14 @@ bool is_about_code(order_refusal r)
            r == code_not_for_this || r == code_leaves_too_little || r == too_many_codes;
 }
 
-// Each price as the visitor would pay it.
+// Each price as the visitor would pay it. A code for a fixed amount leaves only the price in its currency.
 std::vector<money> quoted_prices(
     db::transaction& tx, product_view& v, const typed_order& typed, const visitor& who)
 {
     const bool tries_code = !typed.code.empty() && !who.user_id.is_nil() && !v.what.is_free() &&
                             !(typed.refusal && is_about_code(*typed.refusal));
-    auto out = v.what.prices;
-    for (auto& price : out) {
+    std::vector<money> with_code;
+    for (const auto& price : v.what.prices) {
         order_wish w;
         w.quantity = v.quantity;
         w.product_id = v.what.product_id;
@@ -203,14 +203,16 @@ std::vector<money> quoted_prices(
         if (q.refusal && is_about_code(*q.refusal))
             v.refusal = q.refusal;
         else if (!q.refusal && tries_code) {
-            price = q.total;
+            with_code.push_back(q.total);
             v.has_code = true;
             v.is_code_for_one = q.is_code_for_one;
             if (v.refusal == order_refusal::price_changed) // the page shows the code's discount instead
                 v.refusal.reset();
         }
     }
-    return out;
+    if (v.has_code && v.refusal == order_refusal::code_not_for_this)
+        v.refusal.reset();
+    return v.has_code ? with_code : v.what.prices;
 }
 
 product_view read_product_view(
