@@ -65,6 +65,8 @@ x-logins: &logins
   AMQP_URL_BILLING: "amqp://coursegate_billing:${AMQP_PASSWORD:-development}@rabbitmq"
   DATABASE_URL_BOOMSTREAM_GRANT: "postgresql://coursegate_boomstream_grant:${DATABASE_PASSWORD:-development}@postgres/coursegate"
   AMQP_URL_BOOMSTREAM_GRANT: "amqp://coursegate_boomstream_grant:${AMQP_PASSWORD:-development}@rabbitmq"
+  DATABASE_URL_BOX_OFFICE: "postgresql://coursegate_box_office:${DATABASE_PASSWORD:-development}@postgres/coursegate"
+  AMQP_URL_BOX_OFFICE: "amqp://coursegate_box_office:${AMQP_PASSWORD:-development}@rabbitmq"
   DATABASE_URL_FULFILMENT: "postgresql://coursegate_fulfilment:${DATABASE_PASSWORD:-development}@postgres/coursegate"
   AMQP_URL_FULFILMENT: "amqp://coursegate_fulfilment:${AMQP_PASSWORD:-development}@rabbitmq"
   DATABASE_URL_GUEST_LIST: "postgresql://coursegate_guest_list:${DATABASE_PASSWORD:-development}@postgres/coursegate"
@@ -114,6 +116,21 @@ services:
       BOOMSTREAM_URL: "${BOOMSTREAM_URL-http://sandbox.localhost:8090}"
       BOOMSTREAM_REQUESTS_PER_SECOND: "${BOOMSTREAM_REQUESTS_PER_SECOND-50}"
       BOOMSTREAM_CONCURRENCY: "${BOOMSTREAM_CONCURRENCY-8}"
+      STEPIK_URL: "${STEPIK_URL-http://sandbox.localhost:8090}"
+    depends_on: {migrate: {condition: service_completed_successfully}}
+
+  box-office:
+    <<: *common
+    command: ["box-office"]
+    environment:
+      SECRET_KEY: "${SECRET_KEY:-ZGV2ZWxvcG1lbnQtb25seS1zZWNyZXQta2V5LTAwMDE=}"
+      DATABASE_URL: "postgresql://coursegate_box_office:${DATABASE_PASSWORD:-development}@postgres/coursegate"
+      AMQP_URL: "amqp://coursegate_box_office:${AMQP_PASSWORD:-development}@rabbitmq"
+      AMQP_PREFIX: "${AMQP_PREFIX:-coursegate}"
+      LOG_LEVEL: "${LOG_LEVEL:-info}"
+      INNER_PORT: "8101"
+      GATEWAY_TOKEN: "${GATEWAY_TOKEN_BOX_OFFICE:-development-gateway-token-box-office}"
+      APP_URL: "${APP_URL-http://127.0.0.1:8080}"
       STEPIK_URL: "${STEPIK_URL-http://sandbox.localhost:8090}"
     depends_on: {migrate: {condition: service_completed_successfully}}
 
@@ -235,8 +252,8 @@ services:
       LOG_LEVEL: "${LOG_LEVEL:-info}"
       PORT: "8080"
       ADMIN_API_TOKEN: "${ADMIN_API_TOKEN:-development-token-0123456789}"
-      DAEMON_TOKENS: "billing:${GATEWAY_TOKEN_BILLING:-development-gateway-token-billing},fulfilment:${GATEWAY_TOKEN_FULFILMENT:-development-gateway-token-fulfilment},guest-list:${GATEWAY_TOKEN_GUEST_LIST:-development-gateway-token-guest-list},monitor:${GATEWAY_TOKEN_MONITOR:-development-gateway-token-monitor},rewards:${GATEWAY_TOKEN_REWARDS:-development-gateway-token-rewards},telegram-bot:${GATEWAY_TOKEN_TELEGRAM_BOT:-development-gateway-token-telegram-bot},webhook-sender:${GATEWAY_TOKEN_WEBHOOK_SENDER:-development-gateway-token-webhook-sender}"
-      DAEMON_URLS: "billing=http://billing:8097,fulfilment=http://fulfilment:8098,guest-list=http://guest-list:8096,monitor=http://monitor:8099,rewards=http://rewards:8100,telegram-bot=http://telegram-bot:8094,webhook-sender=http://webhook-sender:8095"
+      DAEMON_TOKENS: "billing:${GATEWAY_TOKEN_BILLING:-development-gateway-token-billing},box-office:${GATEWAY_TOKEN_BOX_OFFICE:-development-gateway-token-box-office},fulfilment:${GATEWAY_TOKEN_FULFILMENT:-development-gateway-token-fulfilment},guest-list:${GATEWAY_TOKEN_GUEST_LIST:-development-gateway-token-guest-list},monitor:${GATEWAY_TOKEN_MONITOR:-development-gateway-token-monitor},rewards:${GATEWAY_TOKEN_REWARDS:-development-gateway-token-rewards},telegram-bot:${GATEWAY_TOKEN_TELEGRAM_BOT:-development-gateway-token-telegram-bot},webhook-sender:${GATEWAY_TOKEN_WEBHOOK_SENDER:-development-gateway-token-webhook-sender}"
+      DAEMON_URLS: "billing=http://billing:8097,box-office=http://box-office:8101,fulfilment=http://fulfilment:8098,guest-list=http://guest-list:8096,monitor=http://monitor:8099,rewards=http://rewards:8100,telegram-bot=http://telegram-bot:8094,webhook-sender=http://webhook-sender:8095"
       STEPIK_URL: "${STEPIK_URL-http://sandbox.localhost:8090}"
       BOOMSTREAM_URL: "${BOOMSTREAM_URL-http://sandbox.localhost:8090}"
       BOOMSTREAM_PLAY_URL: "${BOOMSTREAM_PLAY_URL-http://127.0.0.1:8090}"

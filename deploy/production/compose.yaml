@@ -82,6 +82,8 @@ x-logins: &logins
   AMQP_URL_BILLING: "${AMQP_URL_BILLING:?.env}"
   DATABASE_URL_BOOMSTREAM_GRANT: "${DATABASE_URL_BOOMSTREAM_GRANT:?.env}"
   AMQP_URL_BOOMSTREAM_GRANT: "${AMQP_URL_BOOMSTREAM_GRANT:?.env}"
+  DATABASE_URL_BOX_OFFICE: "${DATABASE_URL_BOX_OFFICE:?.env}"
+  AMQP_URL_BOX_OFFICE: "${AMQP_URL_BOX_OFFICE:?.env}"
   DATABASE_URL_FULFILMENT: "${DATABASE_URL_FULFILMENT:?.env}"
   AMQP_URL_FULFILMENT: "${AMQP_URL_FULFILMENT:?.env}"
   DATABASE_URL_GUEST_LIST: "${DATABASE_URL_GUEST_LIST:?.env}"
@@ -140,6 +142,22 @@ services:
       BOOMSTREAM_AUDIT_BUDGET: "${BOOMSTREAM_AUDIT_BUDGET-}"
       BOOMSTREAM_MOVES_AT_ONCE: "${BOOMSTREAM_MOVES_AT_ONCE-}"
       BOOMSTREAM_TWO_SUBSCRIPTIONS: "${BOOMSTREAM_TWO_SUBSCRIPTIONS-}"
+
+  box-office:
+    <<: *daemon
+    command: ["box-office"]
+    environment:
+      LOG_LEVEL: "${LOG_LEVEL-}"
+      DATABASE_URL: "${DATABASE_URL_BOX_OFFICE:?.env}"
+      DATABASE_CONNECTIONS: "${DATABASE_CONNECTIONS-}"
+      AMQP_URL: "${AMQP_URL_BOX_OFFICE:?.env}"
+      AMQP_PREFIX: "${AMQP_PREFIX-}"
+      AMQP_CA_FILE: "${AMQP_CA_FILE-}"
+      SECRET_KEY: "${SECRET_KEY:?.env}"
+      STEPIK_URL: "${STEPIK_URL-}"
+      INNER_PORT: "8101"
+      GATEWAY_TOKEN: "${GATEWAY_TOKEN_BOX_OFFICE:?.env}"
+      APP_URL: "${APP_URL:?.env}"
 
   fulfilment:
     <<: *daemon
@@ -285,8 +303,8 @@ services:
       PORT: "8080"
       TRUSTED_PROXIES: "${TRUSTED_PROXIES-}"
       ADMIN_API_TOKEN: "${ADMIN_API_TOKEN:?.env}"
-      DAEMON_TOKENS: "billing:${GATEWAY_TOKEN_BILLING:?.env},fulfilment:${GATEWAY_TOKEN_FULFILMENT:?.env},guest-list:${GATEWAY_TOKEN_GUEST_LIST:?.env},monitor:${GATEWAY_TOKEN_MONITOR:?.env},rewards:${GATEWAY_TOKEN_REWARDS:?.env},telegram-bot:${GATEWAY_TOKEN_TELEGRAM_BOT:?.env},webhook-sender:${GATEWAY_TOKEN_WEBHOOK_SENDER:?.env}"
-      DAEMON_URLS: "billing=http://billing:8097,fulfilment=http://fulfilment:8098,guest-list=http://guest-list:8096,monitor=http://monitor:8099,rewards=http://rewards:8100,telegram-bot=http://telegram-bot:8094,webhook-sender=http://webhook-sender:8095"
+      DAEMON_TOKENS: "billing:${GATEWAY_TOKEN_BILLING:?.env},box-office:${GATEWAY_TOKEN_BOX_OFFICE:?.env},fulfilment:${GATEWAY_TOKEN_FULFILMENT:?.env},guest-list:${GATEWAY_TOKEN_GUEST_LIST:?.env},monitor:${GATEWAY_TOKEN_MONITOR:?.env},rewards:${GATEWAY_TOKEN_REWARDS:?.env},telegram-bot:${GATEWAY_TOKEN_TELEGRAM_BOT:?.env},webhook-sender:${GATEWAY_TOKEN_WEBHOOK_SENDER:?.env}"
+      DAEMON_URLS: "billing=http://billing:8097,box-office=http://box-office:8101,fulfilment=http://fulfilment:8098,guest-list=http://guest-list:8096,monitor=http://monitor:8099,rewards=http://rewards:8100,telegram-bot=http://telegram-bot:8094,webhook-sender=http://webhook-sender:8095"
       API_REQUESTS_PER_MINUTE: "${API_REQUESTS_PER_MINUTE-}"
       CHANGES_MB_PER_DAY: "${CHANGES_MB_PER_DAY-}"
       STEPIK_COURSE_ID: "${STEPIK_COURSE_ID-}"
