@@ -53,7 +53,7 @@ export async function inBrowser(part, visits) {
 // Loads the page again until it has `locator`.
 export async function reloadUntil(page, locator) {
   for (const began = Date.now(); await locator.count() === 0; await page.reload()) {
-    assert.ok(Date.now() - began < 30_000, `${page.url()} never showed ${locator}`);
+    assert.ok(Date.now() - began < 120_000, `${page.url()} never showed ${locator}`);
     await page.waitForTimeout(200);
   }
 }

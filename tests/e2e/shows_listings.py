@@ -5,7 +5,7 @@ import html
 import re
 import uuid
 
-from box_office import SELLER, add_person, add_show, buy, in_hours, order, pay, receipts_of, save_again, seller
+from box_office import SELLER, add_person, add_show, buy, in_hours, order, pay, receipts_of, save_again, seller, set_up_provider
 from shows_selling import refusal
 from world import COURSE, eventually
 from visitor import Visitor, _Forms  # world knows where it is
@@ -97,7 +97,7 @@ def check_receipts(school):
 
 def check_reminders(school):
     world, author = school.world, seller(school)
-    author.send("/admin/sales/money/stripe", "/admin/sales/money/stripe", receipts="seller")
+    set_up_provider(school, "stripe", receipts="seller")
     show = add_show(school)
     kind = show["kinds"][0]["kind_id"]
     show = save_again(school, show, kinds=[{"kind_id": kind, "title": "Вход", "currency": "EUR", "amount": "12"}])
@@ -112,8 +112,8 @@ def check_reminders(school):
 
 
 def check_stars(school):
-    world, author, buyer = school.world, seller(school), add_person(school)
-    author.send("/admin/sales/money/stars", "/admin/sales/money/stars", receipts="nobody")
+    world, buyer = school.world, add_person(school)
+    set_up_provider(school, "stars", receipts="nobody")
     show = add_show(school, is_online=True)
     kind = show["kinds"][0]["kind_id"]
     show = save_again(school, show, kinds=[{"kind_id": kind, "title": "Вход", "currency": "XTR", "amount": "50"}])
@@ -186,6 +186,7 @@ def check_students(school):
 
 def check(school):
     seller(school)
-    checks = (check_seasons, check_products, check_without_seller, check_receipts, check_reminders, check_stars, check_students)
+    checks = (check_seasons, check_products, check_without_seller, check_reminders, check_stars, check_students)
     with concurrent.futures.ThreadPoolExecutor(len(checks)) as threads:
         list(threads.map(lambda one: one(school), checks))
+    check_receipts(school)  # alone: the fault that it sets would hit the other checks' requests for receipts

@@ -55,7 +55,8 @@ def uneven_shares(school, tries):
     order = re.search(r"/purchases/([0-9a-f-]{36})", buyer.send(page, form, way="yookassa RUB 89900", code="RUBLE"))[1]
     assert give_back(world, order, 1, expect=(400,))["field"] == "pieces", "an unpaid order has nothing to give back"
     pay(school, order)
-    (event,), = world.sql("select body::jsonb -> 'data' from billing.outbox where type like '%%order_paid%%' and body like %s", f"%{order}%")
+    (event,), = eventually(120, "the payment is in the feed", lambda: world.sql(
+        "select event -> 'data' from accounts.v_feed where event ->> 'type' = 'order_paid' and event #>> '{data,order_id}' = %s", order))
     assert (event["quantity"], event["came_by"], event["total"]) == (3, "vk", "899.00"), event
 
     path = f"/admin/sales/orders/{order}"

@@ -9,7 +9,7 @@ from box_office import SELLER, add_person, add_show, add_telegram, buy, in_hours
 from world import BOT_TOKEN, COURSE, eventually
 from visitor import Refused, Visitor, _Forms  # world knows where it is
 
-NEXT_YEAR = datetime.date.today().year + 1
+LATER_YEAR = datetime.date.today().year + 2  # pages leave out the current year, and the next one may have begun in the show's zone
 
 
 def form_at(person, path):
@@ -32,7 +32,7 @@ def refusal(deed):
 
 
 def last_sunday(month):
-    last = datetime.date(NEXT_YEAR, month, 31)
+    last = datetime.date(LATER_YEAR, month, 31)
     return last - datetime.timedelta(days=last.isoweekday() % 7)
 
 
@@ -151,7 +151,7 @@ def check_audiences(school):
 def check(school):
     seller(school)
     buyer = add_person(school)
-    school.browse("shows_selling.mjs", author=school.sign_in_link(SELLER), buyer=school.sign_in_link(buyer.email), year=NEXT_YEAR, bot=BOT_TOKEN,
+    school.browse("shows_selling.mjs", author=school.sign_in_link(SELLER), buyer=school.sign_in_link(buyer.email), year=LATER_YEAR, bot=BOT_TOKEN,
                   telegram=add_telegram(school, add_person(school)).id)
     assert school.world.sql("select quantity, came_by, total from billing.orders where user_id = %s", buyer.id) == [(2, "poster", 60000)]
     check_form(school)

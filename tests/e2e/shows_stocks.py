@@ -78,11 +78,11 @@ def check(school):
     assert (g.left(basic), g.left(plus)) == (2, 2)
 
     # A hold lasts ten minutes, whatever way to pay is chosen later.
-    g.seller.send("/admin/sales/money/transfer", "/admin/sales/money/transfer", details="Счёт 40802", receipts="seller")
+    box_office.set_up_provider(school, "transfer", details="Счёт 40802", receipts="seller")
     assert 'value="transfer' not in bob.get(f"/shop/{basic}") and 'value="transfer' in bob.get(f"/shop/{g.tariff()}")
     bobs, eves = g.order(bob, basic), g.order(eve, plus, "stripe USD 500")
     assert_refused("/pay: 400", bob.send, f"/purchases/{bobs}", f"/purchases/{bobs}/pay", way="transfer")
-    g.seller.send("/admin/sales/money/transfer", "/admin/sales/money/transfer/state", state="off")
+    world.visitor(box_office.SELLER).send("/admin/sales/money/transfer", "/admin/sales/money/transfer/state", state="off")
     bob.send(f"/purchases/{bobs}", f"/purchases/{bobs}/pay", way="yookassa")
     assert g.one("select extract(epoch from expires_at - created_at) from billing.orders where order_id = %s", bobs) == 600
 

@@ -51,6 +51,7 @@ def wishes_for_several(school):
     offer = offer_of(world, single)
     is_told(world, single, "offered")
     assert "В ближайшие сутки" in seller(school).get("/admin")
+    assert world.sql("select kind from tickets.v_today where path = %s", f"/admin{show['path']}") == [("show_soon",)]
     hours, = world.sql("select extract(epoch from expires_at - created_at) / 3600 from billing.orders where order_id = %s", offer)[0]
     assert 4 < hours <= 5, f"half of the time until the show, not {hours} hours"
     assert "Вы вышли из очереди" in single.send(f"/purchases/{offer}", line_of(show, 1) + "/leave")

@@ -110,9 +110,10 @@ def check(school):
     (school.PICTURES / "wallet-printed.png").write_bytes(by_code(world, companions, replaced, returned, online_code))
     calendars, secret = calendar_versions(school, anna, night, for_night)
 
+    eventually(120, "the friend has the ticket in the chat", lambda: codes_in_chat(world, friends_phone), every=0.5)
+    friends_phone.sees("Ваш квиток", limit=120)
     world.sql("update accounts.users set time_zone = 'Asia/Tokyo', notice_telegram = false, quiet_from = (now() at time zone 'Asia/Tokyo') - interval '1 hour',"
               " quiet_to = (now() at time zone 'Asia/Tokyo') + interval '5 hours' where id = %s returning 1", friend.id)
-    friends_phone.sees("Ваш квиток", limit=120)
     begins = let_begin_soon(school, hall)
     seen = school.browse("shows_wallet.mjs", links=[school.sign_in_link(anna.email) for _ in range(2)], bot=BOT_TOKEN, telegram=annas_phone.id,
                          codes=[own, companions], join=JOIN_URL, calendars=calendars, docs=str(ROOT / "docs" / "pictures") if "--docs" in sys.argv else None)

@@ -23,6 +23,12 @@ def seller(school):
     return school.seller
 
 
+def set_up_provider(school, provider, **settings):
+    """Saves the seller's settings for a way to pay. That page needs a sign-in of the last ten minutes."""
+    path = f"/admin/sales/money/{provider}"
+    school.world.visitor(SELLER).send(path, path, **settings)
+
+
 def add_person(school, first_name="Анна", last_name="Петрова", locale="ru"):
     """A new account without a course, as a signed-in Visitor that also has `id` and `email`."""
     email = f"guest-{uuid.uuid4().hex[:8]}@example.org"
