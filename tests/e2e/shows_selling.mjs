@@ -59,6 +59,6 @@ await inBrowser('shows', async ({ signedIn, inMiniApp, look }) => {
   const app = await inMiniApp(bot, telegram);
   await app.locator('a[href$="/events"]').first().click();
   await app.locator(`a[href$="${path}"]`).click();
-  await app.getByRole('link', { name: 'Открыть сайт' }).waitFor(); // Telegram allows no roubles
+  await app.getByRole('link', { name: 'Открыть сайт' }).first().waitFor(); // Telegram allows no roubles; a stylesheet hides the other kind's
   await look(app, 'app');
 });
