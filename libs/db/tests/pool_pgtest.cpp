@@ -45,7 +45,8 @@ TEST_CASE("a sweep goes on after a row that fails, and stops when a dependency i
     db::pool pool(f.loop.get_executor(), f.options);
     int calls = 0;
     const auto body = [&](db::transaction& tx, const base::uuid&) {
-        tx.exec(insert_item, ++calls, "item");
+        ++calls;
+        tx.exec(insert_item, calls, std::to_string(calls));
         if (calls == 1)
             throw std::out_of_range("a bad row");
         if (calls == 3)
