@@ -40,8 +40,8 @@ foreach(name gift_format html_text pasted question question_check question_lines
 endforeach()
 list(APPEND parsers ${top}/services/box-office/domain/tickets/code.cpp)
 add_library(parsers STATIC ${parsers})
-# Every parser is instrumented, and so is what it calls of ours.
-target_compile_options(parsers PUBLIC -g1 -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=all)
+# -O1: the fuzzer's own recommendation. Every parser is instrumented, and so is what it calls of ours.
+target_compile_options(parsers PUBLIC -O1 -g1 -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=all)
 # clang 14 and libstdc++ 12 do not agree about coroutines; no parser needs them, and the stand-in says so.
 target_include_directories(parsers BEFORE PUBLIC stand-in)
 target_include_directories(parsers PUBLIC ${gateway} ${top}/libs/http/src ${top}/libs/http/include ${top}/libs/base/include
@@ -57,7 +57,7 @@ set(bot ${top}/services/telegram-bot)
 find_package(simdjson REQUIRED)
 add_library(telegram_parsers STATIC ${bot}/clients/update_json.cpp ${bot}/domain/callback.cpp
   ${top}/libs/base/src/encoding.cpp ${top}/libs/base/src/error.cpp)
-target_compile_options(telegram_parsers PUBLIC -g1 -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=all)
+target_compile_options(telegram_parsers PUBLIC -O1 -g1 -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=all)
 target_include_directories(telegram_parsers PUBLIC ${bot} ${top}/libs/base/include)
 target_link_libraries(telegram_parsers PUBLIC simdjson::simdjson OpenSSL::Crypto Boost::headers fmt::fmt)
 
