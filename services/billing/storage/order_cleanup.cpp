@@ -22,6 +22,9 @@ constexpr db::statement expire_due{"billing.expire_orders", R"(
         order by expires_at limit $1 for no key update skip locked))
     returning order_id)"};
 
+constexpr db::statement select_partly_paid{
+    "billing.partly_paid_orders", "select distinct order_id from billing.ledger where order_id = any ($1)"};
+
 constexpr db::statement mark_reminded{"billing.orders_to_remind_of", R"(
     update billing.orders o set reminded = true where order_id = any (array(
         select order_id from billing.orders
@@ -92,7 +95,11 @@ int expire_orders(db::transaction& tx, int most)
 {
     const auto [from, to] = change_by(order_news::timed_out);
     const auto expired = order_ids(tx.exec(expire_due, most, from, to));
-    for (const auto& order_id : expired)
+    if (expired.empty())
+        return 0;
+    // settle() locks the buyer's other orders after this one, which can deadlock with the buyer's next order. So it
+    // runs only where money has to go back. The pool retries that rare transaction.
+    for (const auto& order_id : order_ids(tx.exec(select_partly_paid, expired)))
         settle(tx, order_id);
     release_uses(tx, expired); // codes are locked after orders, as in place_order
     close_payments_of(tx, expired);
