@@ -70,12 +70,3 @@ create or replace view v_star_offers as
     where p.state = 'on_sale' and (p.until is null or p.until > now()) and c.item_id is null
         and (r.amount = 0 or r.currency = 'XTR' and r.amount <= 100000 and exists (select from provider_accounts a
             where a.seller_id = p.seller_id and a.provider = 'stars' and a.is_on and 'XTR' = any (a.currencies)));
-
-create or replace view v_personal_data as
-    select user_id, jsonb_build_object('order', number, 'title', title, 'state', o.state, 'total', total, 'currency', currency,
-        'email', email, 'ordered_at', created_at, 'paid_at', paid_at)
-        || jsonb_strip_nulls(jsonb_build_object('came_from_lesson', came_from_lesson, 'refund_asked_at', r.asked_at,
-            'refund_reason', r.reason, 'refund_answer', r.answer, 'quantity', nullif(quantity, 1),
-            'returned', nullif(returned, 0), 'came_by', nullif(came_by, ''))) as data,
-        case when given_by is null then array(select distinct (c->>'course_id')::bigint from jsonb_array_elements(contents) c) end as courses
-    from orders o left join refund_requests r using (order_id);
