@@ -116,19 +116,25 @@ void create_or_alter(transaction& tx, const role_setting& r, const slice& s, boo
             fmt::format("revoke {} from {}", name(db::get<std::string>(row, "rolname")), name(r.role)));
 }
 
-// Revokes all of the role's privileges in every schema. Runs in the same transaction as the grants below, so
-// a running daemon never sees the state in between.
-void revoke_all(transaction& tx, const std::string& role, const std::string& database)
+// Revokes all privileges of the roles in every schema. Runs in the same transaction as the grants below, so
+// a running daemon never sees the state in between. Each statement rewrites the catalogue row of every
+// object in the schema, so one statement names all roles.
+void revoke_all(transaction& tx, const std::vector<role_setting>& roles, const std::string& database)
 {
+    if (roles.empty())
+        return;
+    std::string names;
+    for (const auto& r : roles)
+        names += (names.empty() ? "" : ", ") + name(r.role);
     for (const auto& row : tx.exec(find_schemas)) {
         const auto schema = name(db::get<std::string>(row, "nspname"));
         tx.exec_script(fmt::format("revoke all on all tables in schema {0} from {1};"
                                    "revoke all on all sequences in schema {0} from {1};"
                                    "revoke all on all routines in schema {0} from {1};"
                                    "revoke all on schema {0} from {1}",
-            schema, name(role)));
+            schema, names));
     }
-    tx.exec_script(fmt::format("revoke all on database {} from {}", name(database), name(role)));
+    tx.exec_script(fmt::format("revoke all on database {} from {}", name(database), names));
 }
 
 void grant_own(transaction& tx, const std::string& role, const slice& s)
@@ -183,10 +189,11 @@ void apply_once(db::session& owner, const std::vector<role_setting>& roles)
         tx.exec_script(
             fmt::format("revoke all on schema public from public; revoke all on database {} from public",
                 name(database)));
+        for (const auto& r : roles)
+            create_or_alter(tx, r, find(r.service), superuser);
+        revoke_all(tx, roles, database);
         for (const auto& r : roles) {
             const auto& s = find(r.service);
-            create_or_alter(tx, r, s, superuser);
-            revoke_all(tx, r.role, database);
             tx.exec_script(fmt::format("grant connect on database {} to {}", name(database), name(r.role)));
             grant_own(tx, r.role, s);
             grant_reads(tx, r.role, s);
