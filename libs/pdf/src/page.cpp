@@ -9,6 +9,7 @@
 #include <cmath>
 #include <numbers>
 #include <stdexcept>
+#include <utility>
 
 namespace coursegate::pdf {
 namespace {
@@ -75,10 +76,23 @@ void shrink_to(double height, PangoLayout* layout, PangoFontDescription* font)
     }
 }
 
+double part_of(colour ink, unsigned shift)
+{
+    return ((ink >> shift) & 0xffU) / 255.0;
+}
+
 void choose_ink(cairo_t* on, colour ink)
 {
-    const auto part = [ink](unsigned shift) { return ((ink >> shift) & 0xffU) / 255.0; };
-    cairo_set_source_rgb(on, part(16), part(8), part(0));
+    cairo_set_source_rgb(on, part_of(ink, 16), part_of(ink, 8), part_of(ink, 0));
+}
+
+// Converts red, green, blue, alpha to Cairo's order of bytes, or back.
+void swap_red_and_blue(unsigned char* pixels, std::size_t bytes)
+{
+    for (std::size_t i = 0; i + 3 < bytes; i += 4) {
+        std::swap(pixels[i], pixels[i + 2]);
+        pixels[i + 3] = 0xff;
+    }
 }
 
 void clip_to(cairo_t* on, const box& b)
@@ -135,6 +149,14 @@ struct page::drawing
     surface_ptr surface;
     cairo_ptr on;
     object_ptr<PangoContext> context;
+
+    void begin(const std::string& language)
+    {
+        on.reset(cairo_create(surface.get()));
+        context.reset(pango_cairo_create_context(on.get()));
+        pango_context_set_language(context.get(), pango_language_from_string(language.c_str()));
+        pango_context_set_round_glyph_positions(context.get(), FALSE); // paper has no pixels
+    }
 };
 
 page::page(double width, double height, const std::string& title, const std::string& language,
@@ -148,10 +170,15 @@ page::page(double width, double height, const std::string& title, const std::str
         exact.substr(0, exact.find('.')) + "Z"; // Cairo garbles a date with fractions of a second
     cairo_pdf_surface_set_metadata(d_->surface.get(), CAIRO_PDF_METADATA_TITLE, valid_title.get());
     cairo_pdf_surface_set_metadata(d_->surface.get(), CAIRO_PDF_METADATA_CREATE_DATE, date.c_str());
-    d_->on.reset(cairo_create(d_->surface.get()));
-    d_->context.reset(pango_cairo_create_context(d_->on.get()));
-    pango_context_set_language(d_->context.get(), pango_language_from_string(language.c_str()));
-    pango_context_set_round_glyph_positions(d_->context.get(), FALSE); // paper has no pixels
+    d_->begin(language);
+}
+
+page::page(int width, int height, const std::string& language) : d_(std::make_unique<drawing>())
+{
+    d_->bytes.resize(static_cast<std::size_t>(width) * static_cast<std::size_t>(height) * 4);
+    d_->surface.reset(cairo_image_surface_create_for_data(
+        reinterpret_cast<unsigned char*>(d_->bytes.data()), CAIRO_FORMAT_ARGB32, width, height, width * 4));
+    d_->begin(language);
 }
 
 page::~page() = default;
@@ -267,6 +294,37 @@ void page::jpeg(const box& into, std::string_view file)
     cairo_paint(d_->on.get());
 }
 
+void page::cover(const box& into, const std::vector<std::uint8_t>& rgba, int width)
+{
+    auto pixels = rgba;
+    swap_red_and_blue(pixels.data(), pixels.size());
+    const auto height = static_cast<int>(pixels.size() / 4) / width;
+    const surface_ptr image(
+        cairo_image_surface_create_for_data(pixels.data(), CAIRO_FORMAT_RGB24, width, height, width * 4));
+    const auto scale = std::max(into.width / width, into.height / height);
+    const box whole{into.x + (into.width - width * scale) / 2, into.y + (into.height - height * scale) / 2,
+        width * scale, height * scale};
+    const auto pattern = stretched_over(whole, image.get(), CAIRO_FILTER_BILINEAR);
+    cairo_pattern_set_extend(pattern.get(), CAIRO_EXTEND_PAD);
+    auto* on = d_->on.get();
+    cairo_save(on);
+    clip_to(on, into);
+    cairo_set_source(on, pattern.get());
+    cairo_paint(on);
+    cairo_restore(on);
+}
+
+void page::shade(const box& b, colour ink, double top, double bottom)
+{
+    const pattern_ptr ramp(cairo_pattern_create_linear(0, b.y, 0, b.y + b.height));
+    cairo_pattern_add_color_stop_rgba(ramp.get(), 0, part_of(ink, 16), part_of(ink, 8), part_of(ink, 0), top);
+    cairo_pattern_add_color_stop_rgba(
+        ramp.get(), 1, part_of(ink, 16), part_of(ink, 8), part_of(ink, 0), bottom);
+    cairo_set_source(d_->on.get(), ramp.get());
+    cairo_rectangle(d_->on.get(), b.x, b.y, b.width, b.height);
+    cairo_fill(d_->on.get());
+}
+
 std::string page::finish()
 {
     cairo_show_page(d_->on.get());
@@ -274,6 +332,8 @@ std::string page::finish()
     for (const auto status : {cairo_status(d_->on.get()), cairo_surface_status(d_->surface.get())})
         if (status != CAIRO_STATUS_SUCCESS)
             throw std::runtime_error(cairo_status_to_string(status));
+    if (cairo_surface_get_type(d_->surface.get()) == CAIRO_SURFACE_TYPE_IMAGE)
+        swap_red_and_blue(reinterpret_cast<unsigned char*>(d_->bytes.data()), d_->bytes.size());
     return std::move(d_->bytes);
 }
 

@@ -55,6 +55,8 @@ public:
     // `language`: "ru". `made_at` is the file's date.
     page(double width, double height, const std::string& title, const std::string& language,
         base::time_point made_at);
+    // A page of pixels, one to a point, in place of a file: finish() returns their red, green, blue and alpha bytes.
+    page(int width, int height, const std::string& language);
     ~page();
     page(const page&) = delete;
     page& operator=(const page&) = delete;
@@ -72,6 +74,10 @@ public:
     void squares(const box& into, const std::vector<bool>& is_black, int side);
     // Fills the box with a JPEG, which goes into the file as it is.
     void jpeg(const box& into, std::string_view file);
+    // Covers the box with the middle of a picture, `width` pixels wide, of four bytes a pixel. Ignores alpha.
+    void cover(const box& into, const std::vector<std::uint8_t>& rgba, int width);
+    // Lays `ink` over the box, with an opacity that runs from `top` to `bottom` (0 to 1).
+    void shade(const box& b, colour ink, double top, double bottom);
 
     // Returns the bytes of the file; call it once, last. Throws std::runtime_error when Cairo has failed.
     std::string finish();
