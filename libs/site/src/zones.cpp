@@ -1,7 +1,5 @@
 #include "coursegate/site/zones.hpp"
 
-#include "coursegate/texts/catalogue.hpp"
-
 #include <algorithm>
 #include <array>
 #include <filesystem>
@@ -10,8 +8,6 @@
 
 namespace coursegate::site {
 namespace {
-
-using texts::say;
 
 constexpr const char* tzdata = "/usr/share/zoneinfo/";
 constexpr std::size_t longest_name = 64;
@@ -48,23 +44,6 @@ bool may_be_name(std::string_view name)
            std::none_of(others.begin(), others.end(), begins_with);
 }
 
-constexpr std::array<city, 14> all_cities{{
-    {"Europe/London", say("London")},
-    {"Europe/Berlin", say("Berlin")},
-    {"Europe/Kyiv", say("Kyiv")},
-    {"Europe/Kaliningrad", say("Kaliningrad")},
-    {"Europe/Minsk", say("Minsk")},
-    {"Europe/Moscow", say("Moscow")},
-    {"Europe/Samara", say("Samara")},
-    {"Asia/Yekaterinburg", say("Yekaterinburg")},
-    {"Asia/Almaty", say("Almaty")},
-    {"Asia/Omsk", say("Omsk")},
-    {"Asia/Novosibirsk", say("Novosibirsk")},
-    {"Asia/Irkutsk", say("Irkutsk")},
-    {"Asia/Yakutsk", say("Yakutsk")},
-    {"Asia/Vladivostok", say("Vladivostok")},
-}};
-
 } // namespace
 
 const std::vector<std::string>& time_zones()
@@ -94,11 +73,6 @@ std::string name_today(std::string_view time_zone)
     const auto file = std::filesystem::canonical(tzdata + out, none);
     const auto now = none ? std::string() : file.lexically_relative(tzdata).string();
     return std::binary_search(all.begin(), all.end(), now) ? now : out;
-}
-
-std::span<const city> cities()
-{
-    return all_cities;
 }
 
 } // namespace coursegate::site

@@ -117,7 +117,10 @@ audience read_audience(const members& m)
 
 constexpr form right_form{"students", [](std::string_view name) { return right_named(name).has_value(); }};
 
-constexpr form use_form{"camera", [](std::string_view name) { return name == "camera" || name == "wasm"; }};
+constexpr form use_form{"camera", [](std::string_view name) {
+                            return name == "camera" || name == "microphone" || name == "video" ||
+                                   name == "wasm";
+                        }};
 
 route read_route(const members& m)
 {
@@ -155,8 +158,12 @@ route read_route(const members& m)
     }
     const auto uses = m.texts("uses", use_form);
     out.uses_camera = has(uses, "camera");
+    out.uses_microphone = has(uses, "microphone");
+    out.uses_video = has(uses, "video");
     out.uses_wasm = has(uses, "wasm");
-    if (!uses.empty() && (is_api || out.app || out.open_to == audience::providers))
+    const bool suits_app =
+        !out.uses_camera && !out.uses_microphone && !out.uses_wasm; // its shell allows video
+    if (!uses.empty() && (is_api || (out.app && !suits_app) || out.open_to == audience::providers))
         m.wrong("uses", "is for pages that the Mini App does not have");
     return out;
 }

@@ -1,7 +1,8 @@
 // Time zones: those of the system's tzdata.
 #pragma once
 
-#include <span>
+#include "coursegate/texts/cities.hpp"
+
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,12 +18,7 @@ bool is_time_zone(std::string_view name);
 // equivalent there is returned unchanged.
 std::string name_today(std::string_view time_zone);
 
-struct city
-{
-    std::string_view time_zone;
-    std::string_view name; // a text of the catalogue
-};
-// Where most students live, from west to east.
-std::span<const city> cities();
+using texts::cities;
+using texts::city;
 
 } // namespace coursegate::site

@@ -36,7 +36,9 @@ struct route
     bool waits = false;         // a long poll: it takes none of its caller's ordinary turns
     right needs = right::owner; // what a member of a team needs, on routes for staff, authors and tools
     bool uses_camera = false;   // the page may ask for the camera
-    bool uses_wasm = false;     // the page, or the worker whose script the route serves, may run WebAssembly
+    bool uses_microphone = false;
+    bool uses_video = false; // the page may play live streams, and fetch from MEDIA_URL
+    bool uses_wasm = false;  // the page, or the worker whose script the route serves, may run WebAssembly
 };
 
 // Where an entry for staff stands.
