@@ -9,9 +9,9 @@ int main(int argc, char** argv)
 try {
     sandbox::config cfg;
     runtime::configure(argc, argv, "sandbox",
-        "plays stepik.org, boomstream.com, play.boomstream.com, api.telegram.org, YooKassa, Stripe and Crypto Pay\n"
-        "over HTTP on one port, with a sample course, faults on demand, a control API below /control/, and\n"
-        "pages to play a student: / passes lessons, /phone talks to bots",
+        "plays stepik.org, boomstream.com, play.boomstream.com, api.telegram.org, YooKassa, Stripe, Crypto Pay\n"
+        "and a language model over HTTP on one port, with a sample course, faults on demand, a control API below\n"
+        "/control/, and pages to play a student: / passes lessons, /phone talks to bots",
         [&cfg](runtime::environment& env) { cfg = sandbox::read_config(env); });
     runtime::daemon daemon{cfg.runtime};
 

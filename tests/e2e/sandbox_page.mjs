@@ -54,6 +54,39 @@ async function phone(page, screen) {
   await page.getByText('blocked', { exact: true }).waitFor();
 }
 
+// Channels on the phone: a person adds the bot to a new channel, and another asks to join by the bot's link and reads a post.
+async function channels(page, screen) {
+  const allowed = { allowed_updates: ['my_chat_member', 'chat_join_request'] };
+  let offset = ((await bot('getUpdates', { offset: -1, ...allowed }))[0]?.update_id ?? 0) + 1;
+  const next = async (type) => {
+    const [update] = await bot('getUpdates', { offset, timeout: 50 });
+    offset = update.update_id + 1;
+    return update[type];
+  };
+  await page.goto(`${url}/sandbox_bot?startchannel&admin=invite_users`);
+  await page.getByLabel('Title').fill(`Club at the ${screen}`);
+  await page.getByRole('button', { name: 'Create' }).click();
+  const { chat } = await next('my_chat_member');
+  await page.getByRole('button', { name: 'Remove the bot' }).waitFor();
+  const { invite_link: link } = await bot('createChatInviteLink', { chat_id: chat.id, creates_join_request: true });
+  await bot('sendMessage', { chat_id: chat.id, text: 'We meet on Friday.', reply_markup: { inline_keyboard: [[{ text: 'Tickets', url: site }]] },
+    link_preview_options: { url: `${url}/media/cache/images/courses/247644/cover.png`, show_above_text: true } });
+
+  await page.getByLabel('Who you are').selectOption({ index: screen === 'desk' ? 1 : 0 });
+  await page.goto(link);
+  await page.getByRole('button', { name: 'Ask to join' }).click();
+  const log = page.getByRole('log');
+  await log.getByText('Your request is sent').waitFor();
+  await bot('approveChatJoinRequest', { chat_id: chat.id, user_id: (await next('chat_join_request')).from.id });
+  await log.getByRole('button', { name: 'Tickets' }).waitFor();
+  await log.getByRole('img', { name: 'Poster' }).evaluate((poster) => poster.decode());
+  await assertAccessible(page, `channel, ${screen}`);
+  await page.screenshot({ path: `${pictures}/sandbox-${screen}-phone-channel.png`, scale: 'css' });
+  await page.getByRole('button', { name: 'Leave' }).click();
+  await log.getByText('Only members see the posts.').waitFor();
+  await bot('getUpdates', { allowed_updates: [] });
+}
+
 await onEachScreen(url, async (page, screen) => {
   await page.goto(`${url}/`);
   const tab = async (name) => {
@@ -77,7 +110,8 @@ await onEachScreen(url, async (page, screen) => {
   await page.getByRole('status').getByText(`Passed: ${title}`).waitFor();
   const row = page.locator('.lesson', { has: page.getByRole('heading', { name: title, exact: true }) });
   const link = row.getByRole('link', { name: 'video is open' });
-  await link.waitFor();
+  // The list has the last 25 calls, and calls to Stepik push this one out soon.
+  await Promise.all([link.waitFor(), page.locator('#call-list').getByText('/api/ppv/addbuyer').first().waitFor({ state: 'attached' })]);
   console.log(`${screen}: "${title}" passed by a click, its video open on the page after ${Date.now() - began} ms`);
   await page.screenshot({ path: `${pictures}/sandbox-${screen}-lessons.png`, fullPage: true, scale: 'css' });
 
@@ -94,7 +128,7 @@ await onEachScreen(url, async (page, screen) => {
   await page.screenshot({ path: `${pictures}/sandbox-${screen}-faults.png`, fullPage: true, scale: 'css' });
   await page.getByRole('button', { name: 'Stepik 429', pressed: true }).click();
   await page.locator('#rules li').waitFor({ state: 'detached' });
-  await page.locator('#call-list').getByText('/api/ppv/addbuyer').first().waitFor();
+  await page.locator('#call-list').getByText('/api/').first().waitFor();
 
   // a game day: whoever plays it hears of the button, and all see how it goes
   const tell = async (day) => (await page.request.put(`${url}/control/game-day`, { data: { ...day, status_page: `${site}/status` } })).json();
@@ -127,4 +161,5 @@ await onEachScreen(url, async (page, screen) => {
   assert.equal(await page.evaluate(() => document.activeElement.id), 'lessons');
 
   await phone(page, screen);
+  await channels(page, screen);
 }, [/the server responded with a status of 400/], [site]); // the wrong entry

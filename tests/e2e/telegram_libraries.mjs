@@ -6,6 +6,7 @@ import { autoRetry } from '@grammyjs/auto-retry';
 import { Api as GrammyApi, Bot as GrammyBot, InputFile as GrammyFile } from 'grammy';
 import { Bot as ApiBot, InputFile as ApiFile } from 'node-telegram-bot-api';
 import { Telegraf } from 'telegraf';
+import { proveChannels } from './telegram_channels.mjs';
 
 globalThis.crypto ??= webcrypto; // node-telegram-bot-api expects it, and Node 18 has none
 
@@ -120,5 +121,7 @@ assert.equal((await api.getStarTransactions()).transactions[0].receiver.gift.id,
 const sticker = await fetch(`${sandbox}/file/bot${token}/${(await api.getFile(gift.sticker.file_id)).file_path}`);
 assert.equal(JSON.parse(gunzipSync(Buffer.from(await sticker.arrayBuffer()))).tgs, 1);
 
+await proveChannels(sandbox, control);
+
 await everywhere(({ stop }) => stop());
-console.log(`${bots.map(({ name }) => name).join(', ')}: start, echo, answer a button, upload, wait out a 429, stop; grammy gives a gift`);
+console.log(`${bots.map(({ name }) => name).join(', ')}: start, echo, answer a button, upload, wait out a 429, stop; grammy gives a gift and runs channels`);

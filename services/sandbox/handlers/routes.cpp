@@ -3,6 +3,7 @@
 #include "handlers/boomstream/player.hpp"
 #include "handlers/control/routes.hpp"
 #include "handlers/crypto_pay/api.hpp"
+#include "handlers/model/api.hpp"
 #include "handlers/pictures/drawn.hpp"
 #include "handlers/stepik/oauth.hpp"
 #include "handlers/stepik/own_pages.hpp"
@@ -35,15 +36,22 @@ async::task<http::response> nothing_here()
     co_return http::response::error(404, "not_found", "nothing is played at this address");
 }
 
-// Maps the sandbox's equivalents of https://t.me/some_bot?start=… and https://t.me/$invoice to /phone.
-std::optional<std::string> address_on_phone(const world& w, const http::request& r)
+// Maps the sandbox's equivalents of links to t.me to /phone: a bot with ?start=, ?startchannel or ?startgroup,
+// a public channel or its post, /+invitation and /$invoice.
+std::optional<std::string> address_on_phone(world& w, const http::request& r)
 {
-    const auto name = r.path.substr(1);
-    if (name.starts_with('$')) // an invoice
+    const auto name = r.path.substr(1, r.path.find('/', 1) - 1);
+    if (name.starts_with('$'))
         return "/phone#invoice=" + base::percent_encode(name.substr(1));
+    if (w.messenger.find_by_link(name) != nullptr)
+        return "/phone#chat=" + base::percent_encode(name);
+    const auto add = r.query.get("startchannel") ? "&add=channel"
+                     : r.query.get("startgroup") ? "&add=supergroup"
+                                                 : "";
     for (const auto& [id, b] : w.messenger.bots())
         if (w.messenger.find_account(id)->username == name)
-            return "/phone#bot=" + name + "&start=" + base::percent_encode(r.query.get("start").value_or(""));
+            return "/phone#bot=" + name +
+                   "&start=" + base::percent_encode(r.query.get("start").value_or("")) + add;
     return std::nullopt;
 }
 
@@ -122,8 +130,10 @@ std::vector<http::route> routes(world& w, stage& st, stepik_api& stepik, boomstr
     };
 
     const auto bot = [&](http::request& r) {
-        if (!telegram_api::is_for_bots(r))
-            return nothing_here();
+        if (!telegram_api::is_for_bots(r)) {
+            const auto address = address_on_phone(w, r);
+            return address ? lead_to(*address) : nothing_here();
+        }
         return st.play_slowly(target::telegram, r, [&](response_notes& a) { return telegram.call(r, a); });
     };
     const auto bot_file = [&](http::request& r) {
@@ -143,10 +153,11 @@ std::vector<http::route> routes(world& w, stage& st, stepik_api& stepik, boomstr
     };
 
     std::vector<http::route> out;
-    for (auto& room : {course_routes(w), student_routes(w), pass_routes(w), fault_routes(w),
-             game_day_routes(w), settings_routes(w), record_routes(w), subscription_routes(w),
-             telegram_routes(w), star_routes(w), gift_routes(w), payment_routes(w, notices),
-             phone_routes(w, st.waiting()), page_routes(), own_page_routes(w), login_widget_routes(w)})
+    for (auto& room :
+        {course_routes(w), student_routes(w), pass_routes(w), fault_routes(w), game_day_routes(w),
+            settings_routes(w), record_routes(w), subscription_routes(w), telegram_routes(w), chat_routes(w),
+            star_routes(w), gift_routes(w), payment_routes(w, notices), phone_routes(w, st.waiting()),
+            page_routes(), own_page_routes(w), login_widget_routes(w), model_routes(w)})
         out.insert(out.end(), room.begin(), room.end());
 
     out.push_back({"POST", "/oauth2/token/", token});
@@ -173,6 +184,11 @@ std::vector<http::route> routes(world& w, stage& st, stepik_api& stepik, boomstr
         out.push_back({"GET", std::string("/stripe/v1/") + pattern, stripe});
     for (const auto* pattern : {"checkout/sessions", "checkout/sessions/{item}/expire", "refunds"})
         out.push_back({"POST", std::string("/stripe/v1/") + pattern, stripe});
+    const auto model = [&](http::request& r) {
+        return st.play(target::model, r, [&](response_notes&) { return call_model(w, r); });
+    };
+    for (const auto* path : {"chat/completions", "messages", "images/generations"})
+        out.push_back({"POST", std::string("/model/v1/") + path, model});
     out.push_back({"GET", "/file/{bot}/files/{file}", bot_file});
     out.push_back({"GET", "/player.html", player});
     out.push_back({"GET", "/{code}", player});

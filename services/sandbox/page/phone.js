@@ -1,4 +1,4 @@
-// A student's phone: the chat with a bot, and the Mini Apps it opens. Everything goes through the control API.
+// A student's phone: the chat with a bot, the Mini Apps it opens, and channels. Everything goes through the control API.
 import { act, byId, call, element, firstLanguage, play, played, replace, say, translate } from './parts.js';
 
 const texts = {
@@ -12,6 +12,11 @@ const texts = {
     pay: (stars) => `Заплатить ⭐ ${stars}`, paid: 'Оплачено', late: 'Бот не ответил, и ничего не оплачено.',
     receipt: (stars) => `Оплачено: ⭐ ${stars}`, refund: (stars) => `Возвращено: ⭐ ${stars}`,
     gift: (stars) => `Вам подарок за ⭐ ${stars}`,
+    chats: 'Чаты', newChat: 'Новый канал', newChatHint: 'Бот сразу станет его администратором.', chatTitle: 'Название', chatKind: 'Вид',
+    closedChannel: 'Закрытый канал', publicChannel: 'Открытый канал', closedGroup: 'Закрытая группа', create: 'Создать',
+    addBot: 'Добавить бота', removeBot: 'Убрать бота', leave: 'Выйти', subscribe: 'Подписаться', request: 'Подать заявку', poster: 'Афиша',
+    requested: 'Заявка отправлена и ждёт ответа.', outside: 'Посты видят только участники.', noPosts: 'Постов пока нет.',
+    expired: 'Ссылка больше не действует.', renamed: (title) => `Новое название: «${title}»`, joined: (name) => `${name} теперь в группе`,
     actions: { typing: 'печатает…', upload_photo: 'отправляет фото…', upload_document: 'отправляет файл…' },
   },
   en: {
@@ -24,14 +29,20 @@ const texts = {
     pay: (stars) => `Pay ⭐ ${stars}`, paid: 'Paid', late: 'The bot did not answer, and nothing was paid.',
     receipt: (stars) => `Paid: ⭐ ${stars}`, refund: (stars) => `Returned: ⭐ ${stars}`,
     gift: (stars) => `A gift for you, worth ⭐ ${stars}`,
+    chats: 'Chats', newChat: 'New channel', newChatHint: 'The bot becomes its administrator at once.', chatTitle: 'Title', chatKind: 'Kind',
+    closedChannel: 'Closed channel', publicChannel: 'Public channel', closedGroup: 'Closed group', create: 'Create',
+    addBot: 'Add the bot', removeBot: 'Remove the bot', leave: 'Leave', subscribe: 'Join', request: 'Ask to join', poster: 'Poster',
+    requested: 'Your request is sent and waits for an answer.', outside: 'Only members see the posts.', noPosts: 'No posts yet.',
+    expired: 'This link has expired.', renamed: (title) => `New title: “${title}”`, joined: (name) => `${name} is in the group now`,
     actions: { typing: 'typing…', upload_photo: 'sending a photo…', upload_document: 'sending a file…' },
   },
 };
 
-const state = { language: firstLanguage, user: 0, bot: 0, view: null, pressed: null, start: '' };
+// `chat` is the open channel or group; 0: the chat with the bot.
+const state = { language: firstLanguage, user: 0, bot: 0, chat: 0, view: null, pressed: null, start: '' };
 const offset = 6_000_000_000; // a person's Telegram id is their Stepik id and this, see README
 const t = (key) => texts[state.language][key];
-const there = () => ({ user: state.user, bot: state.bot });
+const there = () => ({ user: state.user, bot: state.bot, ...(state.chat && { chat: state.chat }) });
 
 // ---- A question, or something to take note of ----
 
@@ -108,6 +119,11 @@ function follow(url) {
     act(() => pay(invoice[1]));
     return;
   }
+  const invitation = /^(?:https:\/\/)?t\.me\/(\+\w+)$/.exec(url.replace(location.origin, 't.me'));
+  if (invitation) {
+    act(() => openLink(invitation[1]));
+    return;
+  }
   // A link to a bot of the sandbox stays in this phone.
   const start = /^(?:https:\/\/)?t\.me\/([A-Za-z0-9_]+)(?:\?start=([A-Za-z0-9_-]*))?$/.exec(url.replace(location.origin, 't.me'));
   const bot = start && [...byId('bot').options].find((o) => o.dataset.username === start[1]);
@@ -147,7 +163,7 @@ function buttonsOf(message) {
       const name = `${message.message_id}.${r}.${c}`;
       return element('button', {
         type: 'button', class: button.style ?? '', 'data-focus': name, 'aria-busy': String(state.pressed?.button === name),
-        click: () => press(message.message_id, r, c),
+        click: () => (state.chat && button.url ? follow(button.url) : press(message.message_id, r, c)), // also for who has not joined
       }, button.web_app ? `${button.text} ▣` : button.url ? `${button.text} ↗` : button.text);
     })));
 }
@@ -158,6 +174,11 @@ function bubble(message) {
   const file = (id) => `/control/telegram/files/${id}`;
   const inside = [];
   if (photo) inside.push(element('img', { src: file(photo.file_id), width: photo.width, height: photo.height, alt: message.caption ?? t('photo') }));
+  const preview = message.link_preview_options;
+  const poster = preview && element('img', { src: preview.url, alt: t('poster'), class: 'poster' });
+  if (preview?.show_above_text) inside.push(poster);
+  if (message.new_chat_title) inside.push(t('renamed')(message.new_chat_title));
+  if (message.new_chat_members) inside.push(t('joined')(message.new_chat_members[0].first_name));
   if (message.document) inside.push(element('a', { href: file(message.document.file_id), download: message.document.file_name }, `⤓ ${message.document.file_name}\n`));
   if (message.invoice) inside.push(element('strong', {}, message.invoice.title), `\n${message.invoice.description}`);
   if (message.successful_payment) inside.push(t('receipt')(message.successful_payment.total_amount));
@@ -169,9 +190,10 @@ function bubble(message) {
   }
   if (message.contact) inside.push(t('phone')(message.contact.phone_number));
   inside.push(...formatted(message.text ?? message.caption ?? '', message.entities ?? message.caption_entities));
+  if (preview && !preview.show_above_text) inside.push(poster);
   inside.push(element('span', { class: 'quiet' }, (message.edit_date ? `${t('edited')} ` : '')
     + time.format(new Date((message.edit_date ?? message.date) * 1000))));
-  return element('div', { class: message.from.id === state.user ? 'said mine' : 'said' },
+  return element('div', { class: message.from?.id === state.user ? 'said mine' : 'said' },
     element('div', { class: 'bubble' }, ...inside), ...buttonsOf(message));
 }
 
@@ -205,23 +227,34 @@ function showAnswer({ press: answer }) {
   else if (answer.text) say(answer.text);
 }
 
+// `note` stands in for an empty list.
+function showMessages(view, note) {
+  const list = byId('messages');
+  const isAtEnd = list.scrollHeight - list.scrollTop - list.clientHeight < 80;
+  replace(list, view.messages.length === 0 ? [element('p', { class: 'note' }, note)] : view.messages.map(bubble),
+    JSON.stringify([state.language, state.user, view.bot, note, view.messages, state.pressed]));
+  if (isAtEnd) list.scrollTop = list.scrollHeight;
+}
+
 function show() {
   const { view } = state;
   if (!view) return;
   showAnswer(view);
+  showChats(view);
+  if (state.chat) showChannel(view);
+  else showBot(view);
+}
+
+function showBot(view) {
   const isBlocked = view.standing === 'kicked';
   const isNew = view.messages.length === 0 || Boolean(state.start);
   byId('bot-name').textContent = view.bot.first_name;
   byId('bot-state').textContent = isBlocked ? t('blocked') : view.action ? t('actions')[view.action] ?? '…' : `@${view.bot.username}`;
   byId('block').textContent = isBlocked ? t('unblock') : t('block');
   byId('block').hidden = isNew;
-
-  const list = byId('messages');
-  const isAtEnd = list.scrollHeight - list.scrollTop - list.clientHeight < 80;
-  replace(list, view.messages.length === 0 ? [element('p', { class: 'note' }, view.description || `@${view.bot.username}`)] : view.messages.map(bubble),
-    JSON.stringify([state.language, state.user, view.bot, view.description, view.messages, state.pressed]));
-  if (isAtEnd) list.scrollTop = list.scrollHeight;
-
+  byId('membership').hidden = true;
+  byId('subscribe').hidden = true;
+  showMessages(view, view.description || `@${view.bot.username}`);
   showKeyboard(view);
   showCommands(view);
   const app = view.menu_button.type === 'web_app' ? view.menu_button : null;
@@ -238,6 +271,81 @@ function show() {
   begin.hidden = !isBlocked && !isNew;
   begin.textContent = isBlocked ? t('unblock') : t('start');
 }
+
+// ---- Channels and groups ----
+
+const rights = ['post_messages', 'edit_messages', 'delete_messages', 'invite_users', 'restrict_members'];
+const setMember = (who, status, more = {}) => call('PUT', `telegram/chats/${state.chat}/members/${who}`, { status, by: state.user, ...more });
+const addBot = () => setMember(state.bot, 'administrator', { rights });
+const placeIn = (view) => view.chats.find((c) => c.id === view.chat.id) ?? { status: 'left' };
+
+function openChat(id) {
+  state.chat = id;
+  state.view = null;
+  watch();
+}
+
+// `link` is what follows t.me/: "+secret", or the name of a public channel.
+async function openLink(link) {
+  const chat = await call('GET', `telegram/join?link=${encodeURIComponent(link)}`);
+  const { chats } = await call('GET', `telegram/chat?user=${state.user}&bot=${state.bot}`);
+  if (link.startsWith('+') && !chats.some((c) => c.id === chat.id && c.status === 'member')) {
+    if (!await ask(chat.title, t('no'), t(chat.creates_join_request ? 'request' : 'subscribe'))) return;
+    if ((await call('POST', 'telegram/join', { user: state.user, link })).outcome === 'expired') {
+      await ask(t('expired'));
+      return;
+    }
+  }
+  openChat(chat.id);
+}
+
+function askForNewChat(kind = 'channel') {
+  const form = byId('new-chat').querySelector('form');
+  form.reset();
+  form.elements.kind.value = kind;
+  byId('new-chat').showModal();
+}
+
+function showChats({ chats, bot }) {
+  const entry = (id, title) => element('button', {
+    type: 'button', 'data-focus': id, 'aria-current': String(id === state.chat), click: () => openChat(id) }, title);
+  byId('chats').setAttribute('aria-label', t('chats'));
+  replace(byId('chats'), [entry(0, `@${bot.username}`), ...chats.map((c) => entry(c.id, c.title)),
+    element('button', { type: 'button', 'data-focus': 'new', click: () => askForNewChat() }, `+ ${t('newChat')}`)],
+  JSON.stringify([state.language, state.chat, bot, chats]));
+}
+
+function showChannel(view) {
+  const { chat } = view;
+  const { status, has_bot: hasBot } = placeIn(view);
+  const isInside = ['creator', 'administrator', 'member'].includes(status);
+  byId('bot-name').textContent = chat.title;
+  byId('bot-state').textContent = chat.username ? `@${chat.username}` : t(chat.type === 'channel' ? 'closedChannel' : 'closedGroup');
+  showMessages(view, t(status === 'requested' ? 'requested' : isInside || chat.username ? 'noPosts' : 'outside'));
+  for (const id of ['block', 'begin', 'menu', 'keyboard', 'commands']) byId(id).hidden = true;
+  byId('membership').textContent = t(status !== 'creator' ? 'leave' : hasBot ? 'removeBot' : 'addBot');
+  byId('membership').hidden = !isInside;
+  byId('subscribe').hidden = status !== 'left' || !chat.username;
+  byId('composer').hidden = chat.type === 'channel' ? status !== 'creator' : !isInside;
+}
+
+byId('membership').addEventListener('click', () => act(() => {
+  const { status, has_bot: hasBot } = placeIn(state.view);
+  if (status !== 'creator') return setMember(state.user, 'left');
+  return hasBot ? setMember(state.bot, 'kicked') : addBot();
+}));
+byId('subscribe').addEventListener('click', () => act(() => call('POST', 'telegram/join', { user: state.user, link: state.view.chat.username })));
+byId('new-chat').querySelector('[name=cancel]').addEventListener('click', () => byId('new-chat').close());
+byId('new-chat').addEventListener('submit', (e) => {
+  e.preventDefault();
+  const { title, kind } = Object.fromEntries(new FormData(e.target));
+  byId('new-chat').close();
+  act(async () => {
+    const which = kind === 'public' ? { username: `channel_${Date.now().toString(36)}` } : { kind };
+    openChat((await call('POST', 'telegram/chats', { user: state.user, title, ...which })).id);
+    await addBot();
+  });
+});
 
 // ---- Mini Apps, in a frame as Telegram Web shows them ----
 
@@ -316,7 +424,7 @@ async function watch() {
   const { signal } = watching;
   for (let seen = ''; !signal.aborted;) {
     try {
-      const view = await call('GET', `telegram/chat?user=${state.user}&bot=${state.bot}${seen && `&after=${seen}`}`, null, signal);
+      const view = await call('GET', `telegram/chat?${new URLSearchParams(there())}${seen && `&after=${seen}`}`, null, signal);
       seen = view.changes;
       state.view = view;
       show();
@@ -332,6 +440,7 @@ async function watch() {
 function choose() {
   state.user = Number(byId('person').value);
   state.bot = Number(byId('bot').value);
+  state.chat = 0;
   state.view = null;
   state.pressed = null;
   if (!byId('app').hidden) closeApp();
@@ -361,7 +470,7 @@ async function start() {
   byId('bot').replaceChildren(...bots.map((b) => element('option', { value: b.bot, 'data-username': b.username }, `${b.first_name} (@${b.username})`)));
   byId('bots').hidden = bots.length < 2;
 
-  // #6900001001, or from a link to a bot: #bot=…&start=…
+  // #6900001001, or from a link: #bot=…&start=…, #bot=…&add=channel, #chat=…, #invoice=…
   const hash = window.location.hash.slice(1);
   const link = new URLSearchParams(hash);
   const people = [...byId('person').options].map((o) => o.value);
@@ -372,6 +481,8 @@ async function start() {
   state.start = link.get('start') ?? '';
   choose();
   if (link.get('invoice')) await pay(link.get('invoice'));
+  if (link.get('chat')) await openLink(link.get('chat'));
+  if (link.get('add')) askForNewChat(link.get('add'));
 }
 
 byId('who').addEventListener('change', choose);

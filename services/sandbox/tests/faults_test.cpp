@@ -28,6 +28,18 @@ TEST_CASE("a counted fault hits the next so many calls below its path and is gon
     CHECK(plan.clear().empty());
 }
 
+TEST_CASE("a fault with body_has spares other requests")
+{
+    fault_plan plan;
+    fault_rule r;
+    r.target = target::telegram;
+    r.kind = fault_kind::drop;
+    r.body_has = "-1007";
+    plan.add(r);
+    CHECK_FALSE(plan.decide(target::telegram, "/sendMessage", R"({"chat_id":42})").fault.has_value());
+    CHECK(plan.decide(target::telegram, "/sendMessage", R"({"chat_id":-1007})").fault.has_value());
+}
+
 TEST_CASE("a share hits about that share of calls, the same ones for the same seed")
 {
     const auto hits = [](std::uint64_t seed) {

@@ -37,7 +37,7 @@ constexpr std::array<std::pair<fault_kind, std::string_view>, 21> kinds{{
 std::string_view to_string(target t)
 {
     static constexpr std::string_view words[]{
-        "stepik", "boomstream", "telegram", "yookassa", "crypto_pay", "stripe"};
+        "stepik", "boomstream", "telegram", "yookassa", "crypto_pay", "stripe", "model"};
     return words[static_cast<std::size_t>(t)];
 }
 
@@ -96,22 +96,23 @@ std::vector<fault_rule> fault_plan::clear()
     return out;
 }
 
-fault_plan::decision fault_plan::decide(target t, std::string_view path)
+fault_plan::decision fault_plan::decide(target t, std::string_view path, std::string_view body)
 {
-    return decide(t, path, false);
+    return draw(t, path, body, false);
 }
 
 std::optional<fault_rule> fault_plan::decide_notice(target t, std::string_view event)
 {
-    return decide(t, event, true).fault;
+    return draw(t, event, {}, true).fault;
 }
 
-fault_plan::decision fault_plan::decide(target t, std::string_view path, bool is_notice)
+fault_plan::decision fault_plan::draw(target t, std::string_view path, std::string_view body, bool is_notice)
 {
     decision out;
     bool used_up = false;
     for (auto& r : rules_) {
-        if (r.target != t || is_of_notices(r.kind) != is_notice || !path.starts_with(r.path))
+        if (r.target != t || is_of_notices(r.kind) != is_notice || !path.starts_with(r.path) ||
+            body.find(r.body_has) == std::string_view::npos)
             continue;
         // Draw a random number for every rule that applies, hit or not, so that the sequence depends only on
         // the calls.

@@ -21,9 +21,10 @@ enum class target
     yookassa,
     crypto_pay,
     stripe,
+    model,
 };
 constexpr std::array targets{target::stepik, target::boomstream, target::telegram, target::yookassa,
-    target::crypto_pay, target::stripe};
+    target::crypto_pay, target::stripe, target::model};
 std::string_view to_string(target t);
 std::optional<target> parse_target(std::string_view word);
 
@@ -65,6 +66,7 @@ struct fault_rule
     double share = 1.0;                // of the calls it applies to
     std::optional<std::int64_t> count; // hits left until the rule is removed; empty: no end
     std::string path; // prefix, "/api/ppv/addbuyer", for bots "/sendMessage"; empty: every call of the target
+    std::string body_has;       // a text in the request's body, such as a chat's id; empty: any body
     std::optional<int> millis;  // of latency and delayed notices (default 1000), timeouts (default 15000)
     int retry_after = 1;        // seconds, of status_429
     std::optional<bool> effect; // overrides done_before(kind)
@@ -88,12 +90,12 @@ public:
         int latency_ms = 0;              // the sum of all latency rules that hit
         std::optional<fault_rule> fault; // the first other rule that hit
     };
-    decision decide(target t, std::string_view path);
+    decision decide(target t, std::string_view path, std::string_view body = {});
     // The fault for a notice. `event` ("payment.succeeded" and so on) is matched against the rules' path.
     std::optional<fault_rule> decide_notice(target t, std::string_view event);
 
 private:
-    decision decide(target t, std::string_view path, bool is_notice);
+    decision draw(target t, std::string_view path, std::string_view body, bool is_notice);
 
     std::vector<fault_rule> rules_;
     std::vector<fault_rule> used_up_;

@@ -76,6 +76,7 @@ void world::reset()
     crypto_pay.reset();
     stripe.reset();
     notices.clear();
+    model = {};
 
     auto room = std::make_unique<classroom>(course::parse(data_.course));
     room->project_key = sample_key;

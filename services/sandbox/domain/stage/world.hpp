@@ -7,6 +7,7 @@
 #include "coursegate/base/result.hpp"
 #include "domain/boomstream/ppv.hpp"
 #include "domain/crypto_pay/app.hpp"
+#include "domain/model/script.hpp"
 #include "domain/settings.hpp"
 #include "domain/stage/calls.hpp"
 #include "domain/stage/faults.hpp"
@@ -156,6 +157,8 @@ public:
     sandbox::crypto_pay::crypto_pay_app crypto_pay;
     sandbox::stripe::stripe_checkout stripe;
     std::deque<std::shared_ptr<told_notice>> notices; // the oldest first
+
+    sandbox::model::script model;
 
     // The state of the page's game day; reset() keeps it.
     struct

@@ -1,4 +1,4 @@
-// Telegram's gifts, the channels that can get them, and a gift that a bot has bought, as plain values.
+// Telegram's gifts, and a gift that a bot has bought, as plain values.
 #pragma once
 
 #include "domain/telegram/text.hpp"
@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -34,13 +33,6 @@ struct gift
 
 // The catalogue at the start.
 std::vector<gift> usual_gifts();
-
-struct channel
-{
-    std::int64_t id = 0;
-    std::string username;
-    std::set<std::int64_t> bots{}; // its members
-};
 
 struct bought_gift
 {

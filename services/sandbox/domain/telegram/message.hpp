@@ -56,6 +56,14 @@ struct receipt
     bool is_refund = false;
 };
 
+// The page or picture that a text shows with it. Telegram would fetch it; the sandbox keeps the address.
+struct link_preview
+{
+    std::string url; // empty: none
+    bool is_large = false, is_above_text = false;
+    bool operator==(const link_preview&) const = default;
+};
+
 struct message
 {
     std::int32_t id = 0;
@@ -69,9 +77,12 @@ struct message
     std::optional<telegram::receipt> receipt;
     std::shared_ptr<const bought_gift> gift;
     inline_keyboard buttons;
+    link_preview preview;
+    bool is_channel_post = false;
     std::int32_t reply_to = 0;
     // Service messages
     std::int64_t new_member = 0;
+    std::string new_title;
     std::int64_t migrate_to = 0, migrate_from = 0;
 };
 

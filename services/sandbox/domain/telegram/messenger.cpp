@@ -11,10 +11,8 @@ namespace coursegate::sandbox::telegram {
 
 namespace {
 
-constexpr std::int64_t first_group = -5'000'000'001;          // below -2^31, so that it never fits in 32 bits
-constexpr std::int64_t first_supergroup = -1'002'000'000'001; // "-100" followed by the number
-constexpr std::chrono::hours message_lasts{24};               // in a bot's queue
-constexpr std::chrono::seconds press_lasts{150};              // in a bot's queue
+constexpr std::chrono::hours message_lasts{24};  // in a bot's queue
+constexpr std::chrono::seconds press_lasts{150}; // in a bot's queue
 
 // True for "/start" and "/start@this_bot"; false for a command addressed to another bot.
 bool is_command_for(const text& t, const account& bot)
@@ -52,7 +50,6 @@ void messenger::reset()
     invoices_.clear();
     checkouts_.clear();
     gifts = usual_gifts();
-    channels.clear();
     ledger.clear();
     limits_ = {};
     next_person_ = first_person;
@@ -129,7 +126,7 @@ chat& messenger::chat_with(const account& person, const bot& b)
     if (c.id == 0) {
         c.id = person.id;
         c.instance = new_id();
-        c.standing[b.id] = "member";
+        c.members[b.id] = {"member"};
     }
     return c;
 }
@@ -184,55 +181,13 @@ const press& messenger::press_button(
 
 void messenger::set_blocked(chat& in, const account& person, bool is_blocked)
 {
-    for (const auto& [id, standing] : in.standing)
-        change_standing(in, bots_.at(id), person.id, is_blocked ? "kicked" : "member");
+    set_member(in, in.members.begin()->first, {is_blocked ? "kicked" : "member"}, person.id);
 }
 
-chat& messenger::add_group(
-    std::string title, const std::vector<std::int64_t>& people, const account& by, bot& b)
+void messenger::erase(chat& in, std::int32_t message_id)
 {
-    const auto id = first_group - static_cast<std::int64_t>(groups_.size());
-    auto& c = groups_[id];
-    c.id = id;
-    c.kind = chat_kind::group;
-    c.title = std::move(title);
-    c.instance = new_id();
-    c.people = {people.begin(), people.end()};
-    c.people.insert(by.id);
-    c.standing[b.id] = "left";
-    change_standing(c, b, by.id, "member");
-    message m;
-    m.from = by.id;
-    m.new_member = b.id;
-    add_message(c, nullptr, std::move(m));
-    return c;
-}
-
-void messenger::remove_from_group(chat& group, const account& by, bot& b)
-{
-    change_standing(group, b, by.id, "kicked");
-}
-
-chat& messenger::upgrade(chat& group, const account& by)
-{
-    const auto id = first_supergroup - static_cast<std::int64_t>(groups_.size());
-    auto& c = groups_[id];
-    c.id = id;
-    c.kind = chat_kind::supergroup;
-    c.title = group.title;
-    c.instance = new_id();
-    c.people = group.people;
-    c.standing = group.standing;
-    message gone;
-    gone.from = by.id;
-    gone.migrate_to = id;
-    add_message(group, nullptr, std::move(gone));
-    group.upgraded_to = id;
-    message come;
-    come.from = by.id;
-    come.migrate_from = group.id;
-    add_message(c, nullptr, std::move(come));
-    return c;
+    std::erase_if(in.messages, [&](const message& m) { return m.id == message_id; });
+    changed(in);
 }
 
 // Inside ----------------------------------------------------------------------------------------------------
@@ -240,10 +195,12 @@ chat& messenger::upgrade(chat& group, const account& by)
 message& messenger::add_message(chat& to, bot* sender, message m)
 {
     const bool is_private = to.kind == chat_kind::with_person;
-    auto& last = is_private ? bots_.at(to.standing.begin()->first).last_message : to.last_message;
+    auto& last = is_private ? bots_.at(to.members.begin()->first).last_message : to.last_message;
     m.id = ++last;
     m.chat = to.id;
     m.at = now();
+    m.is_channel_post = to.kind == chat_kind::channel;
+    to.is_unstarted = to.is_unstarted && sender != nullptr;
     auto& kept = to.messages.emplace_back(std::move(m));
     if (sender == nullptr)
         tell_bots(to, kept);
@@ -253,47 +210,32 @@ message& messenger::add_message(chat& to, bot* sender, message m)
 
 void messenger::tell_bots(chat& in, const message& m)
 {
-    const bool is_service = m.new_member != 0 || m.migrate_to != 0 || m.migrate_from != 0;
+    const bool is_service =
+        m.new_member != 0 || m.migrate_to != 0 || m.migrate_from != 0 || !m.new_title.empty();
     const auto* const original = m.reply_to == 0 ? nullptr : in.find(m.reply_to);
-    for (const auto& [id, standing] : in.standing) {
-        auto& b = bots_.at(id);
-        const bool hears = in.kind == chat_kind::with_person || b.reads_groups || is_service ||
-                           is_command_for(m.text, accounts_.at(id)) ||
+    for (auto& [id, b] : bots_) {
+        const auto is = member_of(in, id);
+        const bool hears = in.kind == chat_kind::with_person || b.reads_groups || is.is_administrator() ||
+                           is_service || is_command_for(m.text, accounts_.at(id)) ||
                            (original != nullptr && original->from == id);
-        if (standing != "member" || !hears)
-            continue;
-        update u;
-        u.what = m;
-        u.expires_at = m.at + message_lasts;
-        tell(b, std::move(u));
+        if (is.is_inside() && hears)
+            tell(b, m);
     }
 }
 
 void messenger::tell(bot& b, update u)
 {
-    if (b.allowed && std::ranges::find(*b.allowed, u.type()) == b.allowed->end())
+    // A bot must ask for chat_member by name.
+    if (b.allowed ? std::ranges::count(*b.allowed, u.type()) == 0 : u.type() == "chat_member")
         return;
     b.updates.push(std::move(u), now());
     if (on_update)
         on_update(b);
 }
 
-void messenger::change_standing(chat& in, bot& b, std::int64_t by, const std::string& is)
+void messenger::tell(bot& b, update::content what)
 {
-    auto& standing = in.standing[b.id];
-    if (standing == is)
-        return;
-    changed_standing change;
-    change.chat = in.id;
-    change.from = by;
-    change.at = now();
-    change.was = std::exchange(standing, is);
-    change.is = is;
-    update u;
-    u.what = std::move(change);
-    u.expires_at = now() + message_lasts;
-    tell(b, std::move(u));
-    changed(in);
+    tell(b, update{0, std::move(what), now() + message_lasts});
 }
 
 void messenger::count(bot& b, const chat& to)

@@ -9,6 +9,7 @@
 #include "domain/settings.hpp"
 #include "domain/telegram/ledger.hpp"
 #include "domain/telegram/limits.hpp"
+#include "domain/telegram/member.hpp"
 #include "domain/telegram/message.hpp"
 #include "domain/telegram/updates.hpp"
 #include "domain/telegram/webhook.hpp"
@@ -18,7 +19,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -79,19 +79,26 @@ enum class chat_kind
     with_person, // private: one person and one bot
     group,
     supergroup,
+    channel,
 };
+
+std::string_view to_string(chat_kind kind); // the Bot API's "type"
 
 struct chat
 {
     std::int64_t id = 0; // a person's own id in a private chat
     chat_kind kind = chat_kind::with_person;
     std::string title;
+    std::string username; // of a public channel or supergroup
     std::string instance; // the chat_instance of buttons pressed in this chat
     std::vector<message> messages;
     std::int32_t last_message = 0; // for groups; private chats share their bot's counter
     std::int64_t upgraded_to = 0;
-    std::set<std::int64_t> people;
-    std::map<std::int64_t, std::string> standing; // of each bot: "member", "kicked", "left"
+    std::int64_t owner = 0;
+    std::map<std::int64_t, member> members; // people and bots; in a private chat only the bot
+    std::vector<invite_link> links;
+    std::map<std::int64_t, join_request> requests; // by person; those without an answer
+    bool is_unstarted = false; // private: the person has asked to join a chat, but has never written here
 
     // What the person sees besides messages
     std::optional<reply_keyboard> keyboard;
@@ -100,6 +107,7 @@ struct chat
     std::int64_t changes = 0;
 
     message* find(std::int32_t message_id);
+    invite_link* find_link(std::string_view url); // by the secret, whatever the host
 };
 
 // A pressed button, and the bot's answer.
@@ -157,7 +165,11 @@ public:
 
     // The chat of a person with a bot; nullptr: they have never spoken.
     chat* find_chat(std::int64_t person, const bot& with);
+    // Groups include channels.
     chat* find_group(std::int64_t id);
+    chat* find_group(const std::string& name);               // "@name", or the id
+    chat* find_by_link(const std::string& url);              // an invite link, or https://t.me/<name>
+    member member_of(const chat& c, std::int64_t who) const; // "left" for strangers and after a ban's end
     const std::map<std::int64_t, chat>& groups() const { return groups_; }
 
     // What people do ----------------------------------------------------------------------------------------
@@ -166,10 +178,22 @@ public:
     const message& share_contact(chat& in, const account& person);
     const press& press_button(chat& in, const account& person, const message& under, const std::string& data);
     void set_blocked(chat& in, const account& person, bool is_blocked);
-    chat& add_group(std::string title, const std::vector<std::int64_t>& people, const account& by, bot& b);
-    void remove_from_group(chat& group, const account& by, bot& b);
-    chat& upgrade(chat& group, const account& by);
+    void erase(chat& in, std::int32_t message_id);
     const checkout& pay(const account& person, const std::shared_ptr<const telegram::invoice>& what);
+
+    // Channels and groups: messenger_for_chats.cpp ----------------------------------------------------------
+    chat& add_chat(chat_kind kind, std::string title, std::int64_t owner, std::int64_t id = 0); // 0: a new id
+    void set_member(chat& in, std::int64_t who, member is, std::int64_t by); // checks no rights
+    void rename(chat& c, std::string title);
+    chat& upgrade(chat& group, const account& by);
+    // The person opens a link to `c`. Returns "member", "requested", or "expired" (also for a banned person).
+    std::string_view join(chat& c, const account& person, const std::string& url);
+    // These check the rights of the person or bot that acts.
+    void decide(chat& in, std::int64_t by, std::int64_t person, bool is_approved);
+    const invite_link& add_link(chat& to, invite_link link); // appends the secret to `link.url`
+    const invite_link& revoke_link(chat& of, std::int64_t by, const std::string& url);
+    void ban(bot& b, chat& from, std::int64_t person, base::time_point until);
+    void unban(bot& b, chat& in, std::int64_t person, bool only_if_banned); // else a member is removed
 
     // What bots do ------------------------------------------------------------------------------------------
     enum class access
@@ -185,12 +209,14 @@ public:
         std::shared_ptr<const telegram::file> file;
         std::shared_ptr<const telegram::invoice> invoice;
         telegram::markup markup;
+        link_preview preview;
         std::int32_t reply_to = 0;
         bool may_lack_reply = false;
     };
     const message& send(bot& b, chat& to, draft d);
     // Without a text only the buttons change.
-    const message& edit(bot& b, chat& in, std::int32_t id, std::optional<telegram::text> t, const markup& m);
+    const message& edit(bot& b, chat& in, std::int32_t id, std::optional<telegram::text> t, const markup& m,
+        const link_preview& preview);
     void remove(bot& b, chat& in, std::int32_t id);
     void answer(bot& b, const std::string& press_id, std::string text, std::string url, bool is_alert);
     void show_action(chat& in, std::string action);
@@ -204,9 +230,7 @@ public:
     // Gifts: messenger_for_gifts.cpp
     void send_gift(
         bot& b, const std::string& gift_id, bought_gift order); // fills in the gift and the transaction
-    const channel* find_channel(const std::string& name) const; // "@name", or its id
     std::vector<gift> gifts;
-    std::vector<channel> channels;
 
     std::shared_ptr<const telegram::file> keep_file(telegram::file f); // assigns its ids
     std::shared_ptr<const telegram::file> find_file(const std::string& id) const;
@@ -223,7 +247,11 @@ private:
     message& add_message(chat& to, bot* sender, message m); // no sender: a person
     void tell_bots(chat& in, const message& m);
     void tell(bot& b, update u);
-    void change_standing(chat& in, bot& b, std::int64_t by, const std::string& is);
+    void tell(bot& b, update::content what); // the update lasts a day
+    void check_access(const bot& b, const chat& c, access a) const;
+    void check_removable(const bot& b, const chat& from, std::int64_t person) const;
+    bool has_fresh_request(std::int64_t person, const bot& b) const;
+    bool shares_group(std::int64_t person, const bot& b) const;
     void count(bot& b, const chat& to);
     void enter(deed d, const bot& b, std::int64_t chat_id, std::int32_t message_id, std::string words);
     void changed(chat& c);

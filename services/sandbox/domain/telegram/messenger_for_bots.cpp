@@ -14,6 +14,12 @@ constexpr std::chrono::hours deletable{48};
 constexpr std::chrono::seconds action_lasts{5};
 constexpr int longest_answer = 200; // characters
 
+// `right` covers everybody's messages. In a channel, the bot's own posts need the right to post.
+bool may_change(const member& is, const bot& b, const message& m, std::string_view right)
+{
+    return is.may(right) || (m.from == b.id && (!m.is_channel_post || is.may("post_messages")));
+}
+
 } // namespace
 
 chat& messenger::open(bot& b, const std::string& chat_id, access a)
@@ -21,48 +27,50 @@ chat& messenger::open(bot& b, const std::string& chat_id, access a)
     if (chat_id.empty())
         throw bad_request("chat_id is empty");
     const auto id = to_integer(chat_id);
-    if (!id || *id == 0)
+    auto* const c = id > 0 ? find_chat(*id, b) : find_group(chat_id);
+    if (c == nullptr && id && shares_group(*id, b))
+        throw forbidden("bot can't initiate conversation with a user");
+    if (c == nullptr)
         throw bad_request("chat not found");
+    check_access(b, *c, a);
+    return *c;
+}
 
-    auto* const c = *id > 0 ? find_chat(*id, b) : find_group(*id);
-    if (c == nullptr) {
-        const bool has_met = std::ranges::any_of(groups_, [&](const auto& entry) {
-            const auto at = entry.second.standing.find(b.id);
-            return at != entry.second.standing.end() && at->second == "member" &&
-                   entry.second.people.contains(*id);
-        });
-        if (has_met)
-            throw forbidden("bot can't initiate conversation with a user");
-        throw bad_request("chat not found");
-    }
-    if (a == access::read)
-        return *c;
-
-    if (c->kind == chat_kind::with_person) {
-        if (accounts_.at(c->id).is_deactivated)
+void messenger::check_access(const bot& b, const chat& c, access a) const
+{
+    const auto is = member_of(c, b.id);
+    if (c.kind == chat_kind::with_person) {
+        if (a == access::read)
+            return;
+        if (accounts_.at(c.id).is_deactivated)
             throw forbidden("user is deactivated");
-        if (c->standing[b.id] == "kicked")
+        if (is.status == "kicked")
             throw forbidden("bot was blocked by the user");
-        return *c;
+        if (c.is_unstarted && !has_fresh_request(c.id, b))
+            throw forbidden("bot can't initiate conversation with a user");
+        return;
     }
-    if (c->upgraded_to != 0) {
+    if (c.username.empty() && !c.members.contains(b.id))
+        throw bad_request("chat not found");
+    if (c.upgraded_to != 0 && a == access::write) {
         auto moved = bad_request("group chat was upgraded to a supergroup chat");
-        moved.migrate_to = c->upgraded_to;
+        moved.migrate_to = c.upgraded_to;
         throw moved;
     }
-    const auto* const kind = c->kind == chat_kind::group ? "group chat" : "supergroup chat";
-    const auto standing = c->standing.find(b.id);
-    if (standing == c->standing.end() || standing->second == "left")
-        throw forbidden(std::string("bot is not a member of the ") + kind);
-    if (standing->second == "kicked")
-        throw forbidden(std::string("bot was kicked from the ") + kind);
-    return *c;
+    const auto kind = std::string(to_string(c.kind)) + " chat";
+    if (is.status == "kicked")
+        throw forbidden("bot was kicked from the " + kind);
+    if (is.status == "left" && (a == access::write || c.username.empty()))
+        throw forbidden("bot is not a member of the " + kind);
 }
 
 const message& messenger::send(bot& b, chat& to, draft d)
 {
+    if (to.kind == chat_kind::channel && !member_of(to, b.id).may("post_messages"))
+        throw bad_request("need administrator rights in the channel chat");
     message m;
     m.from = b.id;
+    m.preview = std::move(d.preview);
     m.text = ready_to_send(std::move(d.text), d.file || d.invoice);
     m.file = std::move(d.file);
     m.invoice = std::move(d.invoice);
@@ -86,13 +94,13 @@ const message& messenger::send(bot& b, chat& to, draft d)
     return sent;
 }
 
-const message& messenger::edit(
-    bot& b, chat& in, std::int32_t id, std::optional<telegram::text> t, const markup& m)
+const message& messenger::edit(bot& b, chat& in, std::int32_t id, std::optional<telegram::text> t,
+    const markup& m, const link_preview& preview)
 {
     auto* const old = in.find(id);
     if (old == nullptr)
         throw bad_request("message to edit not found");
-    if (old->from != b.id)
+    if (!may_change(member_of(in, b.id), b, *old, old->is_channel_post ? "edit_messages" : ""))
         throw bad_request("message can't be edited");
     if (t && old->file)
         throw bad_request("there is no text in the message to edit");
@@ -100,7 +108,8 @@ const message& messenger::edit(
         throw bad_request("inline keyboard expected");
     check(m, in.kind == chat_kind::with_person, settings_.telegram_local);
     const auto changed_text = t ? ready_to_send(std::move(*t), false) : old->text;
-    if (changed_text == old->text && m.buttons == old->buttons)
+    const auto changed_preview = t ? preview : old->preview;
+    if (changed_text == old->text && m.buttons == old->buttons && changed_preview == old->preview)
         throw bad_request(
             "message is not modified: specified new message content and reply markup are exactly "
             "the same as a current content and reply markup of the message");
@@ -108,6 +117,7 @@ const message& messenger::edit(
 
     old->text = changed_text;
     old->buttons = m.buttons;
+    old->preview = changed_preview;
     old->edited_at = now();
     changed(in);
     enter(deed::edited, b, in.id, id, old->text.plain);
@@ -119,11 +129,11 @@ void messenger::remove(bot& b, chat& in, std::int32_t id)
     auto* const m = in.find(id);
     if (m == nullptr)
         throw bad_request("message to delete not found");
-    const bool is_others = in.kind != chat_kind::with_person && m->from != b.id;
-    if (is_others || now() >= m->at + deletable)
+    const bool may =
+        in.kind == chat_kind::with_person || may_change(member_of(in, b.id), b, *m, "delete_messages");
+    if (!may || now() >= m->at + deletable)
         throw bad_request("message can't be deleted");
-    in.messages.erase(in.messages.begin() + (m - in.messages.data()));
-    changed(in);
+    erase(in, id);
     enter(deed::deleted, b, in.id, id, "");
 }
 

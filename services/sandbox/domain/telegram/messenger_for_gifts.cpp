@@ -2,7 +2,6 @@
 #include "domain/telegram/messenger.hpp"
 
 #include "coursegate/base/encoding.hpp"
-#include "coursegate/base/text.hpp"
 #include "domain/telegram/refusal.hpp"
 
 #include <algorithm>
@@ -42,18 +41,10 @@ std::vector<gift> usual_gifts()
         {"5170521118301225164", "💎", 100}, {"5922558454332916696", "🎓", 50, 25, 5000, 1204}};
 }
 
-const channel* messenger::find_channel(const std::string& name) const
-{
-    const auto at = std::ranges::find_if(channels, [&](const channel& c) {
-        return name == std::to_string(c.id) || base::lowered(name) == "@" + base::lowered(c.username);
-    });
-    return at == channels.end() ? nullptr : &*at;
-}
-
 void messenger::check_receiver(bot& b, const bought_gift& order)
 {
     if (order.receiver < 0) {
-        if (!find_channel(std::to_string(order.receiver))->bots.contains(b.id))
+        if (!member_of(*find_group(order.receiver), b.id).is_inside())
             throw forbidden("bot is not a member of the channel chat");
         if (order.gift.total > 0)
             throw bad_request("STARGIFT_PEER_INVALID");
@@ -62,10 +53,7 @@ void messenger::check_receiver(bot& b, const bought_gift& order)
     const auto* const person = find_account(order.receiver);
     if (person == nullptr || person->is_bot || person->is_deactivated)
         throw bad_request("user not found");
-    const auto is_shared = [&](const auto& entry) {
-        return entry.second.people.contains(person->id) && entry.second.standing.contains(b.id);
-    };
-    if (find_chat(person->id, b) == nullptr && std::ranges::none_of(groups_, is_shared))
+    if (find_chat(person->id, b) == nullptr && !shares_group(person->id, b))
         throw bad_request("Have no access to the gift receiver");
     if (person->gifts == "declined")
         throw bad_request("USER_DISALLOWED_STARGIFTS");

@@ -23,8 +23,12 @@ std::int32_t first_id()
 
 std::string_view update::type() const
 {
+    if (const auto* const m = std::get_if<message>(&what); m != nullptr && m->is_channel_post)
+        return "channel_post";
+    if (const auto* const c = std::get_if<changed_member>(&what); c != nullptr && c->is_about_bot)
+        return "my_chat_member";
     static constexpr std::string_view types[]{
-        "message", "callback_query", "my_chat_member", "pre_checkout_query"};
+        "message", "callback_query", "chat_member", "pre_checkout_query", "chat_join_request"};
     return types[what.index()];
 }
 
@@ -37,7 +41,11 @@ std::pair<int, std::int64_t> update::lane() const
         return {kind, p->from};
     if (const auto* const c = std::get_if<asked_checkout>(&what))
         return {kind, c->from};
-    return {kind, std::get<changed_standing>(what).chat};
+    if (const auto* const r = std::get_if<join_request>(&what))
+        return {kind, r->from};
+    const auto& change = std::get<changed_member>(what);
+    return change.is_about_bot ? std::pair(kind, change.chat)
+                               : update{.what = join_request{0, change.who, {}, {}}}.lane();
 }
 
 void update_queue::push(update u, base::time_point now)

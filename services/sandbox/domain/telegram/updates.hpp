@@ -2,10 +2,12 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "domain/telegram/member.hpp"
 #include "domain/telegram/message.hpp"
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -21,12 +23,14 @@ struct pressed_button
     std::string chat_instance;
 };
 
-// The bot's status in a chat: "member", "kicked" (blocked, in a private chat), "left".
-struct changed_standing
+// `from` has changed the status or rights of `who` in a chat.
+struct changed_member
 {
-    std::int64_t chat = 0, from = 0;
+    std::int64_t chat = 0, from = 0, who = 0;
     base::time_point at{};
-    std::string was, is;
+    member was, is;
+    bool is_about_bot = false;         // about the bot that gets the update
+    std::optional<invite_link> link{}; // by which `who` has just come in
 };
 
 // A person wants to pay, and the bot must confirm.
@@ -40,12 +44,13 @@ struct asked_checkout
 struct update
 {
     std::int32_t id = 0;
-    std::variant<message, pressed_button, changed_standing, asked_checkout> what;
+    using content = std::variant<message, pressed_button, changed_member, asked_checkout, join_request>;
+    content what;
     base::time_point expires_at{};
 
-    std::string_view type() const; // "message", "callback_query", "my_chat_member", "pre_checkout_query"
+    std::string_view type() const; // as in allowed_updates: "message", "chat_join_request" …
     // A webhook gets one update per lane at a time. A lane is a chat's messages, a person's presses, a
-    // person's payments, or a chat's status changes.
+    // person's payments, the bot's status in a chat, or a person's requests to join and changes of status.
     std::pair<int, std::int64_t> lane() const;
 };
 

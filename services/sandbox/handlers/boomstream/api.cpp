@@ -300,8 +300,45 @@ struct boomstream_api::impl
         return json{{"Medias", std::move(items)}};
     }
 
+    json media_folder(project& of, const parameters& p, response_notes&)
+    {
+        p.required("limit");
+        auto media = of.media();
+        if (p.text("sortdirection") == "desc")
+            std::reverse(media.begin(), media.end());
+        auto items = json::array();
+        for (const auto& m : media)
+            if (std::ssize(items) < p.whole_number("limit").value_or(0))
+                items.push_back(described_medium(m, p));
+        return json{{"countTotal", media.size()}, {"Folders", json::array()}, {"Medias", std::move(items)}};
+    }
+
+    json media_upload(project& of, const parameters& p, response_notes&)
+    {
+        const auto code =
+            make_code('U', static_cast<std::int64_t>(w.random.next() % 9'000'000) + 1'000'000, 0);
+        uploads[code] = {of.key(), p.required("title")};
+        return json{{"UploadUrl", p.site + "/api/media/file/" + code}};
+    }
+
+    // The real form's field and answer are unknown. This one takes an MP4 in the field `file`, once.
+    http::response take_file(const http::request& r, const std::string& code, response_notes& about)
+    {
+        const auto awaited = uploads.find(code);
+        auto* const of = awaited == uploads.end() ? nullptr : w.find_project(awaited->second.first);
+        const auto head = r.body.substr(0, 1000);
+        if (of == nullptr || head.find("; name=\"file\"") == head.npos || head.find("ftyp") == head.npos)
+            return http::response::error(400, "bad_upload", "this address awaits no such file");
+        about.detail = code + ", " + std::to_string(r.body.size()) + " bytes";
+        of->add_medium({code, awaited->second.second, 0, 60, w.now()});
+        uploads.erase(awaited);
+        return http::response::text(200, "OK");
+    }
+
     http::response call(const http::request& r, response_notes& about)
     {
+        if (r.path.starts_with("/api/media/file/"))
+            return take_file(r, r.path.substr(r.path.rfind('/') + 1), about);
         const auto p = read_parameters(r);
         if (!p) {
             parameters none;
@@ -335,6 +372,8 @@ struct boomstream_api::impl
             {"ppv/listbuyers", &impl::list_buyers},
             {"media/info", &impl::media_info},
             {"media/bulkinfo", &impl::media_bulkinfo},
+            {"media/folder", &impl::media_folder},
+            {"media/upload", &impl::media_upload},
         };
         const auto part = [&](const char* name) {
             const auto at = r.path_parameters.find(name);
@@ -353,6 +392,8 @@ struct boomstream_api::impl
 
     world& w;
     int rotation = 0;
+    std::map<std::string, std::pair<std::string, std::string>>
+        uploads; // code -> the project's key, the title
 };
 
 boomstream_api::boomstream_api(world& w) : impl_(std::make_unique<impl>(w)) {}

@@ -15,6 +15,8 @@ json printed(const fault_rule& f)
 {
     json out{{"id", f.id}, {"target", to_string(f.target)}, {"kind", to_string(f.kind)}, {"share", f.share},
         {"left", f.count ? json(*f.count) : json(nullptr)}, {"path", f.path}, {"hits", f.hits}};
+    if (!f.body_has.empty())
+        out["body_has"] = f.body_has;
     if (f.millis)
         out["millis"] = *f.millis;
     if (f.effect)
@@ -36,7 +38,8 @@ http::response add_fault(world& w, const http::request& r)
     fault_rule rule;
     const auto to = parse_target(f.required_text("target"));
     if (!to)
-        throw bad_field("target", "stepik, boomstream, telegram, yookassa, stripe or crypto_pay is expected");
+        throw bad_field(
+            "target", "stepik, boomstream, telegram, yookassa, stripe, crypto_pay or model is expected");
     const auto kind = parse_fault_kind(f.required_text("kind"));
     if (!kind)
         throw bad_field("kind", "no such kind of fault");
@@ -48,6 +51,7 @@ http::response add_fault(world& w, const http::request& r)
         throw bad_field("share", "share or count is expected");
     rule.share = share.value_or(1.0);
     rule.path = f.text("path").value_or("");
+    rule.body_has = f.text("body_has").value_or("");
     if (const auto millis = f.integer("millis", 0, 3'600'000))
         rule.millis = static_cast<int>(*millis);
     rule.retry_after = static_cast<int>(f.integer("retry_after", 0, 3600).value_or(1));

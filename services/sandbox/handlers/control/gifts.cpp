@@ -14,7 +14,6 @@ using json = nlohmann::ordered_json;
 namespace {
 
 constexpr std::int64_t most_of_a_gift = 1'000'000'000; // Stars, or pieces
-constexpr std::int64_t first_channel = -1'003'000'000'001;
 
 json gift_line(const telegram::gift& g)
 {
@@ -83,18 +82,20 @@ http::response put_balance(world& w, const http::request& r)
     return answer(json{{"bot", b.id}, {"stars", b.balance()}});
 }
 
+// A public channel without an owner, which can get gifts. No bot hears of it.
 http::response add_channel(world& w, const http::request& r)
 {
     fields f(r.body);
-    auto& all = w.messenger.channels;
-    telegram::channel c{first_channel - static_cast<std::int64_t>(all.size()), f.required_text("username")};
+    const auto username = f.required_text("username");
     const auto& b = bot_of(w, f);
-    if (f.flag("has_bot").value_or(true))
-        c.bots.insert(b.id);
+    const auto has_bot = f.flag("has_bot").value_or(true);
     f.finish();
-    if (w.messenger.find_channel("@" + c.username) != nullptr)
+    if (w.messenger.find_group("@" + username) != nullptr)
         throw conflict("username", "there is such a channel");
-    all.push_back(c);
+    auto& c = w.messenger.add_chat(telegram::chat_kind::channel, username, 0);
+    c.username = username;
+    if (has_bot)
+        c.members[b.id] = {"administrator"};
     return answer(json{{"chat", c.id}, {"username", c.username}}, 201);
 }
 

@@ -37,16 +37,16 @@ std::vector<http::route> page_routes()
     };
     std::vector<http::route> out;
     for (const auto& f : files) {
-        out.push_back({"GET", f.route, [&f](http::request&) -> async::task<http::response> {
-                           auto answer =
-                               http::response::text(200, std::string(embedded(f.name)), f.content_type);
-                           answer.headers.set("Cache-Control", "no-cache");
-                           answer.headers.set("X-Content-Type-Options", "nosniff");
-                           // The phone opens Mini Apps in a frame, and those have other origins.
-                           answer.headers.set("Content-Security-Policy",
-                               "default-src 'self'; frame-src http: https:; frame-ancestors 'none'");
-                           co_return answer;
-                       }});
+        out.push_back({"GET", f.route,
+            [&f](http::request&) -> async::task<http::response> {
+                auto answer = http::response::text(200, std::string(embedded(f.name)), f.content_type);
+                answer.headers.set("Cache-Control", "no-cache");
+                answer.headers.set("X-Content-Type-Options", "nosniff");
+                // The phone shows Mini Apps and the posters of posts, which have other origins.
+                answer.headers.set("Content-Security-Policy",
+                    "default-src 'self'; img-src http: https:; frame-src http: https:; frame-ancestors 'none'");
+                co_return answer;
+            }});
     }
     return out;
 }

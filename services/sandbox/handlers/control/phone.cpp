@@ -58,6 +58,23 @@ json keyboard_of(const telegram::chat& c)
     return {{"rows", rows}, {"placeholder", c.keyboard->placeholder}};
 }
 
+// The channels and groups that the person is in or has asked to join, and the public ones.
+json chats_of(world& w, const telegram::account& who, const telegram::bot& with)
+{
+    auto out = json::array();
+    for (const auto& [id, c] : w.messenger.groups()) {
+        const auto is = w.messenger.member_of(c, who.id);
+        const bool has_asked = c.requests.contains(who.id);
+        if (c.upgraded_to != 0 || (!is.is_inside() && !has_asked && c.username.empty()))
+            continue;
+        auto one = telegram_json(w.messenger).chat(id);
+        one["status"] = has_asked ? "requested" : is.status;
+        one["has_bot"] = w.messenger.member_of(c, with.id).is_administrator();
+        out.push_back(std::move(one));
+    }
+    return out;
+}
+
 http::response show_chat(world& w, const http::request& r)
 {
     const telegram_json words(w.messenger);
@@ -65,17 +82,22 @@ http::response show_chat(world& w, const http::request& r)
     auto& with = bot_of(w, query_number(r, "bot"));
     const auto group_id = to_integer(r.query.get("chat").value_or(""));
     const auto& c = group_id ? group_of(w, *group_id) : w.messenger.chat_with(who, with);
-    const auto changes = std::to_string(c.changes + with.changes);
+    auto count = c.changes + with.changes;
+    for (const auto& [id, group] : w.messenger.groups())
+        count += group.changes;
+    const auto changes = std::to_string(count);
+    const bool may_read = !group_id || !c.username.empty() || w.messenger.member_of(c, who.id).is_inside();
 
     auto messages = json::array();
     const auto from = c.messages.size() - std::min(c.messages.size(), shown_messages);
-    for (auto i = from; i < c.messages.size(); ++i)
+    for (auto i = from; may_read && i < c.messages.size(); ++i)
         messages.push_back(words.message(c.messages[i], with));
     const auto* const p = w.messenger.last_press(who.id, with.id);
     const auto description = with.about.find({"description", ""});
     auto out = answer(json{{"changes", changes}, {"chat", words.chat(c.id)}, {"bot", words.person(with.id)},
         {"description", description == with.about.end() ? "" : description->second},
-        {"standing", c.standing.at(with.id)}, {"messages", messages}, {"keyboard", keyboard_of(c)},
+        {"standing", w.messenger.member_of(c, with.id).status}, {"chats", chats_of(w, who, with)},
+        {"messages", messages}, {"keyboard", keyboard_of(c)},
         {"action", w.now() < c.action_until ? c.action : ""}, {"commands", commands_of(with, who)},
         {"menu_button", menu_of(with, c.id)}, {"press", p == nullptr ? json(nullptr) : printed(*p)}});
     out.headers.set("ETag", changes);

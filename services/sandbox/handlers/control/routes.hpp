@@ -22,8 +22,10 @@ std::vector<http::route> settings_routes(world& w);
 std::vector<http::route> record_routes(world& w);
 std::vector<http::route> subscription_routes(world& w);
 std::vector<http::route> telegram_routes(world& w);
+std::vector<http::route> chat_routes(world& w);
 std::vector<http::route> star_routes(world& w);
 std::vector<http::route> gift_routes(world& w);
+std::vector<http::route> model_routes(world& w);
 // Sets w.messenger.on_change.
 std::vector<http::route> phone_routes(world& w, waits& waiting);
 std::vector<http::route> payment_routes(world& w, payment_notices& notices);

@@ -20,7 +20,7 @@ namespace {
 
 void check_open(const telegram::chat& c)
 {
-    if (c.kind == telegram::chat_kind::with_person && c.standing.begin()->second == "kicked")
+    if (c.kind == telegram::chat_kind::with_person && c.members.begin()->second.status == "kicked")
         throw conflict("user", "has blocked the bot, and would have to unblock it first");
 }
 
@@ -111,6 +111,8 @@ http::response say(world& w, const http::request& r)
     const auto reply_to = static_cast<std::int32_t>(f.integer("reply_to", 1, 0x7FFFFFFF).value_or(0));
     f.finish();
     check_open(in);
+    if (in.kind == telegram::chat_kind::channel && !w.messenger.member_of(in, who.id).may("post_messages"))
+        throw conflict("user", "may not post in this channel");
     if (reply_to != 0 && in.find(reply_to) == nullptr)
         throw not_there("reply_to", "no such message");
     try {
@@ -236,7 +238,11 @@ http::response add_group(world& w, const http::request& r)
     f.finish();
     for (const auto id : people)
         person_of(w, id);
-    return answer(json{{"chat", w.messenger.add_group(title, people, who, with).id}}, 201);
+    auto& c = w.messenger.add_chat(telegram::chat_kind::group, title, who.id);
+    for (const auto id : people)
+        c.members.try_emplace(id, telegram::member{"member"});
+    w.messenger.set_member(c, with.id, {"member"}, who.id);
+    return answer(json{{"chat", c.id}}, 201);
 }
 
 http::response upgrade_group(world& w, const http::request& r)
@@ -259,7 +265,7 @@ http::response leave_group(world& w, const http::request& r)
     f.finish();
     if (c.kind == telegram::chat_kind::with_person)
         throw bad_field("chat", "a group is expected");
-    w.messenger.remove_from_group(c, who, from);
+    w.messenger.set_member(c, from.id, {"kicked"}, who.id);
     return answer(json{{"chat", c.id}, {"removed", from.id}});
 }
 

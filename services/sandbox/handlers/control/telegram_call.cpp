@@ -45,7 +45,7 @@ telegram::chat& chat_of(world& w, fields& f, const telegram::account& who)
     if (!id)
         return w.messenger.chat_with(who, with);
     auto& c = group_of(w, *id);
-    if (!c.people.contains(who.id))
+    if (!w.messenger.member_of(c, who.id).is_inside())
         throw conflict("user", "not in this group");
     if (c.upgraded_to != 0)
         throw conflict("chat", "it has become the supergroup " + std::to_string(c.upgraded_to));

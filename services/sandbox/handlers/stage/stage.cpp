@@ -1,5 +1,7 @@
 #include "handlers/stage/stage.hpp"
 
+#include "handlers/model/api.hpp"
+
 #include "coursegate/base/uuid.hpp"
 
 #include <nlohmann/json.hpp>
@@ -102,8 +104,10 @@ std::string_view method_path(std::string_view path)
 }
 
 // Each service's error response for an HTTP status.
-http::response refusal(target t, int status, int retry_after)
+http::response refusal(target t, std::string_view path, int status, int retry_after)
 {
+    if (t == target::model)
+        return model_refusal(path, status, retry_after);
     if (t == target::boomstream) {
         const std::string message = status == 401 || status == 403 ? "Unauthorized"
                                     : status == 404                ? "Method not found"
@@ -201,25 +205,25 @@ async::task<http::response> stage::play(target t, http::request& r, handler a)
 namespace {
 
 // Applies the fault to the response.
-void spoil(target t, const fault_rule& f, http::response& out, response_notes& about)
+void spoil(target t, std::string_view path, const fault_rule& f, http::response& out, response_notes& about)
 {
     switch (f.kind) {
     case fault_kind::latency:
         break; // decide() sums latency separately
     case fault_kind::status_401:
-        out = refusal(t, 401, 0);
+        out = refusal(t, path, 401, 0);
         break;
     case fault_kind::status_403:
-        out = refusal(t, 403, 0);
+        out = refusal(t, path, 403, 0);
         break;
     case fault_kind::status_404:
-        out = refusal(t, 404, 0);
+        out = refusal(t, path, 404, 0);
         break;
     case fault_kind::status_429:
-        out = refusal(t, 429, f.retry_after);
+        out = refusal(t, path, 429, f.retry_after);
         break;
     case fault_kind::status_500:
-        out = refusal(t, 500, 0);
+        out = refusal(t, path, 500, 0);
         break;
     case fault_kind::bad_gateway_html:
         out = proxy_page(502, "502 Bad Gateway");
@@ -272,7 +276,7 @@ async::task<http::response> stage::play_slowly(target t, http::request& r, slow_
     fault_plan::decision
         decided; // stays empty above the limit, so that a counted fault waits for the next call
     if (within_limit)
-        decided = w.faults.decide(t, t == target::telegram ? method_path(r.path) : r.path);
+        decided = w.faults.decide(t, t == target::telegram ? method_path(r.path) : r.path, r.body);
     auto& fault = decided.fault;
     const bool answers = !fault || fault->effect.value_or(done_before(fault->kind));
     const auto pause = std::chrono::milliseconds(w.settings.latency_ms + decided.latency_ms);
@@ -288,7 +292,7 @@ async::task<http::response> stage::play_slowly(target t, http::request& r, slow_
     }
     else if (!within_limit) {
         entry.fault = "limit";
-        out = refusal(t, 429, 1);
+        out = refusal(t, r.path, 429, 1);
     }
     else if (answers) {
         out = co_await a(about);
@@ -301,7 +305,7 @@ async::task<http::response> stage::play_slowly(target t, http::request& r, slow_
             const auto ended = co_await self->waiting.wait(silence);
             static_cast<void>(ended); // there is no answer either way
         }
-        spoil(t, *fault, out, about);
+        spoil(t, r.path, *fault, out, about);
     }
     else if (!stopped) {
         entry.detail = about.detail;

@@ -255,7 +255,8 @@ struct telegram_api::impl
         }
         if (name == "getwebhookinfo")
             return succeeded(webhook_info(b));
-        for (const auto* methods : {&profile_methods(), &message_methods(), &star_methods(), &gift_methods()})
+        for (const auto* methods :
+            {&profile_methods(), &message_methods(), &chat_methods(), &star_methods(), &gift_methods()})
             if (const auto known = methods->find(name); known != methods->end())
                 return succeeded(known->second(w, b, a));
         throw refusal(404, "Not Found: method not found");

@@ -28,8 +28,8 @@ json send_gift(world& w, telegram::bot& b, const telegram_arguments& a)
     telegram::bought_gift order;
     order.receiver = a.integer("user_id", 0, 0, (1LL << 52) - 1);
     if (const auto name = a.text("chat_id"); !name.empty()) { // it wins over user_id
-        const auto* const channel = w.messenger.find_channel(name);
-        if (channel == nullptr)
+        const auto* const channel = w.messenger.find_group(name);
+        if (channel == nullptr || channel->kind != telegram::chat_kind::channel)
             throw telegram::bad_request("chat not found");
         order.receiver = channel->id;
     }

@@ -370,6 +370,21 @@ std::optional<std::vector<std::string>> read_update_types(const std::string& tex
     return out;
 }
 
+telegram::link_preview read_preview(const telegram_arguments& a)
+try {
+    if (!a.has("link_preview_options"))
+        return {};
+    const auto o = a.object("link_preview_options");
+    if (!o.is_object())
+        throw fault{"Object expected as link preview options"};
+    if (flag(o, "is_disabled") || !o.contains("url"))
+        return {};
+    return {required_text(o, "url"), flag(o, "prefer_large_media"), flag(o, "show_above_text")};
+}
+catch (const fault& f) {
+    throw refused(f.why);
+}
+
 reply_target read_reply(const telegram_arguments& a)
 try {
     reply_target out;

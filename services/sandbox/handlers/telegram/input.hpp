@@ -13,6 +13,7 @@
 namespace coursegate::sandbox {
 
 telegram::markup read_markup(const telegram_arguments& a);
+telegram::link_preview read_preview(const telegram_arguments& a);
 // Reads the field `name`, formatted by the mode in `mode_field` or by the entities in the field `entities`.
 telegram::text read_text(const telegram_arguments& a, const std::string& name, const std::string& entities,
     bool local_too, const std::string& mode_field = "parse_mode");

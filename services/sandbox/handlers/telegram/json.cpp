@@ -60,19 +60,52 @@ json telegram_json::chat(std::int64_t id) const
         out["type"] = "private";
         return out;
     }
-    if (const auto* const channel = messenger_.find_channel(std::to_string(id)))
-        return {
-            {"id", id}, {"title", channel->username}, {"username", channel->username}, {"type", "channel"}};
     const auto* const group = messenger_.find_group(id);
     out["title"] = group->title;
-    out["type"] = group->kind == telegram::chat_kind::group ? "group" : "supergroup";
+    if (!group->username.empty())
+        out["username"] = group->username;
+    out["type"] = to_string(group->kind);
+    return out;
+}
+
+json telegram_json::member(std::int64_t in_chat, std::int64_t who, const telegram::member& m) const
+{
+    json out{{"user", person(who)}, {"status", m.status}};
+    if (m.status == "kicked")
+        out["until_date"] = m.until ? unix_time(*m.until) : 0;
+    if (m.is_administrator())
+        out["is_anonymous"] = false;
+    if (m.status != "administrator")
+        return out;
+    out["can_be_edited"] = false;
+    out["can_manage_chat"] = true;
+    const bool is_channel = messenger_.find_group(in_chat)->kind == telegram::chat_kind::channel;
+    for (const auto right : telegram::all_rights)
+        if (is_channel || (right != "post_messages" && right != "edit_messages"))
+            out["can_" + std::string(right)] = m.may(right);
+    return out;
+}
+
+json telegram_json::link(const telegram::invite_link& l, std::int64_t reader) const
+{
+    constexpr std::size_t hidden = 8; // half of the secret
+    json out{{"invite_link", reader == l.creator ? l.url : l.url.substr(0, l.url.size() - hidden) + "..."},
+        {"creator", person(l.creator)}, {"creates_join_request", l.creates_join_request},
+        {"is_primary", false}, {"is_revoked", l.is_revoked}};
+    if (!l.name.empty())
+        out["name"] = l.name;
+    if (l.expires_at)
+        out["expire_date"] = unix_time(*l.expires_at);
+    if (l.member_limit > 0)
+        out["member_limit"] = l.member_limit;
     return out;
 }
 
 json telegram_json::message(const telegram::message& m, const telegram::bot& for_bot, bool with_reply) const
 {
-    json out{
-        {"message_id", m.id}, {"from", person(m.from)}, {"chat", chat(m.chat)}, {"date", unix_time(m.at)}};
+    json out{{"message_id", m.id},
+        {m.is_channel_post ? "sender_chat" : "from", m.is_channel_post ? chat(m.chat) : person(m.from)},
+        {"chat", chat(m.chat)}, {"date", unix_time(m.at)}};
     if (m.edited_at)
         out["edit_date"] = unix_time(*m.edited_at);
     if (with_reply && m.reply_to != 0) {
@@ -95,6 +128,9 @@ json telegram_json::message(const telegram::message& m, const telegram::bot& for
         if (!m.text.entities.empty())
             out[m.file ? "caption_entities" : "entities"] = entities(m.text.entities);
     }
+    if (!m.preview.url.empty())
+        out["link_preview_options"] = {{"url", m.preview.url}, {"prefer_large_media", m.preview.is_large},
+            {"show_above_text", m.preview.is_above_text}};
     if (m.contact) {
         out["contact"] = {{"phone_number", m.contact->phone}, {"first_name", m.contact->first_name}};
         if (!m.contact->last_name.empty())
@@ -111,6 +147,8 @@ json telegram_json::message(const telegram::message& m, const telegram::bot& for
             {"entities", entities(m.gift->text.entities)}};
     if (m.new_member != 0)
         out["new_chat_members"] = json::array({person(m.new_member)});
+    if (!m.new_title.empty())
+        out["new_chat_title"] = m.new_title;
     if (m.migrate_to != 0)
         out["migrate_to_chat_id"] = m.migrate_to;
     if (m.migrate_from != 0)
@@ -131,16 +169,16 @@ json telegram_json::update(const telegram::update& u, const telegram::bot& for_b
     else if (const auto* const c = std::get_if<telegram::asked_checkout>(&u.what))
         what = {{"id", c->id}, {"from", person(c->from)}, {"currency", "XTR"},
             {"total_amount", c->invoice->stars}, {"invoice_payload", c->invoice->payload}};
+    else if (const auto* const r = std::get_if<telegram::join_request>(&u.what))
+        what = {{"chat", chat(r->chat)}, {"from", person(r->from)}, {"user_chat_id", r->from},
+            {"date", unix_time(r->at)}, {"invite_link", link(r->link, for_bot.id)}};
     else {
-        const auto& s = std::get<telegram::changed_standing>(u.what);
-        const auto member = [&](const std::string& status) {
-            json out{{"user", person(for_bot.id)}, {"status", status}};
-            if (status == "kicked")
-                out["until_date"] = 0;
-            return out;
-        };
+        const auto& s = std::get<telegram::changed_member>(u.what);
         what = {{"chat", chat(s.chat)}, {"from", person(s.from)}, {"date", unix_time(s.at)},
-            {"old_chat_member", member(s.was)}, {"new_chat_member", member(s.is)}};
+            {"old_chat_member", member(s.chat, s.who, s.was)},
+            {"new_chat_member", member(s.chat, s.who, s.is)}};
+        if (s.link)
+            what["invite_link"] = link(*s.link, for_bot.id);
     }
     return {{"update_id", u.id}, {std::string(u.type()), std::move(what)}};
 }

@@ -17,6 +17,8 @@ public:
 
     json person(std::int64_t id) const;
     json chat(std::int64_t id) const;
+    json member(std::int64_t in_chat, std::int64_t who, const telegram::member& m) const;
+    json link(const telegram::invite_link& l, std::int64_t reader) const; // whole for its creator only
     json message(const telegram::message& m, const telegram::bot& for_bot, bool with_reply = true) const;
     json update(const telegram::update& u, const telegram::bot& for_bot) const;
     json transaction(const telegram::star_transaction& t, const telegram::bot& for_bot) const;

@@ -34,6 +34,7 @@ json send_message(world& w, bot& b, const arguments& a)
         throw bad_request("message text is empty");
     telegram::messenger::draft d;
     d.text = read_text(a, "text", "entities", w.settings.telegram_local);
+    d.preview = read_preview(a);
     return send_draft(w, b, a, std::move(d));
 }
 
@@ -96,7 +97,8 @@ json edit(world& w, bot& b, const arguments& a, std::optional<telegram::text> te
     if (a.text("chat_id").empty() && id == 0)
         throw bad_request("message identifier is not specified");
     auto& in = w.messenger.open(b, a.text("chat_id"), access::write);
-    return telegram_json(w.messenger).message(w.messenger.edit(b, in, id, std::move(text), markup), b);
+    return telegram_json(w.messenger)
+        .message(w.messenger.edit(b, in, id, std::move(text), markup, read_preview(a)), b);
 }
 
 json edit_text(world& w, bot& b, const arguments& a)
@@ -122,6 +124,27 @@ json delete_message(world& w, bot& b, const arguments& a)
     return true;
 }
 
+// The copy has the text and the file. Telegram keeps buttons only if all of them are links.
+json forward_message(world& w, bot& b, const arguments& a)
+{
+    const auto id = static_cast<std::int32_t>(a.integer("message_id", 0, 0, any_message));
+    const auto* const original = w.messenger.open(b, a.text("from_chat_id"), access::read).find(id);
+    if (original == nullptr)
+        throw bad_request("message to forward not found");
+    if (original->text.plain.empty() && !original->file)
+        throw bad_request("the message can't be forwarded");
+    telegram::messenger::draft d;
+    d.text = original->text;
+    d.file = original->file;
+    const auto has_links_only = [](const auto& row) {
+        return std::ranges::all_of(row, [](const auto& button) { return button.action == "url"; });
+    };
+    if (std::ranges::all_of(original->buttons, has_links_only))
+        d.markup.buttons = original->buttons;
+    auto& to = w.messenger.open(b, a.text("chat_id"), access::write);
+    return telegram_json(w.messenger).message(w.messenger.send(b, to, std::move(d)), b);
+}
+
 json answer_callback(world& w, bot& b, const arguments& a)
 {
     w.messenger.answer(b, a.text("callback_query_id"), a.text("text"), a.text("url"), a.flag("show_alert"));
@@ -138,21 +161,6 @@ json send_action(world& w, bot& b, const arguments& a)
         throw bad_request("wrong parameter action in request");
     w.messenger.show_action(w.messenger.open(b, a.text("chat_id"), access::write), action);
     return true;
-}
-
-json get_chat(world& w, bot& b, const arguments& a)
-{
-    const auto* const channel = w.messenger.find_channel(a.text("chat_id"));
-    const auto id =
-        channel != nullptr ? channel->id : w.messenger.open(b, a.text("chat_id"), access::read).id;
-    auto out = telegram_json(w.messenger).chat(id);
-    const bool accepts = id > 0 && w.messenger.find_account(id)->gifts != "declined";
-    out["accepted_gift_types"] = {{"unlimited_gifts", accepts || channel != nullptr},
-        {"limited_gifts", accepts}, {"unique_gifts", accepts}, {"premium_subscription", accepts},
-        {"gifts_from_channels", accepts}};
-    out["accent_color_id"] = 0;
-    out["max_reaction_count"] = 11;
-    return out;
 }
 
 json get_file(world& w, bot&, const arguments& a)
@@ -187,9 +195,9 @@ const bot_methods& message_methods()
         {"editmessagetext", edit_text},
         {"editmessagereplymarkup", edit_markup},
         {"deletemessage", delete_message},
+        {"forwardmessage", forward_message},
         {"answercallbackquery", answer_callback},
         {"sendchataction", send_action},
-        {"getchat", get_chat},
         {"getfile", get_file},
     };
     return all;

@@ -18,6 +18,7 @@ using bot_methods = std::map<std::string, bot_method, std::less<>>;
 
 const bot_methods& profile_methods();
 const bot_methods& message_methods();
+const bot_methods& chat_methods();
 const bot_methods& star_methods();
 const bot_methods& gift_methods();
 

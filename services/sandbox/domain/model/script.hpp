@@ -1,0 +1,35 @@
+// What the played language model answers next, and what it was asked.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <optional>
+#include <string>
+
+namespace coursegate::sandbox::model {
+
+inline constexpr const char* known_key = "sandbox-model-key-known-to-everyone";
+
+// Used once, by the first request whose body holds `when`.
+struct scripted_answer
+{
+    std::string when;
+    std::optional<std::string> text; // nullopt: the usual post; for a picture: its bytes in base64
+    std::string ending;              // empty, "cut" or "refusal"
+    std::string error;               // empty, "rate_limit", "overloaded", "no_quota" or "bad_request"
+    std::int64_t retry_after = 1;    // seconds, with "rate_limit"
+};
+
+struct seen_request
+{
+    std::string path;
+    std::string body;
+};
+
+struct script
+{
+    std::deque<scripted_answer> answers;
+    std::deque<seen_request> requests; // the latest 2,000, the oldest first
+};
+
+} // namespace coursegate::sandbox::model

@@ -1,0 +1,254 @@
+// Channels and groups: their members, invite links and requests to join.
+#include "domain/telegram/messenger.hpp"
+
+#include "coursegate/base/encoding.hpp"
+#include "coursegate/base/text.hpp"
+#include "domain/telegram/refusal.hpp"
+#include "domain/text.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace coursegate::sandbox::telegram {
+namespace {
+
+constexpr std::int64_t first_group = -5'000'000'001;          // below -2^31, so that it never fits in 32 bits
+constexpr std::int64_t first_supergroup = -1'002'000'000'001; // "-100" followed by the number; channels, too
+constexpr std::chrono::minutes requester_listens{5};
+constexpr std::chrono::seconds shortest_ban{30}; // a ban outside these two lasts forever
+constexpr std::chrono::days longest_ban{366};
+
+} // namespace
+
+std::string_view to_string(chat_kind kind)
+{
+    static constexpr std::string_view types[]{"private", "group", "supergroup", "channel"};
+    return types[static_cast<std::size_t>(kind)];
+}
+
+invite_link* chat::find_link(std::string_view url)
+{
+    const auto secret = [](std::string_view of) { return of.substr(of.rfind('/') + 1); };
+    const auto at = std::ranges::find_if(links, [&](const auto& l) { return secret(l.url) == secret(url); });
+    return at == links.end() ? nullptr : &*at;
+}
+
+chat* messenger::find_group(const std::string& name)
+{
+    if (const auto id = to_integer(name))
+        return find_group(*id);
+    for (auto& [id, c] : groups_)
+        if (!c.username.empty() && base::lowered(name) == "@" + base::lowered(c.username))
+            return &c;
+    return nullptr;
+}
+
+chat* messenger::find_by_link(const std::string& url)
+{
+    for (auto& [id, c] : groups_)
+        if (c.find_link(url) != nullptr)
+            return &c;
+    return find_group("@" + url.substr(url.rfind('/') + 1));
+}
+
+member messenger::member_of(const chat& c, std::int64_t who) const
+{
+    const auto at = c.members.find(who);
+    return at == c.members.end() || (at->second.until && *at->second.until <= now()) ? member() : at->second;
+}
+
+chat& messenger::add_chat(chat_kind kind, std::string title, std::int64_t owner, std::int64_t id)
+{
+    if (id == 0)
+        id = kind == chat_kind::group ? first_group : first_supergroup;
+    while (groups_.contains(id))
+        --id;
+    auto& c = groups_[id];
+    c.id = id;
+    c.kind = kind;
+    c.title = std::move(title);
+    c.instance = new_id();
+    c.owner = owner;
+    if (owner != 0)
+        c.members[owner] = {"creator"};
+    changed(c);
+    return c;
+}
+
+void messenger::set_member(chat& in, std::int64_t who, member is, std::int64_t by)
+{
+    const auto was = member_of(in, who);
+    if (was == is)
+        return;
+    in.members[who] = is;
+    if (is.status != "left")
+        in.requests.erase(who);
+    for (auto& link : in.links) // an administrator's links end with the post
+        link.is_revoked = link.is_revoked || (link.creator == who && !is.is_administrator());
+    changed_member change{in.id, by, who, now(), was, is};
+    if (const auto* const link = was.is_inside() ? nullptr : in.find_link(is.link))
+        change.link = *link;
+    for (auto& [id, b] : bots_) {
+        change.is_about_bot = id == who;
+        if (change.is_about_bot || member_of(in, id).is_administrator())
+            tell(b, change);
+    }
+    changed(in);
+    const bool is_group = in.kind == chat_kind::group || in.kind == chat_kind::supergroup;
+    if (is_group && is.is_inside() && !was.is_inside()) {
+        message m;
+        m.from = change.link ? who : by;
+        m.new_member = who;
+        add_message(in, nullptr, std::move(m));
+    }
+}
+
+void messenger::rename(chat& c, std::string title)
+{
+    message m;
+    m.from = c.owner;
+    m.new_title = c.title = std::move(title);
+    add_message(c, nullptr, std::move(m));
+}
+
+chat& messenger::upgrade(chat& group, const account& by)
+{
+    auto& c = add_chat(chat_kind::supergroup, group.title, group.owner);
+    c.members = group.members;
+    c.links = std::exchange(group.links, {});
+    c.requests = std::exchange(group.requests, {});
+    // A bot hears that it is in the new chat before it hears which group that was.
+    for (auto& [id, b] : bots_)
+        if (const auto is = member_of(c, id); is.is_inside())
+            tell(b, changed_member{c.id, by.id, id, now(), {}, is, true});
+    message gone;
+    gone.from = by.id;
+    gone.migrate_to = c.id;
+    add_message(group, nullptr, std::move(gone));
+    group.upgraded_to = c.id;
+    message come;
+    come.from = by.id;
+    come.migrate_from = group.id;
+    add_message(c, nullptr, std::move(come));
+    return c;
+}
+
+std::string_view messenger::join(chat& c, const account& person, const std::string& url)
+{
+    const auto was = member_of(c, person.id);
+    if (was.is_inside())
+        return "member";
+    const auto* const known = c.find_link(url);
+    const auto link = known == nullptr ? invite_link() : *known; // a public chat needs no link
+    const auto is_used_up = link.member_limit > 0 &&
+                            std::ranges::count(c.members, link.url,
+                                [](const auto& entry) { return entry.second.link; }) >= link.member_limit;
+    if (was.status == "kicked" || link.is_revoked || is_used_up ||
+        (link.expires_at && *link.expires_at <= now()))
+        return "expired";
+    if (!link.creates_join_request) {
+        set_member(c, person.id, {.status = "member", .link = link.url}, person.id);
+        return "member";
+    }
+    const auto& request = c.requests[person.id] = {c.id, person.id, now(), link};
+    for (auto& [id, b] : bots_) {
+        if (!member_of(c, id).may("invite_users"))
+            continue;
+        auto& own = chat_with(person, b);
+        own.is_unstarted = own.is_unstarted || own.messages.empty();
+        tell(b, request);
+    }
+    changed(c);
+    return "requested";
+}
+
+bool messenger::has_fresh_request(std::int64_t person, const bot& b) const
+{
+    return std::ranges::any_of(groups_, [&](const auto& entry) {
+        const auto at = entry.second.requests.find(person);
+        return at != entry.second.requests.end() && now() < at->second.at + requester_listens &&
+               member_of(entry.second, b.id).may("invite_users");
+    });
+}
+
+bool messenger::shares_group(std::int64_t person, const bot& b) const
+{
+    return std::ranges::any_of(groups_, [&](const auto& entry) {
+        return member_of(entry.second, b.id).is_inside() && member_of(entry.second, person).is_inside();
+    });
+}
+
+void messenger::decide(chat& in, std::int64_t by, std::int64_t person, bool is_approved)
+{
+    if (!member_of(in, by).may("invite_users"))
+        throw bad_request("not enough rights to manage chat join requests");
+    if (member_of(in, person).is_inside())
+        throw bad_request("USER_ALREADY_PARTICIPANT");
+    const auto request = in.requests.extract(person);
+    if (request.empty())
+        throw bad_request("HIDE_REQUESTER_MISSING");
+    if (is_approved)
+        set_member(in, person, {.status = "member", .link = request.mapped().link.url}, by);
+    changed(in);
+}
+
+const invite_link& messenger::add_link(chat& to, invite_link link)
+{
+    if (link.creates_join_request && link.member_limit > 0)
+        throw bad_request("member limit can't be specified for links requiring administrator approval");
+    if (!member_of(to, link.creator).may("invite_users"))
+        throw bad_request("not enough rights to manage chat invite link");
+    if (link.expires_at && *link.expires_at <= now())
+        throw bad_request("EXPIRE_DATE_INVALID");
+    link.url += "/+" + base::to_hex(base::random_bytes(8));
+    return to.links.emplace_back(std::move(link));
+}
+
+const invite_link& messenger::revoke_link(chat& of, std::int64_t by, const std::string& url)
+{
+    if (!member_of(of, by).may("invite_users"))
+        throw bad_request("not enough rights to manage chat invite link");
+    auto* const link = of.find_link(url);
+    if (link == nullptr)
+        throw bad_request("INVITE_HASH_EXPIRED");
+    if (link->creator != by && by != of.owner)
+        throw bad_request("CHAT_ADMIN_REQUIRED");
+    link->is_revoked = true;
+    return *link;
+}
+
+void messenger::check_removable(const bot& b, const chat& from, std::int64_t person) const
+{
+    if (person == from.owner)
+        throw bad_request("can't remove chat owner");
+    if (!member_of(from, b.id).may("restrict_members"))
+        throw bad_request("not enough rights to restrict/unrestrict chat member");
+    if (member_of(from, person).is_administrator())
+        throw bad_request("user is an administrator of the chat");
+}
+
+void messenger::ban(bot& b, chat& from, std::int64_t person, base::time_point until)
+{
+    check_removable(b, from, person);
+    if (from.kind == chat_kind::group) { // it keeps no list of banned people
+        if (!member_of(from, person).is_inside())
+            throw bad_request("USER_NOT_PARTICIPANT");
+        return set_member(from, person, {}, b.id);
+    }
+    member banned{"kicked"};
+    if (until >= now() + shortest_ban && until <= now() + longest_ban)
+        banned.until = until;
+    set_member(from, person, std::move(banned), b.id);
+}
+
+void messenger::unban(bot& b, chat& in, std::int64_t person, bool only_if_banned)
+{
+    if (in.kind == chat_kind::group)
+        throw bad_request("method is available only in supergroup and channel chats");
+    if (only_if_banned && member_of(in, person).status != "kicked")
+        return;
+    check_removable(b, in, person);
+    set_member(in, person, {}, b.id);
+}
+
+} // namespace coursegate::sandbox::telegram

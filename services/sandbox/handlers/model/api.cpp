@@ -1,0 +1,170 @@
+#include "handlers/model/api.hpp"
+
+#include "handlers/pictures/drawn.hpp"
+
+#include "coursegate/base/encoding.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <array>
+
+namespace coursegate::sandbox {
+namespace {
+
+http::response model_json(const nlohmann::ordered_json& body, int status = 200)
+{
+    return http::response::text(status, body.dump(), "application/json");
+}
+
+bool is_anthropic(std::string_view path)
+{
+    return path.ends_with("/messages");
+}
+
+http::response model_error(std::string_view path, int status, const std::string& type,
+    const std::string& code, const std::string& message)
+{
+    nlohmann::ordered_json body{{"error", {{"type", type}, {"message", message}}}};
+    if (is_anthropic(path))
+        body.update({{"type", "error"}, {"request_id", "req_sandbox"}});
+    else
+        body["error"].update({{"param", nullptr}, {"code", code}});
+    return model_json(body, status);
+}
+
+http::response scripted_error(std::string_view path, const model::scripted_answer& next)
+{
+    if (next.error == "rate_limit")
+        return model_refusal(path, 429, next.retry_after);
+    if (next.error == "bad_request")
+        return model_error(path, 400, "invalid_request_error", "unknown_parameter", "Unknown parameter.");
+    if (next.error == "overloaded")
+        return model_refusal(path, is_anthropic(path) ? 529 : 503, 0);
+    return is_anthropic(path) ? model_error(path, 402, "billing_error", "", "Your credit balance is too low.")
+                              : model_error(path, 429, "insufficient_quota", "insufficient_quota",
+                                    "You exceeded your quota.");
+}
+
+// Names what the API would refuse in the request; empty if nothing.
+std::string wrong_in_model_request(const http::request& r, const nlohmann::json& body)
+{
+    const auto has = [&](const char* name, nlohmann::json::value_t type) {
+        return body.contains(name) && body[name].type() == type && body[name] != "" && !body[name].empty();
+    };
+    using type = nlohmann::json::value_t;
+    if (!has("model", type::string))
+        return "model";
+    if (r.path.ends_with("/generations"))
+        return has("prompt", type::string) ? "" : "prompt";
+    if (!has("messages", type::array))
+        return "messages";
+    for (const auto& m : body["messages"])
+        if (!m.contains("role") || !m.contains("content") || (is_anthropic(r.path) && m["role"] == "system"))
+            return "messages";
+    if (!is_anthropic(r.path))
+        return "";
+    if (!r.headers.get("anthropic-version"))
+        return "anthropic-version";
+    if (!has("max_tokens", type::number_unsigned))
+        return "max_tokens";
+    return body.contains("temperature") ? "temperature" : "";
+}
+
+// A post as publisher asks for it: in the language that the request names, with the slots that it offers.
+std::string usual_post(const std::string& request)
+{
+    const auto names = [&](const char* word) { return request.find(word) != std::string::npos; };
+    using words = std::array<std::string, 4>;
+    const auto [opening, when, price, link] =
+        names("in Russian")
+            ? words{"Давно собирались? Начните с «{{title}}».", "Когда", "Цена", "Подробности"}
+        : names("in Ukrainian")
+            ? words{"Давно збиралися? Почніть із «{{title}}».", "Коли", "Ціна", "Докладніше"}
+            : words{"Been meaning to begin? Start with “{{title}}”.", "When", "Price", "Details"};
+    auto text = opening + "\n\n";
+    if (names("{{date}}"))
+        text += when + ": {{date}}, {{time}}\n";
+    if (names("{{price}}"))
+        text += price + ": {{price}}\n";
+    return nlohmann::json{{"text", text + link + ": {{link}}"}}.dump();
+}
+
+nlohmann::ordered_json model_reply(
+    const http::request& r, const std::string& name, const model::scripted_answer& next, std::int64_t now)
+{
+    using json = nlohmann::ordered_json;
+    const bool is_cut = next.ending == "cut";
+    const bool refuses = next.ending == "refusal";
+    const auto text = next.text.value_or(refuses ? "I can't help with that." : usual_post(r.body));
+    const auto tokens_in = r.body.size() / 4;
+    const auto tokens_out = text.size() / 4;
+    if (is_anthropic(r.path))
+        return {{"id", "msg_sandbox"}, {"type", "message"}, {"role", "assistant"}, {"model", name},
+            {"content", json::array({{{"type", "text"}, {"text", text}}})},
+            {"stop_reason", is_cut    ? "max_tokens"
+                            : refuses ? "refusal"
+                                      : "end_turn"},
+            {"stop_sequence", nullptr},
+            {"usage", {{"input_tokens", tokens_in}, {"output_tokens", tokens_out}}}};
+    const json message{{"role", "assistant"}, {"content", refuses ? json() : json(text)},
+        {"refusal", refuses ? json(text) : json()}};
+    return {{"id", "chatcmpl-sandbox"}, {"object", "chat.completion"}, {"created", now}, {"model", name},
+        {"choices", json::array({{{"index", 0}, {"message", message},
+                        {"finish_reason", is_cut ? "length" : "stop"}}})},
+        {"usage", {{"prompt_tokens", tokens_in}, {"completion_tokens", tokens_out},
+                      {"total_tokens", tokens_in + tokens_out}}}};
+}
+
+} // namespace
+
+http::response model_refusal(std::string_view path, int status, std::int64_t retry_after)
+{
+    const auto [type, code] = status == 401   ? std::pair("authentication_error", "invalid_api_key")
+                              : status == 403 ? std::pair("permission_error", "forbidden")
+                              : status == 404 ? std::pair("not_found_error", "model_not_found")
+                              : status == 429 ? std::pair("rate_limit_error", "rate_limit_exceeded")
+                              : status == 529 ? std::pair("overloaded_error", "")
+                                              : std::pair("api_error", "server_error");
+    auto out = model_error(path, status, type, code, "Played by the sandbox");
+    if (status == 429)
+        out.headers.set("retry-after", std::to_string(retry_after));
+    return out;
+}
+
+http::response call_model(world& w, const http::request& r)
+{
+    const std::string key = model::known_key;
+    if (r.headers.get("Authorization") != "Bearer " + key &&
+        !(is_anthropic(r.path) && r.headers.get("x-api-key") == key))
+        return model_refusal(r.path, 401, 0);
+    const auto body = nlohmann::json::parse(r.body, nullptr, false);
+    if (const auto wrong = wrong_in_model_request(r, body); !wrong.empty())
+        return model_error(
+            r.path, 400, "invalid_request_error", "invalid_value", wrong + ": missing or wrong");
+
+    w.model.requests.push_back({r.path, r.body});
+    if (w.model.requests.size() > 2'000)
+        w.model.requests.pop_front();
+    model::scripted_answer next;
+    const auto found = std::ranges::find_if(
+        w.model.answers, [&](const auto& a) { return r.body.find(a.when) != std::string::npos; });
+    if (found != w.model.answers.end()) {
+        next = std::move(*found);
+        w.model.answers.erase(found);
+    }
+    if (!next.error.empty())
+        return scripted_error(r.path, next);
+
+    const auto now = std::chrono::floor<std::chrono::seconds>(w.now()).time_since_epoch().count();
+    if (!r.path.ends_with("/generations"))
+        return model_json(model_reply(r, body["model"].get<std::string>(), next, now));
+    if (next.ending == "refusal")
+        return model_error(r.path, 400, "image_generation_user_error", "moderation_blocked", "Rejected.");
+    const auto picture =
+        next.text ? *next.text : base::to_base64(drawn_picture(w.model.requests.size(), 768, 512));
+    return model_json({{"created", now}, {"output_format", "jpeg"},
+        {"data", nlohmann::ordered_json::array({{{"b64_json", picture}}})}});
+}
+
+} // namespace coursegate::sandbox

@@ -1,0 +1,14 @@
+// A language model below /model/v1: OpenAI's Chat Completions and Images, and Anthropic's Messages.
+#pragma once
+
+#include "coursegate/http/server.hpp"
+#include "domain/stage/world.hpp"
+
+namespace coursegate::sandbox {
+
+http::response call_model(world& w, const http::request& r);
+
+// An error as the maker of the API at `path` words it. `retry_after` is in seconds and goes with 429.
+http::response model_refusal(std::string_view path, int status, std::int64_t retry_after);
+
+} // namespace coursegate::sandbox

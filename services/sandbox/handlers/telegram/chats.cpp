@@ -1,0 +1,168 @@
+// What a bot asks about channels and groups, and how it lets people in and takes them out.
+#include "handlers/telegram/methods.hpp"
+
+#include "domain/telegram/refusal.hpp"
+#include "handlers/telegram/json.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <chrono>
+
+namespace coursegate::sandbox {
+
+using json = nlohmann::ordered_json;
+using telegram::bad_request;
+
+namespace {
+
+using telegram::bot;
+using arguments = telegram_arguments;
+using access = telegram::messenger::access;
+
+telegram::chat& managed_chat(world& w, bot& b, const arguments& a)
+{
+    auto& c = w.messenger.open(b, a.text("chat_id"), access::write);
+    if (c.kind == telegram::chat_kind::with_person)
+        throw bad_request("method is available only in groups and channels");
+    return c;
+}
+
+// A channel shows its members to administrators only.
+telegram::chat& listed_chat(world& w, bot& b, const arguments& a)
+{
+    auto& c = managed_chat(w, b, a);
+    if (c.kind == telegram::chat_kind::channel && !w.messenger.member_of(c, b.id).is_administrator())
+        throw bad_request("member list is inaccessible");
+    return c;
+}
+
+std::int64_t named_user(world& w, const arguments& a)
+{
+    const auto id = a.integer("user_id", 0, 0, (1LL << 52) - 1);
+    if (id == 0)
+        throw bad_request("invalid user_id specified");
+    if (w.find_telegram_account(id) == nullptr)
+        throw bad_request("PARTICIPANT_ID_INVALID");
+    return id;
+}
+
+base::time_point named_date(const arguments& a, const std::string& name)
+{
+    return base::time_point(std::chrono::seconds(a.integer(name, 0, 0, 0x7FFFFFFF)));
+}
+
+json get_chat(world& w, bot& b, const arguments& a)
+{
+    const auto& c = w.messenger.open(b, a.text("chat_id"), access::read);
+    auto out = telegram_json(w.messenger).chat(c.id);
+    const bool accepts = c.id > 0 && w.messenger.find_account(c.id)->gifts != "declined";
+    out["accepted_gift_types"] = {{"unlimited_gifts", accepts || c.kind == telegram::chat_kind::channel},
+        {"limited_gifts", accepts}, {"unique_gifts", accepts}, {"premium_subscription", accepts},
+        {"gifts_from_channels", accepts}};
+    out["accent_color_id"] = 0;
+    out["max_reaction_count"] = 11;
+    return out;
+}
+
+json get_member(world& w, bot& b, const arguments& a)
+{
+    const auto& c = listed_chat(w, b, a);
+    const auto who = named_user(w, a);
+    return telegram_json(w.messenger).member(c.id, who, w.messenger.member_of(c, who));
+}
+
+json get_administrators(world& w, bot& b, const arguments& a)
+{
+    const auto& c = listed_chat(w, b, a);
+    auto out = json::array();
+    for (const auto& [id, m] : c.members)
+        if (m.is_administrator() && (id == b.id || w.messenger.find_bot(id) == nullptr))
+            out.push_back(telegram_json(w.messenger).member(c.id, id, m));
+    return out;
+}
+
+json count_members(world& w, bot& b, const arguments& a)
+{
+    return std::ranges::count_if(
+        managed_chat(w, b, a).members, [](const auto& entry) { return entry.second.is_inside(); });
+}
+
+json create_link(world& w, bot& b, const arguments& a)
+{
+    telegram::invite_link link;
+    link.url = a.asked_at(); // the real link is https://t.me/+…
+    link.creator = b.id;
+    link.name = a.text("name");
+    link.creates_join_request = a.flag("creates_join_request");
+    link.member_limit = a.integer("member_limit", 0, 0, 99'999);
+    if (const auto end = named_date(a, "expire_date"); end != base::time_point())
+        link.expires_at = end;
+    return telegram_json(w.messenger).link(w.messenger.add_link(managed_chat(w, b, a), link), b.id);
+}
+
+json edit_link(world& w, bot& b, const arguments& a)
+{
+    auto* const link = managed_chat(w, b, a).find_link(a.text("invite_link"));
+    if (link == nullptr || link->is_revoked || link->creator != b.id)
+        throw bad_request("INVITE_HASH_EXPIRED");
+    link->creates_join_request = a.flag("creates_join_request");
+    return telegram_json(w.messenger).link(*link, b.id);
+}
+
+json revoke_link(world& w, bot& b, const arguments& a)
+{
+    const auto& link = w.messenger.revoke_link(managed_chat(w, b, a), b.id, a.text("invite_link"));
+    return telegram_json(w.messenger).link(link, b.id);
+}
+
+template <bool is_approved>
+json decide_request(world& w, bot& b, const arguments& a)
+{
+    auto& c = managed_chat(w, b, a);
+    w.messenger.decide(c, b.id, named_user(w, a), is_approved);
+    return true;
+}
+
+json ban_member(world& w, bot& b, const arguments& a)
+{
+    auto& c = managed_chat(w, b, a);
+    w.messenger.ban(b, c, named_user(w, a), named_date(a, "until_date"));
+    return true;
+}
+
+json unban_member(world& w, bot& b, const arguments& a)
+{
+    auto& c = managed_chat(w, b, a);
+    w.messenger.unban(b, c, named_user(w, a), a.flag("only_if_banned"));
+    return true;
+}
+
+json leave_chat(world& w, bot& b, const arguments& a)
+{
+    w.messenger.set_member(managed_chat(w, b, a), b.id, {}, b.id);
+    return true;
+}
+
+} // namespace
+
+const bot_methods& chat_methods()
+{
+    static const bot_methods all{
+        {"getchat", get_chat},
+        {"getchatmember", get_member},
+        {"getchatadministrators", get_administrators},
+        {"getchatmembercount", count_members},
+        {"createchatinvitelink", create_link},
+        {"editchatinvitelink", edit_link},
+        {"revokechatinvitelink", revoke_link},
+        {"approvechatjoinrequest", decide_request<true>},
+        {"declinechatjoinrequest", decide_request<false>},
+        {"banchatmember", ban_member},
+        {"unbanchatmember", unban_member},
+        {"leavechat", leave_chat},
+    };
+    return all;
+}
+
+} // namespace coursegate::sandbox

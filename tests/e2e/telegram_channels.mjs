@@ -1,0 +1,160 @@
+// A part of telegram_libraries.mjs: grammY runs channels and groups in the sandbox, and its filters recognise the updates.
+import assert from 'node:assert/strict';
+import { Api, Context } from 'grammy';
+
+const allRights = ['post_messages', 'invite_users', 'restrict_members'];
+const refused = (call, words, code = 400) => assert.rejects(call, (e) => {
+  assert.deepEqual([e.error_code, e.description.includes(words)], [code, true], e.description);
+  return true;
+});
+
+// A new bot, an owner, and what both do.
+async function setUp(sandbox, control) {
+  const { bot, token } = await control('POST', 'telegram/bots', { username: 'channels_bot' });
+  const api = new Api(token, { apiRoot: sandbox });
+  const me = await api.getMe();
+  const person = async () => (await control('POST', 'telegram/users', {})).user;
+  const owner = await person();
+  const at = (chat, method, path, body) => control(method, `telegram/chats/${chat}${path}`, body);
+  const setMember = (chat, who, status, rights) => at(chat, 'PUT', `/members/${who}`, { status, rights });
+  let offset = 0;
+  const news = async () => {
+    const updates = await api.getUpdates({ offset });
+    if (updates.length > 0) offset = updates.at(-1).update_id + 1;
+    return updates;
+  };
+  return {
+    bot, api, owner, person, at, setMember, news,
+    join: async (user, link) => (await control('POST', 'telegram/join', { user, link })).outcome,
+    status: async (chat, who) => (await api.getChatMember(chat, who)).status,
+    // The new updates are exactly these, in grammY's filter queries. Returns what each holds.
+    async hears(...queries) {
+      const updates = await news();
+      assert.equal(updates.length, queries.length, JSON.stringify(updates));
+      return queries.map((query, i) => {
+        assert.ok(new Context(updates[i], api, me).has(query), `${query}: ${JSON.stringify(updates[i])}`);
+        return updates[i][query.split(':')[0]];
+      });
+    },
+    async newChat(more = {}) {
+      const { id } = await control('POST', 'telegram/chats', { user: owner, title: 'Club', ...more });
+      await setMember(id, bot, 'administrator', allRights);
+      return id;
+    },
+  };
+}
+
+async function rights({ api, bot, owner, person, at, setMember, hears, newChat, status, join }) {
+  const early = await person();
+  const chat = await newChat({ people: [early] });
+  const [added] = await hears('my_chat_member');
+  assert.deepEqual([added.chat.type, added.from.id, added.old_chat_member.status], ['channel', owner, 'left']);
+  assert.deepEqual([added.new_chat_member.can_post_messages, added.new_chat_member.can_edit_messages], [true, false]);
+  assert.equal(await status(chat, early), 'member');
+  assert.equal(await api.getChatMemberCount(chat), 3);
+  assert.deepEqual((await api.getChatAdministrators(chat)).map((m) => [m.user.id, m.status]), [[owner, 'creator'], [bot, 'administrator']]);
+  await at(chat, 'PUT', '', { title: 'Salon', username: 'salon' });
+  await hears('channel_post:new_chat_title');
+  assert.equal((await api.getChat('@salon')).title, 'Salon');
+  const { message_id: post } = await api.sendMessage('@salon', 'Hello');
+  const { invite_link: link } = await api.createChatInviteLink(chat);
+
+  await setMember(chat, bot, 'administrator', []);
+  assert.equal((await hears('my_chat_member'))[0].new_chat_member.can_invite_users, false);
+  await refused(api.sendMessage(chat, 'Hello'), 'need administrator rights in the channel chat');
+  await refused(api.editMessageText(chat, post, 'Bye'), "message can't be edited");
+  await refused(api.createChatInviteLink(chat), 'not enough rights to manage chat invite link');
+  await refused(api.approveChatJoinRequest(chat, early), 'not enough rights to manage chat join requests');
+  await refused(api.banChatMember(chat, early), 'not enough rights to restrict/unrestrict chat member');
+  await api.leaveChat(chat);
+  assert.equal(await join(await person(), link), 'expired');
+  await refused(api.sendMessage(chat, 'Hello'), 'bot is not a member of the channel chat', 403);
+  await setMember(chat, bot, 'kicked');
+  await refused(api.getChat(chat), 'bot was kicked from the channel chat', 403);
+  await hears('my_chat_member', 'my_chat_member');
+}
+
+async function joining({ api, owner, person, at, setMember, hears, newChat, status, join }) {
+  const [chat, ann, bob, eve] = [await newChat(), await person(), await person(), await person()];
+  await refused(api.createChatInviteLink(chat, { creates_join_request: true, member_limit: 1 }), "member limit can't be specified");
+  const { invite_link: link } = await api.createChatInviteLink(chat, { creates_join_request: true });
+  await refused(api.sendMessage(ann, 'Hello'), 'chat not found');
+  assert.deepEqual([await join(ann, link), await join(bob, link)], ['requested', 'requested']);
+  const [, request] = await hears('my_chat_member', 'chat_join_request', 'chat_join_request');
+  assert.deepEqual([request.user_chat_id, request.invite_link.invite_link], [ann, link]);
+  await api.sendMessage(ann, 'One moment');
+  await api.declineChatJoinRequest(chat, ann);
+  await refused(api.sendMessage(ann, 'Sorry'), "bot can't initiate conversation with a user", 403);
+  await refused(api.approveChatJoinRequest(chat, ann), 'HIDE_REQUESTER_MISSING');
+  await at(chat, 'POST', '/age', { seconds: 300 });
+  await refused(api.sendMessage(bob, 'One moment'), "bot can't initiate conversation with a user", 403);
+  await api.approveChatJoinRequest(chat, bob);
+  await refused(api.approveChatJoinRequest(chat, bob), 'USER_ALREADY_PARTICIPANT');
+  await hears(); // the bot has not asked for chat_member
+
+  await api.getUpdates({ allowed_updates: ['message', 'my_chat_member', 'chat_member'] });
+  await setMember(chat, eve, 'member');
+  await api.banChatMember(chat, bob);
+  assert.equal(await join(bob, link), 'expired');
+  await api.unbanChatMember(chat, bob, { only_if_banned: true });
+  await api.unbanChatMember(chat, eve, { only_if_banned: true });
+  assert.equal(await join(bob, link), 'requested');
+  await api.approveChatJoinRequest(chat, bob);
+  const changes = await hears('chat_member', 'chat_member', 'chat_member', 'chat_member');
+  assert.deepEqual(changes.map((c) => [c.new_chat_member.user.id, c.new_chat_member.status, c.invite_link?.invite_link]),
+    [[eve, 'member', undefined], [bob, 'kicked', undefined], [bob, 'left', undefined], [bob, 'member', link]]);
+  await api.unbanChatMember(chat, bob);
+  assert.equal(await status(chat, bob), 'left');
+  await setMember(chat, eve, 'administrator');
+  await refused(api.banChatMember(chat, eve), 'user is an administrator of the chat');
+  await refused(api.banChatMember(chat, owner), "can't remove chat owner");
+  assert.ok((await api.revokeChatInviteLink(chat, link)).is_revoked);
+  assert.equal(await join(ann, link), 'expired');
+  const { invite_link: single } = await api.createChatInviteLink(chat, { member_limit: 1 });
+  assert.deepEqual([await join(ann, single), await join(bob, single)], ['member', 'expired']);
+}
+
+async function posting({ api, at, newChat }) {
+  const chat = await newChat();
+  const poster = (url) => ({ link_preview_options: { url, prefer_large_media: true, show_above_text: true } });
+  const first = await api.sendMessage(chat, 'One', { ...poster('https://x.org/1'), reply_markup: { inline_keyboard: [[{ text: 'Buy', url: 'https://x.org' }]] } });
+  assert.deepEqual([first.message_id, first.from, first.sender_chat.id, first.link_preview_options.url], [1, undefined, chat, 'https://x.org/1']);
+  await at(chat, 'POST', '/posts', { text: 'By hand' });
+  assert.equal((await api.sendMessage(chat, 'Two')).message_id, 3);
+  assert.equal((await api.editMessageText(chat, 1, 'One', poster('https://x.org/1'))).reply_markup, undefined);
+  await refused(api.editMessageText(chat, 1, 'One', poster('https://x.org/1')), 'message is not modified');
+  await api.editMessageText(chat, 1, 'One', poster('https://x.org/2'));
+  await refused(api.editMessageText(chat, 2, 'Mine'), "message can't be edited");
+  await refused(api.deleteMessage(chat, 2), "message can't be deleted");
+  await at(chat, 'DELETE', '/posts/3');
+  await refused(api.editMessageText(chat, 3, 'Three'), 'message to edit not found');
+  await at(chat, 'POST', '/age', { seconds: 48 * 3600 });
+  await refused(api.deleteMessage(chat, 1), "message can't be deleted");
+  await api.editMessageText(chat, 1, 'Over');
+  await api.deleteMessage(chat, (await api.sendMessage(chat, 'Four')).message_id);
+}
+
+async function upgrading({ api, owner, person, news, hears, newChat, status }, control) {
+  const [ann, bob] = [await person(), await person()];
+  const group = await newChat({ kind: 'group', people: [ann, bob] });
+  await api.banChatMember(group, bob);
+  assert.equal(await status(group, bob), 'left');
+  await refused(api.unbanChatMember(group, bob), 'method is available only in supergroup and channel chats');
+  await news();
+  const { chat } = await control('POST', 'telegram/groups/upgrade', { user: owner, chat: group });
+  const [, gone] = await hears('my_chat_member', 'message:migrate_to_chat_id', 'message:migrate_from_chat_id');
+  assert.equal(gone.migrate_to_chat_id, chat);
+  await assert.rejects(api.banChatMember(group, ann), { error_code: 400, parameters: { migrate_to_chat_id: chat } });
+  assert.equal(await status(chat, ann), 'member');
+}
+
+export async function proveChannels(sandbox, control) {
+  const world = await setUp(sandbox, control);
+  await control('PUT', 'settings', { telegram_per_second: 0, telegram_chat_per_second: 0, telegram_time_scale: 100 });
+  for (const part of [rights, joining, posting, upgrading]) await part(world, control);
+
+  await control('PUT', 'settings', { telegram_group_per_minute: 1, telegram_time_scale: 1 });
+  const chat = await world.newChat();
+  await world.api.sendMessage(chat, 'One');
+  await assert.rejects(world.api.sendMessage(chat, 'Two'), (e) => e.error_code === 429 && e.parameters.retry_after > 0);
+}
