@@ -36,4 +36,9 @@ bool is_within_limits(std::string_view provider, const money& amount)
     return !l || (amount.parts >= l->least.parts && amount.parts <= l->most.parts);
 }
 
+money most_open_amount(currency c)
+{
+    return parse_money("1000000", c).value();
+}
+
 } // namespace coursegate::billing

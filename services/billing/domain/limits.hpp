@@ -19,4 +19,7 @@ std::optional<amount_limits> limits_of(std::string_view provider, currency c);
 
 bool is_within_limits(std::string_view provider, const money& amount);
 
+// The most that a buyer may name as an open amount, by any way to pay: a million of the currency.
+money most_open_amount(currency c);
+
 } // namespace coursegate::billing

@@ -27,19 +27,21 @@ constexpr db::statement upsert_listed_products{"billing.follow_listings", R"(
       wanted as (select item_id, seller_id, title, about, term,
           case when is_on_sale and coalesce(sells_until > now(), true) and missing in ('', 'way_to_pay')
             then 'on_sale' else 'withdrawn' end,
-          slice, path, page_title, staff_path, happens_at, is_in_person, is_restricted, most_per_order, most_per_person
+          slice, path, page_title, staff_path, happens_at, is_in_person, is_restricted, most_per_order, most_per_person,
+          amount is null
         from listed
         except select product_id, seller_id, title, about, term, state, listed_by, listed_path, listed_title, staff_path,
-          happens_at, is_in_person, is_restricted, most_per_order, most_per_person
+          happens_at, is_in_person, is_restricted, most_per_order, most_per_person, has_open_amount
         from billing.products where product_id in (select item_id from listed)),
       saved as (insert into billing.products as p (product_id, seller_id, title, about, term, state, listed_by, listed_path,
-          listed_title, staff_path, happens_at, is_in_person, is_restricted, most_per_order, most_per_person)
+          listed_title, staff_path, happens_at, is_in_person, is_restricted, most_per_order, most_per_person, has_open_amount)
         select * from wanted
         on conflict (product_id) do update set seller_id = excluded.seller_id, title = excluded.title,
           about = excluded.about, term = excluded.term, state = excluded.state, listed_path = excluded.listed_path,
           listed_title = excluded.listed_title, staff_path = excluded.staff_path, happens_at = excluded.happens_at,
           is_in_person = excluded.is_in_person, is_restricted = excluded.is_restricted,
-          most_per_order = excluded.most_per_order, most_per_person = excluded.most_per_person
+          most_per_order = excluded.most_per_order, most_per_person = excluded.most_per_person,
+          has_open_amount = excluded.has_open_amount
         where p.listed_by = excluded.listed_by)
     update billing.products p set state = 'withdrawn'
     where listed_by is not null and state = 'on_sale' and product_id not in (select item_id from listed)
@@ -54,9 +56,11 @@ constexpr db::statement upsert_listed_parts{"billing.follow_contents_and_prices"
         where c.product_id = l.item_id and c.course_id <> l.course_id),
       new_contents as (insert into billing.product_contents (product_id, course_id, item_id)
         select item_id, course_id, item_id from listed except select product_id, course_id, item_id from billing.product_contents),
-      old_prices as (delete from billing.prices r using listed l where r.product_id = l.item_id and r.currency <> l.currency)
+      old_prices as (delete from billing.prices r using listed l
+        where r.product_id = l.item_id and (r.currency <> l.currency or l.amount is null))
     insert into billing.prices (product_id, currency, amount)
-    select item_id, currency, amount from listed except select product_id, currency, amount from billing.prices
+    select item_id, currency, amount from listed where amount is not null
+    except select product_id, currency, amount from billing.prices
     on conflict (product_id, currency) do update set amount = excluded.amount)"};
 
 // A locked order is being paid or replaced: settle() judges it, or the next sweep finds it.

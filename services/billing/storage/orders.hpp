@@ -86,11 +86,12 @@ struct order_wish
     base::uuid user_id{};
     std::string email;
     billing::currency currency = billing::currency::rub;
-    std::string code{};              // as typed; empty: none
-    std::optional<money> expected{}; // the price that the page showed; any other price is refused
-    std::string way{};               // the way to pay ("yookassa"); empty: the buyer chooses later
-    int quantity = 1;                // pieces; `expected` is the price of all of them
-    std::string came_by{};           // as source_of() (domain/order_names.hpp) returns it
+    std::string code{}; // as typed; empty: none
+    // The price that the page showed; any other price is refused. For an open amount: what the buyer has named.
+    std::optional<money> expected{};
+    std::string way{};     // the way to pay ("yookassa"); empty: the buyer chooses later
+    int quantity = 1;      // pieces; `expected` is the price of all of them
+    std::string came_by{}; // as source_of() (domain/order_names.hpp) returns it
     bool is_offer =
         false; // of the waiting list: takes the places that are due to the line, and stays open even if free
 };

@@ -10,7 +10,7 @@ BOOST_DESCRIBE_STRUCT(good, (), (course_id, item_id, title, is_by_piece))
 namespace {
 
 constexpr db::statement select_goods{"billing.goods_of", R"(
-    select course_id, item_id, title, t.item_id is not null as is_by_piece
+    select course_id, item_id, title, t.is_once is not null as is_by_piece
     from billing.v_goods g left join billing.v_goods_terms t using (item_id)
     where course_id = any ($1) and not exists (select from billing.v_listings l where l.item_id = g.item_id)
     order by title, item_id)"};

@@ -17,6 +17,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
+
 namespace coursegate::billing {
 
 BOOST_DESCRIBE_STRUCT(code_offer, (), (percent, is_for_it, counts, left_over, left_for_buyer))
@@ -49,7 +51,7 @@ constexpr db::statement lock_codes{"billing.lock_codes", R"(
 constexpr db::statement select_offer{"billing.product_to_order", R"(
     select state = 'on_sale' and not g.is_paused as is_on_sale,
       coalesce(until <= now(), false) or billing.is_off_sale($1, $2, $3) as has_ended,
-      contents = '[]' as is_empty,
+      contents = '[]' as is_empty, has_open_amount, seller_id,
       (select min(amount) from billing.prices where product_id = $1 and (currency = $3 or amount = 0)) as price,
       (billing.piece_limit($1, $2)).most as most_pieces,
       jsonb_build_object('seller_id', seller_id, 'title', title, 'term', term, 'days', days, 'until', until,
@@ -121,13 +123,15 @@ struct product_offer
     bool has_ended = false;
     bool is_empty = true;
     bool is_owned = false;
+    bool has_open_amount = false;
+    base::uuid seller_id{};
     std::optional<std::int64_t> price; // in the buyer's currency
     int most_pieces = 1;               // by the limits of an order and of a person
     std::optional<int> places{}; // that the buyer can order; nothing: unlimited. Not set by read_offer()
     std::string terms;           // JSON
 };
-BOOST_DESCRIBE_STRUCT(
-    product_offer, (), (is_on_sale, has_ended, is_empty, is_owned, price, most_pieces, terms))
+BOOST_DESCRIBE_STRUCT(product_offer, (),
+    (is_on_sale, has_ended, is_empty, is_owned, has_open_amount, seller_id, price, most_pieces, terms))
 
 product_offer read_offer(db::transaction& tx, const order_wish& w)
 {
@@ -151,10 +155,28 @@ void apply_code(db::transaction& tx, const order_wish& w, quote& price)
         w.quantity > 1 && is_for_one_piece(code)};
 }
 
+// The buyer's own amount, if the chosen way to pay takes it.
+quote open_amount_of(db::transaction& tx, const order_wish& w, const product_offer& offer)
+{
+    const auto amount = w.expected.value_or(money{0, w.currency});
+    const auto ways = ways_to_pay(tx, offer.seller_id, amount);
+    quote out{std::nullopt, amount, amount};
+    if (amount.parts <= 0 || amount.parts > most_open_amount(amount.currency).parts ||
+        std::ranges::count(ways, w.way) == 0)
+        out.refusal = order_refusal::no_such_price;
+    else if (!code_of(w.code).empty())
+        out.refusal = order_refusal::code_not_for_this;
+    else if (w.quantity > 1)
+        out.refusal = order_refusal::too_many_pieces;
+    return out;
+}
+
 quote price_of(db::transaction& tx, const order_wish& w, const product_offer& offer)
 {
     if (!offer.is_on_sale || offer.has_ended)
         return {order_refusal::not_on_sale, {0, w.currency}, {0, w.currency}};
+    if (offer.has_open_amount)
+        return open_amount_of(tx, w, offer);
     if (!offer.price)
         return {order_refusal::no_such_price, {0, w.currency}, {0, w.currency}};
     const money full_price{*offer.price * w.quantity, w.currency};
@@ -283,7 +305,7 @@ order give(db::transaction& tx, const site::actor& by, const order_wish& wish)
     w.email = db::get<std::string>(person[0], "email");
     lock_buyer_and_orders(tx, w.user_id);
     auto offer = read_offer(tx, w);
-    if (offer.is_empty)
+    if (offer.is_empty || offer.has_open_amount)
         throw site::not_found("There is no such product, or nothing in it.", "product");
     if (offer.has_ended)
         throw site::invalid("product", "Its time is over.");

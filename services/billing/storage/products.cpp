@@ -26,17 +26,19 @@ using texts::say;
 
 constexpr db::statement select_products{"billing.products_of",
     "select * from billing.product_rows, billing.product_opening(product_id), billing.product_goods(product_id),"
-    " billing.product_places(product_id), billing.product_listing(product_id)"
-    " where seller_id = $1 and not is_restricted order by created_at desc, product_id desc"};
+    " billing.product_places(product_id), billing.product_listing(product_id), billing.product_pricing(product_id)"
+    " where seller_id = $1 and not is_restricted and not has_open_amount order by created_at desc, product_id desc"};
 
 constexpr db::statement select_product{"billing.find_product",
     "select * from billing.product_rows, billing.product_opening(product_id), billing.product_goods(product_id),"
-    " billing.product_places(product_id), billing.product_listing(product_id) where product_id = $1"};
+    " billing.product_places(product_id), billing.product_listing(product_id), billing.product_pricing(product_id)"
+    " where product_id = $1"};
 
 constexpr db::statement select_on_sale{"billing.on_sale", R"(
     select * from billing.product_rows p, billing.product_opening(p.product_id), billing.product_goods(p.product_id) g,
-      billing.product_places(p.product_id), billing.product_listing(p.product_id) l
-    where p.state = 'on_sale' and not g.is_paused and not l.is_restricted and (p.until is null or p.until > now())
+      billing.product_places(p.product_id), billing.product_listing(p.product_id) l, billing.product_pricing(p.product_id) a
+    where p.state = 'on_sale' and not g.is_paused and not l.is_restricted and not a.has_open_amount
+      and (p.until is null or p.until > now())
       and ($1::bigint = 0 or l.listed_path = '' and exists (select from billing.product_contents x
         where x.product_id = p.product_id and x.course_id = $1))
     order by (select min(case when x.item_id is not null then 2
@@ -89,7 +91,8 @@ constexpr db::statement count_contents{"billing.count_contents", R"(
       and (l = 0 or exists (select from learning.v_structure where course_id = c and lesson_id = l)))"};
 
 constexpr db::statement select_not_by_piece{"billing.not_by_piece", R"(
-    select from unnest($1::uuid[]) i where not exists (select from billing.v_goods_terms where item_id = i))"};
+    select from unnest($1::uuid[]) i
+    where not exists (select from billing.v_goods_terms where item_id = i and is_once is not null))"};
 
 // The lessons of the given modules, which a product need not list separately.
 constexpr db::statement select_covered{"billing.covered_lessons", R"(
@@ -119,6 +122,7 @@ product read_product(const pqxx::row& r)
     out.staff_path = db::get<std::string>(r, "staff_path");
     out.happens_at = db::get_optional<base::time_point>(r, "happens_at");
     out.is_restricted = db::get<bool>(r, "is_restricted");
+    out.has_open_amount = db::get<bool>(r, "has_open_amount");
     out.days = db::get_optional<int>(r, "days").value_or(0);
     const auto courses = db::get<std::vector<std::int64_t>>(r, "courses");
     const auto modules = db::get<std::vector<std::int64_t>>(r, "modules");

@@ -68,6 +68,7 @@ struct product
     std::string staff_path{};   // the page on which it is edited
     std::optional<base::time_point> happens_at{};
     bool is_restricted = false;
+    bool has_open_amount = false; // the buyer names the amount, and `prices` is empty
 
     bool is_offered() const { return state == "on_sale" && !is_paused; }
     bool is_free() const;
@@ -77,7 +78,8 @@ struct product
 BOOST_DESCRIBE_STRUCT(
     product, (), (product_id, seller_id, title, about, until, state, places, shares_places_with, places_left))
 
-std::vector<product> products_of(db::transaction& tx, const base::uuid& seller_id); // the newest first
+// The newest first; without those that are restricted or have an open amount.
+std::vector<product> products_of(db::transaction& tx, const base::uuid& seller_id);
 std::optional<product> find_product(db::transaction& tx, const base::uuid& product_id);
 // The products on sale that contain part of this course, which "Buy to open" leads to; `course_id` 0: all
 // products on sale. Products that open the whole course come first, those that open no lesson last. A product

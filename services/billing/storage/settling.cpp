@@ -71,7 +71,8 @@ constexpr db::statement update_paid{"billing.pay_order", R"(
             order by e.ends_at desc limit 1) last on true
           where n.order_id = $1) b
     where o.order_id = b.order_id returning o.*, (select code from billing.codes where code_id = o.code_id),
-      array(select distinct (c ->> 'course_id')::bigint from jsonb_array_elements(o.contents) c order by 1) as courses)"};
+      array(select distinct (c ->> 'course_id')::bigint from jsonb_array_elements(o.contents) c order by 1) as courses,
+      (select has_open_amount from billing.products p where p.product_id = o.product_id))"};
 
 // Expires the buyer's other orders that are for the same product, or whose contents the buyer now owns. Money
 // that arrives for them later is handled as for any expired order.
@@ -157,6 +158,16 @@ events::notice_wanted notice_of_purchase(db::transaction& tx, const order& o, st
     return n;
 }
 
+// Whoever pays an open amount gets nothing that could be “yours”.
+events::notice_wanted notice_of_open_amount(db::transaction& tx, const order& o, std::int64_t course_id)
+{
+    auto n = notice_about(o, "paid", say("Thank you!"),
+        say("{amount} for “{title}” has arrived. The receipt is here."),
+        {{"amount", told_amount(tx, o, o.total.parts)}});
+    n.course_id = course_id;
+    return n;
+}
+
 order_paid event_of(const order& o, std::int64_t course_id)
 {
     order_paid e;
@@ -190,7 +201,8 @@ void pay(db::transaction& tx, const base::uuid& order_id, const events::cause& b
     std::vector<events::envelope> news;
     for (const auto course_id : courses)
         news.push_back(rights_changed(o.user_id, course_id, because));
-    news.push_back(events::wrap(service, notice_of_purchase(tx, o, courses.at(0)), because));
+    const auto notice = db::get<bool>(r, "has_open_amount") ? notice_of_open_amount : notice_of_purchase;
+    news.push_back(events::wrap(service, notice(tx, o, courses.at(0)), because));
     if (!o.is_given)
         news.push_back(events::wrap(service, event_of(o, courses.at(0)), because));
     outbox::add_envelopes(tx, news);

@@ -163,6 +163,8 @@ async::task<http::response> order_form(const context& d, http::request& request,
     typed.quantity =
         static_cast<int>(site::checked_number(f.text_or("quantity", "1"), "quantity", 1, most_pieces));
     typed.came_by = source_of(f.text_or("from", ""));
+    typed.amount = f.text_or("amount", "");
+    typed.currency = f.text_or("currency", "");
     f.finish();
     if (!way) // by a redirect, so that the back button and a reload show the discount again
         co_return http::response::redirect(path_with(product_id, typed));

@@ -64,6 +64,7 @@ struct purchase_view
     std::optional<missing_enrolment> to_enrol;
     std::vector<waiting_wish> wishes; // for the same product
 
+    bool has_open_amount() const { return what && what->has_open_amount; }
     purchase_stage stage() const
     {
         purchase_facts f;
@@ -157,7 +158,8 @@ bool tells_refund(const purchase_view& v)
 
 purchase_words refund_words(const site::page_words& words, const purchase_view& v)
 {
-    const auto closed = words.text(say("What you had bought is closed."));
+    const auto closed = v.has_open_amount() ? words.text(say("The seller has returned your payment."))
+                                            : words.text(say("What you had bought is closed."));
     if (v.order.is_free())
         return {words.text(say("The order was cancelled")), words.text(say("Nothing is to be paid."))};
     if (!tells_refund(v))
@@ -195,7 +197,7 @@ std::string said_use(const site::page_words& words, const purchase_view& v)
         return how_it_opens(words, v.order.opens);
     if (v.pieces.empty())
         return words.text(say("You can use it from now on."));
-    if (v.after.refund.is_used)
+    if (v.after.refund.is_used && !v.has_open_amount())
         return words.text(say("You have used this purchase."));
     const auto& first = v.pieces.front();
     return words.text(first.note.empty() ? first.about : first.note);
@@ -221,8 +223,10 @@ purchase_words stage_words(const site::page_words& words, const purchase_view& v
     case purchase_stage::to_pay:
         if (!v.payments.front().pay_text.empty())
             return {words.text(say("Waiting for your transfer")),
-                words.text(say(
-                    "It opens as soon as the seller sees the money: on working days mostly within a day."))};
+                words.text(
+                    v.has_open_amount()
+                        ? say("The seller mostly sees the money within a working day.")
+                        : say("It opens as soon as the seller sees the money: on working days mostly within a day."))};
         if (v.came == arrival::cancelled)
             return {words.text(say("You have not paid")), until(say("The order waits until {by}."))};
         if (v.came == arrival::back)
@@ -230,7 +234,10 @@ purchase_words stage_words(const site::page_words& words, const purchase_view& v
                 until(say("The order waits until {by}.")) + " " +
                     words.text(say("If you have just paid, this page says so in a few seconds."))};
         return {words.text(say("Waiting for your payment")),
-            words.text(say("Have you paid already? Then it opens in a few seconds, here and by itself."))};
+            words.text(
+                v.has_open_amount()
+                    ? say("If you have just paid, this page says so in a few seconds.")
+                    : say("Have you paid already? Then it opens in a few seconds, here and by itself."))};
     case purchase_stage::refused:
         return {words.text(say("The payment did not go through")),
             words.text(said_failure(v.payments.front().detail)) + " " +
@@ -244,9 +251,10 @@ purchase_words stage_words(const site::page_words& words, const purchase_view& v
         if (v.order.begins_at && *v.order.begins_at > words.now())
             return {words.text(say("Paid")),
                 words.text(say("It goes on from {day}."), {{"day", words.day(*v.order.begins_at)}})};
-        return {words.text(v.order.is_given    ? say("A gift for you")
-                           : v.order.is_free() ? say("It is yours")
-                                               : say("Paid: it is yours")),
+        return {words.text(v.order.is_given      ? say("A gift for you")
+                           : v.order.is_free()   ? say("It is yours")
+                           : v.has_open_amount() ? say("Paid. Thank you!")
+                                                 : say("Paid: it is yours")),
             said_use(words, v)};
     case purchase_stage::over:
         return {words.text(say("The time is over")),
@@ -349,7 +357,9 @@ nlohmann::json purchase_data(const site::page_words& words, const purchase_view&
     data["no_way"] = can_pay && data["first"].empty();
     data["has_others"] = !ways.empty();
     data["others"] = std::move(ways);
-    if (stage == purchase_stage::opened || stage == purchase_stage::had) {
+    if (v.has_open_amount())
+        data["back"] = {{"way", v.what->listed_path}, {"what", v.what->listed_title}};
+    else if (stage == purchase_stage::opened || stage == purchase_stage::had) {
         if (!v.what || v.what->opens_lessons())
             data["to_videos"] = v.what ? way_to_videos(*v.what) : "/dashboard";
         data["goods"] = ways_to_goods(v.parts);
@@ -359,7 +369,8 @@ nlohmann::json purchase_data(const site::page_words& words, const purchase_view&
             {"course_url", courses::stepik_course_link(v.to_enrol->course_id)}};
     const bool is_past = stage == purchase_stage::over || stage == purchase_stage::too_late ||
                          stage == purchase_stage::cancelled || stage == purchase_stage::given_back;
-    if (is_past && !v.is_had && v.what && v.what->is_offered() && !v.what->is_restricted)
+    if (is_past && !v.is_had && v.what && v.what->is_offered() && !v.what->is_restricted &&
+        !v.has_open_amount())
         data["again"] = path_to_order_again(v.order);
     data["wants_again"] = stage == purchase_stage::over || stage == purchase_stage::too_late;
     if (v.order.ends_at && stage == purchase_stage::opened)

@@ -1,5 +1,6 @@
 #include "handlers/buyer_pages/shop.hpp"
 
+#include "domain/limits.hpp"
 #include "domain/markdown.hpp"
 #include "domain/order_names.hpp"
 #include "domain/pieces.hpp"
@@ -17,10 +18,13 @@
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/input.hpp"
+#include "coursegate/site/page_form.hpp"
 #include "coursegate/site/part.hpp"
 #include "coursegate/site/person.hpp"
 #include "coursegate/site/reading.hpp"
 #include "coursegate/site/refused.hpp"
+#include "coursegate/site/typed_money.hpp"
+#include "coursegate/site/written.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -47,9 +51,15 @@ struct shop_shelf
     std::map<base::uuid, std::pair<seller, std::optional<seller_terms>>> sellers; // of the products
 };
 
+// For links to pages from which the buyer may go on to an order.
+std::string source_query(const typed_order& typed)
+{
+    return typed.came_by.empty() ? "" : "?from=" + base::percent_encode(typed.came_by);
+}
+
 std::string listed_path_with(const product& p, const typed_order& typed)
 {
-    return p.listed_path + (typed.came_by.empty() ? "" : "?from=" + base::percent_encode(typed.came_by));
+    return p.listed_path + source_query(typed);
 }
 
 // Of the products that one page sells, such as an event's kinds of tickets, the cheapest that has a place stays.
@@ -168,6 +178,7 @@ struct product_view
     std::optional<order> holding;                   // the visitor's unpaid order that holds places
     std::optional<line_standing> line;              // set if a wish may exceed the places that are left
     std::optional<base::time_point> goes_on_from{}; // set if buying would renew: when the visitor's term ends
+    std::optional<site::refused> wrong_amount;      // of a product with an open amount
 };
 
 bool sees_drafts(const visitor& who, const product& p)
@@ -215,6 +226,43 @@ std::vector<money> quoted_prices(
     return v.has_code ? with_code : v.what.prices;
 }
 
+// What the buyer has typed as an open amount. Throws `refused` naming "amount" if no way to pay takes it.
+money named_amount(db::transaction& tx, const base::uuid& seller_id, const std::string& typed, currency c,
+    const visitor& who)
+{
+    const auto amount = site::typed_money(typed, c, "amount").amount;
+    const auto ways = ways_to_pay(tx, seller_id, c);
+    if (ways.empty() || (is_in_app(who) && c != currency::stars))
+        throw site::wrong("amount", say("The seller does not take money this way."));
+    const amount_limits widest{{1, c}, most_open_amount(c)};
+    amount_limits all{widest.most, widest.least};
+    for (const auto& way : ways) {
+        const auto limits = limits_of(way, c).value_or(widest);
+        all.least.parts = std::min(all.least.parts, limits.least.parts);
+        all.most.parts = std::max(all.most.parts, limits.most.parts);
+    }
+    if (amount.parts < all.least.parts || amount.parts > all.most.parts)
+        throw site::wrong("amount", say("Write an amount from {least} to {most}."),
+            {{"least", shown(all.least, who.language)}, {"most", shown(all.most, who.language)}});
+    return amount;
+}
+
+// Without a currency the buyer goes to the page that lists the product, as for a product that is off sale.
+void read_open_amount(db::transaction& tx, product_view& v, const typed_order& typed, const visitor& who)
+{
+    const auto c = parse_currency(typed.currency);
+    v.is_off_sale = !c || !v.what.is_offered();
+    if (v.is_off_sale)
+        return;
+    try {
+        v.what.prices = {named_amount(tx, v.what.seller_id, typed.amount, *c, who)};
+    }
+    catch (const site::refused& no) {
+        v.wrong_amount = no;
+    }
+    v.ways = offered_ways(tx, v.what.seller_id, v.what.prices, who, false);
+}
+
 product_view read_product_view(
     db::transaction& tx, const base::uuid& product_id, const typed_order& typed, const visitor& who)
 {
@@ -233,6 +281,10 @@ product_view read_product_view(
     if (!who.user_id.is_nil())
         out.renews_until = end_after_renewal(tx, who.user_id, product_id);
     out.refusal = typed.refusal;
+    if (out.what.has_open_amount) {
+        read_open_amount(tx, out, typed, who);
+        return out;
+    }
     out.limit = piece_limit_of(tx, product_id, who.user_id);
     const auto places = out.what.places_left ? places_for(tx, product_id, who.user_id) : std::nullopt;
     out.limit.most = std::min(out.limit.most, places.value_or(most_pieces));
@@ -345,6 +397,7 @@ void add_quantities(nlohmann::json& data, const product_view& v, typed_order typ
 {
     data["quantity"] = v.quantity == 1 ? std::string() : std::to_string(v.quantity);
     data["came_by"] = typed.came_by;
+    data["source_query"] = source_query(typed);
     data["has_quantities"] = v.limit.most > 1;
     data["is_code_for_one"] = v.has_code && v.is_code_for_one;
     data["is_free_place"] = v.limit.is_free_place;
@@ -467,6 +520,8 @@ typed_order order_in_query(const http::request& request)
     if (const auto quantity = request.query.get("quantity"))
         typed.quantity = static_cast<int>(site::checked_number(*quantity, "quantity", 1, most_pieces));
     typed.came_by = source_of(request.query.get("from").value_or(""));
+    typed.amount = request.query.get("amount").value_or("");
+    typed.currency = request.query.get("currency").value_or("");
     return typed;
 }
 
@@ -481,6 +536,8 @@ std::string path_with(const base::uuid& product_id, const typed_order& typed)
     add("lesson", typed.lesson_id == 0 ? std::string() : std::to_string(typed.lesson_id));
     add("quantity", typed.quantity == 1 ? std::string() : std::to_string(typed.quantity));
     add("from", typed.came_by);
+    add("amount", typed.amount);
+    add("currency", typed.currency);
     add("way", typed.way);
     return path_of_product(product_id) + query;
 }
@@ -520,7 +577,12 @@ async::task<http::response> show_product(
         co_return http::response::redirect(listed_path_with(view.what, typed));
     typed.quantity = view.quantity;
     const site::page_words words(d.pages, who);
-    auto part = d.pages.draw("product", product_data(d, words, view, typed, who), reader_of(who));
+    auto data = product_data(d, words, view, typed, who);
+    data.update({{"has_open_amount", view.what.has_open_amount}, {"amount", typed.amount},
+        {"currency", typed.currency}});
+    if (view.wrong_amount)
+        data["amount_error"] = site::note_fault(d.pages, who, *view.wrong_amount).sentence;
+    auto part = d.pages.draw(view.what.has_open_amount ? "open_amount" : "product", data, reader_of(who));
     if (view.is_sold_out)
         part.scripts.push_back(d.pages.asset("waiting.js"));
     const bool is_refused = view.refusal.has_value() || !typed.error.empty();

@@ -16,6 +16,7 @@ async::task<http::response> shop_page(const context& d, http::request& request, 
 async::task<http::response> sellers_shop_page(const context& d, http::request& request, const visitor& who);
 // ?code=: a promo code; ?lesson=: the lesson that the buyer came from; ?way=: the way to pay that the buyer chose
 // before signing in; ?quantity=: how many pieces; ?from=: where the link stood, which the lists of products pass on.
+// ?amount= and ?currency=: what the buyer wants to pay for a product with an open amount.
 // No parameter orders anything: shop.js sends the form if this browser has pressed "Buy".
 async::task<http::response> product_page(const context& d, http::request& request, const visitor& who);
 
@@ -37,9 +38,11 @@ struct typed_order
     std::string way{};                      // an offered_way's key, chosen before signing in
     bool wants_offers = false;
     int quantity = 1;
-    std::string came_by{}; // the word of ?from=
+    std::string came_by{};  // the word of ?from=
+    std::string amount{};   // as typed; only a product with an open amount reads it
+    std::string currency{}; // of `amount`: "RUB"
 };
-// Reads ?code=, ?way=, ?lesson=, ?quantity= and ?from=. Throws `refused` naming "lesson" or "quantity".
+// Reads ?code=, ?way=, ?lesson=, ?quantity=, ?from=, ?amount= and ?currency=. Throws `refused` naming "lesson" or "quantity".
 typed_order order_in_query(const http::request& request);
 // The product's address, with what order_in_query() reads.
 std::string path_with(const base::uuid& product_id, const typed_order& typed);

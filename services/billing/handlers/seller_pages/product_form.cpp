@@ -306,6 +306,7 @@ async::task<http::response> show_form(const context& d, const visitor& who, std:
         data["link"] = d.site_url + path_of_product(product_id);
         data["terms_form"] = f.has_terms || !f.shops.is_owner() ? std::string() : f.shops.path("/terms");
         data["saved"] = card_of(words, *f.saved, f.parts, who);
+        data["saved"]["product_id"] = base::to_string(product_id);
         data["saved"]["is_on_sale"] = f.saved->state == "on_sale";
         data["saved"]["how_it_opens"] = how_it_opens(words, f.saved->opens);
         for (const auto& m : f.saved->prices)
