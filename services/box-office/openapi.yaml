@@ -581,7 +581,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Show'}
-              example: {show_id: 01900000-0000-7000-8000-000000000035, number: 1, course_id: 247644, title: Open evening, about: '', starts_at: '2030-01-15T16:00:00.000000Z', ends_at: '2030-01-15T18:00:00.000000Z', time_zone: Europe/Moscow, is_online: false, place: Main Street 1, join_url: '', places: 100, audience: tickets, state: announced, sequence: 0, version: 1, changed_at: '2029-12-01T10:00:00.000000Z', path: /events/01900000-0000-7000-8000-000000000035, poster_path: null, kinds: [{kind_id: 01900000-0000-7000-8000-000000000036, number: 1, title: Stalls, currency: RUB, amount: '500.00', places: null, is_on: true}], sold: 2, held: 0, waiting: 0, income: [{currency: RUB, amount: '1000.00'}], missing: [door]}
+              example: {show_id: 01900000-0000-7000-8000-000000000035, number: 1, course_id: 247644, title: Open evening, about: '', starts_at: '2030-01-15T16:00:00.000000Z', ends_at: '2030-01-15T18:00:00.000000Z', time_zone: Europe/Moscow, is_online: false, is_live: false, recording_days: 7, place: Main Street 1, join_url: '', places: 100, audience: tickets, state: announced, sequence: 0, version: 1, changed_at: '2029-12-01T10:00:00.000000Z', path: /events/01900000-0000-7000-8000-000000000035, poster_path: null, kinds: [{kind_id: 01900000-0000-7000-8000-000000000036, number: 1, title: Stalls, currency: RUB, amount: '500.00', places: null, is_on: true, admits_to: both, recording_days: null}], sold: 2, held: 0, waiting: 0, income: [{currency: RUB, amount: '1000.00'}], missing: [door]}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -615,9 +615,11 @@ paths:
                 ends_at: {type: string, format: date-time, description: At most 14 days later.}
                 time_zone: {type: string, description: The IANA name of the show's zone.}
                 is_online: {type: boolean, default: false}
+                is_live: {type: boolean, default: false, description: 'Streamed here. A show that is not online then has a hall and a stream. Stays on once tickets with the stream are sold.'}
+                recording_days: {type: integer, minimum: 0, maximum: 3650, default: 7, description: 'From the end of the stream; 0: no recording. Not fewer than sold tickets have.'}
                 place: {type: string, maxLength: 200, description: Needed unless the show is online.}
-                join_url: {type: string, maxLength: 500, description: Only the admitted see it.}
-                places: {type: integer, nullable: true, minimum: 1, maximum: 1000000, description: Of all kinds together; not fewer than are sold or held.}
+                join_url: {type: string, maxLength: 500, description: Only the admitted see it. A live show has none.}
+                places: {type: integer, nullable: true, minimum: 1, maximum: 1000000, description: Of all kinds but those for the stream alone; not fewer than are sold or held.}
                 audience: {type: string, enum: [tickets, course], default: tickets, description: A show for the course's students has no kinds.}
                 state: {type: string, enum: [draft, announced], default: draft}
                 version: {type: integer, minimum: 0, description: 'That the caller has read; 0 for a new show. Left out: any.'}
@@ -636,6 +638,8 @@ paths:
                       currency: {type: string, enum: [RUB, UAH, USD, EUR, USDT, TON, XTR]}
                       amount: {type: string}
                       places: {type: integer, nullable: true, minimum: 1, maximum: 1000000}
+                      admits_to: {type: string, enum: [door, stream, both], default: both, description: 'Only a show with a hall and a stream reads it. Sold tickets keep what they admit to.'}
+                      recording_days: {type: integer, nullable: true, minimum: 0, maximum: 3650, description: 'Null: as the show says.'}
             example: {course_id: 247644, title: Open evening, starts_at: '2030-01-15T16:00:00Z', ends_at: '2030-01-15T18:00:00Z', time_zone: Europe/Moscow, place: Main Street 1, places: 100, state: announced, kinds: [{title: Stalls, currency: RUB, amount: '500'}]}
       responses:
         '200':
@@ -643,7 +647,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Show'}
-              example: {show_id: 01900000-0000-7000-8000-000000000035, number: 1, course_id: 247644, title: Open evening, about: '', starts_at: '2030-01-15T16:00:00.000000Z', ends_at: '2030-01-15T18:00:00.000000Z', time_zone: Europe/Moscow, is_online: false, place: Main Street 1, join_url: '', places: 100, audience: tickets, state: announced, sequence: 0, version: 1, changed_at: '2029-12-01T10:00:00.000000Z', path: /events/01900000-0000-7000-8000-000000000035, poster_path: null, kinds: [{kind_id: 01900000-0000-7000-8000-000000000036, number: 1, title: Stalls, currency: RUB, amount: '500.00', places: null, is_on: true}], sold: 2, held: 0, waiting: 0, income: [{currency: RUB, amount: '1000.00'}], missing: [door]}
+              example: {show_id: 01900000-0000-7000-8000-000000000035, number: 1, course_id: 247644, title: Open evening, about: '', starts_at: '2030-01-15T16:00:00.000000Z', ends_at: '2030-01-15T18:00:00.000000Z', time_zone: Europe/Moscow, is_online: false, is_live: false, recording_days: 7, place: Main Street 1, join_url: '', places: 100, audience: tickets, state: announced, sequence: 0, version: 1, changed_at: '2029-12-01T10:00:00.000000Z', path: /events/01900000-0000-7000-8000-000000000035, poster_path: null, kinds: [{kind_id: 01900000-0000-7000-8000-000000000036, number: 1, title: Stalls, currency: RUB, amount: '500.00', places: null, is_on: true, admits_to: both, recording_days: null}], sold: 2, held: 0, waiting: 0, income: [{currency: RUB, amount: '1000.00'}], missing: [door]}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -882,7 +886,7 @@ components:
         kind: {type: string}
         standing: {type: string, enum: [valid, returned, handed_over, cancelled, over]}
         companion: {type: string, nullable: true, description: 'Who comes, if not the holder.'}
-        is_used: {type: boolean, description: A door has let the ticket in.}
+        is_used: {type: boolean, description: 'A door has let the ticket in, or its holder has watched.'}
         may_hand_over: {type: boolean}
         may_give_back: {type: boolean}
         address:
@@ -890,7 +894,7 @@ components:
           nullable: true
           description: >-
             What the QR code of a valid ticket says. It opens the ticket's page; `/ticket.pdf` and `/event.ics` lie below it.
-        join_url: {type: string, nullable: true, description: 'Of an online show, for a valid ticket.'}
+        join_url: {type: string, nullable: true, description: 'Of an online or live show, for a valid ticket; also while the recording lasts.'}
     Season:
       type: object
       required: [season_id, course_id, title, term, covers, currency, amount, is_on, holders, missing]
@@ -919,7 +923,7 @@ components:
         held_until: {type: string, format: date-time, nullable: true}
     ShowFacts:
       type: object
-      required: [show_id, number, course_id, title, about, starts_at, ends_at, time_zone, is_online, place, join_url, places, audience, state, sequence, version, changed_at, path, poster_path]
+      required: [show_id, number, course_id, title, about, starts_at, ends_at, time_zone, is_online, is_live, recording_days, place, join_url, places, audience, state, sequence, version, changed_at, path, poster_path]
       properties:
         show_id: {type: string, format: uuid}
         number: {type: integer}
@@ -930,6 +934,8 @@ components:
         ends_at: {type: string, format: date-time}
         time_zone: {type: string}
         is_online: {type: boolean}
+        is_live: {type: boolean}
+        recording_days: {type: integer}
         place: {type: string}
         join_url: {type: string, description: Empty for who is not admitted.}
         places: {type: integer, nullable: true}
@@ -953,7 +959,7 @@ components:
               type: array
               items:
                 type: object
-                required: [kind_id, number, title, currency, amount, places, is_on]
+                required: [kind_id, number, title, currency, amount, places, is_on, admits_to, recording_days]
                 properties:
                   kind_id: {type: string, format: uuid}
                   number: {type: integer}
@@ -962,11 +968,13 @@ components:
                   amount: {type: string}
                   places: {type: integer, nullable: true}
                   is_on: {type: boolean, description: 'False: no longer sold.'}
+                  admits_to: {type: string, enum: [door, stream, both], description: '`both`: all that the show has.'}
+                  recording_days: {type: integer, nullable: true, description: 'Null: as the show says.'}
             sold: {type: integer}
             held: {type: integer, description: Places of unpaid orders.}
             waiting: {type: integer, description: People in line.}
             income: {$ref: '#/components/schemas/ShowSums'}
-            missing: {type: array, items: {type: string, enum: [announcement, seller, terms, way_to_pay, link, door, poster]}}
+            missing: {type: array, items: {type: string, enum: [announcement, seller, terms, way_to_pay, link, stream, door, poster]}}
     OfferedShow:
       allOf:
         - $ref: '#/components/schemas/ShowFacts'
@@ -978,7 +986,7 @@ components:
               type: array
               items:
                 type: object
-                required: [kind_id, title, currency, amount, places_left, can_be_ordered, open_order_id, place_in_line]
+                required: [kind_id, title, currency, amount, places_left, can_be_ordered, open_order_id, place_in_line, admits_to, recording_days]
                 properties:
                   kind_id: {type: string, format: uuid}
                   title: {type: string}
@@ -988,6 +996,8 @@ components:
                   can_be_ordered: {type: boolean}
                   open_order_id: {type: string, format: uuid, nullable: true}
                   place_in_line: {type: integer, nullable: true}
+                  admits_to: {type: string, enum: [door, stream, both], description: '`both`: all that the show has.'}
+                  recording_days: {type: integer, nullable: true, description: 'Null: the ticket has no stream.'}
     ShowCancellation:
       type: object
       required: [is_cancelled, people_to_tell, tickets, money, is_refund_ordered, orders]

@@ -64,6 +64,13 @@ def order(person, show, kind=0, quantity=1, came_by=None):
     return re.search(r"/purchases/([0-9a-f-]{36})", page)[1]
 
 
+def payment_of(school, order_id):
+    """The id of the order's one payment at the provider, once the provider has made it."""
+    (payment,), = eventually(120, "the provider has the payment", lambda: school.world.sql(
+        "select object_id from billing.payments where order_id = %s and object_id is not null", order_id))
+    return payment
+
+
 def pay(school, order_id):
     """The bank pays the order at the sandbox's provider. Returns when billing knows."""
     world = school.world

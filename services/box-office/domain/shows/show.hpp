@@ -23,15 +23,19 @@ struct show
     std::string time_zone; // IANA name of the zone in which the author typed the time
     bool is_online = false;
     std::string place;                // the street address; empty for an online show
-    std::string join_url;             // of an online show; may still be empty
-    std::optional<int> places{};      // of all kinds together; nullopt: as many as come
+    std::string join_url;             // of an online show that is not streamed here; may still be empty
+    std::optional<int> places{};      // of all kinds but those for the stream alone; nullopt: as many as come
     std::string audience = "tickets"; // "tickets", or "course": the course's students, without tickets
     std::string state = "draft";      // "draft", "announced", "cancelled"
     int sequence = 0;                 // grows with each change that people are told of
     int version = 0;                  // grows with each change
     base::time_point changed_at{};
     std::optional<base::uuid> poster_id{};
+    bool is_live = false;   // streamed here, by stage
+    int recording_days = 7; // from the end of the stream; 0: viewers get no recording
 
+    bool has_hall_and_stream() const { return is_live && !is_online; }
+    bool has_studio() const { return is_live && !is_draft(); } // stage knows no draft
     bool is_draft() const { return state == "draft"; }
     bool is_cancelled() const { return state == "cancelled"; }
     bool is_for_course() const { return audience == "course"; }
@@ -39,6 +43,7 @@ struct show
 
     std::string path() const { return "/events/" + base::to_string(show_id); }
     std::string staff_path() const { return "/admin" + path(); }
+    std::string live_path() const { return "/live/" + base::to_string(show_id); }
     // Empty if the show has no poster.
     std::string poster_path() const
     {
@@ -53,9 +58,19 @@ struct kind
     int number = 0; // within its show; stands in the QR code
     std::string title;
     std::string currency;
-    std::int64_t amount = 0;     // in the currency's smallest parts
-    std::optional<int> places{}; // nullopt: only the show's limit holds
-    bool is_on = true;           // false: no longer sold; its tickets stay valid
+    std::int64_t amount = 0;             // in the currency's smallest parts
+    std::optional<int> places{};         // nullopt: only the show's limit holds
+    bool is_on = true;                   // false: no longer sold; its tickets stay valid
+    std::string admits_to = "both";      // "door" or "stream" only where the show has a hall and a stream
+    std::optional<int> recording_days{}; // nullopt: as the show says
 };
+
+// For how many days a ticket of this kind opens the recording. nullopt: the ticket has no stream.
+inline std::optional<int> recording_days_of(const show& s, const kind& k)
+{
+    if (!s.is_live || k.admits_to == "door")
+        return std::nullopt;
+    return k.recording_days.value_or(s.recording_days);
+}
 
 } // namespace coursegate::box_office

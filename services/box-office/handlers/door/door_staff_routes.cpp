@@ -8,6 +8,7 @@
 #include "coursegate/site/json_of.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/reading.hpp"
+#include "coursegate/site/typed_time.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -49,9 +50,9 @@ nlohmann::json doors_page_data(db::transaction& tx, const context& d, const visi
     const texts::voice words(d.pages.words(), {who.language, s.time_zone});
     const auto report = report_of_doors(tx, s.show_id, reads_holders(who, s));
     nlohmann::json data{{"wide", true}, {"show_id", base::to_string(s.show_id)}, {"event", s.title},
-        {"tab", {{"doors", true}, {"without_people", !reads_holders(who, s)}}},
-        {"zone", zone_in_words(words, s.time_zone, s.starts_at)}, {"once", base::to_string(base::new_uuid())},
-        {"edits", rights_of(who).changes(s.course_id)},
+        {"tab", {{"doors", true}, {"live", s.has_studio()}, {"without_people", !reads_holders(who, s)}}},
+        {"zone", site::zone_in_words(words, s.time_zone, s.starts_at)},
+        {"once", base::to_string(base::new_uuid())}, {"edits", rights_of(who).changes(s.course_id)},
         {"is_without_tickets", s.is_for_course() && s.is_online},
         {"is_closed", s.is_cancelled() || s.is_over(words.now())}, {"in", report.came_in},
         {"all", report.tickets}, {"has_entries", report.came_in > 0},

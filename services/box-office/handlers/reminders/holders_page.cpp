@@ -68,8 +68,9 @@ async::task<http::response> people_page(const context& d, http::request& request
     const auto same_search =
         "?q=" + base::percent_encode(search.text) + (search.only_absent ? "&absent=true" : "");
     auto data = site::json_of(people.counts);
-    data.update({{"show_id", base::to_string(s.show_id)}, {"title", s.title}, {"tab", {{"people", true}}},
-        {"path", s.staff_path() + "/people"}, {"q", search.text}, {"only_absent", search.only_absent},
+    data.update({{"show_id", base::to_string(s.show_id)}, {"title", s.title},
+        {"tab", {{"people", true}, {"live", s.has_studio()}}}, {"path", s.staff_path() + "/people"},
+        {"q", search.text}, {"only_absent", search.only_absent},
         {"has_begun", !s.is_cancelled() && s.starts_at <= words.now()},
         {"has_tabs", site::rights_of(who, site::right::sales).sees(s.course_id)},
         {"has_tickets", people.counts.tickets > 0}, {"has_absent_free", people.counts.absent_free > 0},

@@ -12,6 +12,7 @@
 #include "coursegate/site/page_words.hpp"
 #include "coursegate/site/part.hpp"
 #include "coursegate/site/reading.hpp"
+#include "coursegate/site/typed_time.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -62,7 +63,7 @@ nlohmann::json overview_data(const site::page_words& words, const show& s, const
         {"has_limit", n.free.has_value()}, {"has_line", n.waiting > 0}, {"has_held", n.held > 0},
         {"has_seasons", n.by_season > 0}, {"lacks_tickets", n.without_ticket > 0},
         {"has_begun", n.came > 0 || (!s.is_online && !s.is_cancelled() && s.starts_at <= words.now())},
-        {"zone", zone_in_words(words, s.time_zone, s.starts_at)}});
+        {"zone", site::zone_in_words(words, s.time_zone, s.starts_at)}});
     return data;
 }
 
@@ -82,7 +83,7 @@ async::task<http::response> overview_page(const context& d, http::request& reque
     const auto numbers = co_await d.db.snapshot(body);
     const site::page_words words(d.pages, who);
     auto data = overview_data(words, s, numbers);
-    data["tab"] = {{"numbers", true},
+    data["tab"] = {{"numbers", true}, {"live", s.has_studio()},
         {"without_people", !site::rights_of(who, site::right::students).sees(s.course_id)}};
     data["status"] = status_data(d, who, s, status);
     data["from"] = source;

@@ -9,6 +9,7 @@
 #include "coursegate/site/page_words.hpp"
 #include "coursegate/site/person.hpp"
 #include "coursegate/site/reading.hpp"
+#include "coursegate/site/typed_time.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -31,6 +32,7 @@ struct shown_show
     admission mine{};
     std::optional<show_seller> seller{};
     std::vector<season_offer> seasons{};
+    std::string channels{}; // as channels_of_show() gives them
 };
 
 // What the address asks for. The page ignores what it can't use, because other sites add to links.
@@ -76,7 +78,8 @@ nlohmann::json show_head(const context& d, const site::page_words& words, const 
     const auto when = when_of(s, d.pages.words(), words.seen_by);
     nlohmann::json out{{"title", s.title}, {"path", s.path()}, {"poster", s.poster_path()},
         {"when", when.own}, {"local_when", when.local}, {"place", s.place}, {"is_online", s.is_online},
-        {"has_ticket", v.mine.tickets > 0}, {"price", words.text(say("For the course's students"))}};
+        {"is_live", s.is_live}, {"has_ended", s.is_over(words.now())}, {"has_ticket", v.mine.tickets > 0},
+        {"price", words.text(say("For the course's students"))}};
     if (const auto cheapest = std::ranges::min_element(v.offers, {}, &kind_offer::amount);
         !s.is_for_course() && cheapest != v.offers.end())
     {
@@ -99,6 +102,8 @@ nlohmann::json offer_data(const site::page_words& words, const visitor& who, con
         {"way", "any " + k.currency + " " + std::to_string(k.amount)}, {"is_free", k.amount == 0},
         {"is_sold_out", is_sold_out(k)}, {"once", base::to_string(base::new_uuid())},
         {"needs_email", k.amount > 0 && site::shown_email(who.email).empty() && k.currency == "RUB"}};
+    out["gives"] =
+        s.is_live ? admission_in_words(words, !s.is_online && k.admits_to != "stream", k.recording_days) : "";
     if (k.places_left && !is_sold_out(k))
         out["left"] = words.plural(say("{n} place left"), say("{n} places left"), *k.places_left);
     if (k.open_order_id)
@@ -150,7 +155,7 @@ nlohmann::json show_data(const context& d, const site::page_words& words, const 
         {"starts_at", base::to_iso8601(s.starts_at)}, {"ends_at", base::to_iso8601(s.ends_at)},
         {"time_zone", s.time_zone}, {"asks_clock", !who.is_known() || who.time_zone == "UTC"},
         {"is_draft", s.is_draft()}, {"is_cancelled", s.is_cancelled()},
-        {"is_over", s.state == "announced" && !is_open}, {"is_open", is_open},
+        {"is_over", s.state == "announced" && !is_open && !v.mine.recording_days}, {"is_open", is_open},
         {"is_for_course", s.is_for_course()}, {"from", asked.from}, {"address", d.site_url + s.path()},
         {"source", query_of_source(asked.from, '?')}, {"email", site::shown_email(who.email)},
         {"may_change", site::rights_of(who, site::right::sales).changes(s.course_id)}});
@@ -158,9 +163,16 @@ nlohmann::json show_data(const context& d, const site::page_words& words, const 
     data["length"] = minutes % 60 == 0 ? words.plural(say("{n} hour"), say("{n} hours"), minutes / 60)
                                        : words.plural(say("{n} minute"), say("{n} minutes"), minutes);
     const bool has_link = is_open && v.mine.is_admitted && !s.join_url.empty();
-    const bool joins = has_link && (s.is_for_course() || words.now() >= s.starts_at - joining_begins);
+    const bool is_near = words.now() >= s.starts_at - joining_begins;
+    const bool joins =
+        v.mine.recording_days ? is_near || v.mine.only_watches : has_link && (s.is_for_course() || is_near);
+    if (v.mine.recording_days)
+        data["watch"] = {
+            {"live_path", s.live_path()}, {"gives", admission_in_words(words, false, v.mine.recording_days)}};
     data["join_url"] = has_link ? s.join_url : std::string();
     data["joins"] = joins;
+    data["channels"] = s.is_cancelled() ? std::string() : v.channels;
+    data["is_admitted"] = v.mine.is_admitted;
     add_seasons(data, words, v.seasons);
     const bool is_in_by_season = data["has_season"] == true && v.mine.is_admitted && s.is_online;
     data["is_in_by_season"] = is_in_by_season && v.mine.tickets == 0;
@@ -206,7 +218,7 @@ async::task<http::response> event_page(const context& d, http::request& request,
         if (!s)
             return std::nullopt;
         return shown_show{*s, offers_of(tx, id, who.user_id), admission_of(tx, id, who.user_id),
-            seller_of_show(tx, id), season_offers(tx, who.user_id, id)};
+            seller_of_show(tx, id), season_offers(tx, who.user_id, id), channels_of_show(tx, id)};
     };
     const auto v = co_await d.db.snapshot(read);
     // A hidden show and a wrong id get the same answer.
@@ -225,10 +237,10 @@ async::task<http::response> event_page(const context& d, http::request& request,
     // Messengers keep a preview for days, so it has the date and never "today".
     const texts::voice later(
         d.pages.words(), {who.language, s.time_zone}, s.starts_at - std::chrono::days(800));
-    part.summary = s.is_cancelled()
-                       ? words.text(say("This event is cancelled."))
-                       : later.moment(s.starts_at) + " (" + zone_in_words(words, s.time_zone, s.starts_at) +
-                             ") · " + (s.is_online ? words.text(say("Online")) : s.place);
+    part.summary = s.is_cancelled() ? words.text(say("This event is cancelled."))
+                                    : later.moment(s.starts_at) + " (" +
+                                          site::zone_in_words(words, s.time_zone, s.starts_at) + ") · " +
+                                          (s.is_online ? words.text(say("Online")) : s.place);
     part.picture = s.poster_id ? d.site_url + s.poster_path() : std::string();
     co_return answer_of(part);
 }

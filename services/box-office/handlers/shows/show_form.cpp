@@ -10,11 +10,12 @@
 #include "coursegate/site/page_words.hpp"
 #include "coursegate/site/reading.hpp"
 #include "coursegate/site/refill.hpp"
-#include "coursegate/site/zones.hpp"
+#include "coursegate/site/typed_time.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <chrono>
 #include <optional>
 
 namespace coursegate::box_office {
@@ -42,27 +43,18 @@ typed_show blank_show(
     out.minutes = "120";
     out.where = "hall";
     out.audience = "tickets";
-    out.kinds.push_back({{}, words.text(say("Ticket")), {}, {}, {}});
+    out.kinds.push_back({{}, words.text(say("Ticket")), {}, {}, {}, {}, {}});
+    out.recording_days = std::to_string(show().recording_days);
     out.currency = last_currency_of(tx, course_id);
     return out;
 }
 
-nlohmann::json zone_choices(const site::page_words& words, const std::string& chosen)
+// "New live stream" lacks only a title: the show is free, and begins in a quarter of an hour.
+void make_stream_at_hand(typed_show& typed)
 {
-    nlohmann::json out;
-    bool is_listed = false;
-    const auto add = [&](const char* group, const std::string& zone, const std::string& label) {
-        out[group].push_back(
-            {{"value", zone}, {"label", label}, {"is_chosen", !is_listed && zone == chosen}});
-        is_listed = is_listed || zone == chosen;
-    };
-    for (const auto& c : site::cities())
-        add("cities", std::string(c.time_zone), words.text(c.name));
-    for (const auto& zone : site::time_zones())
-        add("others", zone, zone);
-    if (!is_listed && site::is_time_zone(chosen))
-        add("others", chosen, chosen);
-    return out;
+    typed.where = "stream";
+    typed.starts_at = site::typed_time_of(base::now() + std::chrono::minutes(15), typed.time_zone).local;
+    typed.kinds.front().amount = "0";
 }
 
 nlohmann::json form_data(const site::page_words& words, const show_form& f)
@@ -78,14 +70,15 @@ nlohmann::json form_data(const site::page_words& words, const show_form& f)
         typed.currency = words.language() == "ru" ? "RUB" : words.language() == "uk" ? "UAH" : "EUR";
     nlohmann::json data{{"show_id", base::to_string(f.show_id)}, {"typed", site::json_of(typed)},
         {"is_new", !f.stored}, {"is_draft", !f.stored || f.stored->is_draft()},
-        {"is_online", typed.where == "online"}, {"is_for_course", typed.audience == "course"},
-        {"zones", zone_choices(words, typed.time_zone)}, {"chooses_course", f.courses.size() > 1},
-        {"has_spare_rows", filled < typed.kinds.size()}, {"tab", {{"edit", true}}},
+        {"where", {{typed.where, true}}}, {"is_for_course", typed.audience == "course"},
+        {"chooses_course", f.courses.size() > 1}, {"has_spare_rows", filled < typed.kinds.size()},
+        {"tab", {{"edit", true}, {"live", f.stored && f.stored->has_studio()}}},
         {"heading", f.stored ? f.stored->title : words.text(say("New event"))},
         {"poster", f.stored ? f.stored->poster_path() : std::string()}};
     data["has_kinds"] = !f.stored || f.stored->is_draft() || !f.stored->is_for_course();
     for (std::size_t row = 0; row < typed.kinds.size(); ++row) {
         auto one = site::json_of(typed.kinds[row]);
+        one["admits"] = {{typed.kinds[row].admits_to, true}};
         one["row"] = std::to_string(row);
         one["nth"] = std::to_string(row + 1);
         data[row < filled ? "rows" : "spare_rows"].push_back(std::move(one));
@@ -96,13 +89,7 @@ nlohmann::json form_data(const site::page_words& words, const show_form& f)
     for (const std::string c : {"RUB", "UAH", "USD", "EUR", "USDT", "TON", "XTR"})
         data["currencies"].push_back(
             {{"value", c}, {"label", c == "XTR" ? "Telegram Stars" : c}, {"is_chosen", c == typed.currency}});
-    const auto repeats = repeats_of(typed);
-    data["is_repeated"] = !repeats.empty();
-    for (std::size_t i = 0; i < repeats.size(); ++i) {
-        const std::string which = i == 0 ? "first" : "second";
-        data[which] = {{"zone", zone_in_words(words, typed.time_zone, repeats[i])},
-            {"is_chosen", typed.repeat == which}};
-    }
+    data.update(site::time_choices(words, typed.start()));
     if (f.to_tell > 0)
         data["to_tell"] = words.plural(
             say("If you change the time, the place or the link, {n} person is told. Other changes tell nobody."),
@@ -126,6 +113,8 @@ async::task<http::response> draw_show_form(const context& d, const visitor& who,
         else {
             f.courses = site::course_titles(tx, site::rights_of(who).changed_courses());
             f.typed = blank_show(tx, words, who, f.courses.empty() ? 0 : f.courses.front().course_id);
+            if (request.query.get("where") == "stream")
+                make_stream_at_hand(f.typed);
         }
         return f;
     };
@@ -168,6 +157,8 @@ site::refused at_input(const site::refused& no, const std::vector<std::size_t>& 
     for (std::size_t i = 0; i < rows.size(); ++i)
         if (const auto prefix = "kinds[" + std::to_string(i) + "]."; no.field().starts_with(prefix))
             field = "kinds[" + std::to_string(rows[i]) + "]." + no.field().substr(prefix.size());
+    if (field == "is_live")
+        field = "where";
     site::refused out(no.kind(), no.slug(), no.message(), field.ends_with(".currency") ? "currency" : field);
     out.explain(no.said());
     return out;
@@ -180,6 +171,8 @@ async::task<http::response> save_show_form(const context& d, http::request& requ
     const auto form = site::multipart::parse(request.headers.get("Content-Type").value_or(""), request.body);
     auto typed = typed_show_of(form);
     const auto by = who.acting(request);
+    const auto next = "/admin/events/" + base::to_string(show_id);
+    bool streams_soon = false;
     auto work = [&]() -> async::task<void> {
         std::vector<std::size_t> rows;
         auto wish = wish_of(typed, rows);
@@ -194,7 +187,9 @@ async::task<http::response> save_show_form(const context& d, http::request& requ
             const bool is_draft = form.content("announce").empty() && (!stored || stored->is_draft());
             wish.what.state = is_draft ? "draft" : "announced";
             try {
-                save_show(tx, who, by, wish);
+                const auto s = save_show(tx, who, by, wish);
+                streams_soon = s.has_studio() && s.is_online && !form.content("announce").empty() &&
+                               s.starts_at < base::now() + std::chrono::hours(1);
             }
             catch (const site::refused& no) {
                 if (no.kind() == site::refusal::outdated &&
@@ -207,7 +202,7 @@ async::task<http::response> save_show_form(const context& d, http::request& requ
     };
     const auto error = co_await site::fault_in(d.pages, who, work());
     if (error.empty())
-        co_return http::response::redirect("/admin/events/" + base::to_string(show_id));
+        co_return http::response::redirect(streams_soon ? next + "/live" : next);
     co_return co_await draw_show_form(d, who, request, show_id, typed, error);
 }
 

@@ -69,6 +69,8 @@ kind kind_in(site::body_reader& body)
         throw site::invalid(body.path("amount"), "An amount is written 1500 or 1500.50.");
     out.amount = price->parts;
     out.places = body.optional_integer("places", 1, most_places);
+    out.admits_to = body.optional_text("admits_to").value_or(out.admits_to);
+    out.recording_days = body.optional_integer("recording_days", 0, most_recording_days);
     body.finish();
     return out;
 }
@@ -87,6 +89,9 @@ show_wish wish_in(const http::request& request)
     s.ends_at = site::checked_time(body.text("ends_at"), "ends_at");
     s.time_zone = body.text("time_zone");
     s.is_online = body.optional_flag("is_online").value_or(false);
+    s.is_live = body.optional_flag("is_live").value_or(false);
+    s.recording_days =
+        body.optional_integer("recording_days", 0, most_recording_days).value_or(s.recording_days);
     s.place = body.optional_text("place").value_or("");
     s.join_url = body.optional_text("join_url").value_or("");
     s.places = body.optional_integer("places", 1, most_places);
@@ -189,6 +194,8 @@ async::task<http::response> own_shows_route(const context& d, http::request& req
             const auto mine = admission_of(tx, s.show_id, who.user_id);
             if (!mine.is_admitted)
                 s.join_url.clear();
+            if (mine.recording_days)
+                s.join_url = d.site_url + s.live_path();
             out["shows"].push_back(show_json(s, offers_of(tx, s.show_id, who.user_id)));
             out["shows"].back()["tickets"] = mine.tickets;
         }

@@ -7,10 +7,7 @@
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/typed_money.hpp"
 #include "coursegate/site/written.hpp"
-#include "coursegate/site/zones.hpp"
 #include "coursegate/texts/catalogue.hpp"
-
-#include <cctz/time_zone.h>
 
 #include <algorithm>
 #include <chrono>
@@ -21,44 +18,14 @@ namespace {
 
 using texts::say;
 
-constexpr auto local_time_format = "%Y-%m-%dT%H:%M"; // as <input type=datetime-local> writes it
-
-// nullopt: the text is no time, or the zone is unknown.
-std::optional<cctz::time_zone::civil_lookup> look_up_start(const typed_show& typed)
-{
-    cctz::time_zone zone;
-    cctz::time_point<cctz::seconds> as_utc;
-    const auto utc = cctz::utc_time_zone();
-    if (typed.starts_at.size() != 16 || !cctz::parse(local_time_format, typed.starts_at, utc, &as_utc) ||
-        !site::is_time_zone(typed.time_zone) || !cctz::load_time_zone(typed.time_zone, &zone))
-        return std::nullopt;
-    const auto civil = cctz::convert(as_utc, utc);
-    if (civil.year() < 2000 || civil.year() > 2200) // base::time_point ends soon after
-        return std::nullopt;
-    return zone.lookup(civil);
-}
-
-base::time_point typed_start(const typed_show& typed)
-{
-    const auto found = look_up_start(typed);
-    if (!found)
-        throw site::wrong("starts_at", say("Choose a day and a time."));
-    if (found->kind == cctz::time_zone::civil_lookup::SKIPPED)
-        throw site::wrong("starts_at",
-            say("This time does not exist: the clocks jump over it that night. Choose another time."));
-    if (found->kind == cctz::time_zone::civil_lookup::REPEATED && typed.repeat != "first" &&
-        typed.repeat != "second")
-        throw site::wrong("starts_at",
-            say("The clocks go back that night and show this time twice. Choose which one you mean."));
-    return typed.repeat == "second" ? found->post : found->pre;
-}
-
-int typed_count(const std::string& text, const std::string& field, int most)
+int typed_count(const std::string& text, const std::string& field, int most, int least = 1)
 {
     const auto n = input::number_in(text).value;
-    if (!n || *n < 1 || *n > most)
-        throw site::wrong(
-            field, say("Type a whole number from 1 to {most}."), {{"most", std::to_string(most)}});
+    if (!n || *n < least || *n > most)
+        throw site::wrong(field,
+            least == 0 ? say("Type a whole number from 0 to {most}.")
+                       : say("Type a whole number from 1 to {most}."),
+            {{"most", std::to_string(most)}});
     return static_cast<int>(*n);
 }
 
@@ -67,6 +34,13 @@ std::optional<int> typed_places(const std::string& text, const std::string& fiel
     if (base::trimmed(text).empty())
         return std::nullopt;
     return typed_count(text, field, 1'000'000);
+}
+
+std::optional<int> typed_days(const std::string& text, const std::string& field)
+{
+    if (base::trimmed(text).empty())
+        return std::nullopt;
+    return typed_count(text, field, most_recording_days, 0);
 }
 
 std::string input_of_kind(std::size_t row, const char* member)
@@ -83,25 +57,24 @@ typed_show typed_show_of(const site::multipart& form)
     const auto text = [&](const std::string& name) { return has(name) ? form.text(name) : std::string(); };
     typed_show out{text("version"), text("course_id"), text("title"), text("about"), text("starts_at"),
         text("repeat"), text("time_zone"), text("minutes"), text("where"), text("place"), text("join_url"),
-        text("places"), text("audience"), text("currency")};
+        text("places"), text("audience"), text("currency"), text("recording_days")};
     for (std::size_t row = 0; row < most_kinds && has(input_of_kind(row, "title")); ++row)
         out.kinds.push_back({text(input_of_kind(row, "kind_id")), text(input_of_kind(row, "title")),
             text(input_of_kind(row, "amount")), text(input_of_kind(row, "places")),
-            text(input_of_kind(row, "remove"))});
+            text(input_of_kind(row, "remove")), text(input_of_kind(row, "admits_to")),
+            text(input_of_kind(row, "recording_days"))});
     return out;
 }
 
 typed_show typed_show_of(const show& s, const std::vector<kind>& kinds)
 {
     const auto number = [](std::optional<int> n) { return n ? std::to_string(*n) : std::string(); };
-    cctz::time_zone zone;
-    cctz::load_time_zone(s.time_zone, &zone);
-    typed_show out{std::to_string(s.version), std::to_string(s.course_id), s.title, s.about,
-        cctz::format(local_time_format, s.starts_at, zone), {}, s.time_zone,
-        std::to_string((s.ends_at - s.starts_at) / std::chrono::minutes(1)), s.is_online ? "online" : "hall",
-        s.place, s.join_url, number(s.places), s.audience, {}};
-    if (const auto repeats = repeats_of(out); !repeats.empty())
-        out.repeat = repeats.front() == s.starts_at ? "first" : "second";
+    const auto* where =
+        s.is_online ? (s.is_live ? "stream" : "online") : (s.is_live ? "hall_and_stream" : "hall");
+    const auto start = site::typed_time_of(s.starts_at, s.time_zone);
+    typed_show out{std::to_string(s.version), std::to_string(s.course_id), s.title, s.about, start.local,
+        start.repeat, s.time_zone, std::to_string((s.ends_at - s.starts_at) / std::chrono::minutes(1)), where,
+        s.place, s.join_url, number(s.places), s.audience, {}, number(s.recording_days)};
     for (const auto& k : kinds) {
         if (!k.is_on)
             continue;
@@ -109,17 +82,10 @@ typed_show typed_show_of(const show& s, const std::vector<kind>& kinds)
         auto amount = base::decimal_of({k.amount, base::parse_currency(k.currency).value()});
         if (amount.ends_with(".00"))
             amount.resize(amount.size() - 3);
-        out.kinds.push_back({base::to_string(k.kind_id), k.title, amount, number(k.places), {}});
+        out.kinds.push_back({base::to_string(k.kind_id), k.title, amount, number(k.places), {}, k.admits_to,
+            number(k.recording_days)});
     }
     return out;
-}
-
-std::vector<base::time_point> repeats_of(const typed_show& typed)
-{
-    const auto found = look_up_start(typed);
-    if (!found || found->kind != cctz::time_zone::civil_lookup::REPEATED)
-        return {};
-    return {found->pre, found->post};
 }
 
 show_wish wish_of(const typed_show& typed, std::vector<std::size_t>& rows)
@@ -130,10 +96,13 @@ show_wish wish_of(const typed_show& typed, std::vector<std::size_t>& rows)
     s.course_id = site::checked_stepik_id(typed.course_id, "course_id");
     s.title = typed.title;
     s.about = typed.about;
-    s.starts_at = typed_start(typed);
+    s.starts_at = site::checked_typed_time(typed.start(), "starts_at");
     s.ends_at = s.starts_at + std::chrono::minutes(typed_count(typed.minutes, "minutes", 14 * 24 * 60));
     s.time_zone = typed.time_zone;
-    s.is_online = typed.where == "online";
+    s.is_online = typed.where == "online" || typed.where == "stream";
+    s.is_live = typed.where == "stream" || typed.where == "hall_and_stream";
+    if (s.is_live)
+        s.recording_days = typed_days(typed.recording_days, "recording_days").value_or(s.recording_days);
     s.place = typed.place;
     s.join_url = typed.join_url;
     s.places = typed_places(typed.places, "places");
@@ -154,6 +123,10 @@ show_wish wish_of(const typed_show& typed, std::vector<std::size_t>& rows)
         k.currency = typed.currency;
         k.amount = site::typed_money(t.amount, *currency, input_of_kind(row, "amount")).amount.parts;
         k.places = typed_places(t.places, input_of_kind(row, "places"));
+        if (!t.admits_to.empty())
+            k.admits_to = t.admits_to;
+        if (s.is_live)
+            k.recording_days = typed_days(t.recording_days, input_of_kind(row, "recording_days"));
         out.kinds.push_back(std::move(k));
         rows.push_back(row);
     }

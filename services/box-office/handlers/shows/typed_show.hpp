@@ -5,6 +5,7 @@
 
 #include "coursegate/async/task.hpp"
 #include "coursegate/site/multipart.hpp"
+#include "coursegate/site/typed_time.hpp"
 
 #include <boost/describe/class.hpp>
 
@@ -16,9 +17,9 @@ namespace coursegate::box_office {
 // Its inputs are named "kinds[<row>].<member>".
 struct typed_kind
 {
-    std::string kind_id, title, amount, places, remove;
+    std::string kind_id, title, amount, places, remove, admits_to, recording_days;
 };
-BOOST_DESCRIBE_STRUCT(typed_kind, (), (kind_id, title, amount, places, remove))
+BOOST_DESCRIBE_STRUCT(typed_kind, (), (kind_id, title, amount, places, remove, admits_to, recording_days))
 
 struct typed_show
 {
@@ -26,20 +27,19 @@ struct typed_show
     std::string starts_at; // "2027-01-05T19:00" by the clocks of time_zone
     std::string repeat;    // "first" or "second", where the clocks show starts_at twice
     std::string time_zone, minutes;
-    std::string where; // "hall" or "online"
-    std::string place, join_url, places, audience, currency;
+    std::string where; // "hall", "hall_and_stream", "stream", or "online" by a link to another site
+    std::string place, join_url, places, audience, currency, recording_days;
     std::vector<typed_kind> kinds{};
+
+    site::typed_time start() const { return {starts_at, time_zone, repeat}; }
 };
 BOOST_DESCRIBE_STRUCT(typed_show, (),
     (version, course_id, title, about, starts_at, repeat, time_zone, minutes, where, place, join_url, places,
-        audience, currency, kinds))
+        audience, currency, recording_days, kinds))
 
 // An input that was not sent is empty.
 typed_show typed_show_of(const site::multipart& form);
 typed_show typed_show_of(const show& s, const std::vector<kind>& kinds);
-
-// The two moments that the typed time can mean; empty unless the clocks show it twice.
-std::vector<base::time_point> repeats_of(const typed_show& typed);
 
 // A draft without id and poster. `rows` gets the form's row for each kind of the wish. Throws `refused` naming the input.
 show_wish wish_of(const typed_show& typed, std::vector<std::size_t>& rows);

@@ -68,14 +68,15 @@ async::task<http::response> coded_ticket_page(const context& d, http::request& r
     const site::page_words words(d.pages, who);
     const bool is_over = t.of.is_over(words.now());
     auto data = show_on_ticket(d, t.of, who);
-    data.update({{"ticket_number", t.is.number}, {"kind_title", t.is.kind_title},
-        {"is_used", t.is.scanned_at.has_value()}, {"is_over", is_over && !t.of.is_cancelled()},
+    data.update({{"ticket_number", t.is.number}, {"kind_title", t.is.kind_title}, {"is_used", t.is.is_used()},
+        {"gives", t.of.is_live ? admission_in_words(words, t.is.has_door, t.is.recording_days) : ""},
+        {"watch_path", t.is.may_watch ? t.of.live_path() : ""}, {"is_over", is_over && !t.of.is_cancelled()},
         {"is_own", t.is.holder_id == who.user_id},
         {"as_of", texts::voice(d.pages.words(), words.seen_by, {}).moment(words.now())}});
     if (!is_over && !t.of.is_cancelled()) {
         data["admits"] = {
             {"first_code", t.code}, {"google", site::google_calendar_url(calendar_event_of(d, t.of, words))}};
-        if (!t.of.is_online)
+        if (t.is.has_door)
             data["qr"] = qr_on_ticket(d, t.code);
     }
     auto part = d.pages.draw("ticket", data, words.seen_by);
@@ -105,7 +106,7 @@ std::string draw_ticket(const context& d, const shown_ticket& t, const std::stri
     y += page.write({left, y, width, 40}, when_of(t.of, d.pages.words(), {language, t.of.time_zone}, {}).own,
              {"DejaVu Sans Bold 14px", ink}) +
          6;
-    y += page.write({left, y, width, 56}, t.of.is_online ? words.text(say("Online")) : t.of.place,
+    y += page.write({left, y, width, 56}, t.is.has_door ? t.of.place : words.text(say("Online")),
              {"DejaVu Sans 14px", ink}) +
          14;
     page.write({left, y, width, 40}, t.is.kind_title, {"DejaVu Sans 14px", ink});

@@ -39,24 +39,27 @@ async::task<wallet> level_wallet(const context& d, http::request& request, const
     co_return found;
 }
 
-nlohmann::json ticket_in_wallet(const context& d, const own_ticket& own, const show& s)
+nlohmann::json ticket_in_wallet(
+    const context& d, const texts::voice& words, const own_ticket& own, const show& s)
 {
     const auto& t = own.is;
     nlohmann::json out{{"ticket_id", base::to_string(t.ticket_id)}, {"ticket_number", t.number},
         {"kind_title", t.kind_title}, {"is", {{own.standing, true}}}, {"code", own.code}};
     if (own.standing == "handed_over")
         return out;
-    out.update(
-        {{"companion", t.holder_name}, {"is_used", t.scanned_at.has_value()}, {"is_offered", t.is_offered},
-            {"may_hand_over", t.may_hand_over}, {"may_give_back", t.may_give_back}});
+    out.update({{"companion", t.holder_name}, {"is_used", t.is_used()},
+        {"gives", s.is_live ? admission_in_words(words, t.has_door, t.recording_days) : ""},
+        {"is_offered", t.is_offered}, {"may_hand_over", t.may_hand_over},
+        {"may_give_back", t.may_give_back}});
     if (t.state == "valid")
         out["request"][t.request] = true;
-    if (!own.code.empty() && !s.is_online)
+    if (!own.code.empty() && t.has_door)
         out["qr"] = qr_on_ticket(d, own.code);
     return out;
 }
 
-// The next show that the reader attends is on top. Cancelled shows follow the coming ones, and all others are folded.
+// The next show that the reader attends is on top. Recordings and cancelled shows follow the coming ones, and all
+// others are folded.
 async::task<http::response> own_tickets_page(const context& d, http::request& request, const visitor& who)
 {
     const auto found = co_await level_wallet(d, request, who);
@@ -67,31 +70,35 @@ async::task<http::response> own_tickets_page(const context& d, http::request& re
     for (const auto& title : found.awaited)
         data["awaited"].push_back({{"show_title", title}});
     bool has_next = false;
-    for (const auto& [s, tickets] : found.shows) {
+    for (const auto& [s, channels, tickets] : found.shows) {
         auto one = show_on_ticket(d, s, who);
         const auto valid = std::ranges::find(tickets, "valid", &own_ticket::standing);
         const bool is_valid = valid != tickets.end();
         for (const auto& t : tickets) {
-            auto line = ticket_in_wallet(d, t, s);
-            line["is_open"] = is_valid && !has_next && !s.is_online && &t == &*valid;
+            auto line = ticket_in_wallet(d, words, t, s);
+            line["is_open"] = is_valid && !has_next && t.is.has_door && &t == &*valid;
             one[t.standing == "valid" ? "valid" : "others"].push_back(std::move(line));
         }
         one["has_others"] = one.contains("others");
+        const bool watches = std::ranges::any_of(
+            tickets, [&](const auto& t) { return t.is.may_watch && t.is.holder_id == who.user_id; });
+        if (watches)
+            one["watch"] = {{"live_path", s.live_path()}, {"is_second", has_next || !is_valid}};
         if (is_valid)
             one["admits"] = {{"join_url", s.is_online ? s.join_url : ""}, {"is_second", has_next},
-                {"first_code", valid->code},
+                {"channels", channels}, {"first_code", valid->code},
                 {"google", site::google_calendar_url(calendar_event_of(d, s, words))}};
         has_next = has_next || is_valid;
         const bool is_news =
             s.is_cancelled() && !s.is_over(words.now()) &&
             std::ranges::any_of(tickets, [](const auto& t) { return t.standing != "handed_over"; });
-        if (is_valid || is_news)
-            data[is_valid ? "ahead" : "called_off"].push_back(std::move(one));
+        if (is_valid || is_news || watches)
+            data[is_valid ? "ahead" : watches ? "recorded" : "called_off"].push_back(std::move(one));
         else
             data["earlier"].insert(data["earlier"].begin(), std::move(one));
     }
     data["has_earlier"] = !data["earlier"].empty();
-    data["has_none_ahead"] = !data.contains("ahead") && found.awaited.empty();
+    data["has_none_ahead"] = !data.contains("ahead") && !data.contains("recorded") && found.awaited.empty();
     auto part = d.pages.draw("tickets", data, words.seen_by);
     part.scripts = {d.pages.asset("offline.js")};
     co_return site::answer_of(part);
@@ -105,18 +112,22 @@ async::task<http::response> list_own_tickets(const context& d, http::request& re
         return is ? nlohmann::json(text) : nlohmann::json();
     };
     nlohmann::json out{{"tickets", nlohmann::json::array()}, {"awaited", found.awaited}};
-    for (const auto& [s, tickets] : found.shows)
+    for (const auto& [s, channels, tickets] : found.shows)
         for (const auto& [t, standing, code] : tickets) {
             const bool is_held = standing != "handed_over";
+            const auto link = is_held && t.may_watch                    ? d.site_url + s.live_path()
+                              : code.empty()                            ? ""
+                              : s.join_url.empty() && !channels.empty() ? d.site_url + "/channels"
+                                                                        : s.join_url;
             out["tickets"].push_back({{"ticket_id", site::json_of(t.ticket_id)}, {"number", t.number},
                 {"show_id", site::json_of(s.show_id)}, {"title", s.title},
                 {"starts_at", site::json_of(s.starts_at)}, {"ends_at", site::json_of(s.ends_at)},
                 {"place", s.place}, {"kind", t.kind_title}, {"standing", standing},
                 {"companion", text_if(is_held && !t.holder_name.empty(), t.holder_name)},
-                {"is_used", is_held && t.scanned_at}, {"may_hand_over", is_held && t.may_hand_over},
+                {"is_used", is_held && t.is_used()}, {"may_hand_over", is_held && t.may_hand_over},
                 {"may_give_back", is_held && t.may_give_back},
                 {"address", text_if(!code.empty(), code_address(d.site_url, code))},
-                {"join_url", text_if(!code.empty() && s.is_online && !s.join_url.empty(), s.join_url)}});
+                {"join_url", text_if(!link.empty(), link)}});
         }
     co_return http::response::json(200, out);
 }
@@ -127,7 +138,8 @@ nlohmann::json show_on_ticket(const context& d, const show& s, const visitor& wh
 {
     const auto when = when_of(s, d.pages.words(), site::reader_of(who), {});
     return {{"show_title", s.title}, {"show_path", s.path()}, {"when", when.own}, {"when_there", when.local},
-        {"place", s.place}, {"is_online", s.is_online}, {"is_cancelled", s.is_cancelled()}};
+        {"place", s.place}, {"is_online", s.is_online}, {"is_live", s.is_live},
+        {"is_cancelled", s.is_cancelled()}};
 }
 
 nlohmann::json qr_on_ticket(const context& d, const std::string& code)

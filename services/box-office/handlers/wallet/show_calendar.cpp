@@ -99,8 +99,10 @@ site::calendar_event calendar_event_of(const context& d, const show& s, const te
     out.is_cancelled = s.is_cancelled();
     out.summary = s.title;
     out.location = s.is_online ? words.text(say("Online")) : s.place;
-    out.url = d.site_url + s.path();
+    out.url = d.site_url + (s.is_live && s.is_online ? s.live_path() : s.path());
     out.description = out.url;
+    if (s.has_hall_and_stream())
+        out.description += "\n" + words.text(say("Live stream")) + ": " + d.site_url + s.live_path();
     if (!s.is_for_course())
         out.description += "\n" + words.text(say("My tickets")) + ": " + d.site_url + "/tickets";
     return out;

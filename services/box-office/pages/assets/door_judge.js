@@ -29,13 +29,14 @@ export async function signatureCheck(fallback) {
     verify(bytes.slice(FACTS), bytes.slice(0, FACTS), Uint8Array.from(atob(key), c => c.charCodeAt(0))).catch(() => false);
 }
 
-// Returns { verdict, name, kind, first, read }. `read` is there for a genuine code of this show.
+// Returns { verdict, name, kind, first, read }. `read` is there for a genuine code for this show's hall.
 export async function judge(text, ledger, isSigned) {
   const read = readCode(text);
   if (!read) return { verdict: 'garbage' };
   const { keys, show, kinds } = ledger.list;
   if (!keys[read.key] || !await isSigned(read, keys[read.key])) return { verdict: 'forged' };
   if (read.show !== show) return { verdict: 'other_show' };
+  if (ledger.list.stream_kinds?.includes(read.kind)) return { verdict: 'stream_only', kind: kinds[read.kind] };
   const known = ledger.tickets.get(read.number);
   const isNewer = !known || (known.issue > 0 && read.issue > known.issue); // sold or handed over since the last list
   const first = ledger.entries.get(read.number);

@@ -30,8 +30,9 @@ constexpr db::statement update_door_ended{"doors.end", R"(
     update tickets.doors set ended_at = now() where door_id = $1 and ended_at is null returning title)"};
 
 constexpr db::statement count_expected_tickets{"doors.count_tickets", R"(
-    select count(*) as tickets from tickets.tickets t
-    where show_id = $1 and (state = 'valid' or exists (select from tickets.scans c where c.ticket_id = t.ticket_id and c.is_let_in)))"};
+    select count(*) as tickets from tickets.tickets t join tickets.kinds k using (kind_id)
+    where t.show_id = $1 and k.admits_to <> 'stream'
+      and (state = 'valid' or exists (select from tickets.scans c where c.ticket_id = t.ticket_id and c.is_let_in)))"};
 
 constexpr db::statement count_by_door{"doors.count_by_door", R"(
     select d.door_id, d.title, coalesce(e.came_in, 0) as came_in,

@@ -21,12 +21,13 @@ constexpr db::statement select_door_list{"scans.list", R"(
       'closes_at', extract(epoch from d.closes_at)::bigint,
       'keys', jsonb_object($2::bigint[]::text[], $3::text[]),
       'kinds', (select coalesce(jsonb_object_agg(k.number, k.title), '{}') from tickets.kinds k where k.show_id = s.show_id),
+      'stream_kinds', array(select k.number from tickets.kinds k where k.show_id = s.show_id and k.admits_to = 'stream' order by 1),
       'doors', (select jsonb_agg(o.title order by o.door_id) from tickets.doors o where o.show_id = s.show_id),
       'tickets', (select coalesce(jsonb_agg(jsonb_build_array(t.number, case when t.state = 'valid' then t.issue else 0 end,
             case when d.shows_names then coalesce(nullif(t.holder_name, ''), trim(concat_ws(' ', n.first_name, n.last_name))) else '' end)
           order by t.number), '[]')
-        from tickets.tickets t left join accounts.v_names n on n.user_id = t.holder_id
-        where t.show_id = s.show_id),
+        from tickets.tickets t join tickets.kinds k using (kind_id) left join accounts.v_names n on n.user_id = t.holder_id
+        where t.show_id = s.show_id and k.admits_to <> 'stream'),
       'entries', (select coalesce(jsonb_agg(jsonb_build_array(t.number, floor(extract(epoch from e.scanned_at))::bigint,
             (select count(*) from tickets.doors o where o.show_id = s.show_id and o.door_id < e.door_id)) order by t.number), '[]')
         from tickets.entries e join tickets.tickets t using (ticket_id) where e.show_id = s.show_id and e.nth = 1))::text as list
@@ -42,8 +43,9 @@ constexpr db::statement insert_scan{"scans.take", R"(
     join tickets.kinds k using (kind_id) left join accounts.v_names n on n.user_id = t.holder_id
     where t.number = $3::bigint)"};
 
-// Empty for a genuine code of the show.
-std::string fault_of_code(const std::string& code, const std::vector<public_key>& keys, int show_number)
+// Empty for a genuine code that admits to the show's hall.
+std::string fault_of_code(const std::string& code, const std::vector<public_key>& keys, int show_number,
+    const std::vector<kind>& kinds)
 {
     const auto facts = read_code(code);
     if (!facts)
@@ -53,7 +55,10 @@ std::string fault_of_code(const std::string& code, const std::vector<public_key>
     };
     if (std::ranges::none_of(keys, has_signed))
         return "forged";
-    return facts->show == static_cast<std::uint32_t>(show_number) ? "" : "other_show";
+    if (facts->show != static_cast<std::uint32_t>(show_number))
+        return "other_show";
+    const auto of = std::ranges::find(kinds, int{facts->kind}, &kind::number);
+    return of != kinds.end() && of->admits_to == "stream" ? "stream_only" : "";
 }
 
 } // namespace
@@ -73,10 +78,11 @@ std::vector<scan_verdict> take_scans(db::transaction& tx, const door& d, const s
 {
     const auto keys = public_keys(tx);
     const int show_number = find_show(tx, d.show_id).value().number;
+    const auto kinds = kinds_of(tx, d.show_id);
     std::vector<scan_verdict> out;
     std::vector<std::int64_t> numbers;
     for (const auto& one : scans) {
-        out.push_back({one.scan_id, fault_of_code(one.code, keys, show_number)});
+        out.push_back({one.scan_id, fault_of_code(one.code, keys, show_number, kinds)});
         if (out.back().verdict.empty())
             numbers.push_back(read_code(one.code).value().ticket);
     }

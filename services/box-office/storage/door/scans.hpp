@@ -25,7 +25,7 @@ struct scan
 struct scan_verdict
 {
     base::uuid scan_id{};
-    // Stored: in, double, returned, replaced. Not stored: garbage, forged, other_show, unknown.
+    // Stored: in, double, returned, replaced. Not stored: garbage, forged, other_show, stream_only, unknown.
     std::string verdict;
     std::string name{};
     std::string kind{};

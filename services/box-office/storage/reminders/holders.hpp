@@ -23,8 +23,8 @@ struct listed_holder
     std::string email; // of the holder's account; empty: none, or the account has ended
     std::string kind;  // its title
     bool is_free = false;
-    std::optional<base::time_point> came_at{};
-    // The course's past shows with a door for which the holder took a free place. 0 if the holder came to any show.
+    std::optional<base::time_point> came_at{}; // to a door or to the stream
+    // The course's past shows with a door or a stream for which the holder took a free place. 0 if the holder came to any show.
     int free_places_missed = 0;
 };
 BOOST_DESCRIBE_STRUCT(
@@ -33,7 +33,7 @@ BOOST_DESCRIBE_STRUCT(
 struct holder_search
 {
     std::string text{};       // a ticket's number, or a part of a name or an e-mail; empty: all
-    bool only_absent = false; // tickets that no door has let in
+    bool only_absent = false; // tickets without `came_at`
     std::int64_t after = 0;   // the last ticket number of the previous page
     std::optional<int> most{};
 };

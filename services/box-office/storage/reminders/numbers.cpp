@@ -15,7 +15,8 @@ constexpr db::statement select_kind_numbers{"tickets.select_kind_numbers", R"(
     select k.kind_id, k.title, s.sold, s.held,
       case when k.is_on then (select places_left::int from billing.v_places_left where product_id = k.kind_id)
         else 0 end as free,
-      (select count(*)::int from billing.v_waiting where product_id = k.kind_id and order_id is null) as waiting
+      (select count(*)::int from billing.v_waiting where product_id = k.kind_id and order_id is null) as waiting,
+      k.admits_to <> 'stream' as takes_place
     from tickets.kinds k, lateral (
       select coalesce(sum(quantity - returned) filter (where state = 'paid'), 0)::int as sold,
         coalesce(sum(quantity) filter (where state = 'open'), 0)::int as held
@@ -36,28 +37,33 @@ constexpr db::statement select_takings{"tickets.select_takings", R"(
 
 constexpr db::statement count_show_tickets{"tickets.count_show_tickets", R"(
     select count(*) filter (where t.state = 'valid' and k.is_pass)::int as by_season,
-      count(*) filter (where exists (select from tickets.scans where ticket_id = t.ticket_id and is_let_in))::int as came
-    from tickets.tickets t join tickets.kinds k using (kind_id) where t.show_id = $1)"};
+      count(*) filter (where exists (select from tickets.scans where ticket_id = t.ticket_id and is_let_in)
+        or s.is_live and tickets.watched_at(t) is not null)::int as came
+    from tickets.tickets t join tickets.kinds k using (kind_id) join tickets.shows s on s.show_id = t.show_id where t.show_id = $1)"};
 
 } // namespace
 
 show_numbers numbers_of(db::transaction& tx, const show& s)
 {
     show_numbers out;
-    out.kinds = db::read_all<kind_numbers>(tx.exec(select_kind_numbers, s.show_id));
-    if (!out.kinds.empty())
-        out.free = 0;
-    for (const auto& k : out.kinds) {
+    int taken = 0; // of the show's places
+    bool is_limited = true;
+    for (const auto& row : tx.exec(select_kind_numbers, s.show_id)) {
+        const auto& k = out.kinds.emplace_back(db::read<kind_numbers>(row));
         out.sold += k.sold;
         out.held += k.held;
         out.waiting += k.waiting;
-        out.free = out.free && k.free ? std::optional(*out.free + *k.free) : std::nullopt;
+        if (!db::get<bool>(row, "takes_place"))
+            continue;
+        taken += k.sold + k.held;
+        is_limited = is_limited && k.free;
+        out.free = is_limited ? std::optional(out.free.value_or(0) + *k.free) : std::nullopt;
     }
     const auto counts = tx.exec(count_show_tickets, s.show_id);
     out.by_season = s.is_for_course() ? 0 : db::get<int>(counts[0], "by_season");
     out.came = db::get<int>(counts[0], "came");
     if (out.free && s.places) // the kinds and the pass share the show's places
-        out.free = std::clamp(*s.places - out.sold - out.held - out.by_season, 0, *out.free);
+        out.free = std::clamp(*s.places - taken - out.by_season, 0, *out.free);
     for (const auto& r : tx.exec(select_takings, s.show_id, s.time_zone)) {
         const auto list = db::get<std::string>(r, "list");
         (list == "days"         ? out.days

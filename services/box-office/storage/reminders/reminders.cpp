@@ -59,7 +59,9 @@ constexpr db::statement insert_due_reminders{"tickets.insert_due_reminders", R"(
     new as (
         insert into tickets.reminders (show_id, starts_at, step, user_id)
         select show_id, starts_at, step, user_id from due order by user_id on conflict do nothing returning user_id)
-    select user_id, is_holder, is_unasked, locale, time_zone from due join new using (user_id))"};
+    select user_id, is_holder, is_unasked, locale, time_zone, exists (select from tickets.ticket_facts f
+        where f.holder_id = due.user_id and f.show_id = $1 and f.state = 'valid' and f.has_door) as has_door
+    from due join new using (user_id))"};
 
 constexpr db::statement delete_past_reminders{
     "tickets.purge_reminders", "delete from tickets.reminders where starts_at < now()"};
@@ -78,8 +80,9 @@ struct reminded
     bool is_unasked = false; // admitted only as a student of the course
     std::string locale;
     std::string time_zone;
+    bool has_door = false; // holds a ticket for the hall
 };
-BOOST_DESCRIBE_STRUCT(reminded, (), (user_id, is_holder, is_unasked, locale, time_zone))
+BOOST_DESCRIBE_STRUCT(reminded, (), (user_id, is_holder, is_unasked, locale, time_zone, has_door))
 
 // A holder has asked for the show, so the hour's reminder comes during quiet hours, too, and no sender's limit
 // holds it back. A course's student has not asked, and can refuse the sender.
@@ -87,19 +90,23 @@ void remind(db::transaction& tx, const base::keyring& boxes, const texts::catalo
     const std::string& step, const reminded& who)
 {
     const bool is_hour = step == "hour";
+    const bool watches = s.is_live && !who.has_door;
     events::notice_wanted n(who.user_id,
         "show_reminder/" + base::to_string(s.show_id) + "/" + base::to_iso8601(s.starts_at) + "/" + step,
         is_hour ? say("Starting soon: “{title}”") : say("A reminder: “{title}”"),
-        s.is_online ? say("The event begins {when}, online.")
-                    : say("The event begins {when}. Place: {place}"),
+        watches       ? say("The live stream begins {when}.")
+        : s.is_online ? say("The event begins {when}, online.")
+                      : say("The event begins {when}. Place: {place}"),
         {{"title", s.title}});
-    if (!s.is_online)
+    if (!s.is_online && !watches)
         n.values["place"] = s.place.empty() ? "—" : s.place;
     // `times` would give UTC to a reader whose zone we don't know; this gives the show's clock.
     n.values["when"] = when_of(s, words, {who.locale, who.time_zone}).own;
     n.course_id = s.course_id;
     n.until = std::min<base::time_point>(s.starts_at, base::now() + std::chrono::hours(1));
-    if (who.is_holder && !s.is_online)
+    if (watches)
+        n.leads_to(s.live_path(), say("To the live stream"));
+    else if (who.has_door)
         n.leads_to("/tickets", say("My tickets"));
     else
         n.leads_to(s.path(), say("To the event"));

@@ -6,8 +6,10 @@ namespace coursegate::box_office {
 namespace {
 
 constexpr db::statement select_programme{"tickets.shows_for", R"(
-    select * from tickets.shows s where state = 'announced' and ends_at > now() and tickets.is_shown_to(s, $1)
-    order by starts_at, show_id limit 100)"};
+    select * from tickets.shows s where state = 'announced' and tickets.is_shown_to(s, $1) and (ends_at > now()
+        or is_live and exists (select from tickets.v_stream_rights r where r.show_id = s.show_id and r.user_id = $1
+            and r.why <> 'staff' and tickets.is_left_to_watch(s, r.recording_days)))
+    order by case when ends_at > now() then starts_at end, starts_at desc, show_id limit 100)"};
 
 constexpr db::statement select_is_shown{
     "tickets.is_shown_to", "select 1 from tickets.shows s where show_id = $1 and tickets.is_shown_to(s, $2)"};
@@ -19,7 +21,9 @@ constexpr db::statement select_kind_offers{"tickets.offers_of", R"(
             as can_be_ordered,
         (select order_id from billing.v_goods_sales where item_id = k.kind_id and user_id = $2 and state = 'open'
          order by created_at desc limit 1) as open_order_id,
-        (select place_in_line from billing.v_waiting where product_id = k.kind_id and user_id = $2) as place_in_line
+        (select place_in_line from billing.v_waiting where product_id = k.kind_id and user_id = $2) as place_in_line,
+        k.admits_to, (select coalesce(k.recording_days, s.recording_days) from tickets.shows s
+         where s.show_id = k.show_id and s.is_live and k.admits_to <> 'door') as recording_days
     from tickets.kinds k where k.show_id = $1 and k.is_on and (not k.is_pass
         or exists (select from billing.v_listed_products where item_id = k.kind_id and is_on_sale)
         and exists (select from tickets.v_listing_guests where item_id = k.kind_id and user_id = $2))
@@ -28,13 +32,20 @@ constexpr db::statement select_kind_offers{"tickets.offers_of", R"(
 constexpr db::statement select_kind_prices{"tickets.prices_of", R"(
     select k.kind_id, k.title, k.currency, k.amount,
         (select places_left::int from billing.v_places_left where product_id = k.kind_id) as places_left,
-        false as can_be_ordered, null::uuid as open_order_id, null::int as place_in_line
+        false as can_be_ordered, null::uuid as open_order_id, null::int as place_in_line, k.admits_to,
+        null::int as recording_days
     from tickets.kinds k where k.show_id = $1 and k.is_on and not k.is_pass)"};
 
 constexpr db::statement select_count_held{"tickets.count_held_tickets",
     "select count(*) as n from tickets.tickets where holder_id = $2 and show_id = $1 and state = 'valid'"};
-constexpr db::statement select_admission{
-    "tickets.admission_of", "select 1 from tickets.v_admitted where show_id = $1 and user_id = $2 limit 1"};
+constexpr db::statement select_admission{"tickets.admission_of", R"(
+    select exists (select from tickets.v_admitted where show_id = $1 and user_id = $2) as is_admitted,
+        case when s.is_live and tickets.is_left_to_watch(s, r.days) then r.days end as recording_days,
+        coalesce(r.is_viewer and (s.is_online or (select not bool_or(f.has_door) from tickets.ticket_facts f
+            where f.show_id = $1 and f.holder_id = $2 and f.state = 'valid')), false) as only_watches
+    from tickets.shows s, (select max(recording_days) as days, bool_or(why <> 'staff') as is_viewer
+        from tickets.v_stream_rights where show_id = $1 and user_id = $2) r
+    where s.show_id = $1)"};
 
 constexpr db::statement select_show_seller{"tickets.seller_of_show", R"(
     select p.seller_id, p.seller, p.contact,
@@ -83,7 +94,10 @@ admission admission_of(db::transaction& tx, const base::uuid& show_id, const bas
 {
     if (user_id.is_nil())
         return {};
-    return {count_held_tickets(tx, show_id, user_id), !tx.exec(select_admission, show_id, user_id).empty()};
+    const auto rows = tx.exec(select_admission, show_id, user_id);
+    const auto row = rows.at(0);
+    return {count_held_tickets(tx, show_id, user_id), db::get<bool>(row, "is_admitted"),
+        db::get_optional<int>(row, "recording_days"), db::get<bool>(row, "only_watches")};
 }
 
 std::optional<show_seller> seller_of_show(db::transaction& tx, const base::uuid& show_id)

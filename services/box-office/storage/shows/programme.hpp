@@ -12,7 +12,8 @@
 
 namespace coursegate::box_office {
 
-// Announced shows that are not over, the next one first; at most 100. A nil `user_id` is a stranger.
+// Announced shows that are not over, the next one first, and then those that the person can still watch;
+// at most 100. A nil `user_id` is a stranger.
 std::vector<show> shows_for(db::transaction& tx, const base::uuid& user_id);
 
 // nullopt: there is no such show, or it is hidden from the visitor.
@@ -29,9 +30,12 @@ struct kind_offer
     bool can_be_ordered = false;
     std::optional<base::uuid> open_order_id{}; // the visitor's unpaid order, or offer of the waiting list
     std::optional<int> place_in_line{};
+    std::string admits_to;
+    std::optional<int> recording_days{}; // nullopt: the ticket has no stream
 };
 BOOST_DESCRIBE_STRUCT(kind_offer, (),
-    (kind_id, title, currency, amount, places_left, can_be_ordered, open_order_id, place_in_line))
+    (kind_id, title, currency, amount, places_left, can_be_ordered, open_order_id, place_in_line, admits_to,
+        recording_days))
 
 // The pass comes first, for a person who may order it (storage/seasons).
 std::vector<kind_offer> offers_of(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id);
@@ -46,6 +50,9 @@ struct admission
 {
     std::int64_t tickets = 0; // valid ones that the visitor holds
     bool is_admitted = false; // by a ticket, as a student or as staff: may see the link
+    // Set if the visitor may watch the stream or its recording now or later: the days of recording.
+    std::optional<int> recording_days{};
+    bool only_watches = false; // the visitor is a viewer, and has no reason to expect a seat
 };
 admission admission_of(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id);
 

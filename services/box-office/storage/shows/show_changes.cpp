@@ -43,25 +43,27 @@ constexpr db::statement select_room_for_show{"tickets.room_for_show", R"(
 
 constexpr db::statement upsert_show{"tickets.save_show", R"(
     insert into tickets.shows as s (show_id, course_id, title, about, starts_at, ends_at, time_zone, is_online, place,
-        join_url, places, audience, state, sequence, poster_id)
-    values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15)
+        join_url, places, audience, state, sequence, poster_id, is_live, recording_days)
+    values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17)
     on conflict (show_id) do update set title = $3, about = $4, starts_at = $5, ends_at = $6, time_zone = $7,
         is_online = $8, place = $9, join_url = $10, places = $11, audience = $12, state = $13, sequence = $14,
-        poster_id = $15, version = s.version + 1, changed_at = now()
+        poster_id = $15, is_live = $16, recording_days = $17, version = s.version + 1, changed_at = now()
     where s.course_id = $2 returning *)"};
 
 constexpr db::statement upsert_kind{"tickets.save_kind", R"(
-    insert into tickets.kinds (kind_id, show_id, course_id, number, title, currency, amount, places, is_on)
-    values ($1, $2, $3, $4, $5, $6, $7, $8, $9)
-    on conflict (kind_id) do update set title = $5, currency = $6, amount = $7, places = $8, is_on = $9)"};
+    insert into tickets.kinds (kind_id, show_id, course_id, number, title, currency, amount, places, is_on, admits_to,
+        recording_days)
+    values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)
+    on conflict (kind_id) do update set title = $5, currency = $6, amount = $7, places = $8, is_on = $9,
+        admits_to = $10, recording_days = $11)"};
 constexpr db::statement delete_unsold_kinds{"tickets.delete_unsold_kinds",
     "delete from tickets.kinds where show_id = $1 and not is_on and not is_pass"};
 
-// Paid pieces and those that an unpaid order holds: of one kind, or with a null $2 of the whole show.
+// Paid pieces and those that an unpaid order holds: of one kind, or with a null $2 of all kinds that take the show's places.
 constexpr db::statement select_taken_places{"tickets.taken_places", R"(
     select coalesce(sum(o.quantity - o.returned), 0)::bigint as n
     from tickets.kinds k join billing.v_goods_sales o on o.item_id = k.kind_id
-    where k.show_id = $1 and k.kind_id = coalesce($2, k.kind_id) and o.state in ('open', 'paid'))"};
+    where k.show_id = $1 and coalesce(k.kind_id = $2, k.admits_to <> 'stream') and o.state in ('open', 'paid'))"};
 
 constexpr db::statement select_same_poster{
     "tickets.same_poster", "select 1 from tickets.posters where show_id = $1 and jpeg = $2"};
@@ -101,7 +103,7 @@ void clean_show(show& s)
     s.title = needed_line(s.title, "title", 100);
     s.about = site::written_markdown(s.about, "about", 4000);
     s.place = s.is_online ? std::string() : needed_line(s.place, "place", 200);
-    s.join_url = s.is_online ? site::written_line(s.join_url, "join_url", 500) : std::string();
+    s.join_url = s.is_online && !s.is_live ? site::written_line(s.join_url, "join_url", 500) : std::string();
     if (!s.join_url.empty() && !site::is_web_address(s.join_url))
         throw site::wrong("join_url", say("Paste the whole link, beginning with https://."));
     if (!site::is_time_zone(s.time_zone))
@@ -129,21 +131,33 @@ void clean_kinds(show_wish& wish)
     if (wish.kinds.size() > most_kinds)
         throw site::invalid("kinds", "A show has at most 8 kinds.");
     std::set<std::string> titles;
-    int free = 0;
+    std::set<bool> free; // the hall and the stream may each have a free kind
     for (std::size_t i = 0; i < wish.kinds.size(); ++i) {
         auto& k = wish.kinds[i];
         k.title = needed_line(k.title, field_of_kind(i, "title"), 40);
         if (!titles.insert(k.title).second)
             throw site::wrong(field_of_kind(i, "title"), say("Two kinds of tickets have this name."));
-        if (k.amount == 0 && ++free > 1)
+        if (k.admits_to != "door" && k.admits_to != "stream" && k.admits_to != "both")
+            throw site::invalid(field_of_kind(i, "admits_to"), "It is door, stream or both.");
+        if (!wish.what.has_hall_and_stream())
+            k.admits_to = "both";
+        if (!recording_days_of(wish.what, k))
+            k.recording_days.reset();
+        if (k.amount == 0 && !free.insert(k.admits_to == "stream").second)
             throw site::wrong(field_of_kind(i, "amount"),
                 say("Only one kind can be free, so that nobody takes two free places."));
         if (k.currency != wish.kinds.front().currency)
             throw site::invalid(field_of_kind(i, "currency"), "All kinds of a show have one currency.");
-        if (k.currency == "XTR" && k.amount > 0 && !wish.what.is_online)
+        if (k.currency == "XTR" && k.amount > 0 && !wish.what.is_online && k.admits_to != "stream")
             throw site::wrong(
                 field_of_kind(i, "currency"), say("Telegram allows Stars only for online events."));
     }
+}
+
+std::int64_t count_taken(
+    db::transaction& tx, const base::uuid& show_id, const std::optional<base::uuid>& kind_id)
+{
+    return db::get<std::int64_t>(tx.exec(select_taken_places, show_id, kind_id)[0], "n");
 }
 
 void refuse_fewer_than_taken(db::transaction& tx, const base::uuid& show_id,
@@ -152,7 +166,7 @@ void refuse_fewer_than_taken(db::transaction& tx, const base::uuid& show_id,
 {
     if (!places || places == before)
         return;
-    const auto taken = db::get<std::int64_t>(tx.exec(select_taken_places, show_id, kind_id)[0], "n");
+    const auto taken = count_taken(tx, show_id, kind_id);
     if (*places < taken)
         throw site::wrong(field,
             say("Places that are sold or held: {taken}. There can't be fewer places than that."),
@@ -162,8 +176,11 @@ void refuse_fewer_than_taken(db::transaction& tx, const base::uuid& show_id,
 // All kinds of the show after the wish, by number.
 std::vector<kind> kinds_after(db::transaction& tx, const show_wish& wish, std::vector<kind> all)
 {
-    for (auto& k : all)
+    for (auto& k : all) {
         k.is_on = false;
+        if (!wish.what.has_hall_and_stream())
+            k.admits_to = "both";
+    }
     for (std::size_t i = 0; i < wish.kinds.size(); ++i) {
         auto wished = wish.kinds[i];
         auto stored = std::ranges::find_if(all, [&](const kind& k) {
@@ -194,6 +211,38 @@ std::vector<kind> kinds_after(db::transaction& tx, const show_wish& wish, std::v
         *stored = wished;
     }
     return all;
+}
+
+// Tickets that are sold or held keep their door, their stream and their days of recording. `kinds` is kinds_after()
+// of `kinds_before`.
+void refuse_less_than_sold(db::transaction& tx, const show& before, const show_wish& wish,
+    const std::vector<kind>& kinds_before, const std::vector<kind>& kinds)
+{
+    const auto& s = wish.what;
+    for (std::size_t i = 0; i < kinds_before.size(); ++i) {
+        const auto &old = kinds_before[i], &k = kinds[i];
+        const auto days = recording_days_of(s, k), sold_days = recording_days_of(before, old);
+        const bool loses_days = days.value_or(-1) < sold_days.value_or(-1);
+        // A sold ticket neither loses its seat nor gets one that the hall may not have.
+        const bool moves = s.has_hall_and_stream() && !before.is_online &&
+                           (k.admits_to == "stream") != (old.admits_to == "stream");
+        if ((!loses_days && !moves) || count_taken(tx, s.show_id, k.kind_id) == 0)
+            continue;
+        if (!s.is_live)
+            throw site::wrong("is_live",
+                say("Tickets have been sold with the live stream, so the event keeps its stream."));
+        const auto row = static_cast<std::size_t>(
+            std::ranges::find(wish.kinds, k.title, &kind::title) - wish.kinds.begin());
+        if (moves || !days)
+            throw site::wrong(field_of_kind(row, "admits_to"),
+                say("Tickets “{kind}” have been sold, and keep what they admit to. Stop selling them and add another kind."),
+                {{"kind", old.title}});
+        throw site::wrong(k.is_on && (k.recording_days || old.recording_days)
+                              ? field_of_kind(row, "recording_days")
+                              : "recording_days",
+            say("Tickets “{kind}” have been sold with the recording. Its days can't be fewer than {days}."),
+            {{"kind", old.title}, {"days", std::to_string(*sold_days)}});
+    }
 }
 
 // For a member of the team without the right `free_access`. `after` is kinds_after() of `before`.
@@ -265,7 +314,7 @@ show store_show(db::transaction& tx, const show& before, const show& s)
 {
     const auto after = db::read_first<show>(tx.exec(upsert_show, s.show_id, s.course_id, s.title, s.about,
         s.starts_at, s.ends_at, s.time_zone, s.is_online, s.place, s.join_url, s.places, s.audience, s.state,
-        before.sequence + (is_news(before, s) ? 1 : 0), s.poster_id));
+        before.sequence + (is_news(before, s) ? 1 : 0), s.poster_id, s.is_live, s.recording_days));
     if (!after) // another course has taken the id meanwhile
         throw site::invalid("show_id", "Something else has this id.");
     tell_of_change(tx, before, *after);
@@ -312,12 +361,15 @@ show save_show(db::transaction& tx, const site::visitor& who, const site::actor&
         refuse_giving_away(wish, kinds_before, kinds);
     if (s.is_over(base::now()) && (is_news(before, s) || before.is_draft()))
         throw site::wrong("starts_at", say("This time has passed."));
-    refuse_fewer_than_taken(tx, s.show_id, std::nullopt, before.places, s.places, "places");
+    refuse_less_than_sold(tx, before, wish, kinds_before, kinds);
 
     const auto after = store_show(tx, before, s);
     for (const auto& k : kinds)
         tx.exec(upsert_kind, k.kind_id, s.show_id, s.course_id, k.number, k.title, k.currency, k.amount,
-            k.places, k.is_on);
+            k.places, k.is_on, k.admits_to, k.recording_days);
+    // The kinds say which tickets take the show's places, so this check comes after them.
+    refuse_fewer_than_taken(tx, s.show_id, std::nullopt,
+        s.is_online == before.is_online ? before.places : std::nullopt, s.places, "places");
     if (before.is_draft()) {
         keep_pass(tx, after, who.language);
         tx.exec(delete_unsold_kinds, s.show_id); // billing has never seen these kinds

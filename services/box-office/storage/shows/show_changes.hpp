@@ -15,6 +15,7 @@
 namespace coursegate::box_office {
 
 inline constexpr std::size_t most_kinds = 8; // on sale in one show
+inline constexpr int most_recording_days = 3650;
 
 struct show_wish
 {

@@ -33,6 +33,10 @@ std::string_view text_of_change(const show& before, const show& after)
         return after.is_online
                    ? say("“{title}” now begins {when} instead of {before}, online. Tickets stay valid.")
                    : say("“{title}” now begins {when} instead of {before}. Place: {place}. Tickets stay valid.");
+    if (after.is_live)
+        return after.is_online
+                   ? say("“{title}” begins {when} and ends {over}. You watch the live stream on our site.")
+                   : say("“{title}” begins {when} and ends {over}. Place: {place}. There is a live stream, too.");
     return after.is_online
                ? say("“{title}” begins {when} and ends {over}, online. The link is on the event's page.")
                : say("“{title}” begins {when} and ends {over}. Place: {place}.");
@@ -44,6 +48,8 @@ std::string_view heading_of_change(const show& before, const show& after)
         return say("Cancelled: {title}");
     if (before.starts_at != after.starts_at || before.ends_at != after.ends_at)
         return say("New time: {title}");
+    if (!after.is_online && before.place == after.place)
+        return after.is_live ? say("Now with a live stream: {title}") : say("Without a live stream: {title}");
     return before.is_online && after.is_online ? say("New link: {title}") : say("New place: {title}");
 }
 
@@ -55,7 +61,10 @@ void tell_people_of_change(db::transaction& tx, const show& before, const show& 
     if (!after.is_online)
         n.values["place"] = after.place;
     n.times = {{"when", after.starts_at}, {"before", before.starts_at}, {"over", after.ends_at}};
-    n.leads_to(after.path(), say("To the event"));
+    if (after.is_live && after.is_online && !after.is_cancelled())
+        n.leads_to(after.live_path(), say("To the live stream"));
+    else
+        n.leads_to(after.path(), say("To the event"));
     n.course_id = after.course_id;
     const bool is_near = std::min(before.starts_at, after.starts_at) < base::now() + std::chrono::hours(24);
     std::vector<events::envelope> all;
@@ -76,7 +85,8 @@ bool is_news(const show& before, const show& after)
 {
     return !before.is_draft() && (before.starts_at != after.starts_at || before.ends_at != after.ends_at ||
                                      before.is_online != after.is_online || before.place != after.place ||
-                                     before.join_url != after.join_url || before.state != after.state);
+                                     before.join_url != after.join_url || before.state != after.state ||
+                                     before.is_live != after.is_live);
 }
 
 std::int64_t count_people_to_tell(db::transaction& tx, const base::uuid& show_id)

@@ -24,7 +24,7 @@ struct show_status
     std::int64_t held = 0;             // places of unpaid orders
     std::int64_t waiting = 0;          // people
     std::vector<base::money> income{}; // less refunds; empty: none
-    // Of "announcement", "seller", "terms", "way_to_pay", "link", "door", "poster". Empty once the show is over or cancelled.
+    // Of "announcement", "seller", "terms", "way_to_pay", "link", "stream", "door", "poster". Empty once the show is over or cancelled.
     std::vector<std::string> missing{};
 };
 BOOST_DESCRIBE_STRUCT(show_status, (), (sold, held, waiting, income, missing))

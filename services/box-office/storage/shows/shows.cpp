@@ -2,12 +2,8 @@
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/refused.hpp"
-#include "coursegate/site/zones.hpp"
-
-#include <cctz/time_zone.h>
-
-#include <algorithm>
-#include <cstdlib>
+#include "coursegate/site/typed_time.hpp"
+#include "coursegate/texts/catalogue.hpp"
 
 namespace coursegate::box_office {
 namespace {
@@ -18,14 +14,8 @@ constexpr db::statement lock_show_by_id{
     "tickets.lock_show_by_id", "select * from tickets.shows where show_id = $1 for no key update"};
 constexpr db::statement select_kinds_of_show{"tickets.select_kinds_of_show",
     "select * from tickets.kinds where show_id = $1 and not is_pass order by number"};
-
-// Minutes ahead of UTC.
-int offset_of_zone(const std::string& time_zone, base::time_point t)
-{
-    cctz::time_zone zone;
-    cctz::load_time_zone(time_zone, &zone); // an unknown zone is UTC
-    return zone.lookup(std::chrono::floor<std::chrono::seconds>(t)).offset / 60;
-}
+constexpr db::statement select_channels_of_show{"tickets.select_channels_of_show",
+    "select coalesce(string_agg(title, ', ' order by title), '') as titles from telegram.v_show_channels where show_id = $1"};
 
 } // namespace
 
@@ -56,20 +46,20 @@ std::vector<kind> kinds_of(db::transaction& tx, const base::uuid& show_id)
     return db::read_all<kind>(tx.exec(select_kinds_of_show, show_id));
 }
 
-std::string zone_in_words(const texts::voice& words, const std::string& time_zone, base::time_point t)
+std::string channels_of_show(db::transaction& tx, const base::uuid& show_id)
 {
-    const auto minutes = offset_of_zone(time_zone, t);
-    std::string offset = "UTC";
-    if (minutes != 0)
-        offset += (minutes < 0 ? "−" : "+") + std::to_string(std::abs(minutes) / 60);
-    if (minutes % 60 != 0)
-        offset += ":" + std::to_string(std::abs(minutes) % 60);
-    for (const auto& c : site::cities())
-        if (c.time_zone == time_zone)
-            return words.text(c.name) + ", " + offset;
-    auto name = time_zone.substr(time_zone.rfind('/') + 1);
-    std::ranges::replace(name, '_', ' ');
-    return name == offset ? offset : name + ", " + offset;
+    return db::get<std::string>(tx.exec(select_channels_of_show, show_id)[0], "titles");
+}
+
+std::string admission_in_words(const texts::voice& words, bool has_door, std::optional<int> recording_days)
+{
+    using texts::say;
+    if (!recording_days)
+        return words.text(say("In the hall, without the stream"));
+    return words.text(has_door ? say("Hall and live stream") : say("Live stream")) + ", " +
+           (*recording_days == 0 ? words.text(say("no recording"))
+                                 : words.plural(say("recording for {n} day"), say("recording for {n} days"),
+                                       *recording_days));
 }
 
 time_in_words when_of(
@@ -78,9 +68,9 @@ time_in_words when_of(
     const texts::voice there(words, {reader.language, s.time_zone}, now);
     auto local = there.moment(s.starts_at);
     if (s.time_zone != "UTC") // moment() names UTC by itself
-        local += " (" + zone_in_words(there, s.time_zone, s.starts_at) + ")";
+        local += " (" + site::zone_in_words(there, s.time_zone, s.starts_at) + ")";
     if (reader.time_zone.empty() || reader.time_zone == "UTC" ||
-        offset_of_zone(reader.time_zone, s.starts_at) == offset_of_zone(s.time_zone, s.starts_at))
+        site::offset_of_zone(reader.time_zone, s.starts_at) == site::offset_of_zone(s.time_zone, s.starts_at))
         return {local, {}};
     return {texts::voice(words, reader, now).moment(s.starts_at), local};
 }

@@ -17,8 +17,9 @@ namespace coursegate::box_office {
 
 BOOST_DESCRIBE_STRUCT(show, (),
     (show_id, number, course_id, title, about, starts_at, ends_at, time_zone, is_online, place, join_url,
-        places, audience, state, sequence, version, changed_at, poster_id))
-BOOST_DESCRIBE_STRUCT(kind, (), (kind_id, number, title, currency, amount, places, is_on))
+        places, audience, state, sequence, version, changed_at, poster_id, is_live, recording_days))
+BOOST_DESCRIBE_STRUCT(
+    kind, (), (kind_id, number, title, currency, amount, places, is_on, admits_to, recording_days))
 
 // In any state, and whoever asks.
 std::optional<show> find_show(db::transaction& tx, const base::uuid& show_id);
@@ -33,6 +34,9 @@ show show_to_change(db::transaction& tx, const site::visitor& who, const base::u
 // By number, including the kinds that are no longer sold, and without the hidden pass.
 std::vector<kind> kinds_of(db::transaction& tx, const base::uuid& show_id);
 
+// The titles of the Telegram channels and groups that come with the show, with commas; empty if there are none.
+std::string channels_of_show(db::transaction& tx, const base::uuid& show_id);
+
 struct time_in_words
 {
     // "5 January at 19:00" by the reader's clock. A reader without a known zone gets the show's clock, with the
@@ -45,7 +49,8 @@ struct time_in_words
 time_in_words when_of(const show& s, const texts::catalogue& words, const texts::listener& reader,
     base::time_point now = base::now());
 
-// "Moscow, UTC+3": the zone's city in the reader's language where we know it, and its offset at `t`.
-std::string zone_in_words(const texts::voice& words, const std::string& time_zone, base::time_point t);
+// What a ticket to a live show gives: "Live stream, recording for 7 days". `recording_days` is nullopt for a ticket
+// without the stream.
+std::string admission_in_words(const texts::voice& words, bool has_door, std::optional<int> recording_days);
 
 } // namespace coursegate::box_office

@@ -71,7 +71,7 @@ base::money piece_price(const pqxx::row& row)
 
 std::string_view obstacle_to_returning(const ticket& t)
 {
-    if (t.state != "valid" || t.scanned_at)
+    if (t.state != "valid" || t.is_used())
         return obstacle_to_handing(t);
     if (t.request == "asked")
         return say(

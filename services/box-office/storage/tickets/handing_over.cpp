@@ -49,6 +49,8 @@ std::string_view obstacle_to_handing(const ticket& t)
         return say("This ticket has been given back.");
     if (t.scanned_at)
         return say("This ticket has been used at the door.");
+    if (t.watched_at)
+        return say("This ticket has been used to watch the stream.");
     if (t.is_cancelled)
         return say("The event is cancelled.");
     return t.ends_at <= base::now()

@@ -37,9 +37,6 @@ constexpr db::statement update_stolen_keys{"tickets.mark_keys_stolen",
 constexpr db::statement select_ticket_by_number{
     "tickets.ticket_by_number", "select * from tickets.ticket_facts where number = $1::bigint"};
 
-constexpr db::statement select_show_with_doors{
-    "tickets.show_with_doors", "select from tickets.shows where show_id = $1 and not is_online"};
-
 void make_signing_key(db::transaction& tx, const base::keyring& boxes, int number)
 {
     const base::secret key(base::random_bytes(32));
@@ -98,8 +95,7 @@ std::map<std::string, std::string> qr_codes_of(
 {
     std::map<std::string, std::string> out;
     for (const auto& t : all) {
-        if (out.size() == 10 || t.state != "valid" || t.scanned_at || t.is_cancelled ||
-            tx.exec(select_show_with_doors, t.show_id).empty())
+        if (out.size() == 10 || t.state != "valid" || t.scanned_at || t.is_cancelled || !t.has_door)
             continue;
         const auto caption = "#" + std::to_string(t.number) + " · " + t.show_title + " · " + t.kind_title +
                              (t.holder_name.empty() ? "" : " · " + t.holder_name);

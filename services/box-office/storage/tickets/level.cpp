@@ -42,6 +42,8 @@ void tell_of_new_tickets(db::transaction& tx, const base::keyring& boxes, const 
         t.is_cancelled
             ? say("The event “{title}” is cancelled. You can ask for the money back on your ticket.")
             : say("“{title}” begins {when}. Your tickets are ready."));
+    if (made.size() == 1 && t.may_watch && !t.has_door)
+        n.leads_to("/live/" + base::to_string(t.show_id), say("To the live stream"));
     n.qr_codes = qr_codes_of(tx, boxes, made);
     if (tx.exec(select_is_given, t.order_id).empty())
         n.urgent = true; // the buyer is waiting for the ticket

@@ -16,7 +16,8 @@ namespace coursegate::box_office {
 BOOST_DESCRIBE_STRUCT(ticket, (),
     (ticket_id, number, show_id, show_number, show_title, course_id, starts_at, ends_at, kind_id, kind_number,
         kind_title, order_id, nth, buyer_id, holder_id, holder_name, issue, state, created_at, scanned_at,
-        is_cancelled, is_offered, request, may_hand_over, may_give_back))
+        is_cancelled, is_offered, request, may_hand_over, may_give_back, has_door, recording_days, watched_at,
+        may_watch))
 
 // A notice that leads to /tickets. `heading` and `text` may have {title}, {number} and {when}.
 events::notice_wanted ticket_notice(const ticket& t, const base::uuid& whom, std::string fact,

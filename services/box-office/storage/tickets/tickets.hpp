@@ -45,6 +45,12 @@ struct ticket
     std::string request;                          // for the money back: asked, declined; empty: none
     bool may_hand_over = false;                   // and name a companion
     bool may_give_back = false;
+    bool has_door = false;                        // admits to a hall, so it has a QR code
+    std::optional<int> recording_days{};          // nullopt: the ticket has no stream
+    std::optional<base::time_point> watched_at{}; // when its holder began to watch with it
+    bool may_watch = false;                       // the stream or its recording, now or later
+
+    bool is_used() const { return scanned_at || watched_at; }
 };
 
 std::optional<ticket> find_ticket(db::transaction& tx, const base::uuid& ticket_id);

@@ -49,7 +49,7 @@ constexpr db::statement select_calendar_shows{"tickets.calendar_shows", R"(
         union select c.show_id from billing.v_bought_goods b
         join tickets.kinds k on k.kind_id = b.item_id and k.season is not null
         join tickets.shows c on b.since < c.ends_at and b.until > c.starts_at
-        join tickets.show_sizes z on z.show_id = c.show_id and not z.needs_pass
+        join tickets.shows_without_pass z on z.show_id = c.show_id
         where b.user_id = $1 and $1 in (select user_id from tickets.season_holders(c)))
     order by s.starts_at desc limit 500)"};
 
@@ -72,7 +72,7 @@ wallet wallet_of(db::transaction& tx, const base::keyring& boxes, const base::uu
     for (auto& t : tickets_of(tx, user_id)) {
         auto of = std::ranges::find(out.shows, t.show_id, [](const own_show& s) { return s.is.show_id; });
         if (of == out.shows.end())
-            of = out.shows.insert(of, {find_show(tx, t.show_id).value()});
+            of = out.shows.insert(of, {find_show(tx, t.show_id).value(), channels_of_show(tx, t.show_id)});
         auto standing = standing_of(t, user_id);
         auto code = standing == "valid" ? code_of(tx, boxes, t) : std::string();
         of->tickets.push_back({std::move(t), std::move(standing), std::move(code)});

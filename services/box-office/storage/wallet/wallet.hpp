@@ -25,6 +25,7 @@ struct own_ticket
 struct own_show
 {
     show is;
+    std::string channels{}; // as channels_of_show() gives them
     std::vector<own_ticket> tickets{};
 };
 
