@@ -305,6 +305,8 @@ config read_config(runtime::environment& env)
     out.environment_course = read_course(env);
     out.play_url =
         env.url("BOOMSTREAM_PLAY_URL", "where Boomstream's player is", "https://play.boomstream.com");
+    out.media_url =
+        env.url("MEDIA_URL", "where browsers reach the edges of live streams; empty: at APP_URL", "");
     out.stepik_url = env.url("STEPIK_URL", "address of Stepik", "https://stepik.org");
     out.boomstream_url = env.url("BOOMSTREAM_URL", "address of Boomstream", "https://boomstream.com");
     out.providers = read_providers(env, out.stepik_url);

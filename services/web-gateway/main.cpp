@@ -9,6 +9,7 @@
 #include "handlers/boundary/student_state.hpp"
 #include "handlers/catalog/course_checks.hpp"
 #include "handlers/catalog/environment_course.hpp"
+#include "handlers/catalog/recording_uploads.hpp"
 #include "handlers/event_log/feed_reader.hpp"
 #include "handlers/event_log/on_event.hpp"
 #include "handlers/forward/forward.hpp"
@@ -108,6 +109,7 @@ try {
     listener.on(std::string(session_channel), [&news] { news.look_at_sessions(); });
     gateway g{db, keys, feed, site, visitors, providers, passwords, letters, checks, api_limits, people,
         addresses_of(cfg.providers, cfg.play_url), cfg.admin_token, cfg.daemons, cfg.environment_course};
+    g.addresses.media = cfg.media_url;
     g.canary_student = cfg.canary_student;
     g.navigation = navigation_of(behind);
     g.pages_in_app = pages_in_app(behind);
@@ -134,6 +136,7 @@ try {
         auto body = [](db::transaction& tx) { tell_ended_access(tx); };
         co_await db.transact(body);
     });
+    daemon.every(std::chrono::seconds(2), "uploads", [&g] { return follow_uploads(g); });
     daemon.every(std::chrono::seconds(1), "imports", [&g] { return carry_out_imports(g); });
     return daemon.run({from_environment, listener, feed, news}, {looks, passwords.hashing, post, server});
 }

@@ -20,6 +20,7 @@
 #include "handlers/catalog/media_choice_page.hpp"
 #include "handlers/catalog/media_list.hpp"
 #include "handlers/catalog/media_pages.hpp"
+#include "handlers/catalog/recording_uploads.hpp"
 #include "handlers/catalog/rule_pages.hpp"
 #include "handlers/catalog/rules_api.hpp"
 #include "handlers/event_log/stream.hpp"
@@ -209,6 +210,8 @@ std::vector<http::route> routes(gateway& g)
         {"POST", "/v1/courses/{course_id}/try-keys",
             tools(courses, reach::a_course, right::owner, try_keys_route)},
         {"GET", "/v1/courses/{course_id}/videos", tools(read, reach::a_course, right::course, videos_route)},
+        {"POST", "/v1/courses/{course_id}/uploads",
+            for_tools(g, {courses, reach::a_course, true, right::course}, recording_upload_route)},
         {"PUT", "/v1/courses/{course_id}/subscriptions/{code}",
             tools(courses, reach::a_course, right::course, put_subscription_route)},
         {"PUT", "/v1/courses/{course_id}/lessons/{lesson_id}/media",
@@ -479,6 +482,8 @@ std::vector<http::route> routes(gateway& g)
         {"POST", "/admin/courses/{course_id}/media/lesson", for_staff(g, right::course, media_lesson_form),
             a_list},
         {"POST", "/admin/courses/{course_id}/media/codes", for_staff(g, right::course, media_codes_form)},
+        {"POST", "/admin/courses/{course_id}/media/upload",
+            for_staff(g, right::course, recording_upload_form)},
         {"GET", "/admin/courses/{course_id}/media/csv", for_staff(g, right::course, media_csv)},
         {"GET", "/admin/courses/{course_id}/media/choice", for_staff(g, right::course, media_choice_page)},
         {"POST", "/admin/courses/{course_id}/media/choice", for_staff(g, right::course, media_choice_form),

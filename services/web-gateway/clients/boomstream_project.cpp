@@ -113,13 +113,19 @@ async::task<base::result<http::client_response>> boomstream_project::post(std::s
     base::secret api_key, std::optional<std::string> subscription, std::chrono::milliseconds deadline)
 {
     json body;
-    body["ver"] = "1.2";
-    body["format"] = "json";
     if (subscription)
         body["code"] = *subscription;
+    return call("ppv/" + method, std::move(api_key), std::move(body), deadline);
+}
+
+async::task<base::result<http::client_response>> boomstream_project::call(
+    std::string path, base::secret api_key, json body, std::chrono::milliseconds deadline)
+{
+    body["ver"] = "1.2";
+    body["format"] = "json";
     http::client_request request;
     request.method = "POST";
-    request.url = url_ + "/api/ppv/" + method;
+    request.url = url_ + "/api/" + path;
     request.headers.set("Authorization", "Bearer " + api_key.expose());
     request.headers.set("Content-Type", "application/json");
     request.headers.set("Accept", "application/json");
@@ -185,6 +191,56 @@ async::task<subscription_view> boomstream_project::look(base::secret api_key, st
             out.kind = kind;
     }
     co_return out;
+}
+
+async::task<boomstream_file> boomstream_project::find_file(base::secret api_key, std::string title)
+{
+    std::string path = "media/folder";
+    json body{{"limit", 100}, {"sortfield", "added"}, {"sortdirection", "desc"}};
+    const auto got = read(co_await call(std::move(path), std::move(api_key), std::move(body), call_deadline));
+    boomstream_file out{got.fault};
+    for (const auto& item : list_of(got.content, "medias").value_or(std::vector<json>())) {
+        const auto* size = member(item, "filesize");
+        const bool is_processed = base::lowered(text(item, "mediastatus")) == "done";
+        // An address that never got its file may be listed, too.
+        const bool has_bytes =
+            size != nullptr && size->dump().find_first_of("123456789") != std::string::npos;
+        if (text(item, "title") == title && (is_processed || has_bytes) && !out.is_processed) {
+            out.code = text(item, "code");
+            out.is_processed = is_processed;
+        }
+    }
+    co_return out;
+}
+
+async::task<boomstream_file> boomstream_project::place_for_file(base::secret api_key, std::string title)
+{
+    std::string path = "media/upload";
+    json body{{"title", title}};
+    const auto got = read(co_await call(std::move(path), api_key, std::move(body), call_deadline));
+    boomstream_file out{got.fault};
+    out.upload_url = text(got.content, "uploadurl");
+    // stage reads the address, and must not learn the key from it.
+    if (!out.fault &&
+        (!out.upload_url->starts_with("http") || out.upload_url->find(api_key.expose()) != std::string::npos))
+        out.fault = course_fault::boomstream_unclear;
+    co_return out;
+}
+
+// After a refusal the list decides, because the answer to a video that is added twice is unknown.
+async::task<std::optional<course_fault>> boomstream_project::add_video(
+    base::secret api_key, std::string subscription, std::string code)
+{
+    std::string path = "ppv/addmedia";
+    json body{{"code", subscription}, {"media", code}};
+    const auto added = read(co_await call(std::move(path), api_key, std::move(body), call_deadline));
+    if (!added.fault || added.fault == course_fault::boomstream_away)
+        co_return added.fault;
+    const auto listed = co_await videos(std::move(api_key), std::move(subscription), call_deadline);
+    for (const auto& video : listed.videos.value_or(std::vector<boomstream_video>()))
+        if (video.code == code)
+            co_return std::nullopt;
+    co_return listed.fault ? listed.fault : added.fault;
 }
 
 } // namespace coursegate::web_gateway

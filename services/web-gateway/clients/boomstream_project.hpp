@@ -1,5 +1,5 @@
-// Calls Boomstream with an author's API key, to check the key and to list a subscription's videos. It only
-// reads: boomstream-grant opens and closes videos.
+// Calls Boomstream with an author's API key, to check the key, to list a subscription's videos, and to
+// add the recording of a live stream. boomstream-grant opens and closes videos.
 #pragma once
 
 #include "domain/catalog/course_check.hpp"
@@ -7,6 +7,8 @@
 #include "coursegate/async/task.hpp"
 #include "coursegate/base/secret.hpp"
 #include "coursegate/http/client.hpp"
+
+#include <nlohmann/json_fwd.hpp>
 
 #include <chrono>
 #include <optional>
@@ -35,6 +37,14 @@ struct subscription_list
     std::vector<std::string> codes{};
 };
 
+struct boomstream_file
+{
+    std::optional<course_fault> fault{};
+    std::string code{}; // empty: the project has no such file
+    bool is_processed = false;
+    std::optional<std::string> upload_url{};
+};
+
 // Runs on one executor. Boomstream's raw answers may hold the key, so they are never logged or shown.
 class boomstream_project
 {
@@ -53,7 +63,17 @@ public:
     // The videos of a subscription, and whether its codes open one video or all.
     async::task<subscription_view> look(base::secret api_key, std::string subscription);
 
+    // The file with this title among the hundred newest of the project's top folder.
+    async::task<boomstream_file> find_file(base::secret api_key, std::string title);
+    // Sets `upload_url`, which takes one file without a key.
+    async::task<boomstream_file> place_for_file(base::secret api_key, std::string title);
+    // Succeeds if the subscription has the video afterwards.
+    async::task<std::optional<course_fault>> add_video(
+        base::secret api_key, std::string subscription, std::string code);
+
 private:
+    async::task<base::result<http::client_response>> call(
+        std::string path, base::secret api_key, nlohmann::json body, std::chrono::milliseconds deadline);
     async::task<base::result<http::client_response>> post(std::string method, base::secret api_key,
         std::optional<std::string> subscription, std::chrono::milliseconds deadline);
 

@@ -144,7 +144,8 @@ TEST_CASE("the shell may stand in Telegram's frame, runs no script of others, an
         CHECK(
             page.header("Content-Security-Policy") ==
             "default-src 'self'; object-src 'none'; base-uri 'none'; "
-            "frame-ancestors 'self' https://web.telegram.org; frame-src 'self' https://play.boomstream.com");
+            "frame-ancestors 'self' https://web.telegram.org; frame-src 'self' https://play.boomstream.com; "
+            "media-src 'self' blob:; connect-src 'self'");
         CHECK(page.header("X-Frame-Options").empty());
         CHECK(page.says("href=\"https://t.me/coursegate_bot\""));
         CHECK(page.says("href=\"https://watch.example.org/dashboard\""));

@@ -59,6 +59,14 @@ struct school : classroom
     select id, id, 5, '' from accounts.users where last_name = 'Geheimnis';
     insert into accounts.question_messages (message_id, question_id, nth, is_answer, text)
     select gen_random_uuid(), question_id, n, n = 2, 'Geheimnis' from accounts.questions, generate_series(1, 2) n)");
+        g.sql(R"(
+    insert into tickets.shows (show_id, course_id, title, starts_at, ends_at, time_zone, is_online, is_live, state)
+    values ('01900000-0000-7000-8000-000000000035', 5, 'Geheimnis', now() - interval '2 days', now() - interval '1 day',
+        'UTC', true, true, 'announced');
+    insert into stage.streams (show_id) select show_id from tickets.shows;
+    insert into stage.recordings (show_id, state, version) select show_id, 'ready', show_id from tickets.shows;
+    insert into catalog.uploads (show_id, course_id, lesson_id, title, file_title)
+    select show_id, 5, 504, title, title from tickets.shows)");
         g.sql(
             "update fixture.v_enrolments set left_at = now();"
             "insert into accounts.requests (request_id, kind, course_id, lesson_id, user_id, actor, batch_id) values"
@@ -248,6 +256,9 @@ struct school : classroom
             {"POST /admin/courses/{course_id}/media/lesson",
                 {"/admin/courses/5/media/lesson", whose::course_5,
                     {{"lesson", "504"}, {"video-0", "EEEEEEEE"}}}},
+            {"POST /admin/courses/{course_id}/media/upload",
+                {"/admin/courses/5/media/upload", whose::course_5,
+                    {{"lesson", "504"}, {"show_id", "01900000-0000-7000-8000-000000000035"}}}},
             {"POST /admin/courses/{course_id}/media/codes",
                 {"/admin/courses/5/media/codes", whose::course_5}},
             {"GET /admin/courses/{course_id}/locks", {"/admin/courses/5/locks", whose::course_5}},

@@ -110,6 +110,20 @@ TEST_CASE(
     CHECK_FALSE(s.boris.get("/admin").says("is stuck"));
 }
 
+TEST_CASE("a slice's row without a time stops neither Today nor the menu")
+{
+    staff_room s;
+    s.g.wiring().navigation = slices::find("fulfilment").navigation;
+    s.g.sql(R"(
+    create or replace view accounts.v_own_today as
+    select kind, '{5}'::bigint[] as courses, null::timestamptz as since, null::text as path, null::text as currency, null::bigint as amount
+    from unnest('{packages,questions}'::text[]) kind)");
+    s.g.run([&] { return follow_menu(s.g.wiring()); });
+    const auto page = s.boris.get("/admin");
+    CHECK(page.status == 200);
+    CHECK(page.text.substr(0, page.text.find("</nav>")).find("/admin/work") != std::string::npos);
+}
+
 TEST_CASE("Today and the menu show money, waiting work and faults, each to who holds the right")
 {
     staff_room s;

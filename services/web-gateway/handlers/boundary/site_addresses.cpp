@@ -7,6 +7,12 @@ std::string site_addresses::page_to_link_stepik() const
     return has_stepik_sign_in ? site + "/profile/identities" : std::string();
 }
 
+std::string site_addresses::video_policy() const
+{
+    const auto edges = media.empty() ? std::string() : " " + origin_of(media);
+    return "media-src 'self' blob:" + edges + "; connect-src 'self'" + edges;
+}
+
 std::string origin_of(const std::string& url)
 {
     const auto host = url.find("://");

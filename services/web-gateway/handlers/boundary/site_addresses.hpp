@@ -15,11 +15,15 @@ struct site_addresses
     std::string telegram_web; // the origin of Telegram's web client, which may frame the Mini App
     bool has_mini_app = false;
     bool has_stepik_sign_in = false;
+    std::string media; // MEDIA_URL; empty: the edges of live streams are at the site's own origin
 
     std::string bot_link() const { return telegram_links + "/" + telegram_bot; } // needs a bot
 
     // The page where people link their Stepik account themselves; empty: only an admin can do it for them.
     std::string page_to_link_stepik() const;
+
+    // The directives of a Content-Security-Policy with which a page plays live streams.
+    std::string video_policy() const;
 };
 
 // The origin of `url`: https://play.example[:port].

@@ -6,6 +6,7 @@
 #include "handlers/boundary/menu.hpp"
 #include "handlers/boundary/more_proof.hpp"
 #include "handlers/boundary/older_refusals.hpp"
+#include "handlers/boundary/order_source.hpp"
 #include "handlers/boundary/person_limits.hpp"
 #include "handlers/boundary/refusal_pages.hpp"
 #include "handlers/boundary/site_addresses.hpp"
@@ -109,12 +110,16 @@ void allow_player(const gateway& g, http::response& out)
     widen_policy(out, "frame-src 'self' " + origin_of(g.addresses.player));
 }
 
-http::response with_uses_of(const slices::route& route, http::response out)
+http::response with_uses_of(const gateway& g, const slices::route& route, http::response out)
 {
     if (route.uses_wasm)
         widen_policy(out, "script-src 'self' 'wasm-unsafe-eval'");
-    if (route.uses_camera)
-        out.headers.set("Permissions-Policy", "camera=(self), microphone=(), geolocation=()");
+    if (route.uses_video)
+        widen_policy(out, g.addresses.video_policy());
+    const auto for_whom = [](bool is_used) { return std::string(is_used ? "(self)" : "()"); };
+    if (route.uses_camera || route.uses_microphone)
+        out.headers.set("Permissions-Policy", "camera=" + for_whom(route.uses_camera) + ", microphone=" +
+                                                  for_whom(route.uses_microphone) + ", geolocation=()");
     return out;
 }
 
@@ -128,11 +133,11 @@ async::task<http::response> page(
     auto answer = co_await ask_or_say(g, request, who, to, say_on_page);
     request.body = std::move(sent);
     if (!answer.part)
-        co_return with_uses_of(to.route, std::move(answer.rest));
+        co_return with_uses_of(g, to.route, std::move(answer.rest));
     auto around = answer.part->is_wide ? admin_frame(g, who, request.path) : nlohmann::json::object();
     if (!answer.part->is_wide && answer.rest.status >= 400)
         around = frame_of_error(g, request, who);
-    around["here"] = request.path; // where to return after a change of language
+    around["here"] = with_source(request.path, request); // where to return after a change of language
     around["follows"] =
         answer.part->body.find(" data-from=\"") != std::string::npos; // moves.js keeps it up to date
     around["copies"] = answer.part->body.find(" data-copy=\"") != std::string::npos; // by copy.js
@@ -143,7 +148,7 @@ async::task<http::response> page(
         allow_player(g, out);
     if (auto when = answer.rest.headers.get("Retry-After"))
         out.headers.set("Retry-After", std::move(*when));
-    co_return with_uses_of(to.route, std::move(out));
+    co_return with_uses_of(g, to.route, std::move(out));
 }
 
 // Asks a daemon for a part that a page of web-gateway includes.

@@ -1,6 +1,7 @@
 #include "handlers/forward/onward_request.hpp"
 
 #include "domain/refused.hpp"
+#include "domain/sign_in/session.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/text.hpp"
@@ -66,6 +67,12 @@ http::headers onward_headers(const http::request& request, bool is_provider)
             out.add(name, value);
         seen.push_back(std::move(known));
     }
+    // For a daemon that counts visits. Nobody sees the answer to a HEAD or a prefetch.
+    const bool is_seen =
+        request.method == "GET" && !request.headers.get("Sec-Purpose") && !request.headers.get("Purpose");
+    if (const auto agent = shortened_user_agent(request.headers.get("User-Agent").value_or(""));
+        is_seen && !agent.empty())
+        out.set("Coursegate-Browser", agent);
     out.set("X-Request-Id", request.request_id);
     out.set("traceparent", request.traceparent);
     return out;

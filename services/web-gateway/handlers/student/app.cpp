@@ -290,7 +290,8 @@ async::task<http::response> app_shell(gateway& g, http::request& request)
     out.headers.set("Vary", "Accept-Language, Cookie");
     out.headers.set("Content-Security-Policy",
         "default-src 'self'; object-src 'none'; base-uri 'none'; frame-ancestors 'self' " +
-            g.addresses.telegram_web + "; frame-src 'self' " + origin_of(g.addresses.player));
+            g.addresses.telegram_web + "; frame-src 'self' " + origin_of(g.addresses.player) + "; " +
+            g.addresses.video_policy());
     co_return out;
 }
 

@@ -1,5 +1,6 @@
 #include "handlers/student/free_lesson.hpp"
 
+#include "handlers/boundary/order_source.hpp"
 #include "storage/catalog/locks.hpp"
 #include "storage/student/posters.hpp"
 
@@ -41,7 +42,8 @@ async::task<http::response> free_lesson_page(gateway& g, http::request& request)
     nlohmann::json data;
     data["course_title"] = videos.front().course_title;
     data["lesson_title"] = videos.front().lesson_title;
-    data["offer"] = videos.front().offer;
+    data["offer"] = with_source(videos.front().offer, request);
+    data["here"] = with_source(request.path, request);
     data["several"] = videos.size() > 1;
     for (const auto& v : videos) {
         const auto unnamed = videos.size() > 1

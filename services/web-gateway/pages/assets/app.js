@@ -1,6 +1,6 @@
 // The Mini App's pages: signs in with Telegram's word, shows the parts that the site has for this person, takes their links
 // and forms over, and keeps what it shows up to date, as the site does. Paths are the site's (/dashboard, /lessons/501?course=5, /profile).
-const [telegram, live] = await Promise.all([import(document.body.dataset.telegram), import(document.body.dataset.live)]);
+const [telegram, live] = await Promise.all([import(document.body.dataset.telegram), import(document.body.dataset.refresher)]);
 
 const main = document.querySelector('#main');
 const beenHere = document.querySelector('#been-here');
@@ -122,6 +122,7 @@ async function show(path, remember = true) {
     const answer = await ask(partOf(path));
     const html = await answer.text();
     if (mine !== wanted) return false;
+    if (answer.headers.has('Location')) return await show(answer.headers.get('Location'), remember);
     if (remember && shown !== null && shown !== path) trail.push(shown);
     if (path === home) trail = [];
     shown = path;

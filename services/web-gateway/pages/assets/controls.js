@@ -19,7 +19,7 @@ document.addEventListener('change', ({ target: field }) => {
 // <a data-share="text">: the device's own list of apps, where it has one. In the Mini App the link leads to Telegram's list.
 document.addEventListener('click', (event) => {
   const link = event.target.closest('a[data-share]');
-  if (!link || !navigator.share || document.body.dataset.live) return;
+  if (!link || !navigator.share || document.body.dataset.refresher) return;
   event.preventDefault();
   navigator.share({ text: link.dataset.share }).catch(() => {}); // the reader has closed the list
 });

@@ -132,7 +132,7 @@ function unlock(host) {
   const lock = Object.assign(document.createElement('span'), { className: 'unlock', ariaHidden: 'true' });
   lock.innerHTML = '<svg viewBox="0 0 24 24"><path d="M8 11V8a4 4 0 0 1 8 0v3"/><rect x="5.5" y="10.5" width="13" height="9.5" rx="2"/></svg>';
   host.append(lock);
-  setTimeout(() => lock.remove(), 400); // as long as its animation in site.css
+  Promise.allSettled(lock.getAnimations({ subtree: true }).map((one) => one.finished)).then(() => lock.remove());
 }
 
 function playMoments() {

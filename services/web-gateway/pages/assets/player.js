@@ -3,6 +3,9 @@
 // While it plays, the site is told how much was watched and where, so that the video goes on there on any device. Where it has said
 // nothing for ten seconds, the site is asked why, and what it answers stands below the frame until the player starts after all. Where
 // no devices are left, the page comes anew, with the poster, as soon as there are new ones: the frame's link does not know them.
+//
+// A player says `loaded` only once, and a module could run later than that. So the site's lesson, which may come with its frame,
+// loads this file as a classic script before the frame. The file must stay free of import and export.
 const patience = 10_000; // ms
 const again = 2_000;
 const most = 15; // times the site is asked, while it is still finding out
@@ -141,7 +144,7 @@ async function playHere(form) {
   frame.focus();
 }
 
-if (!document.body.dataset.live) { // the Mini App has its own way
+if (!document.body.dataset.refresher) { // the Mini App has its own way
   document.addEventListener('submit', (event) => {
     if (!event.target.matches('form.player')) return;
     event.preventDefault();

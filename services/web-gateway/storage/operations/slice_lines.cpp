@@ -10,8 +10,10 @@ BOOST_DESCRIBE_STRUCT(slice_rows, (), (kind, courses, n, since, path, currency, 
 
 namespace {
 
+// A slice whose view forgets `since` must not stop the menu, and with the menu the readiness of the whole site.
 constexpr db::statement select_slice_rows{"accounts.rows_of_today", R"(
-    select kind, courses, count(*) as n, min(since) as since, coalesce((array_agg(path order by since))[1], '') as path,
+    select kind, courses, count(*) as n, coalesce(min(since), now()) as since,
+      coalesce((array_agg(path order by since))[1], '') as path,
       coalesce(currency, '') as currency, coalesce(sum(amount), 0)::bigint as amount
     from accounts.v_today t
     where kind = any ($1::text[]) and (kind <> all ($2::text[]) or since >= $3)

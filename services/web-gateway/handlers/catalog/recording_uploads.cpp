@@ -1,0 +1,151 @@
+#include "handlers/catalog/recording_uploads.hpp"
+
+#include "handlers/boundary/staff.hpp"
+#include "handlers/catalog/course_checks.hpp"
+#include "handlers/catalog/media_view.hpp"
+#include "storage/catalog/media.hpp"
+#include "storage/catalog/uploads.hpp"
+
+#include "coursegate/site/input.hpp"
+#include "coursegate/site/page_form.hpp"
+#include "coursegate/site/page_words.hpp"
+#include "coursegate/site/reading.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace coursegate::web_gateway {
+namespace {
+
+refused upload_refused(const char* field, std::string_view text)
+{
+    input::sentence why;
+    why.text = text;
+    return invalid(field, std::move(why));
+}
+
+// The recording as the lesson's last video, in the course's default subscription.
+std::vector<media_part> uploaded_part(
+    const media_world& world, const recording_upload& u, const std::string& code)
+{
+    media_part out;
+    out.lesson_id = u.lesson_id;
+    out.boom_media = code;
+    out.title = u.title;
+    for (const auto& m : world.existing)
+        if (m.lesson_id == u.lesson_id)
+            out.part = std::max(out.part, m.part + 1);
+    return {out};
+}
+
+// A crash before COMMIT leaves an unused address at Boomstream. A file that Boomstream has already, from a try
+// whose end is unknown, is not sent again.
+async::task<void> begin_upload(
+    gateway& g, const actor& by, std::int64_t course_id, base::uuid show_id, std::int64_t lesson_id)
+{
+    media_view v;
+    auto look = [&](db::transaction& tx) {
+        v = read_media_view(tx, g, course_id);
+        return recording_to_upload(tx, course_id, show_id, lesson_id);
+    };
+    const auto wish = co_await g.db.snapshot(look);
+    if (!wish)
+        throw upload_refused("show_id", say("This event has no recording that is ready."));
+    if (wish->is_asked)
+        co_return;
+    if (!v.api_key || !v.world.default_subscription)
+        throw upload_refused("course_id",
+            say("The course needs a Boomstream key and a default subscription. Add them in the course's "
+                "settings, or upload the file by hand."));
+    if (plan_media(v.world, uploaded_part(v.world, *wish, "00000000")).first_refused())
+        throw upload_refused("lesson_id",
+            say("This lesson can't get the video: Stepik does not have the lesson, or the course's subscription "
+                "holds only one lesson."));
+    auto place = co_await g.checks.boomstream.find_file(*v.api_key, wish->file_title);
+    if (!place.fault && place.code.empty())
+        place = co_await g.checks.boomstream.place_for_file(*v.api_key, wish->file_title);
+    if (place.fault)
+        throw upload_refused("course_id", sentence_of(*place.fault));
+    auto ask = [&](db::transaction& tx) { ask_for_upload(tx, by, *wish, place.upload_url); };
+    co_await g.db.transact(ask);
+}
+
+void attach_upload(
+    db::transaction& tx, const recording_upload& u, const std::string& code, bool is_subscribed)
+{
+    lock_course(tx, u.course_id);
+    const auto c = course_named(tx, u.course_id, "course");
+    const auto world = read_media_world(tx, c);
+    const auto rows = uploaded_part(world, u, code);
+    const bool is_there =
+        std::ranges::any_of(world.existing, [&](const media_part& m) { return m.boom_media == code; });
+    const bool fits = is_subscribed && !plan_media(world, rows).first_refused();
+    actor by;
+    by.who = "web-gateway";
+    if (settle_upload(tx, u, fits || is_there ? "done" : "not_attached", code) && fits && !is_there)
+        put_media(tx, by, c, rows, std::nullopt, false);
+}
+
+} // namespace
+
+async::task<http::response> recording_upload_form(gateway& g, http::request& request, const visitor& who)
+{
+    const auto id = path_id(request, "course_id");
+    must_change(who, id);
+    auto f = sent_form(request);
+    const auto show_id = checked_uuid(f.text("show_id"), "show_id");
+    const auto lesson_id = f.id("lesson");
+    f.finish();
+    const auto by = who.acting(request);
+    const auto back = "/admin/events/" + base::to_string(show_id) + "/live/recording";
+    const auto wrong = co_await fault_in(g.pages, who, begin_upload(g, by, id, show_id, lesson_id));
+    if (wrong.empty())
+        co_return http::response::redirect(back + "#lesson");
+    const page_words words(g.pages, who);
+    const auto page =
+        g.pages.short_page(words.text(say("The recording was not sent")), wrong, back, words.seen_by);
+    co_return g.pages.frame(page, {}, words.seen_by, 422);
+}
+
+async::task<http::response> recording_upload_route(gateway& g, call& c)
+{
+    const auto id = path_id(c.request, "course_id");
+    body_reader body(c.request);
+    const auto show_id = checked_uuid(body.text("show_id"), "show_id");
+    const auto lesson_id = checked_id(body.integer("lesson_id"), "lesson_id");
+    body.finish();
+    co_await begin_upload(g, c.by, id, show_id, lesson_id);
+    const nlohmann::json out{{"show_id", base::to_string(show_id)}};
+    co_return http::response::json(202, out);
+}
+
+// Adding a video to a subscription twice does no harm, so after a crash at any point the next look repeats the steps.
+async::task<void> follow_uploads(gateway& g)
+{
+    media_view v;
+    auto take = [&](db::transaction& tx) {
+        auto due = take_sent_upload(tx);
+        if (due)
+            v = read_media_view(tx, g, due->course_id);
+        return due;
+    };
+    const auto u = co_await g.db.transact(take);
+    if (!u)
+        co_return;
+    const auto key = v.api_key.value_or(base::secret());
+    const auto file = co_await g.checks.boomstream.find_file(key, u->file_title);
+    std::optional<course_fault> not_subscribed = course_fault::subscription_not_found;
+    if (file.is_processed && v.world.default_subscription)
+        not_subscribed =
+            co_await g.checks.boomstream.add_video(key, *v.world.default_subscription, file.code);
+    auto settle = [&](db::transaction& tx) {
+        if (file.is_processed && (not_subscribed != course_fault::boomstream_away || u->is_given_up))
+            attach_upload(tx, *u, file.code, !not_subscribed);
+        else if (u->is_given_up || (u->is_overdue && !file.fault && file.code.empty()))
+            settle_upload(tx, *u, file.code.empty() ? "not_arrived" : "not_processed", std::nullopt);
+    };
+    co_await g.db.transact(settle);
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,42 @@
+// An author's wish to put the recording of a live stream into a lesson. stage reads the wish and sends the file.
+#pragma once
+
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+#include "coursegate/site/principal.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+namespace coursegate::web_gateway {
+
+struct recording_upload
+{
+    base::uuid show_id{};
+    std::int64_t course_id = 0;
+    std::int64_t lesson_id = 0;
+    std::string title;
+    std::string
+        file_title; // names the recording's version, so Boomstream can be asked whether it has the file
+    bool is_asked = false;   // the recording is on its way, or in a lesson
+    bool is_overdue = false; // Boomstream would list the file by now
+    bool is_given_up = false;
+};
+
+// nullopt: the course has no such show with a ready recording.
+std::optional<recording_upload> recording_to_upload(
+    db::transaction& tx, std::int64_t course_id, const base::uuid& show_id, std::int64_t lesson_id);
+
+// Changes nothing while another upload of the show waits. Without `upload_url` no file is sent.
+void ask_for_upload(db::transaction& tx, const site::actor& by, const recording_upload& u,
+    const std::optional<std::string>& upload_url);
+
+// An upload that stage has ended; it is due again after 30 seconds.
+std::optional<recording_upload> take_sent_upload(db::transaction& tx);
+
+// `state` as in catalog.uploads. False: another instance has settled the upload.
+bool settle_upload(db::transaction& tx, const recording_upload& u, const std::string& state,
+    const std::optional<std::string>& boom_media);
+
+} // namespace coursegate::web_gateway
