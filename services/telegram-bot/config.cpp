@@ -106,6 +106,10 @@ config read_config(runtime::environment& env)
 {
     config out;
     out.telegram_url = env.url("TELEGRAM_API_URL", "where Telegram's Bot API is", "https://api.telegram.org");
+    const auto web = env.url("TELEGRAM_WEB_URL",
+        "where Telegram runs in a browser: it may show the Mini App in a frame", "https://web.telegram.org");
+    // When the sandbox simulates Telegram, t.me would lead to somebody else's bot of that name.
+    out.telegram_links = web.find("telegram.org") == std::string::npos ? web : "https://t.me";
     read_bots(env, out);
     out.webhook_port = static_cast<int>(env.integer("TELEGRAM_WEBHOOK_PORT",
         "port that Telegram's calls arrive at, for bots with a webhook; 0: any free one", 0, 65535, 8443));

@@ -22,6 +22,7 @@ namespace coursegate::telegram_bot {
 struct config
 {
     std::string telegram_url;
+    std::string telegram_links;                  // what the pages' links to bots begin with
     std::vector<bot> bots;                       // those with a token; if none, the daemon sends only mail
     std::map<std::string, base::secret> tokens;  // by the bot's name
     std::map<std::string, std::string> webhooks; // by the bot's name; those without one are polled

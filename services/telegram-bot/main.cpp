@@ -5,13 +5,18 @@
 #include "handlers/broadcasts/broadcaster.hpp"
 #include "handlers/broadcasts/sending.hpp"
 #include "handlers/broadcasts/site_routes.hpp"
+#include "handlers/channels/site_routes.hpp"
+#include "handlers/channels/standing.hpp"
 #include "handlers/delivery/bot_profile.hpp"
 #include "handlers/delivery/dispatcher.hpp"
 #include "handlers/delivery/poller.hpp"
+#include "handlers/delivery/post_sender.hpp"
 #include "handlers/delivery/sender.hpp"
 #include "handlers/delivery/update_intake.hpp"
 #include "handlers/delivery/upkeep.hpp"
 #include "handlers/delivery/webhooks.hpp"
+#include "handlers/members/doorkeeper.hpp"
+#include "handlers/members/site_routes.hpp"
 #include "handlers/notices/linked.hpp"
 #include "handlers/notices/notices.hpp"
 #include "handlers/notices/ways_in.hpp"
@@ -24,6 +29,7 @@
 #include "handlers/students/checks.hpp"
 #include "handlers/students/commands.hpp"
 #include "storage/gift_calls.hpp"
+#include "storage/member_steps.hpp"
 #include "storage/people.hpp"
 
 #include "coursegate/courses/trail.hpp"
@@ -122,10 +128,11 @@ bot_intake intake_of(const config& cfg, const base::keyring& keys)
     return out;
 }
 
-std::vector<site::inner_route> site_routes(const letter_context& d)
+std::vector<site::inner_route> site_routes(const letter_context& d, const channel_context& channels)
 {
     auto out = write_page(d);
-    for (const auto& more : {history_pages(d), automatic_page(d), broadcasts_api(d)})
+    for (const auto& more :
+        {history_pages(d), automatic_page(d), broadcasts_api(d), channel_routes(channels), member_routes(d)})
         out.insert(out.end(), more.begin(), more.end());
     return out;
 }
@@ -141,6 +148,7 @@ void subscribe_and_schedule(runtime::slice_daemon& daemon, tools& with, telegram
     const auto forget = [](db::transaction& tx, const base::uuid& user_id) {
         forget_reader(tx, user_id);
         forget_who_left(tx, user_id);
+        forget_members(tx);
     };
     const auto join = [](db::transaction& tx, const base::uuid& from, const base::uuid& to) {
         join_readers(tx, from, to);
@@ -210,6 +218,8 @@ try {
     sending.instance = instance;
     sending.limits = cfg.limits;
     sender messages{daemon.executor(), with, telegram, sending};
+    post_sender posts{daemon.executor(), database, telegram, cfg.bots, cfg.limits};
+    posts.subscribe(daemon.subscriptions());
     dispatcher_settings turning;
     turning.instance = instance;
     dispatcher turns{daemon.executor(), with, handler_for, turning};
@@ -227,6 +237,7 @@ try {
     http::server server{daemon.executor(), listening, calls.routes()};
     bot_profile profile{daemon.executor(), with, telegram, profiles};
 
+    doorkeeper members{daemon.executor(), with, telegram};
     broadcaster broadcasts{daemon.executor(), with};
     notice_sender notices{daemon.executor(), with, cfg.mail};
     subscribe_and_schedule(daemon, with, paying_telegram);
@@ -234,11 +245,14 @@ try {
     schedule_gifts(daemon, giver, cfg.gifts_poll);
     const site::pages pages;
     const letter_context letters{with, pages};
-    site::inner_server behind_gateway{daemon, cfg.inner, pages, site_routes(letters)};
+    const channel_context channels{with, pages, telegram, cfg.telegram_links};
+    daemon.every(std::chrono::minutes(5), "check_channels", [&] { return check_channels(with, telegram); });
+    site::inner_server behind_gateway{daemon, cfg.inner, pages, site_routes(letters, channels)};
 
     // The sender stops last, so that the last answers still go out. The webhook listener opens once its bots
     // are known here, and before the webhook is registered with Telegram.
-    return daemon.run({quick_database, messages, turns, intake, polls, server, profile, broadcasts, notices},
+    return daemon.run({quick_database, messages, posts, turns, intake, polls, server, profile, broadcasts,
+                          notices, members},
         {behind_gateway});
 }
 catch (const std::exception& e) {

@@ -1,9 +1,137 @@
 # The JSON API of telegram-bot, behind web-gateway; proto-schemas/http/merge puts it beside that of the others.
 tags:
+  - name: channel members
+    description: Who is let into a closed channel or group in Telegram, and who is taken out.
   - name: letters
     description: Letters to one student or many, by Telegram or e-mail, whichever each has.
+  - name: channels
+    description: Telegram channels and groups in which a bot is an administrator. They are connected in Telegram.
 
 paths:
+  /v1/me/channels:
+    get:
+      tags: [channel members]
+      operationId: listOwnChannels
+      x-scope: me
+      summary: The channels that one has now
+      responses:
+        '200':
+          description: By title, at most 200.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [has_telegram, channels]
+                properties:
+                  has_telegram: {type: boolean, description: The bot lets in only the linked Telegram account.}
+                  channels:
+                    type: array
+                    items:
+                      type: object
+                      required: [channel_id, title, course_id, course_title, status, link, until]
+                      properties:
+                        channel_id: {type: string, format: uuid}
+                        title: {type: string}
+                        course_id: {type: integer, format: int64}
+                        course_title: {type: string}
+                        status: {type: string, enum: [inside, asked, banned, outside]}
+                        link: {type: string, nullable: true, description: "Asks to join. Null: the bot can't let anybody in now."}
+                        until: {type: string, format: date-time, nullable: true}
+              example: {has_telegram: true, channels: []}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/channels/{id}/members:
+    parameters:
+      - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+    get:
+      tags: [channel members]
+      operationId: listChannelMembers
+      x-scope: sales
+      summary: The people of a channel whom the bot knows
+      description: >-
+        Telegram gives bots no list of members. The bot knows whom it let in, whom it saw join, and who has the channel.
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/Limit'
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/Cursor'
+      responses:
+        '200':
+          description: People without the right come first.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [title, course_id, inside, asking, held, unknown, members, next_cursor]
+                properties:
+                  title: {type: string}
+                  course_id: {type: integer, format: int64}
+                  inside: {type: integer, description: Known members.}
+                  asking: {type: integer, description: Requests to join without an answer.}
+                  held: {type: integer, description: Removals that wait for a decision.}
+                  unknown: {type: integer, nullable: true, description: "The rest of Telegram's count, up to an hour old."}
+                  members:
+                    type: array
+                    items:
+                      type: object
+                      required: [telegram_id, name, username, status, has_right, is_managed, is_held, checked_at]
+                      properties:
+                        telegram_id: {type: integer, format: int64}
+                        name: {type: string}
+                        username: {type: string}
+                        status: {type: string, enum: [inside, manager, asked, banned]}
+                        has_right: {type: boolean}
+                        is_managed: {type: boolean, description: The bot takes the person out without the right.}
+                        is_held: {type: boolean}
+                        checked_at: {type: string, format: date-time, nullable: true}
+                  next_cursor: {type: string, nullable: true}
+              example: {title: Club, course_id: 247644, inside: 0, asking: 0, held: 0, unknown: 12, members: [], next_cursor: null}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/channels/{id}/member-decisions:
+    parameters:
+      - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+    post:
+      tags: [channel members]
+      operationId: decideOnChannelMembers
+      x-scope: sales
+      summary: Decide whether people leave a channel without the right
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [is_managed]
+              additionalProperties: false
+              properties:
+                telegram_id: {type: integer, format: int64, description: One member.}
+                all_held: {type: boolean, description: 'Everybody whose removal is held, in place of `telegram_id`.'}
+                is_managed: {type: boolean, description: 'True: taken out as soon as the right is missing. False: never.'}
+            example: {telegram_id: 7000000001, is_managed: true}
+      responses:
+        '200':
+          description: How many people the decision concerns.
+          content:
+            application/json:
+              schema: {type: object, required: [people], properties: {people: {type: integer}}}
+              example: {people: 1}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
   /v1/broadcasts:
     get:
       tags: [letters]
@@ -254,8 +382,136 @@ paths:
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
 
+  /v1/channels:
+    get:
+      tags: [channels]
+      operationId: listChannels
+      x-scope: sales
+      summary: The channels of one's own courses, and those to which one's Telegram has added the bot
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/Limit'
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/Cursor'
+      responses:
+        '200':
+          description: By title.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [channels, next_cursor]
+                properties:
+                  channels: {type: array, items: {$ref: '#/components/schemas/Channel'}}
+                  next_cursor: {type: string, nullable: true}
+              example: {channels: [], next_cursor: null}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/channels/{id}:
+    parameters:
+      - {name: id, in: path, required: true, schema: {type: string, format: uuid}}
+    get:
+      tags: [channels]
+      operationId: getChannel
+      x-scope: sales
+      summary: One channel
+      responses:
+        '200': &channel
+          description: The channel.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Channel'}
+              example:
+                channel_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e97
+                bot: main
+                kind: channel
+                title: Club
+                username: null
+                course_id: 247644
+                bot_is: administrator
+                missing_rights: []
+                is_goods: true
+                with_course: true
+                show_ids: []
+                buyers: 0
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+    patch:
+      tags: [channels]
+      operationId: changeChannel
+      x-scope: sales
+      summary: Choose the channel's course, and who gets the channel without buying it
+      description: >-
+        Fields that are left out stay as they are. The course is chosen once. A channel that another course had before
+        gets a new `channel_id`. A public channel can't be given.
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                course_id: {type: integer, format: int64}
+                with_course: {type: boolean}
+                show_ids: {type: array, items: {type: string, format: uuid}, description: Coming events of the course.}
+            example: {with_course: true}
+      responses:
+        '200': *channel
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+    delete:
+      tags: [channels]
+      operationId: disconnectChannel
+      x-scope: sales
+      summary: Take the channel from its course and its products
+      description: Nobody is taken out of the chat. Refused while the channel has buyers and the bot works there.
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      responses:
+        '204': {description: The channel is disconnected.}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
 components:
   schemas:
+    Channel:
+      type: object
+      required: [channel_id, bot, kind, title, username, course_id, bot_is, missing_rights, is_goods, with_course, show_ids, buyers]
+      properties:
+        channel_id: {type: string, format: uuid, description: Also the `item_id` in a product.}
+        bot: {type: string, description: The bot's name in the settings.}
+        kind: {type: string, enum: [channel, group]}
+        title: {type: string}
+        username: {type: string, nullable: true, description: Null for a closed chat.}
+        course_id: {type: integer, format: int64, nullable: true, description: Null until it is chosen.}
+        bot_is:
+          type: string
+          enum: [administrator, removed, held]
+          description: '`held`: somebody who may not sell the course has added the bot again, so the bot does nothing there.'
+        missing_rights: {type: array, items: {type: string, enum: [post, invite, restrict]}}
+        is_goods: {type: boolean, description: The channel can be sold now. Products of this channel alone pause while it is false.}
+        with_course: {type: boolean, description: The course's students have the channel.}
+        show_ids: {type: array, items: {type: string, format: uuid}, description: Everybody with a place at these events has the channel.}
+        buyers: {type: integer, description: People whose purchase has not ended.}
     LetterText:
       type: string
       minLength: 1

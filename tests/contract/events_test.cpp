@@ -102,8 +102,10 @@ std::set<std::string> keys_of(const nlohmann::json& object)
 TEST_CASE("every event is published by whom its example names, and heard by somebody")
 {
     std::map<std::string, std::set<std::string>> publishers;
-    std::set<std::string> heard;
+    std::set<std::string> heard, with_listings;
     for (const auto& s : slices::all()) {
+        if (!s.listings.empty())
+            with_listings.insert("/" + s.service);
         for (const auto& key : s.publishes)
             publishers[key].insert("/" + s.service);
         for (const auto& q : s.queues)
@@ -119,7 +121,10 @@ TEST_CASE("every event is published by whom its example names, and heard by some
         // student is. All else is told by the one owner of the fact.
         static const std::set<std::string> of_many{
             "notice_wanted", "audit_noted", "entitlement_changed", "access_rule_changed", "sync_requested"};
-        CHECK((publishers[e.routing_key].size() == 1 || of_many.contains(e.type)));
+        if (e.type == "listings_changed") // each daemon tells of its own listings
+            CHECK(publishers[e.routing_key] == with_listings);
+        else
+            CHECK((publishers[e.routing_key].size() == 1 || of_many.contains(e.type)));
         CHECK(heard.contains(e.routing_key));
         CHECK(events::title_of(e.type) == c.schema.text().at("title").get<std::string>());
     }

@@ -41,19 +41,29 @@ bool has(const dom::element& in, std::string_view name)
     return in[name].error() == simdjson::SUCCESS;
 }
 
+bool flag(const dom::element& in, std::string_view name)
+{
+    bool found = false;
+    return in[name].get(found) == simdjson::SUCCESS && found;
+}
+
+person person_in(const dom::element& user)
+{
+    return {number(user, "id"), text(user, "first_name"), text(user, "last_name"), text(user, "username"),
+        text(user, "language_code")};
+}
+
 void read_person(update& out, const dom::element& from)
 {
-    out.from.id = number(from, "id");
-    out.from.first_name = text(from, "first_name");
-    out.from.last_name = text(from, "last_name");
-    out.from.username = text(from, "username");
-    out.from.language_code = text(from, "language_code");
+    out.from = person_in(from);
 }
 
 void read_chat(update& out, const dom::element& chat)
 {
     out.chat_id = number(chat, "id");
     out.is_group = text(chat, "type") != "private";
+    if (out.is_group)
+        out.chat = {text(chat, "type") == "channel", text(chat, "title"), text(chat, "username")};
 }
 
 // True if the message has content other than text. A message with neither is a service message of Telegram's:
@@ -83,6 +93,11 @@ void read_message(update& out, const dom::element& m)
         out.what = happened::moved;
         return;
     }
+    if (has(m, "new_chat_title")) {
+        out.what = happened::described;
+        out.chat.title = text(m, "new_chat_title");
+        return;
+    }
     for (const auto& [name, what] :
         {std::pair{"successful_payment", happened::paid}, std::pair{"refunded_payment", happened::refunded}})
         if (has(m, name)) {
@@ -95,8 +110,7 @@ void read_message(update& out, const dom::element& m)
     read_person(out, from);
     if (!out.payment.charge_id.empty())
         return;
-    bool is_bot = false;
-    if (from["is_bot"].get(is_bot) == simdjson::SUCCESS && is_bot)
+    if (flag(from, "is_bot"))
         return; // also how a group's anonymous administrators are shown
     out.text = text(m, "text");
     if (out.text.empty() && !has_more_than_text(m))
@@ -130,16 +144,37 @@ void read_press(update& out, const dom::element& press)
     }
 }
 
-void read_standing(update& out, const dom::element& change)
+membership membership_in(const dom::element& member, bool is_channel)
 {
-    if (has(change, "chat"))
-        read_chat(out, object(change, "chat"));
-    if (has(change, "from"))
-        read_person(out, object(change, "from"));
-    if (!has(change, "new_chat_member"))
-        return;
-    const auto status = text(object(change, "new_chat_member"), "status");
-    out.what = status == "kicked" || status == "left" ? happened::blocked : happened::unblocked;
+    membership out;
+    if (has(member, "user")) {
+        out.who = person_in(object(member, "user"));
+        out.is_bot = flag(object(member, "user"), "is_bot");
+    }
+    const auto status = text(member, "status");
+    out.is_inside =
+        status == "restricted" ? flag(member, "is_member") : status != "kicked" && status != "left";
+    out.is_admin = status == "administrator" || status == "creator";
+    // A restricted member has `can_invite_users`, too, but that right approves no join request.
+    out.can_post = out.is_admin && (!is_channel || flag(member, "can_post_messages"));
+    out.can_invite = out.is_admin && flag(member, "can_invite_users");
+    out.can_restrict = out.is_admin && flag(member, "can_restrict_members");
+    return out;
+}
+
+// Reads a join request or a change of membership. Returns whether it has a new membership.
+bool read_chat_event(update& out, const dom::element& event)
+{
+    if (has(event, "chat"))
+        read_chat(out, object(event, "chat"));
+    if (has(event, "from"))
+        read_person(out, object(event, "from"));
+    if (has(event, "invite_link"))
+        out.invite_link = text(object(event, "invite_link"), "invite_link");
+    if (!has(event, "new_chat_member"))
+        return false;
+    out.member = membership_in(object(event, "new_chat_member"), out.chat.is_channel);
+    return true;
 }
 
 update read(const dom::element& u)
@@ -151,8 +186,22 @@ update read(const dom::element& u)
         read_message(out, object(u, "message"));
     else if (has(u, "callback_query"))
         read_press(out, object(u, "callback_query"));
-    else if (has(u, "my_chat_member"))
-        read_standing(out, object(u, "my_chat_member"));
+    else if (has(u, "my_chat_member")) {
+        if (read_chat_event(out, object(u, "my_chat_member")))
+            out.what = out.member.is_inside ? happened::unblocked : happened::blocked;
+    }
+    else if (has(u, "chat_member")) {
+        if (read_chat_event(out, object(u, "chat_member")))
+            out.what = happened::member_changed;
+    }
+    else if (has(u, "chat_join_request")) {
+        read_chat_event(out, object(u, "chat_join_request"));
+        out.what = happened::asked_to_join;
+    }
+    else if (has(u, "channel_post")) {
+        read_message(out, object(u, "channel_post"));
+        out.what = happened::described; // a command in a channel is a post like any other
+    }
     else if (has(u, "pre_checkout_query")) {
         const auto query = object(u, "pre_checkout_query");
         out.what = happened::checkout;
@@ -191,9 +240,25 @@ update read_update(std::string_view json)
     return read(document);
 }
 
+update read_standing(const std::string& chat_answer, const std::string& member_answer)
+{
+    dom::parser parser;
+    const auto result_of = [&parser](const std::string& answer) {
+        dom::element found;
+        if (parser.parse(answer)["result"].get(found) != simdjson::SUCCESS)
+            throw std::invalid_argument("an answer without a result");
+        return found;
+    };
+    update out;
+    read_chat(out, result_of(chat_answer));
+    out.member = membership_in(result_of(member_answer), out.chat.is_channel);
+    return out;
+}
+
 std::string updates_we_want()
 {
-    return R"(["message","callback_query","my_chat_member","pre_checkout_query"])";
+    return R"(["message","channel_post","callback_query","my_chat_member","chat_member","chat_join_request",)"
+           R"("pre_checkout_query"])";
 }
 
 } // namespace coursegate::telegram_bot

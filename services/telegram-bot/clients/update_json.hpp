@@ -23,6 +23,10 @@ std::vector<received> read_updates(const std::string& answer);
 // happened::other.
 update read_update(std::string_view json);
 
+// Reads the successful answers to getChat and getChatMember into `chat` and `member`. Throws std::invalid_argument if
+// either has no result.
+update read_standing(const std::string& chat_answer, const std::string& member_answer);
+
 // The value of allowed_updates, as JSON: all kinds that read_update understands.
 std::string updates_we_want();
 

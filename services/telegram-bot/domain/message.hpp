@@ -27,7 +27,8 @@ struct message
     std::string html; // Telegram's own small HTML; at most 4096 characters
     std::vector<std::vector<button>> rows{};
     bool is_silent = false;
-    std::string qr_code{}; // not empty: the message is a picture of this text, and `html` is its caption
+    std::string qr_code{};     // not empty: the message is a picture of this text, and `html` is its caption
+    std::string preview_url{}; // not empty: Telegram shows this picture or page above the text
 };
 
 // Escapes & < > and keeps Telegram from making links. Use it for all text from people, from Stepik and from

@@ -26,14 +26,38 @@ struct payment
     std::string charge_id; // Telegram's, once it is paid
 };
 
+// A channel or group, as an update describes it.
+struct chat_facts
+{
+    bool is_channel = false;
+    std::string title;
+    std::string username; // without @; empty: the chat is closed
+};
+
+// What somebody is in a channel or group after a change.
+struct membership
+{
+    person who;
+    bool is_bot = false;
+    bool is_inside = false;
+    bool is_admin = false; // an administrator or the owner
+    // An administrator's rights. In a group every administrator can post.
+    bool can_post = false;
+    bool can_invite = false;
+    bool can_restrict = false;
+};
+
 enum class happened
 {
-    message, // text, or a contact, a photo, a voice message, …
-    pressed, // a button below one of our messages
-    blocked, // the bot was blocked, or removed from a group
-    unblocked,
-    moved,    // a group became a supergroup: `moved_to`
-    checkout, // a person wants to pay, and we must answer at once
+    message,        // text, or a contact, a photo, a voice message, …
+    pressed,        // a button below one of our messages
+    blocked,        // the bot was blocked, or removed from a channel or group
+    unblocked,      // also: the bot was added, or its rights were changed
+    described,      // a channel has a new post, or a group a new title: `chat`
+    asked_to_join,  // `from` asks to join a channel or group
+    member_changed, // `from` has changed what `member.who` is in a channel or group
+    moved,          // a group became a supergroup: `moved_to`
+    checkout,       // a person wants to pay, and we must answer at once
     paid,
     refunded,
     other, // nothing for us
@@ -54,6 +78,9 @@ struct update
     std::int64_t message_id = 0;      // the message, or the one with the button
     std::int64_t moved_to = 0;
     telegram_bot::payment payment{}; // of a checkout, payment or refund
+    chat_facts chat{};               // if is_group, which holds for channels, too
+    membership member{};             // blocked, unblocked: the bot's own; member_changed: a person's
+    std::string invite_link{};       // by which somebody asks or has joined; a secret. May be empty
 };
 
 } // namespace coursegate::telegram_bot

@@ -1,6 +1,8 @@
 #include "handlers/routes.hpp"
 
 #include "handlers/broadcasts/screens.hpp"
+#include "handlers/channels/standing.hpp"
+#include "handlers/members/updates.hpp"
 #include "handlers/staff/screens.hpp"
 #include "handlers/students/screens.hpp"
 
@@ -108,6 +110,10 @@ turn_handler handler_for(turn& t)
         const auto found = find(buttons, std::string_view(u.data).substr(0, u.data.find('_')));
         return found != nullptr ? found : help; // a button of an old menu
     }
+    if (u.what == happened::asked_to_join || u.what == happened::member_changed)
+        return note_member;
+    if (u.what == happened::blocked || u.what == happened::unblocked || u.what == happened::described)
+        return u.is_group ? note_standing : nullptr;
     if (u.what != happened::message)
         return nullptr;
     if (u.phone) // in a group, a contact is meant for the other members

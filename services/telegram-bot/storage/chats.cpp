@@ -25,6 +25,8 @@ constexpr db::statement forward_waiting{"telegram.forward_messages",
     "update messages set chat_id = $3"
     " where bot = $1 and chat_id = $2 and done_at is null and state = 'waiting'"};
 
+constexpr db::statement move_channel_along{"telegram.move_channel", "select move_channel($1, $2)"};
+
 } // namespace
 
 void chat_is_gone(db::transaction& tx, const std::string& bot, std::int64_t chat_id)
@@ -43,6 +45,7 @@ void chat_has_moved(db::transaction& tx, const std::string& bot, std::int64_t fr
     tx.exec(upsert_moved, bot, from, to);
     chat_is_back(tx, bot, to);
     tx.exec(forward_waiting, bot, from, to);
+    tx.exec(move_channel_along, from, to);
 }
 
 } // namespace coursegate::telegram_bot

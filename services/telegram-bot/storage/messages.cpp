@@ -93,6 +93,9 @@ std::string to_json(const message& m)
 {
     nlohmann::json out{{"text", fitted(m.html, longest_message)}, {"parse_mode", "HTML"},
         {"link_preview_options", {{"is_disabled", true}}}};
+    if (!m.preview_url.empty())
+        out["link_preview_options"] = {
+            {"url", m.preview_url}, {"prefer_large_media", true}, {"show_above_text", true}};
     if (!m.qr_code.empty()) // qr_picture_in() reads it
         out["qr_code"] = m.qr_code;
     if (m.is_silent)

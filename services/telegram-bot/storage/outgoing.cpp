@@ -3,6 +3,7 @@
 #include "coursegate/db/rows.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace coursegate::telegram_bot {
 
@@ -148,19 +149,37 @@ constexpr std::chrono::seconds slow_look{1};
 // dead instance left.
 constexpr std::chrono::seconds idle_look{4};
 
-} // namespace
-
-claim take_messages(
-    db::transaction& tx, const std::string& bot, const std::string& taker, std::size_t most, const limits& l)
+// For how long from now the bot's allowance is used up, and for how long the bot is paused.
+std::pair<microseconds, microseconds> lock_allowance(db::transaction& tx, const std::string& bot)
 {
-    const auto of_bot = pace_of_bot(l), of_chat = pace_of_chat(l), of_group = pace_of_group(l);
     auto state = tx.exec(lock_bot, bot);
     if (state.empty()) {
         tx.exec(add_bot, bot);
         state = tx.exec(lock_bot, bot);
     }
-    const microseconds ahead(db::get<std::int64_t>(state[0], "ahead"));
-    const microseconds closed(db::get<std::int64_t>(state[0], "closed"));
+    return {microseconds(db::get<std::int64_t>(state[0], "ahead")),
+        microseconds(db::get<std::int64_t>(state[0], "closed"))};
+}
+
+} // namespace
+
+std::size_t lock_room_of_bot(db::transaction& tx, const std::string& bot, const limits& l, std::size_t most)
+{
+    const auto [ahead, closed] = lock_allowance(tx, bot);
+    return closed.count() > 0 ? 0 : room(pace_of_bot(l), ahead, taken_ahead, most);
+}
+
+void use_room_of_bot(db::transaction& tx, const std::string& bot, const limits& l, std::size_t calls)
+{
+    if (const auto used = pace_of_bot(l).interval * static_cast<std::int64_t>(calls); used.count() > 0)
+        tx.exec(pace_bot, bot, used.count());
+}
+
+claim take_messages(
+    db::transaction& tx, const std::string& bot, const std::string& taker, std::size_t most, const limits& l)
+{
+    const auto of_bot = pace_of_bot(l), of_chat = pace_of_chat(l), of_group = pace_of_group(l);
+    const auto [ahead, closed] = lock_allowance(tx, bot);
     claim out;
     out.next_check = slow_look;
     if (closed.count() > 0) {
@@ -190,7 +209,7 @@ claim take_messages(
             m.after = m.lane == 0 ? microseconds(0) : place;
             place += of_bot.interval;
         }
-        tx.exec(pace_bot, bot, (of_bot.interval * static_cast<std::int64_t>(out.messages.size())).count());
+        use_room_of_bot(tx, bot, l, out.messages.size());
     }
     if (!out.messages.empty() && (of_chat.interval.count() > 0 || of_group.interval.count() > 0)) {
         std::vector<std::int64_t> chats;

@@ -47,6 +47,11 @@ inline constexpr std::chrono::seconds sending_claim{20};
 claim take_messages(
     db::transaction& tx, const std::string& bot, const std::string& taker, std::size_t most, const limits& l);
 
+// For other ledgers that share the bot's rate limit. Locks the bot's allowance and returns how many calls it has room
+// for now, up to `most`. Answers to people keep their head start.
+std::size_t lock_room_of_bot(db::transaction& tx, const std::string& bot, const limits& l, std::size_t most);
+void use_room_of_bot(db::transaction& tx, const std::string& bot, const limits& l, std::size_t calls);
+
 struct outcome
 {
     std::int64_t id = 0;

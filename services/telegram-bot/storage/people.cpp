@@ -164,7 +164,7 @@ std::vector<identity> identify(db::transaction& tx, const std::vector<speaker>& 
             one.question = dialogue{
                 s.bot, s.chat_id, *asked, db::get<std::string>(r, "step"), db::get<std::string>(r, "data")};
         one.known = read_student(r, s.who.id);
-        if (db::get<bool>(r, "is_new"))
+        if (db::get<bool>(r, "is_new") && !s.is_overheard)
             changed.add(s.who);
         if (db::get<bool>(r, "is_away")) {
             back_bots.push_back(s.bot);

@@ -20,6 +20,7 @@ struct speaker
     std::string bot;
     person who;
     std::int64_t chat_id = 0;
+    bool is_overheard = false; // talks to others in a group, so the name is not kept
 };
 
 struct identity

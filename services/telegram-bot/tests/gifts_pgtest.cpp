@@ -39,7 +39,8 @@ struct gift_stall : playground
     void fail_once(const std::string& kind, const std::string& method = "sendGift")
     {
         control("POST", "faults",
-            {{"target", "telegram"}, {"kind", kind}, {"path", "/" + method}, {"count", 1}, {"millis", 1000}});
+            {{"target", "telegram"}, {"kind", kind}, {"path", "/" + method}, {"count", 1}, {"millis", 1000},
+                {"retry_after", 3600}}); // tick() ends the pause
     }
     events::gift_wanted wish(std::int64_t who, const std::string& gift = "7")
     {
@@ -55,6 +56,15 @@ struct gift_stall : playground
         const on_gift_wanted on_a{a}, on_b{b};
         events::message_context context;
         testkit::run(loop, [&] { return on_a(e, context) && on_b(e, context); });
+        return state(e);
+    }
+    // For a gift that is paid although its answer is lost: a slower second instance might find the payment in the list.
+    std::string give_by_one(const events::gift_wanted& e)
+    {
+        const gift_tools giver{first.with, first.telegram, ceiling};
+        const on_gift_wanted on_wanted{giver};
+        events::message_context context;
+        testkit::run(loop, [&] { return on_wanted(e, context); });
         return state(e);
     }
     std::string state(const events::gift_wanted& e)
@@ -99,7 +109,7 @@ TEST_CASE("a gift is paid for once, and an unknown outcome is settled by the lis
     CHECK(s.give(lost) == "unknown unknown");
     CHECK(s.give(behind) == "waiting");
     s.fail_once("drop_late");
-    CHECK(s.give(late) == "unknown unknown");
+    CHECK(s.give_by_one(late) == "unknown unknown");
     CHECK(testkit::eventually(10s, [&] { return s.tick(), s.state(late) == "done"; }));
     s.tick("14 min");
     s.fail_once("status_500", "getStarTransactions");
@@ -120,7 +130,7 @@ TEST_CASE("a gift is paid for once, and an unknown outcome is settled by the lis
     const auto dearer = s.wish(bob), hasty = s.wish(bob), died = s.wish(ann);
     s.offer("7", {{"stars_at_purchase", 20}});
     s.fail_once("drop_after");
-    CHECK(s.give(dearer) == "unknown unknown");
+    CHECK(s.give_by_one(dearer) == "unknown unknown");
     s.offer("7", {{"stars", 15}});
     s.tick();
     CHECK(s.state(dearer) == "done");

@@ -223,10 +223,14 @@ async::task<finished_turn> dispatcher::run(arrived& one)
     switch (u.what) {
     case happened::blocked:
         out.writes.emplace_back([=](db::transaction& tx) { chat_is_gone(tx, name, chat); });
-        co_return out;
+        co_return co_await run_in_silence(*b, u, std::move(out));
     case happened::unblocked:
         out.writes.emplace_back([=](db::transaction& tx) { chat_is_back(tx, name, chat); });
-        co_return out;
+        co_return co_await run_in_silence(*b, u, std::move(out));
+    case happened::described:
+    case happened::asked_to_join:
+    case happened::member_changed:
+        co_return co_await run_in_silence(*b, u, std::move(out));
     case happened::moved:
         out.writes.emplace_back(
             [=, to = u.moved_to](db::transaction& tx) { chat_has_moved(tx, name, chat, to); });
@@ -241,12 +245,12 @@ async::task<finished_turn> dispatcher::run(arrived& one)
         co_return out;
     }
 
-    identification about{{name, u.from, chat}, {}};
+    const bool goes_on = u.what == happened::pressed || u.text.starts_with('/');
+    identification about{{name, u.from, chat, u.is_group && !goes_on}, {}};
     co_await people_.add(&about);
     const auto voice = voice_for(u, about.found); // before about.found is moved from
     turn t{*b, u, std::move(about.found.known), std::move(about.found.question), voice, {}};
     // A button or a command ends the open question. The handler may ask a new question.
-    const bool goes_on = u.what == happened::pressed || u.text.starts_with('/');
     if (t.question && goes_on)
         out.writes.emplace_back([=](db::transaction& tx) { end_question(tx, name, chat); });
     if (u.what == happened::message && goes_on)
@@ -268,6 +272,19 @@ async::task<finished_turn> dispatcher::run(arrived& one)
     }
     for (auto& write : done.writes)
         out.writes.push_back(std::move(write));
+    co_return out;
+}
+
+// Adds the writes of the update's handler. Nobody is identified, and a reply would go to a whole channel, so
+// there is none.
+async::task<finished_turn> dispatcher::run_in_silence(const bot& b, const update& u, finished_turn out)
+{
+    turn t{b, u, {}, {}, voice_for(u, {}), {}};
+    if (const auto handle_turn = find_(t)) {
+        auto done = co_await handle_turn(with_, t);
+        for (auto& write : done.writes)
+            out.writes.push_back(std::move(write));
+    }
     co_return out;
 }
 

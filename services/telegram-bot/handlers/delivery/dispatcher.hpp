@@ -72,6 +72,7 @@ private:
     async::task<void> handle_chat(std::vector<arrived> all);
     async::task<bool> handle(arrived& one);
     async::task<finished_turn> run(arrived& one);
+    async::task<finished_turn> run_in_silence(const bot& b, const update& u, finished_turn out);
     async::task<bool> failed(const arrived& one, const std::string& why, bool is_waiting_for_others);
     async::task<void> commit(finished_turn done);
     async::task<void> read_people(std::vector<identification*> all);

@@ -4,6 +4,7 @@
 #include "handlers/conversation/help_wording.hpp"
 #include "handlers/conversation/play_button.hpp"
 #include "handlers/conversation/wording.hpp"
+#include "handlers/notices/channel_news.hpp"
 #include "handlers/notices/ways.hpp"
 #include "storage/help.hpp"
 #include "storage/unasked_notices.hpp"
@@ -77,6 +78,16 @@ std::string paid_order_in(std::string_view fact)
     return std::string(fact.substr(before.size(), fact.size() - before.size() - after.size()));
 }
 
+// The post's id, if the fact is publisher's "post_waits/<id>/…".
+std::optional<base::uuid> waiting_post_in(std::string_view fact)
+{
+    constexpr std::string_view before = "post_waits/";
+    if (!fact.starts_with(before))
+        return std::nullopt;
+    const auto id = base::parse_uuid(fact.substr(before.size(), 36));
+    return id ? std::optional(*id) : std::nullopt;
+}
+
 // Puts the words of a question or an answer below the notice's heading, with a button to write back in the chat.
 void quote_message(
     const texts::voice& voice, const question_message& m, message& by_telegram, letter_text& by_mail)
@@ -113,6 +124,10 @@ void tell(db::transaction& tx, const tools& with, const listener& who, const wan
         quote_message(voice, *m, by_telegram, by_mail);
         by_telegram.is_silent = is_quiet;
     }
+    if (const auto post_id = waiting_post_in(n.what.fact))
+        by_telegram.rows.insert(by_telegram.rows.begin(),
+            std::vector<button>{
+                press(voice.text(texts::say("Show it here")), "staff_post_" + in_button(*post_id))});
     if (admitted.token)
         offer_refusal(with, voice, *admitted.token, by_telegram, by_mail);
     new_notice notice;
@@ -121,9 +136,13 @@ void tell(db::transaction& tx, const tools& with, const listener& who, const wan
     notice.is_urgent = n.what.urgent;
     notice.until = n.what.until;
     // A purchase is one message: its videos get no notice of their own (comes_with_purchase).
-    if (const auto order_id = paid_order_in(n.what.fact); !order_id.empty() && !bot.empty())
+    if (const auto order_id = paid_order_in(n.what.fact); !order_id.empty() && !bot.empty()) {
+        add_join_buttons(tx, voice, n.what, by_telegram);
         if (const auto play = first_play_button(tx, with, voice, who.user_id, order_id))
             by_telegram.rows.insert(by_telegram.rows.begin(), std::vector<button>{*play});
+    }
+    if (n.what.fact.starts_with(removal_fact)) // access often ends at midnight
+        by_telegram.is_silent = is_quiet;
     std::vector<message> pictures;
     for (const auto& [caption, path] : n.what.qr_codes)
         pictures.push_back({escaped(shortened(caption, 300)), {}, true, with.site + path});

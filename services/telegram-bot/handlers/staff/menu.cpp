@@ -37,7 +37,7 @@ struct menu_screen
     staff_screen show;
     right needs;
 };
-constexpr std::array<menu_screen, 14> screens{{
+constexpr std::array<menu_screen, 19> screens{{
     {"today", show_today, right::member},
     {"never", leave_question, right::member},
     {"trouble", show_trouble, right::students},
@@ -52,6 +52,11 @@ constexpr std::array<menu_screen, 14> screens{{
     {"close", ask_why_close, right::students},
     {"neutral", leave_neutral, right::students},
     {"order", show_request, right::students},
+    {"posts", show_waiting_posts, right::sales},
+    {"post", show_post, right::sales},
+    {"postyes", decide_on_post, right::sales},
+    {"postno", offer_cancelling_post, right::sales},
+    {"postend", decide_on_post, right::sales},
 }};
 
 // A button of a removed screen leads to the first screen.
@@ -123,6 +128,10 @@ async::task<response> show_today(tools& with, const turn& t, const callback_word
         m = message_of_today(with, v, *today);
     else // the buttons below may still work
         m.html = "<b>" + v.text(say("Today")) + "</b>";
+    const auto posts = co_await posts_waiting_for(with, t);
+    if (!posts.empty())
+        m.rows.push_back({press(
+            "📰 " + v.text(say("Waiting posts")) + " · " + v.number(std::ssize(posts)), "staff_posts")});
     if (rights.is_staff())
         m.rows.push_back({press("👤 " + v.text(say("Find a student")), "staff_find"),
             press("⚠️ " + v.text(say("Trouble")), "staff_trouble")});

@@ -1,0 +1,42 @@
+// post_wanted: what a channel in Telegram must show for one placement of a post. The event carries the whole
+// wish, and only a higher revision counts, so doubled and overtaken events change nothing. Published by
+// publisher; read by telegram-bot, which acts on it.
+#pragma once
+
+#include "coursegate/events/members.hpp"
+
+namespace coursegate::events {
+
+struct post_wanted
+{
+    static constexpr std::string_view type = "post_wanted";
+    static constexpr int version = 1;
+
+    base::uuid placement_id{};
+    int revision = 1;
+    int attempt = 1;         // a higher attempt repeats a post that was refused, missed or unsure
+    base::uuid channel_id{}; // telegram.v_channels
+    std::string text;        // Telegram's HTML
+    std::optional<std::string> preview_url{}; // the picture above the text
+    std::string button_text;
+    std::string button_url; // unique to the placement: the bot recognises the post by this address
+    std::optional<base::time_point> not_after{}; // a post that is not out by then is missed; edits go on
+    bool is_withdrawn = false; // delete the post; where Telegram forbids that, `text` replaces it
+
+    std::string subject() const { return "placement/" + base::to_string(placement_id); }
+    void list(auto& m)
+    {
+        m.uuid("placement_id", placement_id);
+        m.page("revision", revision);
+        m.page("attempt", attempt);
+        m.uuid("channel_id", channel_id);
+        m.text("text", text);
+        m.text("preview_url", preview_url);
+        m.text("button_text", button_text);
+        m.text("button_url", button_url);
+        m.time("not_after", not_after);
+        m.flag("is_withdrawn", is_withdrawn);
+    }
+};
+
+} // namespace coursegate::events

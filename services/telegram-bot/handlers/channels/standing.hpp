@@ -1,0 +1,22 @@
+// Keeps `channels` as Telegram has them: the bot's rights, the title and the public name.
+#pragma once
+
+#include "clients/telegram_client.hpp"
+#include "handlers/conversation/turn.hpp"
+#include "storage/channels.hpp"
+
+namespace coursegate::telegram_bot {
+
+// Handles happened::blocked, unblocked and described of a channel or group. The row and the message to the person
+// who added the bot commit with the update.
+async::task<response> note_standing(tools& with, const turn& t);
+
+// Asks Telegram about a claimed channel, and stores the answer. Returns false if Telegram gave none. A crash loses
+// only the question, which is asked again an hour later.
+async::task<bool> check_channel(const tools& with, telegram_client& telegram, channel_check c);
+
+// Checks the channels that are due. No update tells that a chat has become public, and Telegram drops updates that
+// nobody has fetched for a day.
+async::task<void> check_channels(const tools& with, telegram_client& telegram);
+
+} // namespace coursegate::telegram_bot

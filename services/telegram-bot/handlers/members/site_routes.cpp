@@ -1,0 +1,191 @@
+// Each write is one transaction and sets a value, so after a crash a resent request does the same.
+#include "handlers/members/site_routes.hpp"
+
+#include "storage/member_lists.hpp"
+
+#include "coursegate/site/audit.hpp"
+#include "coursegate/site/idempotency.hpp"
+#include "coursegate/site/input.hpp"
+#include "coursegate/site/list_answer.hpp"
+#include "coursegate/site/page_form.hpp"
+#include "coursegate/site/page_words.hpp"
+
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace coursegate::telegram_bot {
+namespace {
+
+constexpr int members_on_page = 50;
+
+async::task<nlohmann::json> read_own_channels(const letter_context& d, const site::visitor& who, bool is_page)
+{
+    const auto read = [&](db::transaction& tx) {
+        doubt_invite_links(tx, who.user_id);
+        const auto me = student_with_id(tx, who.user_id);
+        const site::page_words words(d.pages, who);
+        nlohmann::json out{
+            {"has_telegram", me && me->telegram_id != 0}, {"channels", nlohmann::json::array()}};
+        for (const auto& c : own_channels(tx, who.user_id)) {
+            auto& row = out["channels"].emplace_back(site::json_of(c));
+            if (is_page)
+                row.update({{c.status, true}, {"ends", c.until ? words.last_day_or_moment(*c.until) : ""}});
+        }
+        return out;
+    };
+    co_return co_await d.with.db.transact(read);
+}
+
+async::task<http::response> own_channels_page(
+    const letter_context& d, http::request&, const site::visitor& who)
+{
+    auto data = co_await read_own_channels(d, who, true);
+    data["is_one"] = data["channels"].size() == 1;
+    data["none"] = data["channels"].empty();
+    co_return site::answer_of(d.pages.draw("own_channels", data, reader_of(who)));
+}
+
+async::task<http::response> own_channels_route(
+    const letter_context& d, http::request& request, const site::visitor& who)
+{
+    site::query_reader(request).finish();
+    const auto found = co_await read_own_channels(d, who, false);
+    co_return http::response::json(200, found);
+}
+
+// Another author's channel is not found, like one that does not exist.
+member_counts seen_member_counts(db::transaction& tx, const site::visitor& who, const base::uuid& channel_id)
+{
+    const auto found = count_members(tx, channel_id);
+    if (!found || !rights_of(who).sees(found->course_id))
+        throw site::not_found("There is no such channel.", "id");
+    return *found;
+}
+
+nlohmann::json members_json(
+    db::transaction& tx, const site::visitor& who, const base::uuid& id, int skipped, int limit)
+{
+    auto out = site::json_of(seen_member_counts(tx, who, id));
+    const auto shape = [](const listed_member& m) { return site::json_of(m); };
+    const auto next = [&](const listed_member&) { return std::to_string(skipped + limit); };
+    out.update(site::list_answer("members", list_members(tx, id, skipped, limit + 1), limit, shape, next));
+    return out;
+}
+
+async::task<http::response> members_page(
+    const letter_context& d, http::request& request, const site::visitor& who)
+{
+    const auto id = site::path_uuid(request, "id");
+    site::query_reader query(request);
+    const auto skipped = query.skipped();
+    query.finish();
+    const auto read = [&](db::transaction& tx) {
+        return members_json(tx, who, id, skipped, members_on_page);
+    };
+    auto data = co_await d.with.db.snapshot(read);
+    data["channel_id"] = base::to_string(id);
+    data["may_change"] = rights_of(who).changes(data["course_id"]);
+    data["has_held"] = data["held"] > 0;
+    data["has_asking"] = data["asking"] > 0;
+    data["is_counted"] = !data["unknown"].is_null();
+    for (auto& m : data["members"])
+        m["is_" + m["status"].get<std::string>()] = true;
+    co_return d.show("channel_members", data, who);
+}
+
+async::task<http::response> members_route(
+    const letter_context& d, http::request& request, const site::visitor& who)
+{
+    const auto id = site::path_uuid(request, "id");
+    site::query_reader query(request);
+    const auto limit = query.limit(members_on_page, 200);
+    const auto skipped = query.skipped();
+    query.finish();
+    const auto read = [&](db::transaction& tx) { return members_json(tx, who, id, skipped, limit); };
+    const auto found = co_await d.with.db.snapshot(read);
+    co_return http::response::json(200, found);
+}
+
+// Whether one person, or else everybody whose removal is held, leaves the channel without the right.
+struct member_decision
+{
+    base::uuid channel_id{};
+    std::optional<std::int64_t> telegram_id{};
+    bool is_managed = false;
+};
+
+// Returns how many people the decision concerns.
+int decide_on_members(
+    db::transaction& tx, const site::visitor& who, const site::actor& by, const member_decision& what)
+{
+    const auto course_id = seen_member_counts(tx, who, what.channel_id).course_id;
+    site::must_change(who, course_id);
+    const auto before = what.telegram_id
+                            ? set_managed(tx, what.channel_id, *what.telegram_id, what.is_managed)
+                            : std::nullopt;
+    if (what.telegram_id && !before)
+        throw site::not_found(
+            "The bot knows no such member, or the person manages the channel.", "telegram_id");
+    const int people = before ? 1 : decide_held_removals(tx, what.channel_id, what.is_managed);
+    const nlohmann::json after{{"is_managed", what.is_managed}, {"people", people}};
+    if (people > 0)
+        site::write_audit(tx, "telegram-bot", by, "channel_member.decide",
+            "course/" + std::to_string(course_id) + "/channel/" + base::to_string(what.channel_id),
+            {{"is_managed", before.value_or(true)}}, after);
+    return people;
+}
+
+async::task<http::response> decision_form(
+    const letter_context& d, http::request& request, const site::visitor& who)
+{
+    member_decision what;
+    what.channel_id = site::path_uuid(request, "id");
+    auto form = site::sent_form(request);
+    if (form.text_if_sent("telegram_id"))
+        what.telegram_id = form.id("telegram_id");
+    const auto choice = form.text("is_managed");
+    if (choice != "yes" && choice != "no")
+        throw site::invalid("is_managed", "Must be yes or no.");
+    what.is_managed = choice == "yes";
+    form.finish();
+    const auto by = who.acting(request);
+    const auto work = [&](db::transaction& tx) { decide_on_members(tx, who, by, what); };
+    co_await d.with.db.transact(work);
+    co_return http::response::redirect("/admin/channels/" + base::to_string(what.channel_id) + "/members");
+}
+
+async::task<http::response> decision_route(
+    const letter_context& d, http::request& request, const site::visitor& who)
+{
+    member_decision what;
+    what.channel_id = site::path_uuid(request, "id");
+    site::body_reader body(request);
+    what.telegram_id = body.optional_integer("telegram_id");
+    if (body.optional_flag("all_held").value_or(false) == what.telegram_id.has_value())
+        throw site::invalid("telegram_id", "Give either telegram_id or all_held.");
+    what.is_managed = body.flag("is_managed");
+    body.finish();
+    const auto by = who.acting(request);
+    const auto work = [&](db::transaction& tx) {
+        return site::json_response(200, {{"people", decide_on_members(tx, who, by, what)}});
+    };
+    co_return co_await site::write(d.with.db, *d.with.keys, request, by, work);
+}
+
+} // namespace
+
+std::vector<site::inner_route> member_routes(const letter_context& d)
+{
+    const auto by = site::with_context(d);
+    return {
+        {"GET", "/channels", by(own_channels_page)},
+        {"GET", "/v1/me/channels", by(own_channels_route)},
+        {"GET", "/admin/channels/{id}/members", by(members_page)},
+        {"POST", "/admin/channels/{id}/members", by(decision_form)},
+        {"GET", "/v1/channels/{id}/members", by(members_route)},
+        {"POST", "/v1/channels/{id}/member-decisions", by(decision_route)},
+    };
+}
+
+} // namespace coursegate::telegram_bot

@@ -1,0 +1,12 @@
+// The pages and the JSON API of a person's channels and of a channel's members, behind web-gateway.
+#pragma once
+
+#include "handlers/broadcasts/site_routes.hpp"
+
+#include <vector>
+
+namespace coursegate::telegram_bot {
+
+std::vector<site::inner_route> member_routes(const letter_context& d);
+
+} // namespace coursegate::telegram_bot

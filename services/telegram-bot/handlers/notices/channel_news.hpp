@@ -1,0 +1,23 @@
+// What the bot tells people about their channels.
+#pragma once
+
+#include "handlers/conversation/turn.hpp"
+#include "storage/member_steps.hpp"
+
+#include "coursegate/events/notice_wanted.hpp"
+
+#include <string_view>
+
+namespace coursegate::telegram_bot {
+
+// The facts of notices about a removal begin with it.
+inline constexpr std::string_view removal_fact = "channel/";
+
+// Says why a request waits ("tell_wait"), or why the person was taken out ("tell_loss"), and names the way in.
+void tell_member(db::transaction& tx, const tools& with, const member_step& s);
+
+// Adds a button for each channel that the notice's reader has and is not in.
+void add_join_buttons(
+    db::transaction& tx, const texts::voice& voice, const events::notice_wanted& n, message& to);
+
+} // namespace coursegate::telegram_bot

@@ -1,0 +1,58 @@
+// The ledger of posts in channels: what publisher wants, the next call to Telegram, and its answer. The rules are
+// the SQL functions of migration 0820.
+//
+// A call is claimed before it is made. After a crash or a lost answer the claim runs out. An edit or a deletion is
+// then repeated; a new post is searched for in the chat, and sent again only if it is not there. Whatever settles a
+// post publishes post_answered in the same transaction.
+#pragma once
+
+#include "domain/pace.hpp"
+
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+#include "coursegate/events/post_wanted.hpp"
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::telegram_bot {
+
+inline const std::string posts_topic = "telegram.posts"; // for transaction::wake_after_commit
+
+// Changes nothing unless the revision is higher than the stored one.
+void want_post(db::transaction& tx, const events::post_wanted& e);
+
+struct post_call
+{
+    base::uuid placement_id{};
+    int call_number = 0;
+    std::string bot;
+    std::string method;
+    std::string parameters; // JSON
+    std::string link;       // only this post contains the address
+};
+
+// How long until one of the bots may make a call; nullopt if no post has a call to come.
+std::optional<std::chrono::microseconds> wait_for_post_calls(
+    db::transaction& tx, const std::vector<std::string>& bots, const limits& l);
+
+// Claims the calls that the limits of the bot and of its channels allow now, edits before new posts.
+std::vector<post_call> take_post_calls(db::transaction& tx, const std::string& bot, const limits& l);
+
+// The SQL function end_post_call explains the members.
+struct post_answer
+{
+    std::string result;
+    std::string words{};
+    std::int64_t message_id = 0;
+    std::optional<std::int64_t> pause_seconds{};
+};
+void end_post_call(db::transaction& tx, const post_call& call, const post_answer& answer);
+
+// Deletes the rows of posts that publisher has deleted, which it does two years after their time.
+void forget_old_posts(db::transaction& tx);
+
+} // namespace coursegate::telegram_bot

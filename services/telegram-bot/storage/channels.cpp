@@ -1,0 +1,269 @@
+#include "storage/channels.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/db/transaction.hpp"
+#include "coursegate/site/audit.hpp"
+#include "coursegate/site/json_of.hpp"
+#include "coursegate/site/refused.hpp"
+#include "coursegate/site/written.hpp"
+#include "coursegate/texts/voice.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace coursegate::telegram_bot {
+
+BOOST_DESCRIBE_STRUCT(channel_news, (), (user_id, channel_id, course_id, course_title))
+BOOST_DESCRIBE_STRUCT(channel_check, (), (channel_id, bot, chat_id, checked_at))
+BOOST_DESCRIBE_STRUCT(channel_show, (), (show_id, title, starts_at, is_ticked))
+
+namespace {
+
+constexpr db::statement call_note_channel{"telegram.note_channel",
+    "select note_channel($1, $2, $3, $4, $5, $6::text[], $7, $8::bigint[], $9::text[]) as what"};
+
+constexpr db::statement select_channel_news{"telegram.channel_news", R"(
+    select s.user_id, c.channel_id, c.course_id, coalesce(h.title, '') as course_title
+    from channels c left join catalog.v_course_heads h using (course_id), accounts.v_students s
+    where c.chat_id = $1 and s.telegram_id = $2)"};
+
+constexpr db::statement update_channel_names{"telegram.describe_channel", R"(
+    update channels set title = $2, username = nullif($3, '')
+    where chat_id = $1 and (title, username) is distinct from ($2, nullif($3, '')))"};
+
+constexpr db::statement update_channel_checks{"telegram.claim_channel_checks", R"(
+    update channels set checked_at = now() where channel_id in (select channel_id from channels
+      where admin_since is not null
+        and (channel_id = $1 or $1::uuid is null and course_id is not null and checked_at < now() - interval '1 hour')
+      order by checked_at limit 100 for no key update skip locked)
+    returning channel_id, bot, chat_id, checked_at)"};
+
+constexpr db::statement update_checked_rights{"telegram.finish_channel_check", R"(
+    select set_channel_rights(channel_id, $3::text[], held_rights is not null)
+    from (select * from channels where channel_id = $1 and checked_at = $2 for no key update) c)"};
+
+constexpr db::statement delete_unused_channels{"telegram.forget_unused_channels", R"(
+    with adders as (update channels set added_by = null where course_id is not null
+        and added_by in (select telegram_id from accounts.v_left_chats l where l.left_at >= coalesce(admin_since, created_at)))
+    delete from channels where course_id is null and checked_at < now() - interval '30 days')",
+    false};
+
+// $1: the courses that the visitor sees, null for all. The person who has added the bot to a channel of somebody
+// else's course learns nothing of that course.
+constexpr db::statement select_channel_views{"telegram.channel_views", R"(
+    select c.channel_id, c.bot, c.kind, c.title, c.username, case when is_own then c.course_id end as course_id,
+      case when c.admin_since is null then 'removed' when is_own and c.held_rights is not null then 'held'
+        else 'administrator' end as bot_is,
+      array(select name from (values ('post', c.can_post), ('invite', c.can_invite), ('restrict', c.can_restrict)) r (name, has)
+        where not has and name <> all (coalesce(c.held_rights, '{}'))) as missing_rights,
+      exists (select from v_goods_terms t where t.item_id = c.channel_id and not t.is_paused) as is_goods,
+      is_own and c.with_course as with_course,
+      array(select show_id::text from channel_shows g where is_own and g.channel_id = c.channel_id order by 1) as show_ids,
+      case when is_own then channel_buyers(c) else 0 end as buyers
+    from channels c,
+      lateral (select c.course_id is not null and ($1::bigint[] is null or c.course_id = any ($1)) as is_own) o
+    where ($3::uuid is null or c.channel_id = $3) and (is_own or (c.course_id is null or c.held_rights is not null)
+      and c.added_by = (select telegram_id from accounts.v_students where user_id = $2))
+    order by c.title, c.channel_id limit $4 offset $5)"};
+
+constexpr db::statement lock_channel_row{"telegram.lock_channel",
+    "select course_id, channel_buyers(c) as buyers from channels c where channel_id = $1 for update"};
+
+// The new id leaves behind the products, posts and members of the former course.
+constexpr db::statement renew_channel_row{"telegram.renew_channel", R"(
+    with gone as (delete from channels where channel_id = $1 returning *)
+    insert into channels (bot, chat_id, kind, title, username, added_by, admin_since, can_post, can_invite, can_restrict)
+    select bot, chat_id, kind, title, username, added_by, admin_since, can_post or 'post' = any (held),
+      can_invite or 'invite' = any (held), can_restrict or 'restrict' = any (held)
+    from gone, coalesce(held_rights, '{}') held where admin_since is not null
+    returning channel_id)"};
+
+constexpr db::statement update_channel_course{"telegram.connect_channel",
+    "update channels set course_id = $2 where channel_id = $1 and has_room_for_channel($2)"};
+
+constexpr db::statement update_channel_gifts{"telegram.give_channel", R"(
+    with course as (update channels set with_course = $2 where channel_id = $1),
+      dropped as (delete from channel_shows where channel_id = $1 and show_id <> all ($3::uuid[]))
+    insert into channel_shows (channel_id, show_id) select $1, unnest($3::uuid[]) on conflict do nothing)"};
+
+constexpr db::statement select_channel_shows{"telegram.shows_for_channel", R"(
+    select s.show_id, s.title, s.starts_at, g.show_id is not null as is_ticked
+    from tickets.v_shows s left join channel_shows g on g.show_id = s.show_id and g.channel_id = $1
+    where s.course_id = $2 and (g.show_id is not null or s.state = 'announced' and s.ends_at > now())
+    order by s.starts_at, s.show_id)"};
+
+constexpr db::statement select_channel_products{"telegram.is_channel_on_sale",
+    "select from billing.v_item_offers where item_id = $1 and state = 'on_sale'"};
+
+constexpr db::statement select_proved_telegram{"telegram.has_proved_telegram",
+    "select from accounts.v_students where user_id = $1 and telegram_id is not null"};
+
+std::optional<std::vector<std::string>> names_of_rights(const membership& m)
+{
+    if (!m.is_admin)
+        return std::nullopt;
+    std::vector<std::string> out{
+        m.can_post ? "post" : "", m.can_invite ? "invite" : "", m.can_restrict ? "restrict" : ""};
+    std::erase(out, "");
+    return out;
+}
+
+std::vector<channel_view> read_channel_views(db::transaction& tx, const site::visitor& who,
+    const std::optional<base::uuid>& only, int limit, int skipped)
+{
+    return db::read_all<channel_view>(
+        tx.exec(select_channel_views, rights_of(who).seen_courses(), who.user_id, only, limit, skipped));
+}
+
+void audit_channel(db::transaction& tx, const site::actor& by, std::string_view what, std::int64_t course_id,
+    const base::uuid& channel_id, const nlohmann::json& before, const nlohmann::json& after)
+{
+    site::write_audit(tx, "telegram-bot", by, what,
+        "course/" + std::to_string(course_id) + "/channel/" + base::to_string(channel_id), before, after);
+}
+
+std::int64_t course_of_channel(const channel_view& c)
+{
+    if (!c.course_id)
+        throw site::wrong("course_id", texts::say("Choose the channel's course first."));
+    return *c.course_id;
+}
+
+} // namespace
+
+std::optional<channel_news> note_channel(
+    db::transaction& tx, const bot& b, const std::vector<std::string>& bots, const update& u)
+{
+    const auto noted = tx.exec(call_note_channel, b.name, u.chat_id, u.chat.is_channel, u.chat.title,
+        u.chat.username, names_of_rights(u.member), u.from.id, b.courses, bots);
+    const auto what = db::get_optional<std::string>(noted[0], "what");
+    auto out = what ? db::read_first<channel_news>(tx.exec(select_channel_news, u.chat_id, u.from.id))
+                    : std::nullopt;
+    if (!out)
+        return out;
+    out->what = *what;
+    if (out->what == "connected") {
+        site::actor by;
+        by.who = "user/" + base::to_string(out->user_id);
+        audit_channel(
+            tx, by, "channel.connect", *out->course_id, out->channel_id, nullptr, {{"title", u.chat.title}});
+    }
+    return out;
+}
+
+void describe_channel(db::transaction& tx, std::int64_t chat_id, const chat_facts& chat)
+{
+    tx.exec(update_channel_names, chat_id, chat.title, chat.username);
+}
+
+std::vector<channel_check> claim_channel_checks(db::transaction& tx, const std::optional<base::uuid>& only)
+{
+    return db::read_all<channel_check>(tx.exec(update_channel_checks, only));
+}
+
+void finish_channel_check(db::transaction& tx, const channel_check& c, const membership& found)
+{
+    tx.exec(update_checked_rights, c.channel_id, c.checked_at, names_of_rights(found));
+}
+
+void forget_unused_channels(db::transaction& tx)
+{
+    tx.exec(delete_unused_channels);
+}
+
+std::vector<channel_view> channels_of(db::transaction& tx, const site::visitor& who, int limit, int skipped)
+{
+    return read_channel_views(tx, who, std::nullopt, limit, skipped);
+}
+
+channel_view channel_to_see(db::transaction& tx, const site::visitor& who, const base::uuid& channel_id)
+{
+    auto found = read_channel_views(tx, who, channel_id, 1, 0);
+    if (found.empty())
+        throw site::not_found("There is no such channel.");
+    return std::move(found.front());
+}
+
+channel_view channel_to_change(db::transaction& tx, const site::visitor& who, const base::uuid& channel_id)
+{
+    tx.exec(lock_channel_row, channel_id);
+    auto out = channel_to_see(tx, who, channel_id);
+    if (out.course_id)
+        site::must_change(who, *out.course_id);
+    return out;
+}
+
+base::uuid connect_channel(
+    db::transaction& tx, const site::actor& by, const channel_view& c, std::int64_t course_id)
+{
+    if (c.course_id == course_id)
+        return c.channel_id;
+    if (c.course_id)
+        throw site::wrong(
+            "course_id", texts::say("The channel has a course already. Disconnect the channel first."));
+    auto id = c.channel_id;
+    const auto row = tx.exec(lock_channel_row, id)[0];
+    if (const auto former = db::get_optional<std::int64_t>(row, "course_id")) {
+        if (db::get<std::int64_t>(row, "buyers") > 0)
+            throw site::wrong("course_id",
+                texts::say(
+                    "People have bought this channel in another course. Its author has to disconnect it first."));
+        audit_channel(tx, by, "channel.disconnect", *former, id, {{"title", c.title}}, nullptr);
+        id = db::get<base::uuid>(tx.exec(renew_channel_row, id)[0], "channel_id");
+    }
+    if (tx.exec(update_channel_course, id, course_id).affected_rows() == 0)
+        throw site::wrong(
+            "course_id", texts::say("This course has 50 channels already. Disconnect one first."));
+    audit_channel(tx, by, "channel.connect", course_id, id, nullptr, {{"title", c.title}});
+    return id;
+}
+
+void give_channel(db::transaction& tx, const site::actor& by, const channel_view& c, bool with_course,
+    const std::vector<base::uuid>& show_ids)
+{
+    const auto course_id = course_of_channel(c);
+    const auto shows = shows_for_channel(tx, c);
+    bool gives_more = with_course && !c.with_course;
+    for (const auto& id : show_ids) {
+        const auto found = std::ranges::find(shows, id, &channel_show::show_id);
+        if (found == shows.end())
+            throw site::wrong(
+                "show_ids", texts::say("Choose among the coming events of the channel's course."));
+        gives_more = gives_more || !found->is_ticked;
+    }
+    if (gives_more && c.username)
+        throw site::wrong(with_course ? "with_course" : "show_ids",
+            texts::say("Anybody can join a public channel, so it can't be sold or given."));
+    tx.exec(update_channel_gifts, c.channel_id, with_course, show_ids);
+    audit_channel(tx, by, "channel.give", course_id, c.channel_id,
+        {{"with_course", c.with_course}, {"show_ids", c.show_ids}},
+        {{"with_course", with_course}, {"show_ids", site::json_of(show_ids)}});
+}
+
+void disconnect_channel(db::transaction& tx, const site::actor& by, const channel_view& c)
+{
+    const auto course_id = course_of_channel(c);
+    if (c.buyers > 0 && c.bot_is == "administrator")
+        throw site::wrong(
+            "channel_id", texts::say("People have paid for this channel, so it stays connected."));
+    tx.exec(renew_channel_row, c.channel_id);
+    audit_channel(tx, by, "channel.disconnect", course_id, c.channel_id, {{"title", c.title}}, nullptr);
+}
+
+std::vector<channel_show> shows_for_channel(db::transaction& tx, const channel_view& c)
+{
+    return db::read_all<channel_show>(tx.exec(select_channel_shows, c.channel_id, c.course_id));
+}
+
+bool is_channel_on_sale(db::transaction& tx, const base::uuid& channel_id)
+{
+    return !tx.exec(select_channel_products, channel_id).empty();
+}
+
+bool has_proved_telegram(db::transaction& tx, const base::uuid& user_id)
+{
+    return !tx.exec(select_proved_telegram, user_id).empty();
+}
+
+} // namespace coursegate::telegram_bot

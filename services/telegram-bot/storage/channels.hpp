@@ -1,0 +1,114 @@
+// The channels and groups in which a bot is an administrator, and what authors decide about them.
+#pragma once
+
+#include "domain/bot.hpp"
+#include "domain/update.hpp"
+
+#include "coursegate/base/clock.hpp"
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+#include "coursegate/site/visitor.hpp"
+
+#include <boost/describe/class.hpp>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::telegram_bot {
+
+// A channel as one visitor may see it; the API answers with these members.
+struct channel_view
+{
+    base::uuid channel_id{};
+    std::string bot;
+    std::string kind; // "channel" or "group"
+    std::string title;
+    std::optional<std::string> username{}; // nullopt: the chat is closed
+    // Nullopt: the visitor has added the bot, and may choose the course.
+    std::optional<std::int64_t> course_id{};
+    // "administrator"; "removed"; or "held": somebody outside the course has added the bot again.
+    std::string bot_is;
+    std::vector<std::string> missing_rights{}; // of "post", "invite" and "restrict"
+    bool is_goods = false;                     // the channel can be sold now
+    bool with_course = false;
+    std::vector<std::string> show_ids{};
+    std::int64_t buyers = 0;
+};
+BOOST_DESCRIBE_STRUCT(channel_view, (),
+    (channel_id, bot, kind, title, username, course_id, bot_is, missing_rights, is_goods, with_course,
+        show_ids, buyers))
+
+// ---- What Telegram tells ----
+
+struct channel_news
+{
+    std::string what; // "connected", "choose", "back" or "other_bot"
+    base::uuid user_id{};
+    base::uuid channel_id{};
+    std::optional<std::int64_t> course_id{};
+    std::string course_title;
+};
+
+// Stores a change of the bot's own membership in a channel or group. `bots` are the names of all bots. Returns what
+// the person who made the change is told; strangers are told nothing.
+std::optional<channel_news> note_channel(
+    db::transaction& tx, const bot& b, const std::vector<std::string>& bots, const update& u);
+// Stores a known chat's title and public name.
+void describe_channel(db::transaction& tx, std::int64_t chat_id, const chat_facts& chat);
+
+struct channel_check
+{
+    base::uuid channel_id{};
+    std::string bot;
+    std::int64_t chat_id = 0;
+    base::time_point checked_at{};
+};
+
+// Claims `only`, or else up to 100 channels of which nothing was heard for an hour. Skips a channel that the bot has
+// left.
+std::vector<channel_check> claim_channel_checks(db::transaction& tx, const std::optional<base::uuid>& only);
+// Stores Telegram's answer, unless an update has come since the claim.
+void finish_channel_check(db::transaction& tx, const channel_check& c, const membership& found);
+// Deletes the chats that have had no course for 30 days, and the Telegram ids of adders whose accounts have ended.
+void forget_unused_channels(db::transaction& tx);
+
+// ---- What staff see and decide ----
+
+// The channels of the visitor's courses, and those to which the visitor's Telegram has added the bot; by title.
+std::vector<channel_view> channels_of(db::transaction& tx, const site::visitor& who, int limit, int skipped);
+// Throws `refused` (not_found) for a channel that is not among those.
+channel_view channel_to_see(db::transaction& tx, const site::visitor& who, const base::uuid& channel_id);
+// The same, locked. Also throws `refused` (forbidden) if the visitor may only view the course.
+channel_view channel_to_change(db::transaction& tx, const site::visitor& who, const base::uuid& channel_id);
+
+// Each of the next three takes the result of channel_to_change(), writes the audit log, and throws `refused`.
+
+// Gives a channel without a course to `course_id`; the caller has checked the right to that course. Returns the
+// channel's id, which is new if another course had the channel.
+base::uuid connect_channel(
+    db::transaction& tx, const site::actor& by, const channel_view& c, std::int64_t course_id);
+// Replaces who gets the channel without buying it.
+void give_channel(db::transaction& tx, const site::actor& by, const channel_view& c, bool with_course,
+    const std::vector<base::uuid>& show_ids);
+// Takes the channel from its course. Nobody is taken out of the chat.
+void disconnect_channel(db::transaction& tx, const site::actor& by, const channel_view& c);
+
+struct channel_show
+{
+    base::uuid show_id{};
+    std::string title;
+    base::time_point starts_at{};
+    bool is_ticked = false;
+};
+
+// The shows that give the channel, and the course's coming shows; by their start.
+std::vector<channel_show> shows_for_channel(db::transaction& tx, const channel_view& c);
+
+// Whether a product that is on sale holds the channel.
+bool is_channel_on_sale(db::transaction& tx, const base::uuid& channel_id);
+
+bool has_proved_telegram(db::transaction& tx, const base::uuid& user_id);
+
+} // namespace coursegate::telegram_bot

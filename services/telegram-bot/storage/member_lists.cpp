@@ -1,0 +1,96 @@
+#include "storage/member_lists.hpp"
+
+#include "storage/member_steps.hpp"
+
+#include "coursegate/db/rows.hpp"
+
+namespace coursegate::telegram_bot {
+namespace {
+
+// Orders that go on from the present right's end move that end.
+constexpr db::statement select_own_channels{"telegram.own_channels", R"(
+    select c.channel_id, c.title, c.course_id, coalesce(h.title, '') as course_title,
+      case when paid is null then r.until else upper(paid) end as until,
+      case when m.status in ('inside', 'manager') then 'inside' when m.status = 'banned' then 'banned'
+        when m.asked_at is not null then 'asked' else 'outside' end as status,
+      coalesce('https://t.me/' || c.username, case when c.can_invite then d.invite_link end) as link
+    from (select channel_id, nullif(max(coalesce(until, 'infinity')), 'infinity') as until, bool_and(why = 'staff') as is_staff
+      from telegram.channel_rights() where user_id = $1 group by channel_id) r
+    join channels c using (channel_id) left join channel_doors d using (channel_id)
+    left join catalog.v_course_heads h using (course_id)
+    left join unnest((select range_agg(tstzrange(b.since, b.until)) from billing.v_bought_goods b
+      where b.user_id = $1 and b.item_id = c.channel_id and b.returned < b.quantity
+        and coalesce(b.until > b.since, true))) paid on paid @> r.until
+    left join channel_members m on m.channel_id = c.channel_id
+      and m.telegram_id = (select telegram_id from accounts.v_students where user_id = $1)
+    where c.username is null or not r.is_staff order by c.title, c.channel_id limit 200)"};
+
+constexpr db::statement update_link_doubts{"telegram.doubt_invite_links", R"(
+    update channel_doors set link_due_at = now() where channel_id in (
+      select channel_id from channel_doors join channel_holders using (channel_id)
+      where user_id = $1 and link_checked_at < now() - interval '30 seconds' and link_due_at > now() + interval '15 seconds'
+      for no key update of channel_doors skip locked))"};
+
+// Telegram's count includes the bot.
+constexpr db::statement select_member_counts{"telegram.count_members", R"(
+    select c.title, c.course_id, n.*,
+      case when d.member_count is not null then greatest(d.member_count - 1 - n.inside, 0) end as unknown
+    from channels c left join channel_doors d using (channel_id), lateral (
+      select count(*) filter (where status in ('inside', 'manager'))::int as inside, count(asked_at)::int as asking,
+        count(*) filter (where is_held and is_managed and status = 'inside')::int as held
+      from channel_members where channel_id = c.channel_id) n
+    where c.channel_id = $1 and c.course_id is not null)"};
+
+constexpr db::statement select_listed_members{"telegram.list_members", R"(
+    select telegram_id, name, username, case when asked_at is not null then 'asked' else status end as status,
+      has_right, is_managed, is_held and is_managed as is_held, checked_at
+    from channel_members where channel_id = $1 and (asked_at is not null or status in ('inside', 'manager', 'banned'))
+    order by has_right, status <> 'inside', name, telegram_id offset $2 limit $3)"};
+
+// The author's word makes a loss sure.
+constexpr db::statement update_managed{"telegram.set_managed", R"(
+    update channel_members m set is_managed = $3, is_held = false, is_sure = $3 and loss is not null,
+      lost_at = case when loss is not null then now() end
+    from (select is_managed from channel_members where channel_id = $1 and telegram_id = $2 for no key update) before
+    where channel_id = $1 and telegram_id = $2 and status = 'inside' returning before.is_managed)"};
+
+constexpr db::statement update_held_removals{"telegram.decide_held_removals", R"(
+    update channel_members set is_held = false, is_sure = $2, is_managed = $2, lost_at = now()
+    where channel_id = $1 and is_held and is_managed and status = 'inside')"};
+
+} // namespace
+
+std::vector<own_channel> own_channels(db::transaction& tx, const base::uuid& user_id)
+{
+    return db::read_all<own_channel>(tx.exec(select_own_channels, user_id));
+}
+
+void doubt_invite_links(db::transaction& tx, const base::uuid& user_id)
+{
+    if (tx.exec(update_link_doubts, user_id).affected_rows() > 0)
+        tx.wake_after_commit(members_topic);
+}
+
+std::optional<member_counts> count_members(db::transaction& tx, const base::uuid& channel_id)
+{
+    return db::read_first<member_counts>(tx.exec(select_member_counts, channel_id));
+}
+
+std::vector<listed_member> list_members(
+    db::transaction& tx, const base::uuid& channel_id, int skipped, int most)
+{
+    return db::read_all<listed_member>(tx.exec(select_listed_members, channel_id, skipped, most));
+}
+
+std::optional<bool> set_managed(
+    db::transaction& tx, const base::uuid& channel_id, std::int64_t telegram_id, bool is_managed)
+{
+    return db::get_first<bool>(tx.exec(update_managed, channel_id, telegram_id, is_managed), "is_managed");
+}
+
+int decide_held_removals(db::transaction& tx, const base::uuid& channel_id, bool takes_out)
+{
+    return static_cast<int>(tx.exec(update_held_removals, channel_id, takes_out).affected_rows());
+}
+
+} // namespace coursegate::telegram_bot

@@ -1,0 +1,72 @@
+// A person's channels, and a channel's members, as pages and the API show them.
+#pragma once
+
+#include "coursegate/base/clock.hpp"
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+
+#include <boost/describe/class.hpp>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::telegram_bot {
+
+struct own_channel
+{
+    base::uuid channel_id{};
+    std::string title;
+    std::int64_t course_id = 0;
+    std::string course_title;
+    std::string status;                      // inside, asked, banned or outside
+    std::optional<std::string> link{};       // nullopt: the bot can't let anybody in now
+    std::optional<base::time_point> until{}; // nullopt: no end
+};
+BOOST_DESCRIBE_STRUCT(own_channel, (), (channel_id, title, course_id, course_title, status, link, until))
+
+// The channels that the person has now, by title; at most 200.
+std::vector<own_channel> own_channels(db::transaction& tx, const base::uuid& user_id);
+// Has the links of the person's channels checked soon, each at most twice a minute.
+void doubt_invite_links(db::transaction& tx, const base::uuid& user_id);
+
+struct member_counts
+{
+    std::string title; // of the channel
+    std::int64_t course_id = 0;
+    int inside = 0;               // of the people whom the bot knows
+    int asking = 0;               // requests without an answer
+    int held = 0;                 // removals that wait for the author's word
+    std::optional<int> unknown{}; // the rest of Telegram's count; nullopt: not counted yet
+};
+BOOST_DESCRIBE_STRUCT(member_counts, (), (title, course_id, inside, asking, held, unknown))
+
+// Nullopt: there is no such channel, or it has no course.
+std::optional<member_counts> count_members(db::transaction& tx, const base::uuid& channel_id);
+
+struct listed_member
+{
+    std::int64_t telegram_id = 0;
+    std::string name;
+    std::string username;
+    std::string status; // inside, manager, asked or banned
+    bool has_right = false;
+    bool is_managed = false; // is taken out without the right
+    bool is_held = false;
+    std::optional<base::time_point> checked_at{};
+};
+BOOST_DESCRIBE_STRUCT(
+    listed_member, (), (telegram_id, name, username, status, has_right, is_managed, is_held, checked_at))
+
+// People without the right come first.
+std::vector<listed_member> list_members(
+    db::transaction& tx, const base::uuid& channel_id, int skipped, int most);
+
+// Returns the value before. Nullopt: the person is not known as an ordinary member.
+std::optional<bool> set_managed(
+    db::transaction& tx, const base::uuid& channel_id, std::int64_t telegram_id, bool is_managed);
+// Takes out the people whose removal is held, or else keeps them for good. Returns how many they are.
+int decide_held_removals(db::transaction& tx, const base::uuid& channel_id, bool takes_out);
+
+} // namespace coursegate::telegram_bot

@@ -1,0 +1,67 @@
+// telegram.channel_members as a queue of steps. The rules are SQL: migration 0810 compares members with rights, and
+// 0811 chooses each call and settles it.
+#pragma once
+
+#include "domain/update.hpp"
+
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::telegram_bot {
+
+// A topic for transaction::wake_after_commit: a step may be due.
+inline const std::string members_topic = "telegram.members";
+
+// Both change nothing for a chat that is not one of this bot's channels.
+void note_join_request(db::transaction& tx, const std::string& bot, const update& u);
+// `is_own`: the bot itself has made the change.
+void note_membership(db::transaction& tx, const std::string& bot, const update& u, bool is_own);
+
+// Compares the members of the channels that are due with their rights, for about a second. True: more may be due.
+bool sweep_channels(db::transaction& tx);
+// Follows accounts that have ended or were joined, and deletes old rows of people who are outside.
+void forget_members(db::transaction& tx);
+
+struct member_step
+{
+    std::string step; // a method of Telegram's, "tell_wait" or "tell_loss"
+    base::uuid channel_id{};
+    std::string bot;
+    std::int64_t chat_id = 0;
+    std::int64_t telegram_id = 0; // 0: the step is about the whole channel
+    std::string claim;
+    std::int64_t ban_until = 0; // Unix seconds
+    std::string invite_link;    // never log it
+};
+// Claims up to `most` steps for 12 seconds. A step that tells counts as done, so tell it in this transaction.
+std::vector<member_step> claim_member_steps(
+    db::transaction& tx, const std::vector<std::string>& bots, int most);
+
+// Without `result` and `refusal` the outcome is unknown.
+struct member_answer
+{
+    std::optional<std::string> result{};  // JSON
+    std::optional<std::string> refusal{}; // Telegram's description
+    std::chrono::seconds retry_after{0};  // pauses all of the bot's calls about members
+};
+void settle_member_step(db::transaction& tx, const member_step& s, const member_answer& answer);
+
+// What a message to the step's person needs.
+struct member_news
+{
+    std::string title; // of the channel
+    std::int64_t course_id = 0;
+    std::string loss; // as loss_of() in SQL names it; empty: the person has the channel, or never had it
+    std::optional<base::uuid> product_id{}; // sells the channel
+    std::optional<base::uuid> show_id{};    // gave the channel with a ticket that is gone
+    std::string language_code;              // Telegram's
+};
+member_news news_for(db::transaction& tx, const member_step& s);
+
+} // namespace coursegate::telegram_bot
