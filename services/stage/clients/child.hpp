@@ -1,0 +1,59 @@
+// Runs ffmpeg or ffprobe beside the event loop. The program gets no setting and no descriptor of the daemon, and
+// the kernel kills the program when the daemon dies.
+#pragma once
+
+#include "coursegate/async/task.hpp"
+
+#include <chrono>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace coursegate::stage {
+
+struct child_result
+{
+    int status = -1; // the exit code; 127: the program is not installed; 128 + N: ended by signal N
+    bool is_timed_out = false;
+    std::string output; // the first megabyte of standard output
+    std::string
+        errors; // the last 2,000 bytes of standard error; they may quote arguments, such as a stream key
+
+    bool is_ok() const { return status == 0; }
+};
+
+// Belongs to the thread of the event loop. One coroutine at a time may wait.
+class child
+{
+public:
+    // `arguments[0]` is looked up in PATH; no shell reads the arguments. `niceness` 0-19 lowers the priority.
+    // Throws std::system_error if the system has no process or descriptor left.
+    explicit child(const std::vector<std::string>& arguments, int niceness = 0);
+    ~child(); // kills the program if it still runs
+    child(const child&) = delete;
+    child& operator=(const child&) = delete;
+
+    // Writes to standard input. False: the program has closed its input, or has not read the bytes in time.
+    async::task<bool> write(std::string_view bytes, std::chrono::milliseconds longest);
+
+    // Never waits. Also empties the program's output pipes, so call it regularly while the program runs.
+    bool has_ended();
+
+    // Closes standard input and waits for the end. After `longest` the program is killed.
+    async::task<child_result> finish(std::chrono::milliseconds longest);
+
+private:
+    void close_input();
+
+    int pid_ = -1; // -1 once the program has ended
+    int input_ = -1;
+    int output_ = -1;
+    int errors_ = -1;
+    child_result result_;
+};
+
+// Runs a program without input to its end. A cancelled wait kills the program.
+async::task<child_result> run_child(
+    std::vector<std::string> arguments, std::chrono::milliseconds longest, int niceness = 0);
+
+} // namespace coursegate::stage

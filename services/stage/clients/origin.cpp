@@ -1,0 +1,45 @@
+#include "clients/origin.hpp"
+
+#include "coursegate/base/encoding.hpp"
+
+#include <limits>
+#include <utility>
+
+namespace coursegate::stage {
+namespace {
+
+// No circuit breaker: an origin that is back has to be seen at once.
+http::client_settings settings_for_origin()
+{
+    http::client_settings out;
+    out.circuit_after = std::numeric_limits<int>::max();
+    return out;
+}
+
+} // namespace
+
+origin_client::origin_client(async::executor ex, std::string url, base::secret token)
+    : http_(std::move(ex), settings_for_origin()), url_(std::move(url)), token_(std::move(token))
+{}
+
+async::task<std::optional<std::string>> origin_client::get(std::string path)
+{
+    http::client_request request;
+    request.url = url_ + path;
+    request.headers.set("X-Media-Token", token_.expose());
+    request.deadline = std::chrono::seconds(3);
+    auto answer = co_await http_.send(std::move(request));
+    if (!answer || answer->status != 200)
+        co_return std::nullopt;
+    co_return std::move(answer->body);
+}
+
+async::task<void> origin_client::drop(std::string name, std::optional<std::int64_t> client_id)
+{
+    auto path = "/control/drop/publisher?app=live&name=" + base::percent_encode(name);
+    if (client_id)
+        path += "&clientid=" + std::to_string(*client_id);
+    co_await get(std::move(path));
+}
+
+} // namespace coursegate::stage

@@ -1,0 +1,44 @@
+// The files that nginx writes while it records, one for each connection of an encoder, and which of their seconds
+// belong to the recording.
+#pragma once
+
+#include "coursegate/base/uuid.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <filesystem>
+#include <vector>
+
+namespace coursegate::stage {
+
+// In seconds: since 1970 for the clock, or from the start of a file.
+struct time_span
+{
+    double begins = 0;
+    double ends = 0;
+};
+
+struct recorded_piece
+{
+    std::filesystem::path file;
+    base::uuid show_id{};
+    time_span written; // from the whole second in the file's name to the last write
+    std::uintmax_t bytes = 0;
+    bool is_being_written = false; // when the folder was listed
+};
+
+// The parts of the piece that lie in `wanted` (times of the clock, ascending), in seconds from the piece's start.
+// The name is up to a second earlier than the first frame, so a part of less than a second is none, and a part that
+// begins within two seconds begins with the piece.
+inline std::vector<time_span> wanted_parts(const recorded_piece& piece, const std::vector<time_span>& wanted)
+{
+    std::vector<time_span> out;
+    for (const auto& span : wanted) {
+        const time_span part{span.begins - piece.written.begins, span.ends - piece.written.begins};
+        if (part.ends >= 1 && span.begins <= std::max(piece.written.ends, piece.written.begins + 1))
+            out.push_back({part.begins < 2 && out.empty() ? 0 : part.begins, part.ends});
+    }
+    return out;
+}
+
+} // namespace coursegate::stage

@@ -1,0 +1,43 @@
+// Reads what the origin and ffmpeg say about a stream: nginx-rtmp's /stat, a playlist, and the level of sound.
+// Nothing here throws: a value that is missing or malformed reads as 0 or empty.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace coursegate::stage {
+
+// A connection that sends a stream.
+struct publisher
+{
+    std::string name;
+    std::int64_t client_id = 0; // unique until the origin restarts
+    int width = 0;
+    int height = 0;
+    int frame_rate = 0;
+    std::string video_codec{}; // "H264"
+    std::string audio_codec{}; // "AAC"
+    int kbit_per_second = 0;
+    std::int64_t bytes = 0;                   // since the connection began to send
+    std::optional<double> keyframe_seconds{}; // from the playlist; publishers_in() leaves it empty
+};
+
+// nullopt: `xml` is no answer of /stat.
+std::optional<std::vector<publisher>> publishers_in(std::string_view xml);
+
+struct playlist_segment
+{
+    std::int64_t began_ms = 0; // since 1970; the file is "<began_ms>.ts"
+    double seconds = 0;        // a segment begins at a keyframe, and lasts at least a second
+};
+
+// The last three segments that began at `since_ms` or later, oldest first. Earlier ones are another encoder's.
+std::vector<playlist_segment> last_segments(std::string_view playlist, std::int64_t since_ms);
+
+// The peak in dB that ffmpeg's filter volumedetect has printed.
+std::optional<double> peak_in(std::string_view ffmpeg_errors);
+
+} // namespace coursegate::stage

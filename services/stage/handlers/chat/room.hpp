@@ -1,0 +1,29 @@
+// The chat of a stream: messages, reactions, and the batches that carry them to all viewers.
+#pragma once
+
+#include "domain/streams/stream.hpp"
+#include "handlers/wiring.hpp"
+#include "storage/chat/messages.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <string>
+#include <vector>
+
+namespace coursegate::stage {
+
+void wire_chat(wiring& w);
+
+// Sets data["chat"] for live_chat.part.html, if `who` may watch the show.
+void add_chat_data(db::transaction& tx, const context& d, const stream& s, const visitor& who,
+    nlohmann::json& data, std::vector<std::string>& scripts);
+
+// For the files of this room.
+std::vector<site::inner_route> chat_page_routes(const context& d);
+std::vector<site::inner_route> chat_api_routes(const context& d);
+// Throws `refused` (not_found) if `who` may not watch the show {id} of the request's path.
+chatter chatter_of(db::transaction& tx, const http::request& request, const visitor& who);
+// The stream {id} of the request's path. Throws as stream_to_change(), and takes no lock.
+stream stream_to_moderate(db::transaction& tx, const http::request& request, const visitor& who);
+
+} // namespace coursegate::stage

@@ -1,0 +1,148 @@
+#include "handlers/film/relays.hpp"
+
+#include "clients/child.hpp"
+#include "domain/film/relay.hpp"
+#include "storage/film/srt_ports.hpp"
+#include "storage/film/takes.hpp"
+#include "storage/streams/streams.hpp"
+
+#include "coursegate/async/gate.hpp"
+#include "coursegate/async/loop.hpp"
+#include "coursegate/log/log.hpp"
+#include "coursegate/metrics/metrics.hpp"
+
+#include <chrono>
+#include <functional>
+#include <map>
+#include <string>
+#include <utility>
+
+namespace coursegate::stage {
+namespace {
+
+using namespace std::chrono_literals;
+
+class relays final : public async::component
+{
+public:
+    relays(const async::executor& ex, const context& d)
+        : d_(d), feeds_(ex), loop_(ex, "relays", [this] { return step(); })
+    {
+        d.db.on_commit(take_waits, loop_.waker());
+    }
+
+    std::string_view name() const override { return loop_.name(); }
+    async::task<void> start() override { return loop_.start(); }
+    async::health check() const override { return loop_.check(); }
+    async::task<void> stop() override
+    {
+        co_await loop_.stop();
+        listeners_.clear();
+        co_await feeds_.close(false); // each feed sees that the loop has stopped, and tells its page
+    }
+
+private:
+    struct srt_listener
+    {
+        std::string target;
+        std::unique_ptr<child> ffmpeg;
+        std::string errors; // of the last run, so that a lasting fault is logged once
+    };
+
+    std::string target_of(db::transaction& tx, const base::uuid& show_id) const
+    {
+        return d_.settings.origin_rtmp_url + "/" + std::string(stream_key(tx, d_.keys, show_id).expose());
+    }
+
+    // A take that reached another instance wakes nobody here, and waits for the next step.
+    async::task<std::chrono::microseconds> step()
+    {
+        running_.set(static_cast<double>(feeds_.running()));
+        if (d_.settings.first_srt_port > 0)
+            co_await listen_for_srt();
+        if (std::cmp_less(feeds_.running(), d_.settings.most_takes)) {
+            auto take = co_await d_.db.autocommit(claim_take);
+            if (take) {
+                feeds_.spawn("take", std::bind_front(&relays::feed, this, *take));
+                co_return 0s;
+            }
+        }
+        co_return feeds_.running() > 0 ? 500ms : 2s;
+    }
+
+    async::task<void> feed(claimed_take take)
+    {
+        auto find_target = [&](db::transaction& tx) { return target_of(tx, take.show_id); };
+        auto fetch = [&](db::transaction& tx) { return fetch_pieces(tx, take.take_id); };
+        auto lose = [&](db::transaction& tx) { lose_take(tx, take.take_id); };
+        const auto target = co_await d_.db.transact(find_target);
+        child ffmpeg{take_command(take.container, take.is_h264, target)};
+        while (!loop_.is_stopping() && !ffmpeg.has_ended()) {
+            const auto pieces = co_await d_.db.transact(fetch);
+            const bool is_written = co_await ffmpeg.write(pieces.bytes, 5s);
+            if (!is_written || pieces.is_last)
+                break;
+            co_await async::sleep_for(100ms);
+        }
+        co_await d_.db.transact(lose);
+        const auto result = co_await ffmpeg.finish(2s);
+        if (!result.is_ok())
+            log::info(
+                "the ffmpeg of a take ended early", {{"show_id", take.show_id}, {"status", result.status},
+                                                        {"detail", without_key(result.errors, target)}});
+    }
+
+    // The origin's address with the key, by SRT port. Frees the ports that no show needs any more.
+    std::map<int, std::string> wanted_listeners(db::transaction& tx) const
+    {
+        std::map<int, std::string> targets;
+        for (const auto& [port, show_id] : assigned_srt_ports(tx)) {
+            const auto s = find_stream(tx, show_id);
+            if (s && may_publish(*s, base::now()) && port >= d_.settings.first_srt_port &&
+                port <= d_.settings.last_srt_port)
+                targets[port] = target_of(tx, show_id);
+            else
+                free_srt_port(tx, port);
+        }
+        return targets;
+    }
+
+    async::task<void> listen_for_srt()
+    {
+        auto find = [this](db::transaction& tx) { return wanted_listeners(tx); };
+        const auto wanted = co_await d_.db.transact(find);
+        std::erase_if(listeners_, [&](const auto& one) {
+            return !wanted.contains(one.first) || wanted.at(one.first) != one.second.target;
+        });
+        for (const auto& [port, target] : wanted) {
+            auto& listener = listeners_[port];
+            if (listener.ffmpeg && !listener.ffmpeg->has_ended())
+                continue;
+            if (listener.ffmpeg) {
+                const auto result = co_await listener.ffmpeg->finish(0s);
+                const auto before = std::exchange(listener.errors, without_key(result.errors, target));
+                if (!result.is_ok() && listener.errors.size() != before.size()) // addresses in the text vary
+                    log::info("the ffmpeg of an SRT port ended early",
+                        {{"port", port}, {"status", result.status}, {"detail", listener.errors}});
+            }
+            listener.target = target;
+            listener.ffmpeg = std::make_unique<child>(srt_command(port, target));
+        }
+    }
+
+    const context& d_;
+    metrics::gauge& running_ = metrics::get_gauge(
+        "coursegate_stage_takes", "Pages whose picture this instance passes on to the origin");
+    std::map<int, srt_listener> listeners_; // by port
+    async::gate feeds_;
+    async::loop loop_;
+};
+
+} // namespace
+
+std::shared_ptr<async::component> make_relays(const async::executor& ex, const context& d)
+{
+    return std::make_shared<relays>(ex, d);
+}
+
+} // namespace coursegate::stage

@@ -1,0 +1,14 @@
+// GET /may-watch on GATE_PORT: an edge asks whether a token may watch (media/edge.conf).
+//
+// The status is an edge_answer, and Cache-Control says how long the edge keeps it. While PostgreSQL is away or
+// slow, the edge repeats its last answer. A crash loses the questions in progress: the edge repeats
+// its last answer, too, and the next question counts the time in between.
+#pragma once
+
+#include "handlers/wiring.hpp"
+
+namespace coursegate::stage {
+
+void wire_edge_questions(wiring& w);
+
+} // namespace coursegate::stage

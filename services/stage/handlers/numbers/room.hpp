@@ -1,0 +1,22 @@
+// The numbers of a stream for its staff, the list of its viewers, and the viewers' ratings.
+#pragma once
+
+#include "domain/streams/stream.hpp"
+#include "handlers/wiring.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <string>
+#include <vector>
+
+namespace coursegate::stage {
+
+void wire_numbers(wiring& w);
+
+std::vector<site::inner_route> viewer_list_routes(const context& d);
+std::vector<site::inner_route> rating_routes(const context& d);
+
+// Sets data["rating"] for live_rating.part.html, if the visitor may rate the stream.
+void add_rating_data(db::transaction& tx, const stream& s, const visitor& who, nlohmann::json& data);
+
+} // namespace coursegate::stage

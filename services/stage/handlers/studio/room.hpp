@@ -1,0 +1,13 @@
+// The studio: the author's page of a stream, its API, and the encoder at the origin.
+#pragma once
+
+#include "handlers/wiring.hpp"
+
+namespace coursegate::stage {
+
+void wire_studio(wiring& w); // calls the two below
+
+void add_stream_api(wiring& w);
+void watch_encoders(wiring& w);
+
+} // namespace coursegate::stage

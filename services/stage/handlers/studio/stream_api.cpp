@@ -1,0 +1,70 @@
+// The studio's deeds for programs. Each is one transaction, and may be sent again after a crash.
+#include "handlers/studio/room.hpp"
+#include "storage/streams/streams.hpp"
+#include "storage/studio/deeds.hpp"
+
+#include "coursegate/site/idempotency.hpp"
+#include "coursegate/site/reading.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <functional>
+
+namespace coursegate::stage {
+namespace {
+
+async::task<http::response> stream_route(const context& d, http::request& request, const visitor& who)
+{
+    const auto show_id = site::path_uuid(request, "show_id");
+    site::query_reader(request).finish();
+    auto body = [&](db::transaction& tx) { return stream_status(tx, stream_to_see(tx, who, show_id)); };
+    const auto found = co_await d.db.snapshot(body);
+    co_return http::response::json(200, found);
+}
+
+async::task<http::response> stream_key_route(const context& d, http::request& request, const visitor& who)
+{
+    const auto show_id = site::path_uuid(request, "show_id");
+    site::query_reader(request).finish();
+    auto body = [&](db::transaction& tx) {
+        nlohmann::json out{{"server", d.settings.rtmp_url}, {"key", nullptr}};
+        if (may_publish(stream_to_change(tx, who, show_id), base::now()))
+            out["key"] = stream_key(tx, d.keys, show_id).expose();
+        return out;
+    };
+    const auto found = co_await d.db.transact(body);
+    co_return http::response::json(200, found);
+}
+
+async::task<http::response> stream_deed_route(
+    const context& d, stream_deed* deed, http::request& request, const visitor& who)
+{
+    const auto show_id = site::path_uuid(request, "show_id");
+    site::body_reader(request).finish();
+    const auto by = who.acting(request);
+    auto work = [&](db::transaction& tx) {
+        deed(tx, by, stream_to_change(tx, who, show_id));
+        return site::json_response(200, stream_status(tx, stream_to_watch(tx, show_id)));
+    };
+    co_return co_await site::write(d.db, d.keys, request, by, work);
+}
+
+} // namespace
+
+void add_stream_api(wiring& w)
+{
+    const auto by = site::with_context(w.d);
+    const auto route = [&](stream_deed* deed) {
+        return std::bind_front(stream_deed_route, std::cref(w.d), deed);
+    };
+    w.add({
+        {"GET", "/v1/streams/{show_id}", by(stream_route)},
+        {"GET", "/v1/streams/{show_id}/key", by(stream_key_route)},
+        {"POST", "/v1/streams/{show_id}/start", route(start_stream)},
+        {"POST", "/v1/streams/{show_id}/end", route(end_stream)},
+        {"POST", "/v1/streams/{show_id}/reopen", route(reopen_stream)},
+        {"POST", "/v1/streams/{show_id}/new-key", route(renew_stream_key)},
+    });
+}
+
+} // namespace coursegate::stage

@@ -1,0 +1,135 @@
+// The studio's page. Other rooms add their parts to it. Each deed is one transaction, and may be sent again after a
+// crash.
+#include "handlers/chat/room.hpp"
+#include "handlers/film/room.hpp"
+#include "handlers/money/room.hpp"
+#include "handlers/player/room.hpp"
+#include "handlers/recording/room.hpp"
+#include "handlers/studio/room.hpp"
+#include "storage/streams/streams.hpp"
+#include "storage/studio/deeds.hpp"
+
+#include "coursegate/site/page_form.hpp"
+#include "coursegate/site/reading.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <chrono>
+#include <cmath>
+#include <functional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace coursegate::stage {
+namespace {
+
+// For live_state.part.html and live_arrival.part.html.
+nlohmann::json studio_status_data(db::transaction& tx, const context& d, const visitor& who, const stream& s)
+{
+    const auto now = base::now();
+    const auto reader = reader_of(who);
+    const auto goes_live_at = s.starts_at - std::chrono::minutes(30);
+    auto out = stream_status(tx, s);
+    out.update({{"is_" + s.state, true}, {"is_cancelled", s.is_cancelled},
+        {"edits", rights_of(who).changes(s.course_id)}, {"may_end", may_end(s, now)},
+        {"may_reopen", may_reopen(s, now)}, {"takes_encoder", may_publish(s, now)},
+        {"is_early", now < goes_live_at}, {"early_until", d.pages.moment(goes_live_at, now, reader)},
+        {"start", d.pages.moment(s.starts_at, now, reader)}});
+    add_disk_data(tx, d, s, who, out);
+    if (auto& arrival = out["arrival"]; !arrival.is_null()) {
+        for (const auto& name : nlohmann::json(arrival["findings"]))
+            arrival["has_" + name.get<std::string>()] = true;
+        arrival["is_fine"] = arrival["findings"].empty() && !arrival["peak_db"].is_null();
+        arrival["has_level"] = !arrival["peak_db"].is_null();
+        arrival["has_size"] = arrival["width"] != 0;
+        if (!arrival["keyframe_seconds"].is_null())
+            arrival["seconds"] = std::lround(arrival["keyframe_seconds"].get<double>());
+    }
+    return out;
+}
+
+async::task<http::response> draw_studio(
+    const context& d, http::request& request, const visitor& who, std::string error)
+{
+    const auto show_id = site::path_uuid(request, "id");
+    std::vector<std::string> scripts;
+    auto body = [&](db::transaction& tx) {
+        const auto s = stream_to_see(tx, who, show_id);
+        scripts = {d.pages.asset("live_studio.js")};
+        const bool edits = rights_of(who).changes(s.course_id);
+        nlohmann::json data{{"show_id", base::to_string(show_id)}, {"title", s.title},
+            {"tab", {{"studio", true}}}, {"edits", edits}, {"studio", studio_status_data(tx, d, who, s)},
+            {"viewers_url", d.settings.site_url + s.path()}};
+        data["studio"]["error"] = error;
+        if (edits && may_publish(s, base::now()))
+            data["studio"]["obs"] = {
+                {"server", d.settings.rtmp_url}, {"key", stream_key(tx, d.keys, show_id).expose()}};
+        // The other rooms' parts.
+        if (data["studio"].contains("obs"))
+            add_srt_data(tx, d, s, data);
+        add_player_data(tx, d, s, who, data, scripts);
+        add_chat_data(tx, d, s, who, data, scripts);
+        add_sales_data(tx, d, s, who, data, scripts);
+        return data;
+    };
+    const auto data = co_await d.db.transact(body);
+    auto part = d.pages.draw("live_studio", data, reader_of(who));
+    part.is_wide = true;
+    part.scripts = std::move(scripts);
+    co_return answer_of(part, error.empty() ? 200 : 422);
+}
+
+async::task<http::response> studio_page(const context& d, http::request& request, const visitor& who)
+{
+    return draw_studio(d, request, who, {});
+}
+
+// What live_studio.js asks for every two seconds.
+async::task<http::response> studio_status(const context& d, http::request& request, const visitor& who)
+{
+    const auto show_id = site::path_uuid(request, "id");
+    auto body = [&](db::transaction& tx) {
+        return studio_status_data(tx, d, who, stream_to_see(tx, who, show_id));
+    };
+    const auto data = co_await d.db.snapshot(body);
+    const auto reader = reader_of(who);
+    const nlohmann::json out{{"state", data["state"]},
+        {"state_html", d.pages.part("live_state", data, reader)},
+        {"arrival_html", d.pages.part("live_arrival", data, reader)}};
+    co_return http::response::json(200, out);
+}
+
+async::task<http::response> studio_form(
+    const context& d, stream_deed* deed, http::request& request, const visitor& who)
+{
+    const auto show_id = site::path_uuid(request, "id");
+    site::sent_form(request).finish();
+    auto body = [&](db::transaction& tx) {
+        deed(tx, who.acting(request), stream_to_change(tx, who, show_id));
+    };
+    auto error = co_await site::fault_in(d.pages, who, d.db.transact(body));
+    if (!error.empty())
+        co_return co_await draw_studio(d, request, who, std::move(error));
+    co_return http::response::redirect("/admin/events/" + base::to_string(show_id) + "/live");
+}
+
+} // namespace
+
+void wire_studio(wiring& w)
+{
+    const auto by = site::with_context(w.d);
+    const auto form = [&](stream_deed* deed) { return std::bind_front(studio_form, std::cref(w.d), deed); };
+    w.add({
+        {"GET", "/admin/events/{id}/live", by(studio_page)},
+        {"GET", "/admin/events/{id}/live/status", by(studio_status)},
+        {"POST", "/admin/events/{id}/live/start", form(start_stream)},
+        {"POST", "/admin/events/{id}/live/end", form(end_stream)},
+        {"POST", "/admin/events/{id}/live/reopen", form(reopen_stream)},
+        {"POST", "/admin/events/{id}/live/new-key", form(renew_stream_key)},
+    });
+    add_stream_api(w);
+    watch_encoders(w);
+}
+
+} // namespace coursegate::stage

@@ -1,0 +1,29 @@
+// What each room of stage adds to the daemon: routes for people, routes for nginx, and work that nobody asks for.
+#pragma once
+
+#include "handlers/context.hpp"
+
+#include "coursegate/async/component.hpp"
+#include "coursegate/http/server.hpp"
+#include "coursegate/runtime/slice_daemon.hpp"
+
+#include <memory>
+#include <vector>
+
+namespace coursegate::stage {
+
+struct wiring
+{
+    runtime::slice_daemon& daemon; // for timers and subscriptions
+    const context& d;
+    std::vector<site::inner_route> routes{};               // behind web-gateway, as slice.json lists them
+    std::vector<http::route> media_routes{};               // on GATE_PORT; see media_server.hpp
+    std::vector<std::shared_ptr<async::component>> work{}; // starts before both servers, and stops after them
+
+    void add(const std::vector<site::inner_route>& more)
+    {
+        routes.insert(routes.end(), more.begin(), more.end());
+    }
+};
+
+} // namespace coursegate::stage

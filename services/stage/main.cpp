@@ -1,0 +1,52 @@
+// stage: live streams behind a ticket, with their chat, recordings and numbers. Wiring only.
+#include "handlers/chat/room.hpp"
+#include "handlers/context.hpp"
+#include "handlers/film/room.hpp"
+#include "handlers/gate/room.hpp"
+#include "handlers/media_server.hpp"
+#include "handlers/money/room.hpp"
+#include "handlers/numbers/room.hpp"
+#include "handlers/player/room.hpp"
+#include "handlers/recording/room.hpp"
+#include "handlers/studio/room.hpp"
+#include "handlers/wiring.hpp"
+#include "storage/accounts.hpp"
+
+#include "coursegate/runtime/accounts.hpp"
+#include "coursegate/runtime/slice_daemon.hpp"
+#include "coursegate/site/inner_server.hpp"
+
+int main(int argc, char** argv)
+try {
+    using namespace coursegate;
+    using namespace coursegate::stage;
+
+    stage_settings settings;
+    runtime::slice_daemon daemon{argc, argv, "stage",
+        "Live streams behind a ticket, with their chat, recordings and numbers.",
+        [&](runtime::environment& env) { settings = read_stage_settings(env); }};
+    runtime::follow_accounts(daemon, {.join = join_accounts, .forget = forget_account});
+
+    const site::pages pages;
+    const context d{daemon.database(), daemon.keys(), pages, settings};
+    wiring w{daemon, d};
+    wire_studio(w);
+    wire_gate(w);
+    wire_player(w);
+    wire_money(w);
+    wire_numbers(w);
+    wire_chat(w);
+    wire_film(w);
+    wire_srt(w);
+    wire_recording(w);
+
+    site::inner_server server{daemon, settings.inner, pages, std::move(w.routes)};
+    const auto media_server = make_media_server(daemon, settings, std::move(w.media_routes));
+    runtime::daemon::components work;
+    for (const auto& one : w.work)
+        work.emplace_back(*one);
+    return daemon.run(work, {server, *media_server});
+}
+catch (const std::exception& e) {
+    return coursegate::runtime::report_fatal(e);
+}

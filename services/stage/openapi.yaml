@@ -1,0 +1,1038 @@
+# The JSON API of stage, behind web-gateway; proto-schemas/http/merge puts it beside that of the others.
+tags:
+  - {name: studio, description: "A live stream: its key, its state and its encoder."}
+  - name: recordings
+    description: The recordings of live streams.
+  - name: stream-chat
+    description: A live stream's messages and reactions, and their moderation.
+  - name: stream-tokens
+    description: Tokens with which a player loads a live stream, its chat and its recording.
+  - name: stream-sales
+    description: The offer under a stream's picture, and thanks in money.
+  - name: stream-numbers
+    description: The viewers and ratings of a live stream.
+
+paths:
+  /v1/streams/{show_id}:
+    get:
+      tags: [studio]
+      operationId: getStream
+      x-scope: sales
+      summary: A stream's state, and what its encoder sends
+      description: What arrives is at most a few seconds old.
+      parameters:
+        - {name: show_id, in: path, required: true, schema: {type: string, format: uuid}, example: 01900000-0000-7000-8000-000000000035}
+      responses:
+        '200': {$ref: '#/components/responses/StreamNow'}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NoLiveShow'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+
+  /v1/streams/{show_id}/key:
+    get:
+      tags: [studio]
+      operationId: getStreamKey
+      x-scope: sales
+      summary: The server and the key for an encoder
+      description: Only for who may change the course. Whoever has the key can stream to the viewers.
+      parameters:
+        - {name: show_id, in: path, required: true, schema: {type: string, format: uuid}, example: 01900000-0000-7000-8000-000000000035}
+      responses:
+        '200':
+          description: The two fields of OBS. ffmpeg takes them as one address, with a slash between.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [server, key]
+                properties:
+                  server: {type: string}
+                  key: {type: string, nullable: true, description: Null while the stream takes no encoder.}
+              example: {server: 'rtmp://school.example/live', key: '01900000-0000-7000-8000-000000000035?key=00000000000000000000000000000000'}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NoLiveShow'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+
+  /v1/streams/{show_id}/srt:
+    put:
+      tags: [studio]
+      operationId: openSrtPort
+      x-scope: sales
+      summary: Give the stream an SRT address, or read the one that it has
+      description: |
+        The port listens within three seconds, and until the stream is over. A course has at most two ports. The answer
+        is 404 where the operator has not set `SRT_PORTS`.
+      parameters:
+        - {name: show_id, in: path, required: true, schema: {type: string, format: uuid}, example: 01900000-0000-7000-8000-000000000035}
+      responses:
+        '200':
+          description: The address for an encoder in the mode "caller". It is as secret as the key.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [address]
+                properties:
+                  address: {type: string}
+              example: {address: 'srt://school.example:9000?passphrase=00000000000000000000000000000000'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NoLiveShow'}
+        '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+
+  /v1/streams/{show_id}/start:
+    post:
+      tags: [studio]
+      operationId: startStream
+      x-scope: sales
+      summary: Make a rehearsal live
+      description: Does nothing if the stream is live.
+      parameters:
+        - {name: show_id, in: path, required: true, schema: {type: string, format: uuid}, example: 01900000-0000-7000-8000-000000000035}
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      responses:
+        '200': {$ref: '#/components/responses/StreamNow'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NoLiveShow'}
+        '409': {$ref: '#/components/responses/StreamConflict'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+
+  /v1/streams/{show_id}/end:
+    post:
+      tags: [studio]
+      operationId: endStream
+      x-scope: sales
+      summary: End a stream
+      description: The encoder is dropped, and its key ends. A stream that has not begun can be ended after its start.
+      parameters:
+        - {name: show_id, in: path, required: true, schema: {type: string, format: uuid}, example: 01900000-0000-7000-8000-000000000035}
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      responses:
+        '200': {$ref: '#/components/responses/StreamNow'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NoLiveShow'}
+        '409': {$ref: '#/components/responses/StreamConflict'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+
+  /v1/streams/{show_id}/reopen:
+    post:
+      tags: [studio]
+      operationId: reopenStream
+      x-scope: sales
+      summary: Open a stream again
+      description: Possible for six hours after the end of the stream or of the show. The key is a new one.
+      parameters:
+        - {name: show_id, in: path, required: true, schema: {type: string, format: uuid}, example: 01900000-0000-7000-8000-000000000035}
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      responses:
+        '200': {$ref: '#/components/responses/StreamNow'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NoLiveShow'}
+        '409': {$ref: '#/components/responses/StreamConflict'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+
+  /v1/streams/{show_id}/new-key:
+    post:
+      tags: [studio]
+      operationId: renewStreamKey
+      x-scope: sales
+      summary: Cut the encoder off, and make a new key
+      description: A live stream is `away` until an encoder comes with the new key.
+      parameters:
+        - {name: show_id, in: path, required: true, schema: {type: string, format: uuid}, example: 01900000-0000-7000-8000-000000000035}
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      responses:
+        '200': {$ref: '#/components/responses/StreamNow'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NoLiveShow'}
+        '409': {$ref: '#/components/responses/StreamConflict'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+
+  /v1/streams/{show_id}/recording:
+    get:
+      tags: [recordings]
+      operationId: getRecording
+      x-scope: sales
+      summary: The recording of a stream, and the room on the disk
+      description: A recording is made by itself when the stream is over.
+      parameters:
+        - {name: show_id, in: path, required: true, schema: {type: string, format: uuid}, example: 01900000-0000-7000-8000-000000000035}
+      responses:
+        '200': {$ref: '#/components/responses/Recording'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+    delete:
+      tags: [recordings]
+      operationId: deleteRecording
+      x-scope: sales
+      summary: Delete a recording for good
+      description: Viewers lose it, too. A video in a lesson stays.
+      parameters:
+        - {name: show_id, in: path, required: true, schema: {type: string, format: uuid}, example: 01900000-0000-7000-8000-000000000035}
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      responses:
+        '200': {$ref: '#/components/responses/Recording'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/streams/{show_id}/recording/retry:
+    post:
+      tags: [recordings]
+      operationId: retryRecording
+      x-scope: sales
+      summary: Join a failed recording again
+      description: Changes nothing in any other state.
+      parameters:
+        - {name: show_id, in: path, required: true, schema: {type: string, format: uuid}, example: 01900000-0000-7000-8000-000000000035}
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      responses:
+        '200': {$ref: '#/components/responses/Recording'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/streams/{show_id}/recording/keep:
+    post:
+      tags: [recordings]
+      operationId: keepRecording
+      x-scope: sales
+      summary: Keep a recording for at least 90 days from now
+      description: The rights of viewers stay as they are.
+      parameters:
+        - {name: show_id, in: path, required: true, schema: {type: string, format: uuid}, example: 01900000-0000-7000-8000-000000000035}
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      responses:
+        '200': {$ref: '#/components/responses/Recording'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/streams/{show_id}/recording/download:
+    post:
+      tags: [recordings]
+      operationId: downloadRecording
+      x-scope: sales
+      summary: Get an address of the recording as MP4
+      description: Open the address within a minute. It works for the IP address and the User-Agent that use it first. The admin token belongs to no person, and gets 403.
+      parameters:
+        - {name: show_id, in: path, required: true, schema: {type: string, format: uuid}, example: 01900000-0000-7000-8000-000000000035}
+      responses:
+        '200': {$ref: '#/components/responses/RecordingDownload'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/me/streams/{show_id}/recording:
+    get:
+      tags: [recordings]
+      operationId: getOwnRecording
+      x-scope: me
+      summary: Whether the caller can watch a recording, and until when
+      description: A show that does not exist gets `none`, as one without a ticket does.
+      parameters:
+        - {name: show_id, in: path, required: true, schema: {type: string, format: uuid}, example: 01900000-0000-7000-8000-000000000035}
+      responses:
+        '200': {$ref: '#/components/responses/OwnRecording'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/me/streams/{id}/chat:
+    parameters:
+      - {name: id, in: path, required: true, description: The show's id., schema: {type: string, format: uuid}}
+    get:
+      tags: [stream-chat]
+      operationId: getOwnChat
+      x-scope: me
+      summary: The chat of a stream that one may watch
+      responses:
+        '200':
+          description: The last 50 messages.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [rules, reactions, messages, is_banned]
+                properties:
+                  rules: {$ref: '#/components/schemas/ChatRules'}
+                  reactions: {$ref: '#/components/schemas/ChatReactions'}
+                  messages: {type: array, items: {$ref: '#/components/schemas/ChatMessage'}}
+                  is_banned: {type: boolean}
+              example:
+                rules: {slow_seconds: 0, is_questions_only: false, is_open: true}
+                reactions: {heart: 12, clap: 3, fire: 0, laugh: 0}
+                messages: []
+                is_banned: false
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/me/streams/{id}/messages:
+    parameters:
+      - {name: id, in: path, required: true, description: The show's id., schema: {type: string, format: uuid}}
+    post:
+      tags: [stream-chat]
+      operationId: sayInChat
+      x-scope: me
+      summary: Write to the chat
+      description: A ban, a closed chat and “questions only” answer 400. Slow mode and the limits (5 messages in 10 seconds, 300 in a chat) answer 409.
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [text]
+              properties:
+                text: {type: string, minLength: 1, maxLength: 300}
+            example: {text: Hello}
+      responses:
+        '201':
+          description: The message.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ChatMessage'}
+              example: {number: 7, speaker: 3, name: Anna P., is_staff: false, text: Hello, sent_at: '2026-12-26T18:00:00Z', thanks: null}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/me/streams/{id}/reactions:
+    parameters:
+      - {name: id, in: path, required: true, description: The show's id., schema: {type: string, format: uuid}}
+    post:
+      tags: [stream-chat]
+      operationId: reactInChat
+      x-scope: me
+      summary: Add taps to the sums of reactions
+      description: A second request within a second answers 409.
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                heart: {type: integer, minimum: 0, maximum: 30}
+                clap: {type: integer, minimum: 0, maximum: 30}
+                fire: {type: integer, minimum: 0, maximum: 30}
+                laugh: {type: integer, minimum: 0, maximum: 30}
+            example: {heart: 3}
+      responses:
+        '204': {description: The taps count.}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/streams/{id}/chat:
+    parameters:
+      - {name: id, in: path, required: true, description: The show's id., schema: {type: string, format: uuid}}
+    get:
+      tags: [stream-chat]
+      operationId: getChat
+      x-scope: sales
+      summary: A stream's chat with its hidden messages, and the course's bans
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/Limit'
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/Cursor'
+      responses:
+        '200':
+          description: The messages from the first one on, and the newest 1,000 bans.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [rules, reactions, messages, bans, next_cursor]
+                properties:
+                  rules: {$ref: '#/components/schemas/ChatRules'}
+                  reactions: {$ref: '#/components/schemas/ChatReactions'}
+                  messages: {type: array, items: {$ref: '#/components/schemas/ChatMessage'}}
+                  bans: {type: array, items: {$ref: '#/components/schemas/ChatBan'}}
+                  next_cursor: {type: string, nullable: true}
+              example:
+                rules: {slow_seconds: 0, is_questions_only: false, is_open: true}
+                reactions: {heart: 12, clap: 3, fire: 0, laugh: 0}
+                messages: []
+                bans: []
+                next_cursor: null
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/streams/{id}/chat/rules:
+    parameters:
+      - {name: id, in: path, required: true, description: The show's id., schema: {type: string, format: uuid}}
+    put:
+      tags: [stream-chat]
+      operationId: setChatRules
+      x-scope: sales
+      summary: Set slow mode and “questions only”
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [slow_seconds, is_questions_only]
+              properties:
+                slow_seconds: {type: integer, minimum: 0, maximum: 600}
+                is_questions_only: {type: boolean, description: A message needs a question mark.}
+            example: {slow_seconds: 30, is_questions_only: false}
+      responses:
+        '204': {description: The rules hold for viewers from now on.}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/streams/{id}/messages/{number}:
+    parameters:
+      - {name: id, in: path, required: true, description: The show's id., schema: {type: string, format: uuid}}
+      - {name: number, in: path, required: true, schema: {type: integer, minimum: 1}}
+    delete:
+      tags: [stream-chat]
+      operationId: hideChatMessage
+      x-scope: sales
+      summary: Hide a message from all viewers
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      responses:
+        '204': {description: The message is hidden.}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/streams/{id}/bans:
+    parameters:
+      - {name: id, in: path, required: true, description: The show's id., schema: {type: string, format: uuid}}
+    post:
+      tags: [stream-chat]
+      operationId: banFromChat
+      x-scope: sales
+      summary: Ban a message's writer from all chats of the course
+      description: The writer's messages in this chat are hidden. The writer keeps the picture.
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [number]
+              properties:
+                number: {type: integer, minimum: 1, description: The message's number.}
+            example: {number: 7}
+      responses:
+        '201':
+          description: The ban.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ChatBan'}
+              example: {ban_id: 018f3c1e-7b1a-7c3d-9a55-3f6f2b1c0d01, name: Anna P., speaker: 3, banned_at: '2026-12-26T18:00:00Z'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/streams/{id}/bans/{ban_id}:
+    parameters:
+      - {name: id, in: path, required: true, description: The show's id., schema: {type: string, format: uuid}}
+      - {name: ban_id, in: path, required: true, schema: {type: string, format: uuid}}
+    delete:
+      tags: [stream-chat]
+      operationId: liftChatBan
+      x-scope: sales
+      summary: Lift a ban
+      parameters:
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      responses:
+        '204': {description: The course has no such ban any more.}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/me/streams/{show_id}/token:
+    post:
+      tags: [stream-tokens]
+      operationId: getStreamToken
+      x-scope: me
+      summary: Get the address at which one device watches a show
+      description: >
+        The address works for the IP address and the User-Agent that use it first, and dies after a minute without use.
+        Ask again with `token` after a 403 of that address. A show that does not exist gets `no_ticket`.
+      parameters:
+        - {name: show_id, in: path, required: true, schema: {type: string, format: uuid}}
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                token: {type: string, description: The last token of this device. The viewing goes on with a new one.}
+                take_over: {type: boolean, description: Ends the viewing of another device if no place is free.}
+            example: {take_over: true}
+      responses:
+        '200':
+          description: The address, or why there is none.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [verdict]
+                properties:
+                  verdict: {type: string, enum: [watch, elsewhere, moved, no_ticket, returned, over, cancelled, too_often]}
+                  token: {type: string}
+                  base: {type: string, description: '`index.m3u8`, `batch/<n>` and `recording/index.m3u8` stand below this address.'}
+                  sentence: {type: string, description: 'Why there is no token, in the language of the account.'}
+                  button: {type: string, description: The label of a button that asks again with `take_over`.}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+  /v1/streams/{show_id}/sales:
+    get:
+      tags: [stream-sales]
+      operationId: getStreamSales
+      x-scope: sales
+      summary: The offer, the products that can be shown, and the orders that the stream has brought
+      parameters:
+        - {name: show_id, in: path, required: true, schema: {type: string, format: uuid}}
+      responses:
+        '200':
+          description: The stream's offer, switch and orders.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/StreamSales'}
+              example: {offer: null, products: [], takes_thanks: true, orders: []}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+    patch:
+      tags: [stream-sales]
+      operationId: changeStreamSales
+      x-scope: sales
+      summary: Show a product under the picture, take it down, or switch thanks
+      parameters:
+        - {name: show_id, in: path, required: true, schema: {type: string, format: uuid}}
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                product_id: {type: string, nullable: true, format: uuid, description: "One of `products`. Null takes the card down."}
+                takes_thanks: {type: boolean}
+            example: {takes_thanks: false}
+      responses:
+        '200':
+          description: The stream's offer, switch and orders.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/StreamSales'}
+              example: {offer: null, products: [], takes_thanks: true, orders: []}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/me/streams/{show_id}/offer:
+    get:
+      tags: [stream-sales]
+      operationId: getOwnStreamOffer
+      x-scope: me
+      summary: The card under the picture of a stream that one may watch
+      parameters:
+        - {name: show_id, in: path, required: true, schema: {type: string, format: uuid}}
+      responses:
+        '200':
+          description: The card.
+          content:
+            application/json:
+              schema: {type: object, required: [offer], properties: {offer: {$ref: '#/components/schemas/StreamOffer'}}}
+              example: {offer: {title: The whole course, path: '/shop/0b6f1a52-7c1e-4f0a-9d55-3f2a8c7e6b10?from=live-42', prices: {RUB: '5000.00'}, places_left: 12}}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/me/streams/{show_id}/thanks:
+    post:
+      tags: [stream-sales]
+      operationId: writeStreamThanks
+      x-scope: me
+      summary: Write the words for thanks in money
+      description: >-
+        Then buy `product_id` for any amount with `POST /v1/me/purchases`. When that order is paid, the chat shows the
+        amount and the last words that were written before the order.
+      parameters:
+        - {name: show_id, in: path, required: true, schema: {type: string, format: uuid}}
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                words: {type: string, maxLength: 300}
+                is_anonymous: {type: boolean, default: false}
+            example: {words: Thank you for the lesson}
+      responses:
+        '200':
+          description: What to buy.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [product_id, currencies]
+                properties:
+                  product_id: {type: string, format: uuid}
+                  currencies: {type: array, items: {type: string}}
+              example: {product_id: 0b6f1a52-7c1e-4f0a-9d55-3f2a8c7e6b10, currencies: [RUB, XTR]}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/streams/{show_id}/numbers:
+    get:
+      tags: [stream-numbers]
+      operationId: getStreamNumbers
+      x-scope: sales
+      summary: Viewers and money by minute, offers and ratings of a stream
+      parameters:
+        - {name: show_id, in: path, required: true, schema: {type: string, format: uuid}, example: 01900000-0000-7000-8000-000000000035}
+      responses:
+        '200':
+          description: Also while the stream is on. Staff are not counted, and nobody is named.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [audience, peak, takings, minutes, offers, stars, comments]
+                properties:
+                  audience:
+                    type: object
+                    required: [admitted, watched, watched_live, watched_recording, live_seconds, recording_seconds, saw_offer, bought, viewers_now]
+                    properties:
+                      admitted: {type: integer, description: 'People who may watch, or have watched.'}
+                      watched: {type: integer}
+                      watched_live: {type: integer}
+                      watched_recording: {type: integer}
+                      live_seconds: {type: integer}
+                      recording_seconds: {type: integer}
+                      saw_offer: {type: integer}
+                      bought: {type: integer, description: Viewers who have bought an offered product by its card.}
+                      viewers_now: {type: integer}
+                  peak: {type: integer, description: The most viewers of a minute.}
+                  takings: {$ref: '#/components/schemas/StreamTakings'}
+                  minutes:
+                    type: array
+                    items:
+                      type: object
+                      required: [minute, clock, viewers, offer, takings]
+                      properties:
+                        minute: {type: string, format: date-time}
+                        clock: {type: string, description: In the show's zone.}
+                        viewers: {type: integer}
+                        offer: {type: string, description: 'The title of the product under the picture, or empty.'}
+                        takings: {$ref: '#/components/schemas/StreamTakings'}
+                  offers:
+                    type: array
+                    items:
+                      type: object
+                      required: [offer_id, title, shown_at, hidden_at, clock, viewers, takings]
+                      properties:
+                        offer_id: {type: integer}
+                        title: {type: string}
+                        shown_at: {type: string, format: date-time}
+                        hidden_at: {type: string, format: date-time, nullable: true}
+                        clock: {type: string}
+                        viewers: {type: integer}
+                        takings: {$ref: '#/components/schemas/StreamTakings'}
+                  stars: {type: array, items: {type: integer}, description: How many ratings have one to five stars.}
+                  comments: {type: array, items: {$ref: '#/components/schemas/StreamRating'}, description: The last 20 ratings with words.}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/streams/{show_id}/people:
+    get:
+      tags: [stream-numbers]
+      operationId: listStreamPeople
+      x-scope: sales
+      summary: Who may watch a stream, who has watched and for how long
+      parameters:
+        - {name: show_id, in: path, required: true, schema: {type: string, format: uuid}, example: 01900000-0000-7000-8000-000000000035}
+        - {name: only, in: query, schema: {type: string, enum: [all, watched, absent, offer, bought, rated], default: all}}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 500, default: 100}}
+        - {name: cursor, in: query, schema: {type: string}, description: '`next_cursor` of the previous page.'}
+      responses:
+        '200':
+          description: The people who have watched longest come first, so the order changes while people watch.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [people, next_cursor]
+                properties:
+                  people:
+                    type: array
+                    items:
+                      type: object
+                      required: [name, email, since, live_seconds, recording_seconds, has_seen_offer, has_bought, stars, words]
+                      properties:
+                        name: {type: string}
+                        email: {type: string}
+                        since: {type: string, format: date-time, nullable: true, description: 'Null: has not watched.'}
+                        live_seconds: {type: integer}
+                        recording_seconds: {type: integer}
+                        has_seen_offer: {type: boolean}
+                        has_bought: {type: boolean, nullable: true, description: Null without the right `sales`.}
+                        stars: {type: integer, nullable: true}
+                        words: {type: string}
+                  next_cursor: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NextCursor'}
+        '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+  /v1/me/streams/{show_id}/rating:
+    put:
+      tags: [stream-numbers]
+      operationId: rateStream
+      x-scope: me
+      summary: Rate a stream that I have watched, or change my rating
+      parameters:
+        - {name: show_id, in: path, required: true, schema: {type: string, format: uuid}, example: 01900000-0000-7000-8000-000000000035}
+        - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [stars]
+              additionalProperties: false
+              properties:
+                stars: {type: integer, minimum: 1, maximum: 5}
+                words: {type: string, maxLength: 500}
+            example: {stars: 5, words: Clear and lively.}
+      responses:
+        '200':
+          description: The rating as it is stored.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/StreamRating'}
+        '409':
+          description: '`stream_not_over`'
+          content:
+            application/json:
+              schema: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Error'}
+        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
+        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
+        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
+        '404': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotFound'}
+        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
+        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
+
+components:
+  responses:
+    StreamNow:
+      description: The stream as it is now.
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/Stream'}
+          example: {show_id: 01900000-0000-7000-8000-000000000035, state: waiting, began_at: null, ended_at: null, is_origin_away: false, arrival: null}
+    NoLiveShow:
+      description: The caller has no announced show with this id that is streamed here.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [error, message]
+            properties:
+              error: {type: string, enum: [not_found]}
+              message: {type: string}
+              field: {type: string}
+          example: {error: not_found, message: There is no such event.}
+    StreamConflict:
+      description: The stream's state does not allow this.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [error, message]
+            properties:
+              error: {type: string, enum: [stream_state, idempotency_key_reused]}
+              message: {type: string}
+              field: {type: string}
+          example: {error: stream_state, message: No picture arrives. Start streaming in OBS first.}
+    Recording:
+      description: The recording as it is now.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [state, problem, seconds, bytes, delete_at, hours_left, is_paused, upload]
+            properties:
+              state: {type: string, enum: [none, wanted, joining, ready, failed, deleted]}
+              problem: {type: string, nullable: true, description: 'Why it has failed: `nothing`, `no_room` or `broken`.'}
+              version: {type: string, format: uuid, nullable: true, description: Changes when the recording is joined anew.}
+              seconds: {type: integer}
+              bytes: {type: integer, format: int64}
+              skipped: {type: integer, description: Pieces that were empty or damaged.}
+              encoded: {type: integer, description: Pieces of another size or codec.}
+              paused_seconds: {type: integer, description: How long the stream went on while the disk was full.}
+              watched_until: {type: string, format: date-time, nullable: true, description: The end of the last right to it.}
+              delete_at: {type: string, format: date-time, nullable: true}
+              hours_left: {type: integer, nullable: true, description: 'Room on the disk. Null: recording is not set up.'}
+              is_paused: {type: boolean, description: The disk is too full to record.}
+              upload:
+                type: string
+                nullable: true
+                description: >
+                  After `POST /v1/courses/{course_id}/uploads`: `sending`, `processing`, `done`, `not_arrived`,
+                  `not_processed` or `not_attached`.
+              lesson_id: {type: integer, format: int64, nullable: true}
+              boom_media: {type: string, nullable: true}
+          example: {state: ready, problem: null, seconds: 3605, bytes: 1100000000, delete_at: '2027-02-01T18:00:00Z',
+            hours_left: 40, is_paused: false, upload: null}
+    RecordingDownload:
+      description: The address at an edge.
+      content:
+        application/json:
+          schema: {type: object, required: [url], properties: {url: {type: string}}}
+          example: {url: 'https://school.example/media/TOKEN/SHOW/recording/VERSION.mp4?download=1'}
+    OwnRecording:
+      description: A ready recording is `recording/index.m3u8` below the address of a token.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [state, until]
+            properties:
+              state: {type: string, enum: [none, coming, ready, ended, not_included]}
+              until: {type: string, format: date-time, nullable: true}
+          example: {state: ready, until: '2027-01-02T18:00:00Z'}
+  schemas:
+    Stream:
+      type: object
+      required: [show_id, state, began_at, ended_at, is_origin_away, arrival]
+      properties:
+        show_id: {type: string, format: uuid}
+        state:
+          type: string
+          enum: [waiting, rehearsal, live, away, over]
+          description: Only staff see a `rehearsal`. A stream is `away` while its encoder is gone.
+        began_at: {type: string, nullable: true, format: date-time}
+        ended_at: {type: string, nullable: true, format: date-time}
+        is_origin_away: {type: boolean, description: The stream server does not answer.}
+        arrival:
+          type: object
+          nullable: true
+          description: What the encoder sends; null without an encoder.
+          required: [width, height, frame_rate, video_codec, audio_codec, kbit_per_second, keyframe_seconds, peak_db, findings]
+          properties:
+            width: {type: integer}
+            height: {type: integer}
+            frame_rate: {type: integer, nullable: true}
+            video_codec: {type: string, description: 'Empty: none, or an unknown one.'}
+            audio_codec: {type: string}
+            kbit_per_second: {type: integer}
+            keyframe_seconds: {type: number, nullable: true, description: The longest of the last three segments.}
+            peak_db: {type: integer, nullable: true, description: The loudest sample of these segments; 0 is the most.}
+            findings:
+              type: array
+              description: What to change in the encoder.
+              items: {type: string, enum: [video_codec, rare_keyframes, large_picture, high_bit_rate, no_sound, audio_codec, silence, too_loud]}
+    ChatRules:
+      type: object
+      required: [slow_seconds, is_questions_only, is_open]
+      properties:
+        slow_seconds: {type: integer}
+        is_questions_only: {type: boolean}
+        is_open: {type: boolean}
+    ChatReactions:
+      type: object
+      required: [heart, clap, fire, laugh]
+      properties:
+        heart: {type: integer}
+        clap: {type: integer}
+        fire: {type: integer}
+        laugh: {type: integer}
+    ChatMessage:
+      type: object
+      required: [number, speaker, name, is_staff, text, sent_at, thanks]
+      properties:
+        number: {type: integer}
+        speaker: {type: integer, description: The number of the writer's first message in this chat.}
+        name: {type: string, nullable: true}
+        is_staff: {type: boolean}
+        text: {type: string, description: Plain text.}
+        sent_at: {type: string, format: date-time}
+        thanks: {type: object, nullable: true, required: [currency, amount], properties: {currency: {type: string}, amount: {type: string}}}
+        is_hidden: {type: boolean, description: Only in the list for staff.}
+    ChatBan:
+      type: object
+      required: [ban_id, name, speaker, banned_at]
+      properties:
+        ban_id: {type: string, format: uuid}
+        name: {type: string, nullable: true}
+        speaker: {type: integer}
+        banned_at: {type: string, format: date-time}
+    StreamOffer:
+      type: object
+      nullable: true
+      description: Null while no product is shown, or the product is off sale.
+      required: [title, path, prices, places_left]
+      properties:
+        title: {type: string}
+        path: {type: string, description: "The product's page, with `from=live-<number>`."}
+        prices: {type: object, additionalProperties: {type: string}, description: A decimal for each currency that can be paid.}
+        places_left: {type: integer, nullable: true, description: Null for an unlimited product.}
+    StreamSales:
+      type: object
+      required: [offer, products, takes_thanks, orders]
+      properties:
+        offer: {$ref: '#/components/schemas/StreamOffer'}
+        products:
+          type: array
+          items:
+            type: object
+            required: [product_id, title, is_whole_course, is_shown, is_on_sale]
+            properties:
+              product_id: {type: string, format: uuid}
+              title: {type: string}
+              is_whole_course: {type: boolean}
+              is_shown: {type: boolean}
+              is_on_sale: {type: boolean}
+        takes_thanks: {type: boolean}
+        orders:
+          type: array
+          description: Paid orders of the course's seller, the newest first.
+          items:
+            type: object
+            required: [order_id, title, paid_at, currency, amount, refunded, is_thanks]
+            properties:
+              order_id: {type: string, format: uuid}
+              title: {type: string}
+              paid_at: {type: string, format: date-time}
+              currency: {type: string}
+              amount: {type: string, description: A decimal.}
+              refunded: {type: string, description: A decimal.}
+              is_thanks: {type: boolean}
+    StreamRating:
+      type: object
+      required: [stars, words]
+      properties:
+        stars: {type: integer}
+        words: {type: string}
+    StreamTakings:
+      type: object
+      description: Paid orders less refunds, with a sum for each currency.
+      required: [orders, sales, thanks]
+      properties:
+        orders: {type: integer, description: Without thanks.}
+        sales: {$ref: '#/components/schemas/StreamSums'}
+        thanks: {$ref: '#/components/schemas/StreamSums'}
+    StreamSums:
+      type: array
+      items:
+        type: object
+        required: [currency, amount]
+        properties:
+          currency: {type: string}
+          amount: {type: string}

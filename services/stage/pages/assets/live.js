@@ -1,0 +1,248 @@
+// The player of a live stream and of its recording: holds the token, and says why there is no picture.
+//
+// Events on `document`. It sends `live-token`: detail.base is the address with the token, or null when the viewing has
+// ended; the element [data-live] has the same in data-base. It hears `live-batch`, whose detail has the stream's state,
+// and `live-refused`, whose detail.base an edge has refused.
+const sleep = (ms) => new Promise((done) => { setTimeout(done, ms); });
+const request = (path, options) => (window.miniApp ? window.miniApp.request(`/app${options ? '' : '/parts'}${path}`, options)
+  : fetch(path, { redirect: 'manual', ...options }));
+
+// The page's token (handlers/gate/room.hpp). changed() hears of each answer.
+export class Viewing {
+  base = null;
+  answer = null;
+  #token = '';
+  #asking = null;
+  #askedAt = 0;
+  #rest = 0;
+
+  constructor(path, csrf, signal, changed) {
+    Object.assign(this, { path, csrf, signal, changed });
+  }
+
+  // An edge has refused `url`. A request that was on its way with an older token says nothing new.
+  refused(url) {
+    return this.base && url.startsWith(this.base) ? this.ask() : this.#asking;
+  }
+
+  ask(takesOver = false) {
+    this.#asking ??= this.#askUntilAnswered(takesOver).finally(() => { this.#asking = null; });
+    return this.#asking;
+  }
+
+  async #askUntilAnswered(takesOver) {
+    for (let isAnswered = false; !isAnswered;) {
+      // The first question goes at once. Further ones slow down, because the gate gives few tokens a minute.
+      const isRepeated = Date.now() - this.#askedAt < 10_000;
+      this.#rest = isRepeated ? Math.min(2 * this.#rest + 250, 8_000) : 0;
+      await sleep(takesOver && this.answer ? 0 : this.#rest);
+      if (this.signal.aborted) return;
+      const answer = await this.#send(takesOver);
+      this.#askedAt = Date.now();
+      if (this.signal.aborted) return;
+      this.answer = answer;
+      if (answer) {
+        this.base = answer.base ?? null;
+        this.#token = answer.token ?? this.#token;
+        this.changed();
+      }
+      isAnswered = answer && answer.verdict !== 'too_often';
+    }
+  }
+
+  // Returns null if the site can't answer now.
+  async #send(takesOver) {
+    const body = new URLSearchParams({ csrf: this.csrf, token: this.#token, ...(takesOver && { take_over: 1 }) });
+    try {
+      const got = await request(this.path, { method: 'POST', body, signal: AbortSignal.timeout?.(20_000) });
+      if (got.ok) return await got.json();
+      return got.status >= 500 || got.status === 429 ? null : { verdict: 'signed_out' };
+    } catch {
+      return null;
+    }
+  }
+}
+
+// What the server draws differently once the stream is over, is open again, or has got its recording.
+const stampOf = (box) => [box?.dataset.state === 'over', box?.dataset.recording, box?.dataset.coming].join();
+
+class Player {
+  #isMoving = false;
+  #isPaused = false;
+  #isLeaving = false;
+  #recording = null;
+  #viewers = 0;
+
+  constructor(box, modules, signal) {
+    const root = box.closest('[data-live]');
+    const video = box.querySelector('video');
+    Object.assign(this, { box, root, video, modules, signal, state: box.dataset.state });
+    this.viewing = new Viewing(`/live/${root.dataset.live}/token`, box.dataset.csrf, signal, () => this.#tokenChanged());
+    this.picture = new modules.LivePicture(modules.Hls, video, this.viewing, {
+      isExpected: () => this.state !== 'away',
+      moves: (is) => {
+        if (is === this.#isMoving) return;
+        this.#isMoving = is;
+        this.#update();
+      },
+    });
+    video.muted = !box.dataset.recording;
+    modules.countDown(box.querySelector('.live-countdown'), Number(box.dataset.now), Number(box.dataset.starts), signal);
+    this.#listen();
+    this.#update();
+    if (this.state === 'over') this.#awaitChange();
+    const hasOpenChat = root.querySelector('[data-rule=closed][hidden]');
+    if (this.state !== 'over' || box.dataset.recording || !root.dataset.path || hasOpenChat) this.viewing.ask();
+  }
+
+  #listen() {
+    const { box, video, signal } = this;
+    const on = (target, type, listener) => target.addEventListener(type, listener, { signal });
+    on(document, 'live-batch', ({ detail }) => {
+      this.state = detail.state;
+      this.#viewers = detail.viewers || this.#viewers;
+      this.#update();
+    });
+    on(document, 'live-refused', ({ detail }) => this.viewing.refused(detail.base));
+    for (const type of ['online', 'offline']) on(window, type, () => this.#update());
+    on(video, 'volumechange', () => this.#update());
+    for (const type of ['play', 'pause']) {
+      on(video, type, () => {
+        this.#isPaused = video.paused && !video.ended && !video.error && this.#isOn();
+        this.#update();
+      });
+    }
+    on(box.querySelector('.live-sound'), 'click', () => {
+      video.muted = false;
+      video.focus();
+    });
+    on(box.querySelector('[data-take-over]'), 'click', () => {
+      video.muted = false;
+      this.viewing.ask(true);
+    });
+    box.querySelector('[data-sound-check]').hidden = false;
+    on(box.querySelector('[data-sound-check]'), 'click', () => {
+      this.modules.checkSound(video);
+      box.querySelector('[data-after-check]').hidden = false;
+    });
+    signal.addEventListener('abort', () => {
+      this.#stop();
+      document.dispatchEvent(new CustomEvent('live-token', { detail: { base: null } }));
+    });
+  }
+
+  #isOn() {
+    return this.state === 'live' || this.state === 'away' || (this.state === 'rehearsal' && 'staff' in this.box.dataset);
+  }
+
+  #tokenChanged() {
+    const { base } = this.viewing;
+    if (base) this.root.dataset.base = base;
+    else delete this.root.dataset.base;
+    if (['over', 'cancelled'].includes(this.viewing.answer.verdict)) this.state = 'over';
+    document.dispatchEvent(new CustomEvent('live-token', { detail: { base } }));
+    if (!base) this.#stop();
+    this.#update();
+  }
+
+  #stop() {
+    this.#recording?.stop();
+    this.#recording = null;
+    this.picture.stop();
+    this.#isMoving = false;
+    this.#isPaused = false;
+  }
+
+  #update() {
+    const { box, viewing } = this;
+    const isLastWords = this.state === 'over' && this.#isMoving && !this.#isPaused; // the picture is some seconds behind
+    if (box.dataset.recording) {
+      if (viewing.base) this.#recording ??= new this.modules.Recording(this.modules.Hls, this.video, viewing, box.dataset.recording, this.root.dataset.live);
+    } else if (viewing.base && this.#isOn()) {
+      if (this.#isPaused) this.picture.rest();
+      else this.picture.follow();
+    } else if (!isLastWords && this.picture.isInUse) this.#stop();
+    if ((this.state === 'over') !== (box.dataset.state === 'over') && !isLastWords) this.#showAnew();
+    this.#draw(this.#says());
+  }
+
+  #says() {
+    const { answer } = this.viewing;
+    if (answer?.verdict === 'signed_out') return 'signed-out';
+    if (answer?.sentence) return 'refused';
+    if (this.#recording || this.#isMoving || this.#isPaused) return null;
+    if (this.state === 'over' && !this.box.dataset.recording) return 'over';
+    if (this.state !== 'over' && !this.#isOn()) return 'waiting';
+    if (!navigator.onLine) return 'offline';
+    return this.state === 'away' ? 'away' : 'connecting';
+  }
+
+  #draw(says) {
+    const { box, video } = this;
+    const { sentence = '', button = '' } = this.viewing.answer ?? {};
+    const say = (element, text) => { if (element.textContent !== text) element.textContent = text; };
+    say(box.querySelector('[data-sentence]'), sentence);
+    say(box.querySelector('[data-take-over]'), button);
+    box.querySelector('[data-take-over]').hidden = !button;
+    box.querySelector('[data-to-show]').hidden = Boolean(button);
+    for (const one of box.querySelectorAll('[data-says]')) one.hidden = one.dataset.says !== says;
+    for (const one of box.querySelectorAll('[data-badge]')) one.hidden = (one.dataset.badge === 'rehearsal') !== (this.state === 'rehearsal');
+    const isLive = says === null && !this.#recording && !this.#isPaused;
+    box.querySelector('.live-badge').hidden = !isLive;
+    box.querySelector('.live-sound').hidden = !isLive || !video.muted;
+    video.hidden = says !== null && !(this.picture.isInUse && video.videoWidth > 0); // a break keeps the last frame
+    video.controls = says === null;
+  }
+
+  // The viewer's page has other parts after the end. The viewers of a large stream come one after another.
+  async #showAnew() {
+    const { path } = this.root.dataset;
+    if (!path || this.#isLeaving) return;
+    this.#isLeaving = true;
+    await sleep(1_000 + Math.random() * Math.min(20 * this.#viewers, 30_000));
+    while (document.activeElement.matches('textarea, input[type=text]') && document.activeElement.value) await sleep(1_000);
+    while (!this.signal.aborted && await this.#fetchStamp() === null) await sleep(5_000); // never to an error page
+    if (this.signal.aborted) return;
+    if (window.miniApp) window.miniApp.show(path);
+    else window.location.reload();
+  }
+
+  async #fetchStamp() {
+    try {
+      const got = await request(this.root.dataset.path);
+      if (got.status >= 500 || got.status === 429) return null;
+      return stampOf(new DOMParser().parseFromString(await got.text(), 'text/html').querySelector('section.live-player'));
+    } catch {
+      return null;
+    }
+  }
+
+  // After the end no batch tells that the recording is ready, or that the author has opened the stream again.
+  async #awaitChange() {
+    const { box } = this;
+    for (let rest = 2_000; this.root.dataset.path && !box.dataset.recording; rest = Math.min(1.3 * rest, 60_000)) {
+      await sleep(rest * (0.5 + Math.random()));
+      if (this.signal.aborted || this.#isLeaving) return;
+      const stamp = document.hidden ? null : await this.#fetchStamp();
+      if (stamp !== null && stamp !== stampOf(box)) this.#showAnew();
+    }
+  }
+}
+
+let shown = null; // { box, leave }
+
+// The Mini App replaces its view, and tells of each change. The player goes on as long as its element stays.
+async function start() {
+  const box = document.querySelector('section.live-player');
+  if (box === (shown?.box ?? null)) return;
+  shown?.leave.abort();
+  shown = box && { box, leave: new AbortController() };
+  if (!box) return;
+  const { signal } = shown.leave;
+  const [picture, waiting] = await Promise.all([import(box.dataset.picture), import(box.dataset.waiting)]);
+  const Hls = await picture.loadHls(box.dataset.hls);
+  if (!signal.aborted) shown.player = new Player(box, { ...picture, ...waiting, Hls }, signal);
+}
+
+document.addEventListener('part-shown', start);
+start();

@@ -1,0 +1,136 @@
+#include "storage/chat/messages.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/site/input.hpp"
+#include "coursegate/site/limit_reached.hpp"
+#include "coursegate/site/written.hpp"
+#include "coursegate/texts/voice.hpp"
+
+namespace coursegate::stage {
+
+BOOST_DESCRIBE_STRUCT(batch_look, (), (batch, is_ahead))
+
+namespace {
+
+constexpr db::statement call_say{"stage.call_say", "select * from stage.say($1, $2, $3, $4, $5)"};
+constexpr db::statement call_add_thanks_message{
+    "stage.call_add_thanks_message", "select stage.add_thanks_message($1, $2, $3, $4, $5, $6, $7)"};
+constexpr db::statement call_tap{"stage.call_tap", "select stage.tap($1, $2, $3, $4) as refusal"};
+constexpr db::statement call_batch_from{"stage.call_batch_from", "select * from stage.batch_from($1, $2)"};
+constexpr db::statement select_chat{"stage.select_chat", R"(
+    select jsonb_build_object('rules', stage.chat_rules($1), 'reactions', stage.tap_sums($1),
+        'is_banned', stage.is_banned($1, $2), 'messages', coalesce(jsonb_agg(one order by number), '[]')) as chat
+    from (select number, stage.message_json(m) as one from stage.messages m
+          where show_id = $1 and hidden_in is null order by number desc limit 50) newest)"};
+constexpr db::statement select_messages_after{"stage.select_messages_after", R"(
+    select stage.message_json(m) || jsonb_build_object('is_hidden', hidden_in is not null) as message
+    from stage.messages m where show_id = $1 and number > $2::bigint order by number limit $3)"};
+
+// Of two rows of taps for one show, the second stays without an owner, so that the sums stay.
+constexpr db::statement move_chat_rows{"stage.move_chat_rows", R"(
+    with said as (update stage.messages set user_id = $2 where user_id = $1),
+    tapped as (update stage.taps t set user_id = case when not exists (
+        select from stage.taps where show_id = t.show_id and user_id = $2) then $2::uuid end where user_id = $1),
+    doubled as (delete from stage.bans where user_id = $1 and course_id in (select course_id from stage.bans where user_id = $2))
+    update stage.bans set user_id = $2
+    where user_id = $1 and course_id not in (select course_id from stage.bans where user_id = $2))"};
+constexpr db::statement hide_messages_everywhere{"stage.hide_messages_everywhere", R"(
+    select stage.hide_messages(show_id, null, $1)
+    from (select distinct show_id from stage.messages where user_id = $1 order by show_id) written)"};
+constexpr db::statement erase_chat_rows{"stage.erase_chat_rows", R"(
+    with said as (update stage.messages set user_id = null, name = null, text = '' where user_id = $1),
+    tapped as (update stage.taps set user_id = null where user_id = $1)
+    delete from stage.bans where user_id = $1)"};
+constexpr db::statement delete_old_chats{"stage.delete_old_chats", R"(
+    delete from stage.chats where show_id in (
+        select show_id from stage.chats c where created_at < now() - interval '1 year'
+            and not exists (select from stage.messages where show_id = c.show_id and sent_at > now() - interval '1 year')
+            and closed_at < now() - interval '1 day'
+        limit 5))"};
+
+site::refused chat_refusal(const std::string& why, int seconds)
+{
+    using texts::say;
+    const auto limit = [](std::string_view text, int left = 0) {
+        return site::limit_reached("text", {std::string(text), {{"seconds", std::to_string(left)}}});
+    };
+    if (why == "banned")
+        return site::wrong("text", say("The hosts have closed the chat to you. You can go on watching."));
+    if (why == "closed")
+        return site::wrong(
+            "text", say("The chat opens an hour before the start and closes soon after the end."));
+    if (why == "no_question")
+        return site::wrong("text", say("Only questions now. Ask yours with a question mark."));
+    if (why == "slow")
+        return limit(say("Slow mode: you can write again in {seconds} s."), seconds);
+    if (why == "fast")
+        return limit(say("That was too fast. Wait a few seconds."));
+    return limit(say("This chat takes no more messages from you."));
+}
+
+} // namespace
+
+nlohmann::json add_message(
+    db::transaction& tx, const chatter& by, const std::string& text, const base::uuid& once)
+{
+    const auto words = site::written_line(text, "text", longest_message);
+    if (words.empty())
+        throw site::wrong("text", texts::say("Write a few words first."));
+    const auto said = tx.exec(call_say, by.show_id, by.user_id, by.is_staff, words, once);
+    if (const auto why = db::get_optional<std::string>(said[0], "refusal"))
+        throw chat_refusal(*why, db::get_optional<int>(said[0], "seconds").value_or(0));
+    return nlohmann::json::parse(db::get<std::string>(said[0], "message"));
+}
+
+void add_thanks_message(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id,
+    const base::uuid& order_id, const base::money& amount, const std::string& words, bool is_anonymous)
+{
+    tx.exec(call_add_thanks_message, show_id, user_id, words, order_id, base::to_string(amount.currency),
+        base::decimal_of(amount), is_anonymous);
+}
+
+void add_taps(
+    db::transaction& tx, const chatter& by, const std::vector<std::int64_t>& counts, const base::uuid& once)
+{
+    const auto tapped = tx.exec(call_tap, by.show_id, by.user_id, counts, once);
+    if (const auto why = db::get_optional<std::string>(tapped[0], "refusal"))
+        throw chat_refusal(*why, 0);
+}
+
+nlohmann::json chat_as_it_stands(db::transaction& tx, const chatter& reader)
+{
+    const auto found = tx.exec(select_chat, reader.show_id, reader.user_id);
+    return nlohmann::json::parse(db::get<std::string>(found[0], "chat"));
+}
+
+std::vector<nlohmann::json> messages_after(
+    db::transaction& tx, const base::uuid& show_id, std::int64_t after, int limit)
+{
+    std::vector<nlohmann::json> out;
+    for (const auto& row : tx.exec(select_messages_after, show_id, after, limit))
+        out.push_back(nlohmann::json::parse(db::get<std::string>(row, "message")));
+    return out;
+}
+
+batch_look look_for_batch(db::transaction& tx, const base::uuid& show_id, std::int64_t wanted)
+{
+    return db::read<batch_look>(tx.exec(call_batch_from, show_id, wanted)[0]);
+}
+
+void join_chat_accounts(db::transaction& tx, const base::uuid& from, const base::uuid& to)
+{
+    tx.exec(move_chat_rows, from, to);
+}
+
+void forget_chat_account(db::transaction& tx, const base::uuid& user_id)
+{
+    tx.exec(hide_messages_everywhere, user_id);
+    tx.exec(erase_chat_rows, user_id);
+}
+
+void purge_chats(db::transaction& tx)
+{
+    tx.exec(delete_old_chats);
+}
+
+} // namespace coursegate::stage

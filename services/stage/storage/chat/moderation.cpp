@@ -1,0 +1,96 @@
+#include "storage/chat/moderation.hpp"
+
+#include "storage/gate/viewings.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/site/audit.hpp"
+#include "coursegate/site/input.hpp"
+#include "coursegate/site/written.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+namespace coursegate::stage {
+namespace {
+
+constexpr db::statement call_lock_chat{"stage.call_lock_chat", "select * from stage.lock_chat($1)"};
+constexpr db::statement update_chat_rules{"stage.update_chat_rules",
+    "update stage.chats set slow_seconds = $2, is_questions_only = $3 where show_id = $1"};
+constexpr db::statement select_writer{"stage.select_writer",
+    "select user_id, is_staff from stage.messages where show_id = $1 and number = $2::bigint"};
+constexpr db::statement call_hide_messages{
+    "stage.call_hide_messages", "select stage.hide_messages($1, $2, $3) as hidden"};
+constexpr db::statement insert_ban{"stage.insert_ban", R"(
+    insert into stage.bans as b (course_id, user_id, name, speaker)
+    select $3::bigint, user_id, name, speaker from stage.messages where show_id = $1 and number = $2
+    on conflict (user_id, course_id) do update set name = b.name returning *)"};
+constexpr db::statement delete_ban{
+    "stage.delete_ban", "delete from stage.bans where course_id = $1 and ban_id = $2 returning 1"};
+constexpr db::statement select_bans{
+    "stage.select_bans", "select * from stage.bans where course_id = $1 order by banned_at desc limit 1000"};
+
+// Takes the chat's lock, so that the writer adds nothing meanwhile.
+pqxx::row locked_writer(db::transaction& tx, const stream& s, std::int64_t number)
+{
+    tx.exec(call_lock_chat, s.show_id);
+    const auto found = tx.exec(select_writer, s.show_id, number);
+    if (found.empty())
+        throw site::not_found("The chat has no such message.", "number");
+    return found[0];
+}
+
+} // namespace
+
+std::optional<chatter> find_chatter(db::transaction& tx, const stream& s, const site::visitor& who)
+{
+    const auto admitted = admission_of(tx, s.show_id, who.user_id);
+    if (!admitted)
+        return std::nullopt;
+    return chatter{s.show_id, who.user_id, admitted->is_staff};
+}
+
+void set_chat_rules(db::transaction& tx, const site::actor& by, const stream& s, std::int64_t slow_seconds,
+    bool is_questions_only)
+{
+    site::checked_range(slow_seconds, "slow_seconds", 0, slowest_mode);
+    const auto old = tx.exec(call_lock_chat, s.show_id)[0];
+    const nlohmann::json before{{"slow_seconds", db::get<int>(old, "slow_seconds")},
+        {"is_questions_only", db::get<bool>(old, "is_questions_only")}};
+    const nlohmann::json after{{"slow_seconds", slow_seconds}, {"is_questions_only", is_questions_only}};
+    if (before == after)
+        return;
+    tx.exec(update_chat_rules, s.show_id, slow_seconds, is_questions_only);
+    site::write_audit(tx, "stage", by, "stream.chat_rules", s.audit_target(), before, after);
+}
+
+void hide_message(db::transaction& tx, const site::actor& by, const stream& s, std::int64_t number)
+{
+    locked_writer(tx, s, number);
+    if (db::get<std::int64_t>(tx.exec(call_hide_messages, s.show_id, number, std::nullopt)[0], "hidden") > 0)
+        site::write_audit(tx, "stage", by, "stream.hide", s.audit_target(), {{"number", number}}, nullptr);
+}
+
+chat_ban ban_writer(db::transaction& tx, const site::actor& by, const stream& s, std::int64_t number)
+{
+    const auto writer = locked_writer(tx, s, number);
+    const auto user_id = db::get_optional<base::uuid>(writer, "user_id");
+    if (!user_id || db::get<bool>(writer, "is_staff"))
+        throw site::wrong("number", texts::say("Only viewers can be banned."));
+    tx.exec(call_hide_messages, s.show_id, std::nullopt, user_id);
+    auto ban = db::read<chat_ban>(tx.exec(insert_ban, s.show_id, number, s.course_id)[0]);
+    site::write_audit(tx, "stage", by, "stream.ban", s.audit_target(), nullptr,
+        {{"number", number}, {"ban_id", base::to_string(ban.ban_id)}});
+    return ban;
+}
+
+void lift_ban(db::transaction& tx, const site::actor& by, const stream& s, const base::uuid& ban_id)
+{
+    if (!tx.exec(delete_ban, s.course_id, ban_id).empty())
+        site::write_audit(tx, "stage", by, "stream.lift_ban", s.audit_target(),
+            {{"ban_id", base::to_string(ban_id)}}, nullptr);
+}
+
+std::vector<chat_ban> bans_of(db::transaction& tx, std::int64_t course_id)
+{
+    return db::read_all<chat_ban>(tx.exec(select_bans, course_id));
+}
+
+} // namespace coursegate::stage

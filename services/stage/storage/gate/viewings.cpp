@@ -1,0 +1,120 @@
+#include "storage/gate/viewings.hpp"
+
+#include "storage/streams/streams.hpp"
+
+#include "coursegate/base/encoding.hpp"
+#include "coursegate/db/rows.hpp"
+
+namespace coursegate::stage {
+
+BOOST_DESCRIBE_STRUCT(admission, (), (is_staff, recording_days, recording_until))
+BOOST_DESCRIBE_STRUCT(token_verdict, (), (verdict, other_device))
+
+namespace {
+
+constexpr db::statement select_admission{
+    "stage.select_admission", "select * from stage.admission_of($1, $2)"};
+constexpr db::statement call_give_token{
+    "stage.give_token", "select * from stage.give_token($1, $2, $3, $4, $5, $6, $7)"};
+constexpr db::statement select_other_device{"stage.select_other_device", R"(
+    select 'elsewhere' as verdict, w.device as other_device from stage.admission_of($1, $2) a,
+        stage.viewings_in_the_way($1, $2, $3, stage.devices_for(a.is_staff, a.places, $4)) w
+    where w.is_elsewhere)"};
+constexpr db::statement call_check_viewings{"stage.check_viewings", "select stage.check_viewings($1, $2)"};
+constexpr db::statement call_answer_edges{
+    "stage.answer_edges", "select * from stage.answer_edges($1, $2, $3, $4, $5)"};
+
+constexpr db::statement move_viewed_minutes{"stage.move_viewed_minutes", R"(
+    with gone as (delete from stage.viewed_minutes where user_id = $1 returning *)
+    insert into stage.viewed_minutes as m (show_id, user_id, minute, seconds)
+    select show_id, coalesce($2, (select gen_random_uuid())), minute, seconds from gone
+    on conflict (show_id, user_id, minute) do update set seconds = least(m.seconds + excluded.seconds, 60))"};
+constexpr db::statement delete_viewings_of{"stage.delete_viewings_of", R"(
+    with counts as (delete from stage.token_counts where user_id = $1)
+    delete from stage.viewings where user_id = $1)"};
+constexpr db::statement delete_old_viewings{"stage.delete_old_viewings", R"(
+    delete from stage.viewings where viewing_id in (
+        select viewing_id from stage.viewings where seen_at < now() - interval '2 hours' for update skip locked))"};
+constexpr db::statement delete_old_token_counts{"stage.delete_old_token_counts",
+    "delete from stage.token_counts where since < now() - interval '1 hour'"};
+constexpr db::statement delete_old_minutes{"stage.delete_old_minutes", R"(
+    delete from stage.viewed_minutes where ctid = any(array(
+        select ctid from stage.viewed_minutes where minute < now() - interval '400 days' limit 50000)))"};
+
+std::optional<base::uuid> session_of_viewer(const site::visitor& who)
+{
+    return who.session_id.is_nil() ? std::nullopt : std::optional(who.session_id);
+}
+
+} // namespace
+
+std::optional<admission> admission_of(
+    db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id)
+{
+    if (user_id.is_nil())
+        return std::nullopt;
+    return db::read_first<admission>(tx.exec(select_admission, show_id, user_id));
+}
+
+token_verdict give_token(db::transaction& tx, const stream& s, const site::visitor& who,
+    const token_wish& wish, const std::string& token, int devices_per_ticket)
+{
+    if (s.is_cancelled)
+        return {"cancelled"};
+    ensure_stream(tx, s.show_id);
+    return db::read<token_verdict>(tx.exec(call_give_token, s.show_id, who.user_id, session_of_viewer(who),
+        db::bytes(base::sha256(wish.old_token)), db::bytes(base::sha256(token)), wish.takes_over,
+        devices_per_ticket)[0]);
+}
+
+std::optional<token_verdict> find_other_device(
+    db::transaction& tx, const base::uuid& show_id, const site::visitor& who, int devices_per_ticket)
+{
+    return db::read_first<token_verdict>(
+        tx.exec(select_other_device, show_id, who.user_id, session_of_viewer(who), devices_per_ticket));
+}
+
+void check_viewings(db::transaction& tx, const base::uuid& show_id, int devices_per_ticket)
+{
+    tx.exec(call_check_viewings, show_id, devices_per_ticket);
+}
+
+std::vector<edge_answer> answer_edges(db::transaction& tx, const std::vector<edge_question>& questions)
+{
+    std::vector<std::string> hashes, purposes, networks, programs;
+    std::vector<base::uuid> shows;
+    for (const auto& q : questions) {
+        hashes.push_back(base::sha256(q.token));
+        shows.push_back(q.show_id);
+        purposes.push_back(q.purpose);
+        networks.push_back(q.network);
+        programs.push_back(q.program);
+    }
+    std::vector<edge_answer> out(questions.size(), edge_answer::no);
+    for (const auto& row :
+        tx.exec(call_answer_edges, db::byte_arrays(hashes), shows, purposes, networks, programs))
+        out.at(static_cast<std::size_t>(db::get<int>(row, "nth") - 1)) =
+            db::get<bool>(row, "is_open") ? edge_answer::yes : edge_answer::no_picture;
+    return out;
+}
+
+void join_viewings(db::transaction& tx, const base::uuid& from, const base::uuid& to)
+{
+    tx.exec(delete_viewings_of, from); // first, so that no question adds a minute afterwards
+    tx.exec(move_viewed_minutes, from, to);
+}
+
+void forget_viewings(db::transaction& tx, const base::uuid& user_id)
+{
+    tx.exec(delete_viewings_of, user_id);
+    tx.exec(move_viewed_minutes, user_id, std::nullopt);
+}
+
+void purge_viewings(db::transaction& tx)
+{
+    tx.exec(delete_old_token_counts);
+    tx.exec(delete_old_viewings);
+    tx.exec(delete_old_minutes);
+}
+
+} // namespace coursegate::stage

@@ -1,0 +1,80 @@
+// Who may watch a stream, and the viewings that hold the tokens. migrations/stage/0020 and 0021 have the rules.
+#pragma once
+
+#include "domain/streams/stream.hpp"
+
+#include "coursegate/db/pool.hpp"
+#include "coursegate/site/visitor.hpp"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::stage {
+
+struct admission
+{
+    bool is_staff = false;
+    int recording_days = 0; // after the end of the stream
+    // time_point::max() for staff. nullopt: the stream has not ended, or the person has no recording.
+    std::optional<base::time_point> recording_until{};
+};
+
+// nullopt: the person may not watch, or is not signed in. In SQL: stage.admission_of(show_id, user_id).
+std::optional<admission> admission_of(
+    db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id);
+
+struct token_verdict
+{
+    // "watch": the token is valid. "elsewhere": another device watches, and only a takeover gets a token. "moved":
+    // another page has taken over. "no_ticket". "returned": the person could watch and no longer can. "over": the
+    // stream and its chat have ended, and the person has no recording. "cancelled". "too_often": more than 60 tokens for a
+    // device within ten minutes.
+    std::string verdict;
+    std::optional<std::string> other_device{}; // "phone", "tablet" or "computer", where it is known
+};
+
+struct token_wish
+{
+    std::string old_token{}; // the page's last token, which keeps the viewing; may be empty
+    bool takes_over = false;
+};
+
+// Makes `token` the only token of the page's viewing, if the verdict is "watch". A page in the same browser and a
+// page that has slept end without a question.
+token_verdict give_token(db::transaction& tx, const stream& s, const site::visitor& who,
+    const token_wish& wish, const std::string& token, int devices_per_ticket);
+
+// The verdict "elsewhere" if a new page would get it now. Changes nothing.
+std::optional<token_verdict> find_other_device(
+    db::transaction& tx, const base::uuid& show_id, const site::visitor& who, int devices_per_ticket);
+
+// Ends the viewings whose ticket or session is gone. One statement.
+void check_viewings(db::transaction& tx, const base::uuid& show_id, int devices_per_ticket);
+
+struct edge_question
+{
+    std::string token;
+    base::uuid show_id{};
+    std::string purpose; // "picture", "chat" or "recording"
+    std::string network; // an IPv4 address, or an IPv6 /64
+    std::string program; // User-Agent, in ASCII
+};
+
+// The status that the gate answers.
+enum class edge_answer
+{
+    yes = 204,
+    no_picture = 401, // the token lives, but the stream is waiting, a rehearsal, or over
+    no = 403,
+    none = 503, // PostgreSQL has not answered
+};
+
+// An answer for each question. Notes who was seen, and counts the minutes. One statement.
+std::vector<edge_answer> answer_edges(db::transaction& tx, const std::vector<edge_question>& questions);
+
+void join_viewings(db::transaction& tx, const base::uuid& from, const base::uuid& to);
+void forget_viewings(db::transaction& tx, const base::uuid& user_id);
+void purge_viewings(db::transaction& tx);
+
+} // namespace coursegate::stage

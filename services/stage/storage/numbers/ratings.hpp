@@ -1,0 +1,38 @@
+// What viewers think of a stream, and what becomes of their ratings and replays when accounts change.
+#pragma once
+
+#include "domain/streams/stream.hpp"
+
+#include "coursegate/db/pool.hpp"
+
+#include <boost/describe/class.hpp>
+
+#include <optional>
+#include <string>
+
+namespace coursegate::stage {
+
+struct rating
+{
+    int stars = 0; // 1 to 5
+    std::string words;
+};
+BOOST_DESCRIBE_STRUCT(rating, (), (stars, words))
+
+// The stream is over, and the person has watched the stream or its recording.
+bool may_rate(db::transaction& tx, const stream& s, const base::uuid& user_id);
+
+std::optional<rating> find_rating(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id);
+
+// Replaces the person's rating, and returns it as it is stored. Throws `refused`: not_found for somebody who has not
+// watched such a stream, conflict before the end, or a fault of "words".
+rating save_rating(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id, rating given);
+
+// Ratings and replays stay 400 days, as the minutes of the live picture do.
+void purge_numbers(db::transaction& tx);
+
+// For storage/accounts.hpp. Of two ratings the later one stays.
+void join_numbers(db::transaction& tx, const base::uuid& from, const base::uuid& to);
+void forget_numbers(db::transaction& tx, const base::uuid& user_id);
+
+} // namespace coursegate::stage

@@ -1,0 +1,99 @@
+#include "storage/player/audience.hpp"
+
+#include "storage/streams/streams.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/events/notice_wanted.hpp"
+#include "coursegate/outbox/outbox.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <boost/describe/class.hpp>
+
+#include <chrono>
+#include <cstdint>
+#include <string>
+
+namespace coursegate::stage {
+namespace {
+
+constexpr db::statement select_is_for_course{
+    "stage.select_is_for_course", "select from tickets.v_shows where show_id = $1 and audience = 'course'"};
+constexpr db::statement select_streams_of_guest{"stage.select_streams_of_guest", R"(
+    select s.* from stage.live_guests g join stage.live_shows() s using (show_id)
+    where g.user_id = $1 and s.state <> 'over' order by s.starts_at, s.number)"};
+constexpr db::statement level_guests{"stage.level_guests", "select stage.level_live_guests()"};
+constexpr db::statement delete_live_guest{
+    "stage.delete_live_guest", "delete from stage.live_guests where user_id = $1"};
+
+// A guest who has the page open, or who has got the ticket after the first minutes, needs no notice.
+constexpr db::statement mark_called_guests{"stage.mark_called_guests", R"(
+    with due as (
+        select g.user_id, g.show_id from stage.live_guests g join stage.streams s using (show_id)
+        where s.state = 'live' and s.began_at > now() - interval '10 minutes' and not g.is_told
+        limit 200 for update of g skip locked)
+    update stage.live_guests g set is_told = true from due join stage.live_shows() s using (show_id)
+    where (g.user_id, g.show_id) = (due.user_id, due.show_id)
+    returning g.user_id, g.show_id, g.is_unasked, s.course_id, s.title, exists (
+        select from stage.viewings v where (v.user_id, v.show_id) = (g.user_id, g.show_id)
+            and v.seen_at > s.began_at - interval '40 seconds') as is_there)"};
+
+struct called_guest
+{
+    base::uuid user_id{};
+    base::uuid show_id{};
+    bool is_unasked = false;
+    std::int64_t course_id = 0;
+    std::string title;
+    bool is_there = false;
+};
+BOOST_DESCRIBE_STRUCT(called_guest, (), (user_id, show_id, is_unasked, course_id, title, is_there))
+
+// True: more guests may be due.
+bool call_some_guests(db::transaction& tx)
+{
+    using texts::say;
+    const auto guests = db::read_all<called_guest>(tx.exec(mark_called_guests));
+    for (const auto& g : guests) {
+        if (g.is_there)
+            continue;
+        const auto id = base::to_string(g.show_id);
+        events::notice_wanted n(g.user_id, "stream_began/" + id, say("We are live: “{title}”"),
+            say("The stream has begun. Come and watch."), {{"title", g.title}});
+        n.leads_to("/live/" + id, say("Watch"));
+        n.course_id = g.course_id;
+        n.until = base::now() + std::chrono::minutes(30);
+        if (g.is_unasked)
+            n.sender_course_id = g.course_id;
+        outbox::add(tx, "stage", n);
+    }
+    return !guests.empty();
+}
+
+} // namespace
+
+bool is_show_for_course(db::transaction& tx, const base::uuid& show_id)
+{
+    return !tx.exec(select_is_for_course, show_id).empty();
+}
+
+std::vector<stream> streams_of_guest(db::transaction& tx, const base::uuid& user_id)
+{
+    return db::read_all<stream>(tx.exec(select_streams_of_guest, user_id));
+}
+
+async::task<void> call_live_guests(db::pool& db)
+{
+    auto level = [](db::transaction& tx) {
+        tx.exec(level_guests);
+        return call_some_guests(tx);
+    };
+    for (bool more = co_await db.transact(level); more;)
+        more = co_await db.transact(call_some_guests);
+}
+
+void forget_live_guest(db::transaction& tx, const base::uuid& user_id)
+{
+    tx.exec(delete_live_guest, user_id);
+}
+
+} // namespace coursegate::stage

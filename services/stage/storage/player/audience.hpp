@@ -1,0 +1,26 @@
+// Who belongs to the audience of a stream that is on or begins soon (table live_guests).
+#pragma once
+
+#include "domain/streams/stream.hpp"
+
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+
+#include <vector>
+
+namespace coursegate::stage {
+
+// True if the show is hidden from everybody but the course's students.
+bool is_show_for_course(db::transaction& tx, const base::uuid& show_id);
+
+// The streams behind the person's entry "Live now", the earliest first.
+std::vector<stream> streams_of_guest(db::transaction& tx, const base::uuid& user_id);
+
+// Brings the table up to date, and tells the guests of streams that have begun. The mark and the notice are one
+// transaction, so a crash loses neither; a notice that is asked for twice is sent once.
+async::task<void> call_live_guests(db::pool& db);
+
+// For an account that has ended or was joined to another. The next call_live_guests() adds the account that stays.
+void forget_live_guest(db::transaction& tx, const base::uuid& user_id);
+
+} // namespace coursegate::stage

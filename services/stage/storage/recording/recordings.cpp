@@ -1,0 +1,76 @@
+#include "storage/recording/recordings.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/site/audit.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace coursegate::stage {
+namespace {
+
+constexpr db::statement select_recording{"stage.select_recording", R"(
+    select coalesce(r.state, 'none') as state, r.problem, r.version, coalesce(r.seconds, 0) as seconds,
+        coalesce(r.bytes, 0) as bytes, coalesce(r.skipped, 0) as skipped, coalesce(r.encoded, 0) as encoded,
+        coalesce(r.paused_seconds, 0) as paused_seconds, last.watched_until,
+        case when r.state in ('ready', 'failed')
+            then greatest(r.delete_at, last.watched_until + make_interval(days => $2)) end as delete_at,
+        (select hours_left from stage.recording_disk),
+        exists (select from stage.recording_pauses where ended_at is null) as is_paused,
+        case when c.state <> 'waiting' then c.state when c.upload_url is not null and u.ended_at is null then 'sending'
+            when c.state = 'waiting' then 'processing' end as upload, c.lesson_id, c.boom_media
+    from stage.last_right_to_recording($1) as last (watched_until)
+    left join stage.recordings r on r.show_id = $1
+    left join catalog.v_uploads c on c.show_id = $1 left join stage.uploads u using (upload_id))"};
+
+constexpr db::statement select_lessons_to_choose{"stage.select_lessons_to_choose", R"(
+    select lesson_id, module_position || '.' || lesson_position || ' ' || lesson_title as title
+    from learning.v_structure where course_id = $1 and not vanished order by module_position, lesson_position)"};
+
+constexpr db::statement update_recording_wanted{"stage.retry_recording", R"(
+    update stage.recordings set state = 'wanted', problem = null, retry_at = null where show_id = $1 and state = 'failed')"};
+
+constexpr db::statement update_recording_kept{"stage.keep_recording", R"(
+    update stage.recordings set delete_at = now() + make_interval(days => $2), warned_at = null
+    where show_id = $1 and state <> 'deleted' and delete_at < now() + make_interval(days => $2 - 1))"};
+
+constexpr db::statement update_recording_deleted{"stage.delete_recording", R"(
+    update stage.recordings set state = 'deleted', problem = null, retry_at = null, version = null, is_tidy = false,
+        joined_until = over_at, seconds = 0, bytes = 0, skipped = 0, encoded = 0, paused_seconds = 0, told_up_to = null
+    where show_id = $1 and state <> 'deleted')"};
+
+} // namespace
+
+void audit_recording(db::transaction& tx, const site::actor& by, const stream& s, const char* what)
+{
+    site::write_audit(tx, "stage", by, what, s.audit_target(), nullptr, {{"title", s.title}});
+}
+
+recording recording_of(db::transaction& tx, const base::uuid& show_id, int keep_days)
+{
+    return db::read<recording>(tx.exec(select_recording, show_id, keep_days)[0]);
+}
+
+std::vector<lesson_to_choose> lessons_to_choose(db::transaction& tx, std::int64_t course_id)
+{
+    return db::read_all<lesson_to_choose>(tx.exec(select_lessons_to_choose, course_id));
+}
+
+void retry_recording(db::transaction& tx, const site::actor& by, const stream& s)
+{
+    if (tx.exec(update_recording_wanted, s.show_id).affected_rows() > 0)
+        audit_recording(tx, by, s, "stream.recording_retry");
+}
+
+void keep_recording(db::transaction& tx, const site::actor& by, const stream& s)
+{
+    if (tx.exec(update_recording_kept, s.show_id, days_kept_longer).affected_rows() > 0)
+        audit_recording(tx, by, s, "stream.recording_keep");
+}
+
+void delete_recording(db::transaction& tx, const site::actor& by, const stream& s)
+{
+    if (tx.exec(update_recording_deleted, s.show_id).affected_rows() > 0)
+        audit_recording(tx, by, s, "stream.recording_delete");
+}
+
+} // namespace coursegate::stage

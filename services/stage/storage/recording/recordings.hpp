@@ -1,0 +1,69 @@
+// What people read of a recording, and what its author does with it.
+#pragma once
+
+#include "domain/streams/stream.hpp"
+
+#include "coursegate/db/pool.hpp"
+#include "coursegate/site/principal.hpp"
+
+#include <boost/describe/class.hpp>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::stage {
+
+struct recording
+{
+    std::string state; // "none" until the stream is over; then wanted, joining, ready, failed or deleted
+    std::optional<std::string> problem{}; // of a failed recording: nothing, no_room, broken
+    std::optional<base::uuid> version{};  // names the files
+    int seconds = 0;
+    std::int64_t bytes = 0;
+    int skipped = 0;
+    int encoded = 0;
+    int paused_seconds = 0;
+    std::optional<base::time_point> watched_until{}; // the end of the last right
+    std::optional<base::time_point> delete_at{};
+    std::optional<int> hours_left{}; // on the disk; nullopt: no instance has MEDIA_DIR
+    bool is_paused = false;          // the disk is too full to record
+
+    // "Put it into a lesson": sending, processing, done, not_arrived, not_processed or not_attached.
+    std::optional<std::string> upload{};
+    std::optional<std::int64_t> lesson_id{};
+    std::optional<std::string> boom_media{};
+
+    bool is_ready() const { return state == "ready"; }
+    bool is_coming() const { return state == "wanted" || state == "joining"; }
+};
+BOOST_DESCRIBE_STRUCT(recording, (),
+    (state, problem, version, seconds, bytes, skipped, encoded, paused_seconds, watched_until, delete_at,
+        hours_left, is_paused, upload, lesson_id, boom_media))
+
+// `keep_days` is RECORDING_KEEP_DAYS.
+recording recording_of(db::transaction& tx, const base::uuid& show_id, int keep_days);
+
+struct lesson_to_choose
+{
+    std::int64_t lesson_id = 0;
+    std::string title;
+};
+BOOST_DESCRIBE_STRUCT(lesson_to_choose, (), (lesson_id, title))
+std::vector<lesson_to_choose> lessons_to_choose(db::transaction& tx, std::int64_t course_id);
+
+inline constexpr int days_kept_longer = 90;
+
+// Each of these changes nothing where it does not apply, so a form may be sent twice.
+// Joins a failed recording again.
+void retry_recording(db::transaction& tx, const site::actor& by, const stream& s);
+// Keeps the recording until at least days_kept_longer from now.
+void keep_recording(db::transaction& tx, const site::actor& by, const stream& s);
+// Nobody gets the recording's address any more. The instance with MEDIA_DIR deletes the files within seconds.
+void delete_recording(db::transaction& tx, const site::actor& by, const stream& s);
+
+// Writes the audit row `what` about the show's recording.
+void audit_recording(db::transaction& tx, const site::actor& by, const stream& s, const char* what);
+
+} // namespace coursegate::stage

@@ -1,0 +1,81 @@
+#include "storage/streams/streams.hpp"
+
+#include "coursegate/base/encoding.hpp"
+#include "coursegate/db/rows.hpp"
+#include "coursegate/site/refused.hpp"
+
+namespace coursegate::stage {
+namespace {
+
+constexpr db::statement select_live_show{
+    "stage.select_live_show", "select * from stage.live_shows() where show_id = $1"};
+constexpr db::statement insert_stream_row{"stage.insert_stream_row", R"(
+    insert into stage.streams (show_id) select $1::uuid where not exists (select from stage.streams where show_id = $1)
+    on conflict do nothing)"};
+constexpr db::statement lock_stream_row{
+    "stage.lock_stream_row", "select from stage.streams where show_id = $1 for no key update"};
+constexpr db::statement select_key_salt{
+    "stage.select_key_salt", "select key_salt from stage.streams where show_id = $1"};
+
+} // namespace
+
+std::optional<stream> find_stream(db::transaction& tx, const base::uuid& show_id)
+{
+    return db::read_first<stream>(tx.exec(select_live_show, show_id));
+}
+
+stream stream_to_watch(db::transaction& tx, const base::uuid& show_id)
+{
+    auto found = find_stream(tx, show_id);
+    if (!found)
+        throw site::not_found("There is no such event.");
+    return std::move(*found);
+}
+
+stream stream_to_see(db::transaction& tx, const site::visitor& who, const base::uuid& show_id)
+{
+    auto found = stream_to_watch(tx, show_id);
+    if (!site::rights_of(who).sees(found.course_id))
+        throw site::not_found("There is no such event.");
+    return found;
+}
+
+stream stream_to_run(db::transaction& tx, const site::visitor& who, const base::uuid& show_id)
+{
+    auto found = stream_to_see(tx, who, show_id);
+    site::must_change(who, found.course_id);
+    return found;
+}
+
+stream stream_to_change(db::transaction& tx, const site::visitor& who, const base::uuid& show_id)
+{
+    stream_to_run(tx, who, show_id);
+    return lock_stream(tx, show_id);
+}
+
+void ensure_stream(db::transaction& tx, const base::uuid& show_id)
+{
+    tx.exec(insert_stream_row, show_id);
+}
+
+stream lock_stream(db::transaction& tx, const base::uuid& show_id)
+{
+    ensure_stream(tx, show_id);
+    tx.exec(lock_stream_row, show_id);
+    return stream_to_watch(tx, show_id);
+}
+
+bool may_publish(const stream& s, base::time_point now)
+{
+    return !s.is_over() && (s.state != "waiting" || now < s.ends_at + stream::grace);
+}
+
+base::secret stream_key(db::transaction& tx, const base::keyring& keys, const base::uuid& show_id)
+{
+    ensure_stream(tx, show_id);
+    const auto salt = db::get<base::uuid>(tx.exec(select_key_salt, show_id).at(0), "key_salt");
+    const auto secret = base::to_hex(keys.hmac("stream_key", base::to_string(salt))).substr(0, 32);
+    return base::secret(base::to_string(show_id) + "?key=" + secret);
+}
+
+} // namespace coursegate::stage

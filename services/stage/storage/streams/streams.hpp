@@ -1,0 +1,43 @@
+// Finds streams, and checks who may run them.
+#pragma once
+
+#include "domain/streams/stream.hpp"
+
+#include "coursegate/base/keyring.hpp"
+#include "coursegate/base/secret.hpp"
+#include "coursegate/db/pool.hpp"
+#include "coursegate/site/visitor.hpp"
+
+#include <boost/describe/class.hpp>
+
+#include <optional>
+
+namespace coursegate::stage {
+
+BOOST_DESCRIBE_STRUCT(stream, (),
+    (show_id, number, course_id, title, starts_at, ends_at, time_zone, poster_path, is_cancelled, state,
+        began_at, ended_at))
+
+// Whoever asks. nullopt: there is no such show, or it is a draft, or it is not streamed here.
+std::optional<stream> find_stream(db::transaction& tx, const base::uuid& show_id);
+
+// The same for a page; throws `refused` (not_found).
+stream stream_to_watch(db::transaction& tx, const base::uuid& show_id);
+// For a page of the staff, by the right that the route needs. Also throws not_found if `who` may not see the course.
+stream stream_to_see(db::transaction& tx, const site::visitor& who, const base::uuid& show_id);
+// The same for a deed; also throws `refused` (forbidden) if `who` may only look.
+stream stream_to_run(db::transaction& tx, const site::visitor& who, const base::uuid& show_id);
+// stream_to_run(), and the lock of lock_stream().
+stream stream_to_change(db::transaction& tx, const site::visitor& who, const base::uuid& show_id);
+
+// Makes the row of `streams` if it is missing. Other tables refer to that row.
+void ensure_stream(db::transaction& tx, const base::uuid& show_id);
+// ensure_stream(), and a lock against other changes of the stream. Rows that refer to the stream can still be added.
+stream lock_stream(db::transaction& tx, const base::uuid& show_id);
+
+// Whether an encoder may send now: the stream is not over, and a show that never began is less than six hours past.
+bool may_publish(const stream& s, base::time_point now);
+// What an encoder adds to RTMP_URL after a slash: "<show_id>?key=<secret>". Makes the row of `streams` if it is missing.
+base::secret stream_key(db::transaction& tx, const base::keyring& keys, const base::uuid& show_id);
+
+} // namespace coursegate::stage

@@ -1,0 +1,104 @@
+#include "storage/studio/deeds.hpp"
+
+#include "storage/studio/encoders.hpp"
+
+#include "coursegate/db/transaction.hpp"
+#include "coursegate/site/audit.hpp"
+#include "coursegate/site/json_of.hpp"
+#include "coursegate/site/refused.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+
+namespace coursegate::stage {
+namespace {
+
+using texts::say;
+
+constexpr db::statement update_stream_state{
+    "stage.update_stream_state", "update stage.streams set state = $2 where show_id = $1"};
+constexpr db::statement update_stream_key{"stage.update_stream_key", R"(
+    update stage.streams set key_salt = gen_random_uuid(), encoder_id = null, state = stage.state_without_encoder(state)
+    where show_id = $1)"};
+constexpr db::statement select_stream_status{"stage.select_stream_status", R"(
+    select jsonb_build_object('is_origin_away', coalesce(silent_since < now() - interval '5 seconds', false)
+            and exists (select from stage.near_streams() where show_id = $1),
+        'arrival', (select to_jsonb(a) - 'show_id' from stage.judged_arrivals a where show_id = $1)) as status
+    from stage.origin_health)"};
+
+site::refused wrong_stream_state(std::string_view text)
+{
+    site::refused out(site::refusal::conflict, "stream_state", std::string(text));
+    out.explain({std::string(text), {}});
+    return out;
+}
+
+} // namespace
+
+void note_deed(db::transaction& tx, const site::actor& by, const stream& s, std::string_view what)
+{
+    site::write_audit(tx, "stage", by, what, s.audit_target(), nullptr, {{"event", s.title}});
+    tx.wake_after_commit(encoders_changed);
+}
+
+bool may_end(const stream& s, base::time_point now)
+{
+    return !s.is_over() && (s.has_begun() || s.starts_at <= now);
+}
+
+bool may_reopen(const stream& s, base::time_point now)
+{
+    const auto end = s.has_begun() ? std::max(s.ends_at, s.ended_at.value_or(now)) : s.ends_at;
+    return s.is_over() && !s.is_cancelled && now < end + stream::grace;
+}
+
+void start_stream(db::transaction& tx, const site::actor& by, const stream& s)
+{
+    if (s.state == "live")
+        return;
+    if (s.state != "rehearsal")
+        throw wrong_stream_state(say("No picture arrives. Start streaming in OBS first."));
+    tx.exec(update_stream_state, s.show_id, "live");
+    note_deed(tx, by, s, "stream.start");
+}
+
+void end_stream(db::transaction& tx, const site::actor& by, const stream& s)
+{
+    if (s.is_over())
+        return;
+    if (!may_end(s, base::now()))
+        throw wrong_stream_state(say("The stream has not begun. To call it off, cancel the event."));
+    tx.exec(update_stream_state, s.show_id, "over");
+    note_deed(tx, by, s, "stream.end");
+}
+
+void reopen_stream(db::transaction& tx, const site::actor& by, const stream& s)
+{
+    if (!s.is_over())
+        return;
+    if (!may_reopen(s, base::now()))
+        throw wrong_stream_state(say("This stream can't be opened again. Make a new event instead."));
+    tx.exec(update_stream_state, s.show_id, s.has_begun() ? "away" : "waiting");
+    note_deed(tx, by, s, "stream.reopen");
+}
+
+void renew_stream_key(db::transaction& tx, const site::actor& by, const stream& s)
+{
+    if (s.is_over())
+        throw wrong_stream_state(say("The stream is over, so it has no key."));
+    tx.exec(update_stream_key, s.show_id);
+    note_deed(tx, by, s, "stream.new_key");
+}
+
+nlohmann::json stream_status(db::transaction& tx, const stream& s)
+{
+    auto out =
+        nlohmann::json::parse(db::get<std::string>(tx.exec(select_stream_status, s.show_id).at(0), "status"));
+    out.update({{"show_id", base::to_string(s.show_id)}, {"state", s.state},
+        {"began_at", site::json_of(s.began_at)}, {"ended_at", site::json_of(s.ended_at)}});
+    return out;
+}
+
+} // namespace coursegate::stage

@@ -1,0 +1,12 @@
+// What ffmpeg says about a relay goes into the log, and must not carry the stream's key there.
+#include "domain/film/relay.hpp"
+
+#include <catch2/catch.hpp>
+
+TEST_CASE("ffmpeg's errors lose the key, as an argument and as a passphrase")
+{
+    CHECK(
+        coursegate::stage::without_key("rtmp://o/live/s?key=0a1b: refused\nsrt://h:1?passphrase=0a1b: error",
+            "rtmp://o/live/s?key=0a1b") ==
+        "rtmp://o/live/s?key=***: refused\nsrt://h:1?passphrase=***: error");
+}
