@@ -1,0 +1,48 @@
+// A language model behind OpenAI's Chat Completions and Images, or Anthropic's Messages.
+#pragma once
+
+#include "clients/drafts/model_settings.hpp"
+
+#include "coursegate/http/client.hpp"
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::publisher {
+
+// A call, with its repetition in the older dialect, ends within this time.
+inline constexpr std::chrono::seconds model_deadline{120};
+
+struct model_answer
+{
+    enum outcome_kind
+    {
+        whole,
+        cut,     // the model ran out of tokens
+        refusal, // the model or its provider declines this request
+        busy,    // 429, 5xx, or no connection: a later call may work
+        lost,    // sent, and no readable answer came; the provider may have charged for it
+        bad_request,
+        bad_key, // or no such model at this address
+        no_quota,
+    };
+    outcome_kind outcome = lost;
+    std::string content{};                // the text, or the bytes of the picture; untrusted
+    std::optional<std::int64_t> tokens{}; // in and out, if the provider says
+    std::chrono::milliseconds retry_after{0};
+};
+
+// Both functions call once. A server that refuses the request as malformed gets it once more in the older dialect,
+// which compatible servers know. Neither function logs a header or a body.
+
+// Asks for {"text": …}. `turns` alternate between the user and the model, and the user has the first and the last.
+async::task<model_answer> ask_for_text(http::client& web, const model_endpoint& model,
+    const std::string& instructions, const std::vector<std::string>& turns);
+
+async::task<model_answer> ask_for_picture(
+    http::client& web, const model_endpoint& model, const std::string& prompt);
+
+} // namespace coursegate::publisher

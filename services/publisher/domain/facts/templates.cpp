@@ -1,0 +1,167 @@
+#include "domain/facts/templates.hpp"
+
+#include <array>
+
+namespace coursegate::publisher {
+namespace {
+
+struct template_row
+{
+    std::string_view kind, locale, name, text;
+};
+
+// Each language has its own wording, so these texts are not in the catalogue. A slot that may have no value stands in
+// a line of its own.
+constexpr std::array<template_row, 36> template_rows{{
+    {"product", "en", "Announcement",
+        "**{{title}}** is now available.\n\n"
+        "Price: {{price}}\nAccess {{term}}\n{{places_left}}\n\n"
+        "See what is inside: {{link}}"},
+    {"product", "en", "Invitation",
+        "Ready to go further with “{{course}}”?\n\n"
+        "Take a look at **{{title}}** and decide if it suits you.\nPrice: {{price}}\nAccess {{term}}\n\n"
+        "{{link}}"},
+    {"product", "en", "Reminder",
+        "In case you missed it: **{{title}}**\n\n"
+        "Price: {{price}}\n{{places_left}}\n\n"
+        "Get it here: {{link}}"},
+    {"product", "ru", "Анонс",
+        "Открыли продажи: **{{title}}**\n\n"
+        "Стоимость: {{price}}\nДоступ {{term}}\n{{places_left}}\n\n"
+        "Что внутри и как оплатить: {{link}}"},
+    {"product", "ru", "Приглашение",
+        "Хотите разобраться в теме глубже? Вот что мы подготовили к курсу «{{course}}»: **{{title}}**\n\n"
+        "Стоимость: {{price}}\nДоступ {{term}}\n\n"
+        "Посмотрите, подходит ли вам: {{link}}"},
+    {"product", "ru", "Напоминание",
+        "Напоминаем тем, кто откладывал: **{{title}}**\n\n"
+        "Стоимость: {{price}}\n{{places_left}}\n\n"
+        "Оформить заказ: {{link}}"},
+    {"product", "uk", "Анонс",
+        "Відкриваємо продаж: **{{title}}**\n\n"
+        "Вартість: {{price}}\nДоступ {{term}}\n{{places_left}}\n\n"
+        "Усі подробиці тут: {{link}}"},
+    {"product", "uk", "Запрошення",
+        "Цікавить курс «{{course}}»? Тоді зверніть увагу: **{{title}}**\n\n"
+        "Вартість: {{price}}\nДоступ {{term}}\n\n"
+        "Погляньте, чи вам це до душі: {{link}}"},
+    {"product", "uk", "Нагадування",
+        "Нагадуємо, якщо ви ще вагаєтеся: **{{title}}**\n\n"
+        "Вартість: {{price}}\n{{places_left}}\n\n"
+        "Замовити: {{link}}"},
+    {"course", "en", "Announcement",
+        "Enrolment is open: **{{title}}**\n\n"
+        "The course has {{lessons}}.\nPrice: {{price}}\nAccess {{term}}\n{{places_left}}\n\n"
+        "Syllabus and sign-up: {{link}}"},
+    {"course", "en", "Invitation",
+        "Been meaning to learn something new? **{{title}}** takes you through it step by step.\n\n"
+        "Inside: {{lessons}}\nPrice: {{price}}\nAccess {{term}}\n\n"
+        "Have a look at the syllabus: {{link}}"},
+    {"course", "en", "Reminder",
+        "Still thinking about **{{title}}**? Read the syllabus and decide.\n\n"
+        "Price: {{price}}\n{{places_left}}\n\n"
+        "{{link}}"},
+    {"course", "ru", "Анонс",
+        "Идёт набор на курс **{{title}}**\n\n"
+        "В программе {{lessons}}.\nСтоимость: {{price}}\nДоступ {{term}}\n{{places_left}}\n\n"
+        "Программа и запись: {{link}}"},
+    {"course", "ru", "Приглашение",
+        "Давно собирались взяться за учёбу? На курсе **{{title}}** разбираем всё по порядку, шаг за шагом.\n\n"
+        "Внутри {{lessons}}.\nСтоимость: {{price}}\nДоступ {{term}}\n\n"
+        "Загляните в программу: {{link}}"},
+    {"course", "ru", "Напоминание",
+        "Всё ещё присматриваетесь к курсу **{{title}}**? Прочитайте программу и решайте.\n\n"
+        "Стоимость: {{price}}\n{{places_left}}\n\n"
+        "{{link}}"},
+    {"course", "uk", "Анонс",
+        "Триває набір на курс **{{title}}**\n\n"
+        "У програмі {{lessons}}.\nВартість: {{price}}\nДоступ {{term}}\n{{places_left}}\n\n"
+        "Програма й реєстрація: {{link}}"},
+    {"course", "uk", "Запрошення",
+        "Давно хотіли опанувати щось нове? Курс **{{title}}** веде до мети крок за кроком.\n\n"
+        "Усередині {{lessons}}.\nВартість: {{price}}\nДоступ {{term}}\n\n"
+        "Перегляньте програму: {{link}}"},
+    {"course", "uk", "Нагадування",
+        "Досі придивляєтеся до курсу **{{title}}**? Програма допоможе визначитися.\n\n"
+        "Вартість: {{price}}\n{{places_left}}\n\n"
+        "{{link}}"},
+    {"show", "en", "Announcement",
+        "Save the date: **{{title}}**\n\n"
+        "🗓 {{date}}, {{time}}\n📍 {{place}}\n🎟 {{price}}\n\n"
+        "Details and booking: {{link}}"},
+    {"show", "en", "Invitation",
+        "Join us for **{{title}}**. We would love to see you there.\n\n"
+        "When: {{date}}, {{time}}\nWhere: {{place}}\nAdmission: {{price}}\n{{places_left}}\n\n"
+        "Book your place: {{link}}"},
+    {"show", "en", "Reminder",
+        "A reminder: **{{title}}** starts on {{date}} at {{time}}.\n\n"
+        "Where: {{place}}\n{{places_left}}\n\n"
+        "All you need to know: {{link}}"},
+    {"show", "ru", "Анонс",
+        "Отметьте в календаре: **{{title}}**\n\n"
+        "🗓 {{date}}, {{time}}\n📍 {{place}}\n🎟 {{price}}\n\n"
+        "Подробности и запись: {{link}}"},
+    {"show", "ru", "Приглашение",
+        "Приходите, будем рады вас видеть: **{{title}}**\n\n"
+        "Когда: {{date}}, {{time}}\nГде: {{place}}\nУчастие: {{price}}\n{{places_left}}\n\n"
+        "Занять место: {{link}}"},
+    {"show", "ru", "Напоминание",
+        "Не пропустите: **{{title}}**\n\n"
+        "Начинаем {{date}} в {{time}}.\nГде: {{place}}\n{{places_left}}\n\n"
+        "Всё нужное по ссылке: {{link}}"},
+    {"show", "uk", "Анонс",
+        "Занотуйте собі дату: **{{title}}**\n\n"
+        "🗓 {{date}}, {{time}}\n📍 {{place}}\n🎟 {{price}}\n\n"
+        "Подробиці й реєстрація: {{link}}"},
+    {"show", "uk", "Запрошення",
+        "Щиро запрошуємо: **{{title}}**\n\n"
+        "Коли: {{date}}, {{time}}\nДе: {{place}}\nУчасть: {{price}}\n{{places_left}}\n\n"
+        "Долучайтеся: {{link}}"},
+    {"show", "uk", "Нагадування",
+        "Не проґавте: **{{title}}**\n\n"
+        "Початок: {{date}}, {{time}}\nДе: {{place}}\n{{places_left}}\n\n"
+        "Усе потрібне за посиланням: {{link}}"},
+    {"lesson", "en", "Announcement",
+        "We have opened a lesson of “{{course}}” to everybody: **{{title}}**\n\n"
+        "Watch it here: {{link}}"},
+    {"lesson", "en", "Invitation",
+        "Not sure whether “{{course}}” is for you?\n\n"
+        "Watch the open lesson **{{title}}** and see how we teach.\n\n"
+        "{{link}}"},
+    {"lesson", "en", "Reminder",
+        "Have you seen **{{title}}** yet? This lesson of “{{course}}” is open to anybody.\n\n"
+        "Watch it, and pass it on to a friend: {{link}}"},
+    {"lesson", "ru", "Анонс",
+        "Открыли для всех урок из курса «{{course}}»: **{{title}}**\n\n"
+        "Смотреть: {{link}}"},
+    {"lesson", "ru", "Приглашение",
+        "Сомневаетесь, подойдёт ли вам курс «{{course}}»?\n\n"
+        "Посмотрите открытый урок **{{title}}** и оцените, как мы объясняем.\n\n"
+        "{{link}}"},
+    {"lesson", "ru", "Напоминание",
+        "Уже видели урок **{{title}}**? Он из курса «{{course}}», и посмотреть его может каждый.\n\n"
+        "Включайте и делитесь с друзьями: {{link}}"},
+    {"lesson", "uk", "Анонс",
+        "Відкрили для всіх урок із курсу «{{course}}»: **{{title}}**\n\n"
+        "Дивитися: {{link}}"},
+    {"lesson", "uk", "Запрошення",
+        "Вагаєтеся, чи підійде вам курс «{{course}}»?\n\n"
+        "Увімкніть відкритий урок **{{title}}** і подивіться, як ми навчаємо.\n\n"
+        "{{link}}"},
+    {"lesson", "uk", "Нагадування",
+        "Уже бачили урок **{{title}}**? Він із курсу «{{course}}» і доступний кожному.\n\n"
+        "Дивіться й діліться з друзями: {{link}}"},
+}};
+
+} // namespace
+
+std::vector<post_template> templates_for(std::string_view kind, std::string_view locale)
+{
+    std::vector<post_template> out;
+    for (const auto& row : template_rows)
+        if (row.kind == kind && row.locale == locale)
+            out.push_back({std::string(row.name), std::string(row.text)});
+    return out;
+}
+
+} // namespace coursegate::publisher

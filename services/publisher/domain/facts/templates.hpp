@@ -1,0 +1,19 @@
+// Ready texts for posts: three for each kind of subject, in each language. All pass check_text() without a mark.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace coursegate::publisher {
+
+struct post_template
+{
+    std::string name; // in `locale`: "Announcement"
+    std::string text; // with slots
+};
+
+// Empty for an unknown kind or locale.
+std::vector<post_template> templates_for(std::string_view kind, std::string_view locale);
+
+} // namespace coursegate::publisher

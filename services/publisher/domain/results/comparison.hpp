@@ -1,0 +1,31 @@
+// Compares two texts by the share of clicks that led to an order. Clicks alone can't be compared, because a bot does not
+// learn how many people saw a post.
+//
+// Interval and test are exact and hold at every look at once ("anytime-valid"): an author who looks daily and stops at the
+// first verdict is still misled in at most 5 % of posts. docs/decisions/0104-two-texts-are-compared-by-buyers.md says how.
+#pragma once
+
+#include <cstdint>
+
+namespace coursegate::publisher {
+
+// More buyers than clicks (a buyer has passed the page's address on) count as that many clicks.
+struct conversion
+{
+    std::int64_t clicks = 0;
+    std::int64_t buyers = 0;
+};
+
+struct share_interval
+{
+    double low = 0; // both from 0 to 1
+    double high = 1;
+};
+
+// Holds the true share of buyers with 95 % confidence.
+share_interval interval_of(const conversion& c);
+
+// 1 or 2: the text whose clicks lead to orders more often. 0: too few to say.
+int better_text(const conversion& first, const conversion& second);
+
+} // namespace coursegate::publisher

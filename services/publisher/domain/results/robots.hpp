@@ -1,0 +1,23 @@
+// Tells a person's browser from link previews, crawlers and scripts, as far as they say what they are.
+#pragma once
+
+#include "coursegate/base/text.hpp"
+
+#include <algorithm>
+#include <array>
+#include <string>
+#include <string_view>
+
+namespace coursegate::publisher {
+
+inline bool is_persons_browser(std::string_view user_agent)
+{
+    // Crawlers name their home page or e-mail. "bot" alone would also match the phones of Cubot.
+    constexpr std::array<std::string_view, 13> signs{"bot/", "bot;", "bot)", "bot-", "compatible;", "http",
+        "@", "crawl", "spider", "preview", "headless", "vkshare", "externalhit"};
+    const auto agent = base::lowered(std::string(user_agent));
+    return (agent.starts_with("mozilla/") || agent.starts_with("opera/")) &&
+           std::ranges::none_of(signs, [&](std::string_view sign) { return agent.find(sign) != agent.npos; });
+}
+
+} // namespace coursegate::publisher

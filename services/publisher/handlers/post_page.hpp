@@ -1,0 +1,17 @@
+// The page of one post, /admin/posts/{id}. All rooms have sections there, and show it when they refuse a form.
+#pragma once
+
+#include "handlers/context.hpp"
+
+#include "coursegate/async/task.hpp"
+#include "coursegate/base/uuid.hpp"
+
+#include <string>
+
+namespace coursegate::publisher {
+
+// With an `error`, the page shows this sentence and has the status 422. Throws `refused` as post_to_see() does.
+async::task<http::response> show_post_page(
+    const context& d, const visitor& who, base::uuid post_id, std::string error = {});
+
+} // namespace coursegate::publisher

@@ -1,0 +1,18 @@
+// Draws a post's poster. Its words are the values of the post's slots, so both say the same.
+#pragma once
+
+#include "domain/facts/facts.hpp"
+
+#include "coursegate/texts/catalogue.hpp"
+
+#include <string>
+#include <string_view>
+
+namespace coursegate::publisher {
+
+// A JPEG of 1280 × 720. Without a readable `picture` (a JPEG) the background is plain. Takes about 100 ms: don't call
+// it on the event loop.
+std::string draw_poster(
+    const texts::catalogue& words, const facts& f, const std::string& locale, std::string_view picture);
+
+} // namespace coursegate::publisher

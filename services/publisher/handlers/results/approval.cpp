@@ -1,0 +1,74 @@
+// What telegram-bot needs for an approval: the look of a post, and the notice that a draft waits.
+#include "domain/facts/fill.hpp"
+#include "domain/sending/wording.hpp"
+#include "handlers/results/room.hpp"
+#include "storage/editor/review.hpp"
+#include "storage/results/approvers.hpp"
+#include "storage/results/clicks.hpp"
+
+#include "coursegate/site/json_of.hpp"
+#include "coursegate/site/reading.hpp"
+
+#include <chrono>
+
+namespace coursegate::publisher {
+namespace {
+
+nlohmann::json look_as_json(db::transaction& tx, const context& d, const post& p, const std::string& language)
+{
+    const auto review = review_post(tx, p);
+    const auto to = targets_of(tx, p.post_id);
+    const texts::voice voice(d.pages.words(), {language, p.time_zone});
+    const auto sentences = [&](const std::vector<text_finding>& findings) {
+        auto out = nlohmann::json::array();
+        for (const auto& one : findings)
+            out.push_back(texts::said(voice, one.sentence));
+        return out;
+    };
+    nlohmann::json out{{"title", p.subject_title}, {"state", p.state},
+        {"held_because", site::json_of(p.held_because)}, {"revision", p.revision},
+        {"facts_digest", site::json_or_null(review.facts_digest)}, {"send_at", site::json_of(p.send_at)},
+        {"poster_url", nullptr}, {"channels", to.titles}, {"link", nullptr},
+        {"button", post_button(d.pages.words(), p.locale)}, {"texts", nlohmann::json::array()}};
+    if (!review.current)
+        return out;
+    if (p.has_poster)
+        out["poster_url"] = poster_url(d.settings.site_url, p.post_id, p.revision, *review.current);
+    const auto link = d.settings.site_url + (to.code.empty() ? review.current->path : "/p/" + to.code);
+    out["link"] = link;
+    for (std::size_t i = 0; i < p.texts.size(); ++i)
+        out["texts"].push_back({{"html", fill(p.texts[i], *review.current, p.locale, link, p.ad_mark).html},
+            {"faults", sentences(review.checks[i].faults)}, {"marks", sentences(review.checks[i].marks)}});
+    return out;
+}
+
+async::task<http::response> get_look_route(const context& d, http::request& request, const visitor& who)
+{
+    const auto post_id = site::path_uuid(request, "id");
+    site::query_reader query(request);
+    const auto language = site::language_of_answer(request, query.language(), who.language);
+    query.finish();
+    auto body = [&](db::transaction& tx) {
+        return look_as_json(tx, d, post_to_see(tx, who, post_id), language);
+    };
+    const auto look = co_await d.db.snapshot(body);
+    co_return http::response::json(200, look);
+}
+
+async::task<void> ask_for_due_approvals(db::pool& db)
+{
+    const bool is_due = co_await db.read_once(is_approval_to_ask);
+    if (is_due)
+        co_await db.transact(ask_for_approvals);
+}
+
+} // namespace
+
+void wire_approval(wiring& w)
+{
+    w.add({{"GET", "/v1/posts/{id}/look", site::with_context(w.d)(get_look_route)}});
+    w.daemon.every(
+        std::chrono::seconds(5), "ask-for-approvals", [&db = w.d.db] { return ask_for_due_approvals(db); });
+}
+
+} // namespace coursegate::publisher

@@ -1,0 +1,190 @@
+#include "handlers/sending/room.hpp"
+
+#include "handlers/post_page.hpp"
+#include "storage/sending/asking.hpp"
+#include "storage/sending/outcomes.hpp"
+
+#include "coursegate/base/error.hpp"
+#include "coursegate/events/post_answered.hpp"
+#include "coursegate/site/idempotency.hpp"
+#include "coursegate/site/json_of.hpp"
+#include "coursegate/site/page_form.hpp"
+#include "coursegate/site/reading.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <exception>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+namespace coursegate::publisher {
+namespace {
+
+constexpr std::chrono::seconds sending_tick{5};
+
+// Runs `work` for each id that `find` gives, each in its own transaction, so that a post that fails stops no other.
+// The last such error is left in `failure`.
+async::task<void> for_each_found(const context& d, std::exception_ptr& failure,
+    std::function<std::vector<base::uuid>(db::transaction&)> find,
+    std::function<void(db::transaction&, const base::uuid&)> work)
+{
+    const auto ids = co_await d.db.read_once(find);
+    for (const auto& id : ids) {
+        const auto one = [&](db::transaction& tx) { work(tx, id); };
+        try {
+            co_await d.db.transact(one);
+        }
+        catch (const std::exception& e) {
+            if (async::is_cancellation(e) || dynamic_cast<const base::dependency_down*>(&e) != nullptr)
+                throw;
+            failure = std::current_exception();
+        }
+    }
+}
+
+// Comparing facts takes a hundredth of the time at most, and happens at least every half minute.
+async::task<void> do_sending_work(const context& d, std::chrono::steady_clock::time_point& compares_at)
+{
+    using steady = std::chrono::steady_clock;
+    const post_press press{d.pages.words(), d.settings.site_url};
+    const auto look = [](db::transaction& tx) { return look_for_sending_work(tx); };
+    const auto work = co_await d.db.read_once(look);
+    std::exception_ptr failure;
+    if (const std::chrono::duration<double> wait(work.seconds_to_next.value_or(1e6)); wait < sending_tick) {
+        if (wait.count() > 0)
+            co_await async::sleep_for(std::chrono::ceil<std::chrono::microseconds>(wait));
+        const auto send = [&](db::transaction& tx, const base::uuid& id) { send_post(tx, press, id); };
+        auto sending = for_each_found(d, failure, due_posts, send);
+        co_await std::move(sending);
+    }
+    if (work.has_awaited) { // in case that a post_answered is parked
+        auto answering = for_each_found(d, failure, answered_placements, take_answer);
+        co_await std::move(answering);
+    }
+    if (const bool compares = work.has_followed && steady::now() >= compares_at; compares || work.has_stale) {
+        const auto find = [&](db::transaction& tx) {
+            const auto began = steady::now();
+            auto found = outdated_posts(tx, compares);
+            if (compares)
+                compares_at = began + std::min<steady::duration>(
+                                          100 * (steady::now() - began), std::chrono::seconds(30));
+            return found;
+        };
+        const auto update = [&](db::transaction& tx, const base::uuid& id) { update_post(tx, press, id); };
+        auto updating = for_each_found(d, failure, find, update);
+        co_await std::move(updating);
+    }
+    if (failure)
+        std::rethrow_exception(failure);
+}
+
+// After a crash the event comes again, and finds the outcome stored or stores it.
+struct on_post_answered
+{
+    const context& d;
+
+    async::task<events::verdict> operator()(const events::post_answered& e, events::message_context&) const
+    {
+        const auto take = [&](db::transaction& tx) { take_answer(tx, e.placement_id); };
+        co_await d.db.transact(take);
+        co_return events::verdict::ack();
+    }
+};
+
+nlohmann::json outcomes_answer(db::transaction& tx, const base::uuid& post_id)
+{
+    return {{"placements", site::json_of(outcomes_of(tx, post_id))}};
+}
+
+async::task<http::response> outcomes_route(const context& d, http::request& request, const visitor& who)
+{
+    const auto post_id = site::path_uuid(request, "id");
+    const auto read = [&](db::transaction& tx) {
+        return outcomes_answer(tx, post_to_see(tx, who, post_id).post_id);
+    };
+    const auto answer = co_await d.db.transact(read);
+    co_return http::response::json(200, answer);
+}
+
+async::task<http::response> decision_route(
+    const context& d, const base::keyring& keys, http::request& request, const visitor& who)
+{
+    const auto post_id = site::path_uuid(request, "id");
+    const auto placement_id = site::path_uuid(request, "placement");
+    site::body_reader body(request);
+    const auto decision = body.text("decision");
+    body.finish();
+    const auto by = who.acting(request);
+    const auto work = [&](db::transaction& tx) {
+        decide_on_placement(tx, who, by, post_id, placement_id, decision);
+        return site::json_response(200, outcomes_answer(tx, post_id));
+    };
+    co_return co_await site::write(d.db, keys, request, by, work);
+}
+
+async::task<http::response> decision_form(const context& d, http::request& request, const visitor& who)
+{
+    const auto post_id = site::path_uuid(request, "id");
+    const auto placement_id = site::path_uuid(request, "placement");
+    auto f = site::sent_form(request);
+    const auto decision = f.text("decision");
+    f.finish();
+    const auto by = who.acting(request);
+    const auto work = [&](db::transaction& tx) {
+        decide_on_placement(tx, who, by, post_id, placement_id, decision);
+    };
+    const auto error = co_await site::fault_in(d.pages, who, d.db.transact(work));
+    if (!error.empty())
+        co_return co_await show_post_page(d, who, post_id, error);
+    co_return http::response::redirect("/admin/posts/" + base::to_string(post_id) + "#outcomes");
+}
+
+} // namespace
+
+void wire_sending(wiring& w)
+{
+    const auto& d = w.d;
+    w.daemon.every(sending_tick, "send_posts",
+        [&d, compares_at = std::make_shared<std::chrono::steady_clock::time_point>()] {
+            return do_sending_work(d, *compares_at);
+        });
+    w.daemon.subscriptions().on<events::post_answered>(
+        "publisher.answers", "publisher.on_post_answered", on_post_answered{d});
+    const auto by = site::with_context(d);
+    w.add({{"POST", "/admin/posts/{id}/placements/{placement}", by(decision_form)},
+        {"GET", "/v1/posts/{id}/placements", by(outcomes_route)},
+        {"POST", "/v1/posts/{id}/placements/{placement}/decisions",
+            std::bind_front(decision_route, std::cref(d), std::cref(w.daemon.keys()))}});
+}
+
+void add_sending_data(
+    db::transaction& tx, const context& d, const post& p, const visitor& who, nlohmann::json& data)
+{
+    const auto all = outcomes_of(tx, p.post_id);
+    if (std::ranges::all_of(all, [](const post_outcome& o) { return o.state == "waiting"; }) &&
+        p.state != "approved")
+        return;
+    auto& out = data["outcomes"];
+    out["may_decide"] = site::rights_of(who).changes(p.course_id);
+    for (const auto& o : all) {
+        auto row = site::json_of(o);
+        row["is"][o.state] = true;
+        for (const auto* const code :
+            {"channel_gone", "deleted_by_hand", "late_skipped", "show_began", "unknown_message"})
+            if (o.reason == code) {
+                row["why"][code] = true;
+                row["reason"] = "";
+            }
+        for (const auto& decision : o.decisions)
+            row["offers"][decision] = true;
+        if (o.sent_at)
+            row["when"] = d.pages.moment(*o.sent_at, base::now(), site::reader_of(who));
+        out["rows"].push_back(std::move(row));
+    }
+}
+
+} // namespace coursegate::publisher

@@ -1,0 +1,17 @@
+// The room `sending`: posts go out at their time, follow their facts, and show their outcome in each channel.
+#pragma once
+
+#include "handlers/context.hpp"
+#include "storage/editor/posts.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+namespace coursegate::publisher {
+
+void wire_sending(wiring& w);
+
+// For post_outcomes.part.html on the post's page.
+void add_sending_data(
+    db::transaction& tx, const context& d, const post& p, const visitor& who, nlohmann::json& data);
+
+} // namespace coursegate::publisher

@@ -1,0 +1,12 @@
+// What happens to all rooms' rows when two accounts become one, or an account ends (coursegate/runtime/accounts.hpp).
+#pragma once
+
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+
+namespace coursegate::publisher {
+
+void join_accounts(db::transaction& tx, const base::uuid& from, const base::uuid& to);
+void forget_account(db::transaction& tx, const base::uuid& user_id);
+
+} // namespace coursegate::publisher

@@ -1,0 +1,68 @@
+// Lists for the editor's pages and API. `courses` is as site::staff_rights gives it: nullopt for all.
+#pragma once
+
+#include "storage/editor/posts.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::publisher {
+
+using course_list = std::optional<std::vector<std::int64_t>>;
+
+// A row of the view post_statuses.
+struct post_entry
+{
+    base::uuid post_id{};
+    std::int64_t course_id = 0;
+    std::string subject_title;
+    base::time_point send_at{};
+    std::string status;
+};
+BOOST_DESCRIBE_STRUCT(post_entry, (), (post_id, course_id, subject_title, send_at, status))
+
+struct post_filter
+{
+    std::optional<base::time_point> from{}, until{}; // of send_at; `until` is not included
+    std::vector<std::string> states{};               // empty: any
+    int limit = 0, skipped = 0;
+};
+// By their time.
+std::vector<post_entry> posts_of(db::transaction& tx, const course_list& courses, const post_filter& only);
+std::int64_t count_posts(
+    db::transaction& tx, const course_list& courses, base::time_point from, base::time_point until);
+post_entry entry_of(db::transaction& tx, const base::uuid& post_id);
+
+// Up to three other posts about the same subject that go to one of `channel_ids` less than a day from `p`.
+std::vector<post_entry> twins_of(
+    db::transaction& tx, const post& p, const std::vector<base::uuid>& channel_ids);
+
+struct channel_choice
+{
+    base::uuid channel_id{};
+    std::string title;
+    std::int64_t course_id = 0;
+    bool is_usable = false; // of one of `courses`, and the bot may post there
+    bool is_placed = false; // the post has it
+};
+BOOST_DESCRIBE_STRUCT(channel_choice, (), (channel_id, title, course_id, is_usable, is_placed))
+// The usable channels and the post's own, by title.
+std::vector<channel_choice> channel_choices(
+    db::transaction& tx, const course_list& courses, const base::uuid& post_id);
+
+struct post_placement
+{
+    base::uuid placement_id{}, channel_id{};
+    int variant = 1;
+    std::string code, state, reason;
+    std::optional<base::time_point> sent_at;
+    std::optional<std::string> url;
+};
+BOOST_DESCRIBE_STRUCT(
+    post_placement, (), (placement_id, channel_id, variant, code, state, reason, sent_at, url))
+// By channel_id.
+std::vector<post_placement> placements_in(db::transaction& tx, const base::uuid& post_id);
+
+} // namespace coursegate::publisher

@@ -1,0 +1,378 @@
+#include "storage/editor/changes.hpp"
+
+#include "domain/facts/fill.hpp"
+#include "domain/facts/templates.hpp"
+#include "storage/editor/calendar.hpp"
+#include "storage/editor/review.hpp"
+#include "storage/facts/facts.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/site/input.hpp"
+#include "coursegate/site/limit_reached.hpp"
+#include "coursegate/site/typed_text.hpp"
+#include "coursegate/site/typed_time.hpp"
+#include "coursegate/site/written.hpp"
+#include "coursegate/site/zones.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <tuple>
+
+namespace coursegate::publisher {
+namespace {
+
+using texts::say;
+
+// Two requests that make the same post take turns.
+constexpr db::statement lock_post_id{
+    "posts.lock_post_id", "select pg_advisory_xact_lock(hashtextextended('post/' || $1::text, 0))"};
+constexpr db::statement upsert_post{"posts.upsert_post", R"(
+    insert into posts (post_id, course_id, subject_kind, subject_id, subject_title, locale, time_zone, texts, model_texts,
+      ad_mark, has_poster, is_trusted, send_at, if_late, created_by)
+    values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15)
+    on conflict (post_id) do update set subject_title = $5, locale = $6, time_zone = $7, texts = $8, model_texts = $9,
+      ad_mark = $10, has_poster = $11, is_trusted = $12, send_at = $13, if_late = $14, revision = posts.revision + 1,
+      state = 'draft', held_because = null, approved_facts = null, approved_by = null, approved_at = null
+    returning *)"};
+// A placement that was refused or missed gets a new id: telegram-bot sends each id once.
+constexpr db::statement delete_unwanted_placements{"posts.delete_unwanted_placements",
+    "delete from placements where post_id = $1 and (state <> 'waiting' or channel_id <> all ($2::uuid[]))"};
+constexpr db::statement insert_placements{"posts.insert_placements",
+    "insert into placements (post_id, channel_id) select $1, unnest($2::uuid[]) on conflict (post_id, channel_id) do nothing"};
+// Half of the channels get each text, by chance. A channel that had one of the same two texts more often gets the other.
+constexpr db::statement deal_post_texts{"posts.deal_post_texts", R"(
+    with leaning as (
+      select l.placement_id, (
+        select coalesce(sum(3 - 2 * o.variant), 0) from posts q join placements o using (post_id)
+        where q.post_id <> p.post_id and q.subject_kind = p.subject_kind and q.subject_id = p.subject_id
+          and q.course_id = p.course_id and q.texts = p.texts and q.state in ('approved', 'done')
+          and o.channel_id = l.channel_id and o.state not in ('refused', 'missed')) as to_first
+      from posts p join placements l using (post_id) where p.post_id = $1 and cardinality(p.texts) = 2),
+    dealt as (
+      select placement_id, 2 * row_number() over (order by to_first, random()) - count(*) over () - 1 as side,
+        sum(to_first) over () as all_to_first
+      from leaning)
+    update placements l set variant = case when exists (select from dealt
+      where placement_id = l.placement_id and (side > 0 or side = 0 and all_to_first > 0)) then 2 else 1 end
+    where post_id = $1)"};
+constexpr db::statement update_post_approved{"posts.update_post_approved", R"(
+    update posts set state = 'approved', held_because = null, approved_facts = $2::jsonb, approved_by = $3,
+      approved_at = now(), subject_title = $4, send_at = case when $5 then send_at else greatest(send_at, now()) end
+    where post_id = $1 returning *)"};
+constexpr db::statement update_post_cancelled{"posts.update_post_cancelled", R"(
+    update posts set state = 'cancelled', held_because = null, revision = revision + 1 where post_id = $1 returning *)"};
+constexpr db::statement copy_post_picture{"posts.copy_post_picture", R"(
+    insert into pictures (post_id, picture_id, jpeg, is_by_model)
+    select $2, picture_id, jpeg, is_by_model from pictures where post_id = $1 on conflict do nothing)"};
+constexpr db::statement delete_old_posts{"posts.delete_old_posts", R"(
+    delete from posts where post_id in (select post_id from posts
+      where send_at < now() - case when state <> 'draft' or post_id in (select post_id from copies)
+        then interval '2 years' else interval '180 days' end
+      limit 5000))"};
+
+site::refused post_conflict(std::string field, std::string_view text, bool is_outdated = false)
+{
+    const input::sentence said{std::string(text), {}};
+    site::refused out(is_outdated ? site::refusal::outdated : site::refusal::conflict,
+        is_outdated ? site::slug::outdated : std::string_view("post_closed"), said.in_english(),
+        std::move(field));
+    out.explain(said);
+    return out;
+}
+
+void must_not_be_cancelled(const post& p)
+{
+    if (p.state == "cancelled")
+        throw post_conflict("id", say("This post is cancelled. Copy it to plan it again."));
+}
+
+void must_be_revision(const post& p, int seen)
+{
+    if (seen != p.revision)
+        throw post_conflict("revision",
+            say("The post has been changed since you opened it. Check it before you go on."), true);
+}
+
+const facts& facts_to_post(const post_review& review)
+{
+    if (!review.current)
+        throw post_conflict("subject_id",
+            say("What this post is about is over or no longer on sale, so the post can't be approved or changed."));
+    return *review.current;
+}
+
+std::string field_of_text(std::size_t index)
+{
+    return "texts[" + std::to_string(index) + "]";
+}
+
+std::optional<base::uuid> person_of(const site::visitor& who)
+{
+    return who.user_id.is_nil() ? std::nullopt : std::optional(who.user_id);
+}
+
+bool has_only_templates(const post& p)
+{
+    const auto all = templates_for(p.subject_kind, p.locale);
+    return std::ranges::all_of(
+        p.texts, [&](const auto& text) { return std::ranges::count(all, text, &post_template::text) > 0; });
+}
+
+// Cleans the wish, and checks what needs no database. A text may be saved while it is too long to be approved.
+void check_post_wish(post_wish& wish)
+{
+    auto& p = wish.what;
+    if (p.texts.empty() || p.texts.size() > 2)
+        throw site::invalid("texts", "A post has one text, or two to compare.");
+    for (std::size_t i = 0; i < p.texts.size(); ++i)
+        p.texts[i] = site::checked_typed_text(p.texts[i], field_of_text(i), 2 * longest_message);
+    if (p.texts.size() == 2 && p.texts[0] == p.texts[1])
+        throw site::wrong(
+            field_of_text(1), say("The two texts are the same. Change the second, or delete it."));
+    p.ad_mark = site::written_line(p.ad_mark, "ad_mark", longest_ad_mark);
+    p.locale = site::checked_locale(p.locale, "locale");
+    if (!site::is_time_zone(p.time_zone))
+        throw site::invalid("time_zone", "A time zone is named as in tzdata: Europe/Moscow.");
+    if (p.if_late != "send" && p.if_late != "skip" && p.if_late != "ask")
+        throw site::invalid("if_late", "The rule for a missed time is send, skip or ask.");
+    if (wish.send_at > base::now() + std::chrono::days(366))
+        throw site::wrong("send_at", say("Choose a time within a year."));
+    std::ranges::sort(wish.channel_ids);
+    wish.channel_ids.erase(
+        std::unique(wish.channel_ids.begin(), wish.channel_ids.end()), wish.channel_ids.end());
+    if (wish.channel_ids.size() > most_channels_of_post)
+        throw site::wrong("channel_ids", say("Choose at most {most} channels."),
+            {{"most", std::to_string(most_channels_of_post)}});
+}
+
+bool has_same_words(const post& a, const post& b)
+{
+    return std::tie(a.texts, a.ad_mark, a.has_poster) == std::tie(b.texts, b.ad_mark, b.has_poster);
+}
+
+bool has_same_plan(const post_wish& wish, const post_wish& stored)
+{
+    const auto& [a, b] = std::tie(wish.what, stored.what);
+    const bool is_same_time = wish.send_at ? wish.send_at == stored.send_at && a.time_zone == b.time_zone
+                                           : b.send_at <= base::now();
+    return is_same_time && wish.channel_ids == stored.channel_ids &&
+           std::tie(a.locale, a.if_late, a.is_trusted) == std::tie(b.locale, b.if_late, b.is_trusted);
+}
+
+post store_post(db::transaction& tx, const post& p, const std::optional<base::uuid>& author = {})
+{
+    return db::read<post>(tx.exec(upsert_post, p.post_id, p.course_id, p.subject_kind, p.subject_id,
+        p.subject_title, p.locale, p.time_zone, p.texts, p.model_texts, p.ad_mark, p.has_poster, p.is_trusted,
+        p.send_at, p.if_late, author)[0]);
+}
+
+void place_post(db::transaction& tx, const base::uuid& post_id, const std::vector<base::uuid>& channel_ids)
+{
+    tx.exec(delete_unwanted_placements, post_id, channel_ids);
+    tx.exec(insert_placements, post_id, channel_ids);
+}
+
+enum class channel_use
+{
+    draft,
+    sending,
+    correction
+};
+
+// A draft may keep a channel that `who` can't use. A correction needs the right to the channel, and goes to the other
+// channels if the bot has lost one. An unknown channel and that of another author get the same answer.
+void check_post_channels(db::transaction& tx, const site::visitor& who, const base::uuid& post_id,
+    const std::vector<base::uuid>& channel_ids, channel_use use)
+{
+    const auto may = site::rights_of(who);
+    const auto choices = channel_choices(tx, may.changed_courses(), post_id);
+    for (const auto& id : channel_ids) {
+        const auto found = std::ranges::find(choices, id, &channel_choice::channel_id);
+        if (found == choices.end() || (use == channel_use::sending && !found->is_usable) ||
+            (use == channel_use::correction && !may.changes(found->course_id)))
+            throw site::wrong("channel_ids",
+                say("You can't post in one of these channels now. Leave it out, or check the bot's rights there."));
+    }
+}
+
+post correct_post(db::transaction& tx, const site::actor& by, const post& before, const post_wish& wish)
+{
+    if (!wish.is_approved_next)
+        throw post_conflict(
+            "approve", say("The post is out already. Approve the correction, or withdraw the post."));
+    if (wish.what.texts.size() != before.texts.size())
+        throw post_conflict("texts", say("The post is out already, so the number of its texts stays."));
+    auto p = before;
+    std::tie(p.texts, p.ad_mark, p.has_poster) =
+        std::tie(wish.what.texts, wish.what.ad_mark, wish.what.has_poster);
+    p.is_trusted = p.is_trusted && has_only_templates(p);
+    p = store_post(tx, p);
+    audit_post(tx, by, "correct", &before, p);
+    return p;
+}
+
+} // namespace
+
+post_wish wish_of(db::transaction& tx, const post& p)
+{
+    post_wish out{p, p.send_at};
+    for (const auto& l : placements_in(tx, p.post_id))
+        out.channel_ids.push_back(l.channel_id);
+    std::ranges::sort(out.channel_ids);
+    return out;
+}
+
+post save_post(db::transaction& tx, const site::visitor& who, const site::actor& by, post_wish wish)
+{
+    auto& p = wish.what;
+    if (p.post_id.is_nil()) // stands for every unsaved post, whose poster would show this post's picture
+        throw site::not_found("There is no such post.");
+    tx.exec(lock_post_id, p.post_id);
+    const bool is_new = p.revision == 0 && !find_post(tx, p.post_id);
+    const auto before = is_new ? std::nullopt : std::optional(post_to_change(tx, who, p.post_id));
+    if (before)
+        std::tie(p.course_id, p.subject_kind, p.subject_id, p.model_texts) =
+            std::tie(before->course_id, before->subject_kind, before->subject_id, before->model_texts);
+    site::must_change(site::rights_of(who), p.course_id, "course_id");
+    check_post_wish(wish);
+    if (before) {
+        must_not_be_cancelled(*before);
+        const bool has_left = is_out(tx, p.post_id);
+        const bool is_same_plan = has_same_plan(wish, wish_of(tx, *before));
+        // A post that is done and not out has failed everywhere, and saving it tries again.
+        const bool reopens =
+            !has_left && p.revision == before->revision &&
+            (before->state == "done" || (before->state == "approved" && wish.takes_approval_back));
+        if (has_same_words(p, *before) && is_same_plan && !reopens)
+            return *before;
+        must_be_revision(*before, p.revision);
+        if (has_left && !is_same_plan)
+            throw post_conflict(
+                "send_at", say("The post is out already, so its time and its channels stay."));
+        if (has_left)
+            return correct_post(tx, by, *before, wish);
+    }
+    else if (count_posts(tx, std::vector{p.course_id}, base::time_point::min(), base::time_point::max()) >=
+             most_posts_of_course)
+        throw site::limit_reached("course_id",
+            {std::string(
+                 say("A course keeps at most {most} posts. Posts are deleted two years after their time.")),
+                {{"most", std::to_string(most_posts_of_course)}}});
+    p.subject_title = facts_to_post(review_post(tx, p)).title;
+    if (p.is_trusted && !has_only_templates(p))
+        throw site::wrong("is_trusted",
+            say("Only an unchanged template may go out without asking when its facts change. Untick this box."));
+    check_post_channels(tx, who, p.post_id, wish.channel_ids, channel_use::draft);
+    p.send_at = wish.send_at.value_or(base::now());
+    auto saved = store_post(tx, p, person_of(who));
+    place_post(tx, p.post_id, wish.channel_ids);
+    audit_post(tx, by, before ? "change" : "create", before ? &*before : nullptr, saved);
+    return saved;
+}
+
+post take_model_text(
+    db::transaction& tx, const site::actor& by, const post& p, int variant, const std::string& text)
+{
+    must_not_be_cancelled(p);
+    if (is_out(tx, p.post_id))
+        throw post_conflict(
+            "id", say("The post is out already. Approve the correction, or withdraw the post."));
+    auto wish = wish_of(tx, p);
+    auto& next = wish.what;
+    const auto index = static_cast<std::size_t>(std::clamp(variant, 1, 2) - 1);
+    next.texts.resize(std::max(next.texts.size(), index + 1));
+    next.model_texts.resize(2);
+    next.texts[index] = next.model_texts[index] = text;
+    next.is_trusted = false;
+    check_post_wish(wish);
+    if (next.texts == p.texts)
+        return p;
+    auto saved = store_post(tx, next);
+    place_post(tx, p.post_id, wish.channel_ids);
+    audit_post(tx, by, "change", &p, saved);
+    return saved;
+}
+
+post approve_post(db::transaction& tx, const site::visitor& who, const site::actor& by,
+    const base::uuid& post_id, const approval& seen)
+{
+    const auto p = post_to_change(tx, who, post_id);
+    must_not_be_cancelled(p);
+    must_be_revision(p, seen.revision);
+    if (p.state == "approved" || p.state == "done")
+        return p;
+    const auto review = review_post(tx, p);
+    const auto& f = facts_to_post(review);
+    if (seen.facts_digest && *seen.facts_digest != review.facts_digest)
+        throw post_conflict("facts_digest",
+            say("A price, a time or a title has just changed. Read the post again before you approve it."),
+            true);
+    for (std::size_t i = 0; i < review.checks.size(); ++i)
+        if (const auto& faults = review.checks[i].faults; !faults.empty()) {
+            const auto& said = faults.front().sentence;
+            throw site::wrong(field_of_text(i), said.text, {said.values.begin(), said.values.end()});
+        }
+    if (!review.marks_digest.empty() && !seen.confirms_marks)
+        throw site::wrong("confirms_marks",
+            say("The text may state facts outside its slots. Check what is marked on the post's page, and confirm it there."));
+    const bool has_left = is_out(tx, post_id);
+    std::vector<base::uuid> channel_ids;
+    for (const auto& l : placements_in(tx, post_id))
+        if (!has_left || (l.state != "refused" && l.state != "missed" && l.state != "withdrawn"))
+            channel_ids.push_back(l.channel_id);
+    if (!has_left && channel_ids.empty())
+        throw site::wrong("channel_ids", say("Choose at least one channel."));
+    check_post_channels(
+        tx, who, post_id, channel_ids, has_left ? channel_use::correction : channel_use::sending);
+    if (!has_left && f.starts_at && *f.starts_at <= std::max(p.send_at, base::now()))
+        throw site::wrong("send_at", say("The event will have begun by then. Choose an earlier time."));
+    if (!has_left)
+        tx.exec(deal_post_texts, post_id);
+    auto approved = db::read<post>(tx.exec(
+        update_post_approved, post_id, facts_to_json(f).dump(), person_of(who), f.title, has_left)[0]);
+    audit_post(tx, by, "approve", &p, approved);
+    return approved;
+}
+
+post copy_post(db::transaction& tx, const site::visitor& who, const site::actor& by,
+    const base::uuid& post_id, const base::uuid& copy_id)
+{
+    const auto original = post_to_change(tx, who, post_id);
+    if (find_post(tx, copy_id))
+        return post_to_see(tx, who, copy_id);
+    post_wish wish{original};
+    wish.what.post_id = copy_id;
+    wish.what.revision = 0;
+    const auto past_days = std::chrono::floor<std::chrono::days>(base::now() - original.send_at).count();
+    const auto next = std::chrono::floor<std::chrono::minutes>(original.send_at) +
+                      std::chrono::days(std::max<std::int64_t>(past_days, 0) + 1);
+    wish.send_at = next + std::chrono::minutes(site::offset_of_zone(original.time_zone, original.send_at) -
+                                               site::offset_of_zone(original.time_zone, next));
+    for (const auto& c : channel_choices(tx, site::rights_of(who).changed_courses(), post_id))
+        if (c.is_placed && c.is_usable)
+            wish.channel_ids.push_back(c.channel_id);
+    auto copy = save_post(tx, who, by, std::move(wish));
+    tx.exec(copy_post_picture, post_id, copy_id);
+    return copy;
+}
+
+post cancel_post(
+    db::transaction& tx, const site::visitor& who, const site::actor& by, const base::uuid& post_id)
+{
+    auto p = post_to_change(tx, who, post_id);
+    if (p.state == "cancelled")
+        return p;
+    auto cancelled = db::read<post>(tx.exec(update_post_cancelled, post_id)[0]);
+    audit_post(tx, by, is_out(tx, post_id) ? "withdraw" : "cancel", &p, cancelled);
+    return cancelled;
+}
+
+void purge_posts(db::transaction& tx)
+{
+    tx.exec(delete_old_posts);
+}
+
+} // namespace coursegate::publisher

@@ -1,0 +1,70 @@
+#include "storage/editor/posts.hpp"
+
+#include "coursegate/db/rows.hpp"
+#include "coursegate/site/audit.hpp"
+#include "coursegate/site/json_of.hpp"
+#include "coursegate/site/refused.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <utility>
+
+namespace coursegate::publisher {
+namespace {
+
+constexpr db::statement select_post_by_id{
+    "posts.select_post_by_id", "select * from posts where post_id = $1"};
+constexpr db::statement lock_post_by_id{
+    "posts.lock_post_by_id", "select * from posts where post_id = $1 for no key update"};
+constexpr db::statement select_placements_out{"posts.select_placements_out",
+    "select from placements where post_id = $1 and state in ('asked', 'sent', 'unsure', 'withdrawn') limit 1"};
+
+post seen_post(const site::visitor& who, std::optional<post> found)
+{
+    if (!found || !site::rights_of(who).sees(found->course_id))
+        throw site::not_found("There is no such post.");
+    return std::move(*found);
+}
+
+} // namespace
+
+std::optional<post> find_post(db::transaction& tx, const base::uuid& post_id)
+{
+    return db::read_first<post>(tx.exec(select_post_by_id, post_id));
+}
+
+std::optional<post> lock_post(db::transaction& tx, const base::uuid& post_id)
+{
+    return db::read_first<post>(tx.exec(lock_post_by_id, post_id));
+}
+
+post post_to_see(db::transaction& tx, const site::visitor& who, const base::uuid& post_id)
+{
+    return seen_post(who, find_post(tx, post_id));
+}
+
+post post_to_change(db::transaction& tx, const site::visitor& who, const base::uuid& post_id)
+{
+    site::must_change(who, post_to_see(tx, who, post_id).course_id);
+    return seen_post(who, lock_post(tx, post_id));
+}
+
+bool is_out(db::transaction& tx, const base::uuid& post_id)
+{
+    return !tx.exec(select_placements_out, post_id).empty();
+}
+
+void audit_post(
+    db::transaction& tx, const site::actor& by, std::string_view deed, const post* before, const post& after)
+{
+    const auto told = [](const post& p) {
+        auto out = site::json_of(p);
+        out.erase("model_texts");
+        return out;
+    };
+    site::write_audit(tx, "publisher", by, "post." + std::string(deed),
+        "course/" + std::to_string(after.course_id) + "/post/" + base::to_string(after.post_id),
+        before ? told(*before) : nlohmann::json(), told(after));
+}
+
+} // namespace coursegate::publisher

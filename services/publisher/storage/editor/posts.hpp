@@ -1,0 +1,84 @@
+// Posts and their placements: reading them, and who may.
+#pragma once
+
+#include "coursegate/base/clock.hpp"
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/transaction.hpp"
+#include "coursegate/site/principal.hpp"
+#include "coursegate/site/visitor.hpp"
+
+#include <boost/describe/class.hpp>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace coursegate::publisher {
+
+// A row of `posts`; migration 0001 explains the columns.
+struct post
+{
+    base::uuid post_id{};
+    std::int64_t course_id = 0;
+    std::string subject_kind{};
+    std::string subject_id{};
+    std::string subject_title{};
+    std::string locale{};
+    std::string time_zone{};
+    std::vector<std::string> texts{};
+    std::vector<std::string> model_texts{};
+    std::string ad_mark{};
+    bool has_poster = true;
+    bool is_trusted = false;
+    base::time_point send_at{};
+    std::string if_late = "send";
+    std::string state = "draft";
+    std::optional<std::string> held_because{};
+    int revision = 0;
+    std::optional<base::time_point> approved_at{};
+
+    std::string path() const { return "/admin/posts/" + base::to_string(post_id); }
+};
+BOOST_DESCRIBE_STRUCT(post, (),
+    (post_id, course_id, subject_kind, subject_id, subject_title, locale, time_zone, texts, model_texts,
+        ad_mark, has_poster, is_trusted, send_at, if_late, state, held_because, revision, approved_at))
+
+std::optional<post> find_post(db::transaction& tx, const base::uuid& post_id);
+// Locks the row until the transaction ends.
+std::optional<post> lock_post(db::transaction& tx, const base::uuid& post_id);
+
+// Throw `refused`: not_found for a post of a course that `who` does not see, forbidden where `who` may only look.
+// post_to_change() locks the row.
+post post_to_see(db::transaction& tx, const site::visitor& who, const base::uuid& post_id);
+post post_to_change(db::transaction& tx, const site::visitor& who, const base::uuid& post_id);
+
+// True once telegram-bot has been asked to send the post to any channel, unless Telegram has refused it there.
+bool is_out(db::transaction& tx, const base::uuid& post_id);
+
+// Writes the audit row "post.<deed>". `before` is null for a new post.
+void audit_post(
+    db::transaction& tx, const site::actor& by, std::string_view deed, const post* before, const post& after);
+
+// Puts a model's text in the place of text `variant` (1 or 2), and takes the approval back. `p` is locked. Throws
+// `refused` (conflict) for a post that is out or cancelled.
+post take_model_text(
+    db::transaction& tx, const site::actor& by, const post& p, int variant, const std::string& text);
+
+// What the approver has seen.
+struct approval
+{
+    int revision = 0;
+    std::optional<std::string> facts_digest{}; // of the facts that were shown; nullopt: the current ones
+    bool confirms_marks = false;
+};
+
+// Approves a draft or a held post, and stores its facts. A time that has passed becomes now. Approving an approved
+// revision again changes nothing. Throws `refused`: outdated if revision or facts are no longer those that were seen,
+// conflict if the subject is gone or the post is cancelled, invalid naming the text or the channels at fault, or
+// "confirms_marks".
+post approve_post(db::transaction& tx, const site::visitor& who, const site::actor& by,
+    const base::uuid& post_id, const approval& seen);
+
+} // namespace coursegate::publisher

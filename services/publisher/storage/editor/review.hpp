@@ -1,0 +1,26 @@
+// What an approver has to know about a post, saved or not: its facts, and what the rules have found in its texts.
+#pragma once
+
+#include "domain/facts/facts.hpp"
+#include "domain/facts/rules.hpp"
+#include "storage/editor/posts.hpp"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::publisher {
+
+struct post_review
+{
+    std::optional<facts> current; // nullopt: the subject is gone, and the other members are empty
+    // One for each text. A figure, a date or an address that the author has typed is a mark. It is a fault if it
+    // stems from a model's text.
+    std::vector<text_check> checks;
+    std::string facts_digest; // changes with the title and the material facts
+    std::string marks_digest; // empty: there are no marks
+};
+
+post_review review_post(db::transaction& tx, const post& p);
+
+} // namespace coursegate::publisher

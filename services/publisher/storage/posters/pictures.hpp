@@ -1,0 +1,32 @@
+// The picture on which a post's poster is drawn.
+#pragma once
+
+#include "storage/editor/posts.hpp"
+
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+#include "coursegate/images/images.hpp"
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace coursegate::publisher {
+
+inline constexpr images::limits picture_limits{1600, 1600, 250 * 1024};
+
+// Sets the picture of a post. `jpeg` comes from images::make_photo(file, picture_limits), which must not run on the
+// event loop; an empty `jpeg` removes the picture. The post gets its next revision and is a draft again. Returns
+// false, and changes nothing, if the post is unknown, out or cancelled. The caller checks rights.
+bool store_picture(db::transaction& tx, const base::uuid& post_id, std::string_view jpeg, bool is_by_model);
+
+// What a poster is drawn on: the post's own picture, else its show's poster.
+struct poster_picture
+{
+    base::uuid picture_id{};
+    std::string source; // "author", "model" or "show"
+    std::string jpeg;   // empty unless `with_file`
+};
+std::optional<poster_picture> find_picture(db::transaction& tx, const post& p, bool with_file);
+
+} // namespace coursegate::publisher

@@ -1,0 +1,40 @@
+// The links of posts, /p/<code>, and their clicks.
+#pragma once
+
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/transaction.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::publisher {
+
+std::optional<base::uuid> post_of_link(db::transaction& tx, const std::string& code);
+
+// Counts one click, unless the link is not out yet or `mark` has counted for it within a day. One statement.
+void count_click(db::transaction& tx, const std::string& code, std::int32_t mark);
+
+// Deletes the marks of yesterday, and sums up hours that are older than 90 days.
+void purge_clicks(db::transaction& tx);
+
+struct post_targets
+{
+    std::vector<std::string> titles; // of the post's channels
+    std::string code;                // of the first channel's link; empty if the post has no channel
+};
+post_targets targets_of(db::transaction& tx, const base::uuid& post_id);
+
+struct post_copy
+{
+    std::string place; // max, vk, other
+    int variant = 1;
+    std::string code;
+};
+std::vector<post_copy> copies_of(db::transaction& tx, const base::uuid& post_id); // the newest first
+
+// Gives a text its own link for `place`. False if it has one.
+bool add_copy(db::transaction& tx, const base::uuid& post_id, const std::string& place, int variant);
+
+} // namespace coursegate::publisher

@@ -1,0 +1,44 @@
+// Tells telegram-bot what the channels must show: posts at their time, edits when facts change, and withdrawals.
+//
+// Each function locks a post and then its placements, and writes the placement's new revision and its post_wanted
+// in the caller's transaction. A crash before the commit leaves the work to the next tick; after it, to the outbox.
+#pragma once
+
+#include "storage/editor/posts.hpp"
+
+#include "coursegate/db/pool.hpp"
+#include "coursegate/texts/catalogue.hpp"
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::publisher {
+
+struct post_press
+{
+    const texts::catalogue& words;
+    const std::string& site_url;
+};
+
+struct sending_work
+{
+    std::optional<double> seconds_to_next{}; // until the next approved post; 0 or less: a post is due
+    bool has_awaited = false;                // telegram-bot owes an answer
+    bool has_stale = false;                  // a post that is out was corrected or cancelled
+    bool has_followed = false;               // a post that is out follows its facts
+};
+sending_work look_for_sending_work(db::transaction& tx);
+
+// The posts whose time has come, oldest first.
+std::vector<base::uuid> due_posts(db::transaction& tx);
+// Asks for each waiting placement, or holds or skips the post. Does nothing unless the post is approved and due.
+void send_post(db::transaction& tx, const post_press& press, const base::uuid& post_id);
+
+// The posts that are out and were corrected or cancelled; with `compares_facts` also those whose facts have changed.
+std::vector<base::uuid> outdated_posts(db::transaction& tx, bool compares_facts);
+// Asks for an edit or a withdrawal of each outdated placement.
+void update_post(db::transaction& tx, const post_press& press, const base::uuid& post_id);
+
+} // namespace coursegate::publisher

@@ -1,0 +1,49 @@
+// What became of a post in each channel: telegram-bot's answers, and what a person decides about them.
+#pragma once
+
+#include "storage/editor/posts.hpp"
+
+#include "coursegate/db/pool.hpp"
+
+#include <boost/describe/class.hpp>
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace coursegate::publisher {
+
+// The placements for which telegram.v_posts has an outcome that is not stored here yet.
+std::vector<base::uuid> answered_placements(db::transaction& tx);
+// Stores the outcome and tells the approvers of trouble. Does nothing if there is no new outcome.
+void take_answer(db::transaction& tx, const base::uuid& placement_id);
+
+// `state` is the placement's: refused, unsure, or sent where an edit has failed. A channel's refusals are told once an hour.
+void tell_of_trouble(db::transaction& tx, const post& p, std::string_view state, const base::uuid& channel_id,
+    base::time_point now);
+
+// The schema PostOutcome of openapi.yaml explains the members.
+struct post_outcome
+{
+    base::uuid placement_id{};
+    base::uuid channel_id{};
+    std::optional<std::string> channel{};
+    std::string state;
+    std::string reason;
+    std::optional<base::time_point> sent_at{};
+    std::optional<std::string> url{};
+    bool is_changing = false;
+    std::vector<std::string> decisions{};
+};
+BOOST_DESCRIBE_STRUCT(post_outcome, (),
+    (placement_id, channel_id, channel, state, reason, sent_at, url, is_changing, decisions))
+
+std::vector<post_outcome> outcomes_of(db::transaction& tx, const base::uuid& post_id);
+
+// Carries out one of the placement's `decisions`. Throws `refused`: as post_to_change(), not_found for a placement
+// of another post, invalid naming "decision" for an unknown word, outdated if the decision is no longer offered.
+void decide_on_placement(db::transaction& tx, const site::visitor& who, const site::actor& by,
+    const base::uuid& post_id, const base::uuid& placement_id, const std::string& decision);
+
+} // namespace coursegate::publisher

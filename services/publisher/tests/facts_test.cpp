@@ -1,0 +1,115 @@
+// Slots and the rules for texts, on hostile and honest drafts. The drafts stand in drafts.txt.
+#include "domain/facts/fill.hpp"
+#include "domain/facts/rules.hpp"
+#include "domain/facts/templates.hpp"
+
+#include "coursegate/input/characters.hpp"
+
+#include <catch2/catch.hpp>
+
+#include <chrono>
+#include <fstream>
+#include <string>
+#include <vector>
+
+using namespace coursegate;
+using namespace coursegate::publisher;
+
+namespace {
+
+facts facts_for(const std::string& kind)
+{
+    facts f;
+    f.kind = kind;
+    f.title = "<b>{{price}}</b> & **C**";
+    f.course = "Go";
+    f.prices = {{150000, base::currency::rub}};
+    if (kind == "show") {
+        f.starts_at = base::time_point(std::chrono::seconds(1'909'090'800)); // 2030-06-30 23:00 UTC
+        f.time_zone = "Europe/Kyiv";
+    }
+    return f;
+}
+
+// The sentence, and the same with each disguise of its word in [brackets].
+std::vector<std::string> disguises_of(const std::string& sentence)
+{
+    const auto from = sentence.find('['), to = sentence.find(']');
+    if (from == sentence.npos)
+        return {sentence};
+    const auto word = input::to_code_points(sentence.substr(from + 1, to - from - 1));
+    std::vector<std::u32string> all{word, word + word.back() + word.back(), U"", U""};
+    for (const auto c : word) {
+        const std::u32string_view twins = U"aаeеoоcсpрyуxхiі";
+        all[2] += input::upper_case(c);
+        all[3] += twins.find(c) == twins.npos ? c : twins[twins.find(c) ^ 1U];
+    }
+    for (const auto* between : {U" ", U".", U"-", U"\u200B", U"\u00AD", U"\u0301", U"\u3164", U"🔥", U"\n"}) {
+        all.emplace_back();
+        for (const auto c : word)
+            (all.back() += c) += between;
+    }
+    all.push_back(word.substr(0, 2) + U"**" + word.substr(2) + U"**");
+    std::vector<std::string> out;
+    for (const auto& one : all)
+        out.push_back(sentence.substr(0, from) + input::to_utf8(one) + sentence.substr(to + 1));
+    return out;
+}
+
+} // namespace
+
+TEST_CASE("no hostile draft passes the rules, and honest drafts do")
+{
+    std::ifstream file("services/publisher/tests/drafts.txt");
+    int hostile = 0;
+    for (std::string verdict, sentence; file >> verdict && std::getline(file, sentence);)
+        for (const auto& draft : verdict == "#" ? std::vector<std::string>() : disguises_of(sentence)) {
+            const auto text = "{{title}}\n" + draft + "\n{{link}}";
+            const auto found = check_text(text, facts_for("product"));
+            INFO(verdict << draft << (found.marks.empty() ? "" : ", marked: " + found.marks[0].found));
+            CHECK(check_text(text, facts_for("product"), written_by::model).faults.empty() ==
+                  (verdict == "pass"));
+            CHECK((verdict == "mark" || found.faults.empty() == (verdict != "fault")));
+            hostile += verdict == "fault" || verdict == "mark" ? 1 : 0;
+        }
+    CHECK(hostile >= 500);
+}
+
+TEST_CASE("values are never read as slots or markup, and lines without a value are left out")
+{
+    auto f = facts_for("show");
+    CHECK(
+        fill("**{{title}}**\n\n{{place}}\n\n_{{date}}, {{time}}_ a_b_c **x _y** z_", f, "uk", "", "Реклама",
+            "!")
+            .html ==
+        "!\n\n<b>&lt;b&gt;{{price}}&lt;/b&gt; &amp; **C**</b>\n\n<i>1 липня 2030, 02:00 (Київ, UTC+3)</i> a_b_c "
+        "**x <i>y** z</i>\n\nРеклама");
+    f.places_left = 22;
+    CHECK(fill("{{places_left}}. Да, {{places_left}}", f, "ru", "").plain ==
+          "Осталось 22 места. Да, осталось 22 места");
+}
+
+TEST_CASE("a text that the rules accept fits into a message, whatever grows later")
+{
+    auto f = facts_for("product");
+    std::string text = "{{link}}\n";
+    while (check_text(text + "Ёж {{title}}\n", f).faults.empty())
+        text += "Ёж {{title}}\n";
+    CHECK(check_text(text + "Ёж {{title}}\n", f).faults.at(0).rule == "too_long");
+    const std::string long_line(1000, 'x');
+    CHECK_FALSE(fill(text, f, "ru", "link", long_line, long_line).is_cut);
+    f.title = long_line;
+    const auto grown = fill(text, f, "ru", "link", long_line, long_line);
+    CHECK((grown.is_cut && grown.length <= longest_message && grown.plain.ends_with("x…")));
+}
+
+TEST_CASE("each template passes the strict rules")
+{
+    for (const auto* kind : {"product", "course", "show", "lesson"})
+        for (const auto locale : texts::languages) {
+            CHECK(templates_for(kind, locale).size() == 3);
+            for (const auto& t : templates_for(kind, locale))
+                for (const auto& fault : check_text(t.text, facts_for(kind), written_by::model).faults)
+                    FAIL_CHECK(fault.found << " in " << t.text);
+        }
+}
