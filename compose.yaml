@@ -2,14 +2,15 @@
 #
 #   the site         http://127.0.0.1:8080        signed in by a link: docker compose exec demo coursegate-ctl link author@example.org
 #                                                 (or ann@example.org, a student)
+#   a live lesson    http://127.0.0.1:8080/live   signed in as ann@example.org
 #   play a student   http://127.0.0.1:8090
 #   API              http://127.0.0.1:8080/v1/…   (token: ADMIN_API_TOKEN below)
-#   scale            docker compose up --scale stepik-sync=3
+#   scale            docker compose up --scale stepik-sync=3 --scale edge=2
 #   operate          docker compose exec demo coursegate-ctl status
 #
 # The passwords here are for a machine of your own: every port is published on loopback only. For a real course put your
 # own values into a .env file (all of them have the form ${NAME:-…} or ${NAME-…}): SECRET_KEY, the passwords, ADMIN_API_TOKEN,
-# GATEWAY_TOKEN_TELEGRAM_BOT (24 characters or more; the daemons refuse those that stand here), and
+# MEDIA_TOKEN, GATEWAY_TOKEN_TELEGRAM_BOT (24 characters or more; the daemons refuse those that stand here), and
 #
 #   STEPIK_URL=https://stepik.org              STEPIK_COURSE_ID, STEPIK_CLIENT_ID, STEPIK_CLIENT_SECRET
 #   STEPIK_REQUESTS_PER_SECOND=2 STEPIK_CONCURRENCY=2 STEPIK_SWEEP_SECONDS=300
@@ -18,6 +19,7 @@
 #   BOOMSTREAM_REQUESTS_PER_SECOND=5 BOOMSTREAM_CONCURRENCY=4
 #   TELEGRAM_API_URL=https://api.telegram.org  TELEGRAM_WEB_URL=https://web.telegram.org
 #   TELEGRAM_BOT_TOKEN, TELEGRAM_BOT_USERNAME  (both empty: no bot)
+#   MODEL_URL, MODEL_KEY, MODEL_NAME           (all empty: no model drafts posts), MODEL_PICTURE_NAME
 #   APP_URL=https://…                          TRUSTED_PROXIES, behind a proxy
 #
 # (the budgets below are the sandbox's, far above what the real services should be asked), and start only what you need:
@@ -41,6 +43,17 @@ x-common: &common
   mem_limit: ${PROGRAM_MEMORY:-1g}
   pids_limit: 256
   ulimits: {core: 0}
+
+# stage and its nginx have a whole Debian, with ffmpeg, and share the folder of segments and recordings.
+x-media: &media
+  <<: *common
+  image: coursegate-media:local
+  build:
+    context: .
+    dockerfile: deploy/docker/Dockerfile
+    target: media
+    network: host
+  volumes: ["media:/media"]
 
 # Both begin as root, to give their volume to a user of their own.
 x-server: &server
@@ -73,8 +86,12 @@ x-logins: &logins
   AMQP_URL_GUEST_LIST: "amqp://coursegate_guest_list:${AMQP_PASSWORD:-development}@rabbitmq"
   DATABASE_URL_MONITOR: "postgresql://coursegate_monitor:${DATABASE_PASSWORD:-development}@postgres/coursegate"
   AMQP_URL_MONITOR: "amqp://coursegate_monitor:${AMQP_PASSWORD:-development}@rabbitmq"
+  DATABASE_URL_PUBLISHER: "postgresql://coursegate_publisher:${DATABASE_PASSWORD:-development}@postgres/coursegate"
+  AMQP_URL_PUBLISHER: "amqp://coursegate_publisher:${AMQP_PASSWORD:-development}@rabbitmq"
   DATABASE_URL_REWARDS: "postgresql://coursegate_rewards:${DATABASE_PASSWORD:-development}@postgres/coursegate"
   AMQP_URL_REWARDS: "amqp://coursegate_rewards:${AMQP_PASSWORD:-development}@rabbitmq"
+  DATABASE_URL_STAGE: "postgresql://coursegate_stage:${DATABASE_PASSWORD:-development}@postgres/coursegate"
+  AMQP_URL_STAGE: "amqp://coursegate_stage:${AMQP_PASSWORD:-development}@rabbitmq"
   DATABASE_URL_STEPIK_SYNC: "postgresql://coursegate_stepik_sync:${DATABASE_PASSWORD:-development}@postgres/coursegate"
   AMQP_URL_STEPIK_SYNC: "amqp://coursegate_stepik_sync:${AMQP_PASSWORD:-development}@rabbitmq"
   DATABASE_URL_TELEGRAM_BOT: "postgresql://coursegate_telegram_bot:${DATABASE_PASSWORD:-development}@postgres/coursegate"
@@ -181,6 +198,25 @@ services:
       STEPIK_URL: "${STEPIK_URL-http://sandbox.localhost:8090}"
     depends_on: {migrate: {condition: service_completed_successfully}}
 
+  publisher:
+    <<: *common
+    command: ["publisher"]
+    environment:
+      SECRET_KEY: "${SECRET_KEY:-ZGV2ZWxvcG1lbnQtb25seS1zZWNyZXQta2V5LTAwMDE=}"
+      DATABASE_URL: "postgresql://coursegate_publisher:${DATABASE_PASSWORD:-development}@postgres/coursegate"
+      AMQP_URL: "amqp://coursegate_publisher:${AMQP_PASSWORD:-development}@rabbitmq"
+      AMQP_PREFIX: "${AMQP_PREFIX:-coursegate}"
+      LOG_LEVEL: "${LOG_LEVEL:-info}"
+      INNER_PORT: "8106"
+      GATEWAY_TOKEN: "${GATEWAY_TOKEN_PUBLISHER:-development-gateway-token-publisher}"
+      APP_URL: "${APP_URL-http://127.0.0.1:8080}"
+      MODEL_URL: "${MODEL_URL-http://sandbox.localhost:8090/model/v1}"
+      MODEL_KEY: "${MODEL_KEY-sandbox-model-key-known-to-everyone}"
+      MODEL_NAME: "${MODEL_NAME-sandbox}"
+      MODEL_PICTURE_NAME: "${MODEL_PICTURE_NAME-sandbox}"
+      STEPIK_URL: "${STEPIK_URL-http://sandbox.localhost:8090}"
+    depends_on: {migrate: {condition: service_completed_successfully}}
+
   rewards:
     <<: *common
     command: ["rewards"]
@@ -204,6 +240,26 @@ services:
       PORT: "8090"
     ports: ["127.0.0.1:${SANDBOX_PORT:-8090}:8090"]
     networks: {default: {aliases: [sandbox.localhost]}}
+
+  stage:
+    <<: *media
+    command: ["stage"]
+    environment:
+      SECRET_KEY: "${SECRET_KEY:-ZGV2ZWxvcG1lbnQtb25seS1zZWNyZXQta2V5LTAwMDE=}"
+      DATABASE_URL: "postgresql://coursegate_stage:${DATABASE_PASSWORD:-development}@postgres/coursegate"
+      AMQP_URL: "amqp://coursegate_stage:${AMQP_PASSWORD:-development}@rabbitmq"
+      AMQP_PREFIX: "${AMQP_PREFIX:-coursegate}"
+      LOG_LEVEL: "${LOG_LEVEL:-info}"
+      INNER_PORT: "8102"
+      GATE_PORT: "8103"
+      GATEWAY_TOKEN: "${GATEWAY_TOKEN_STAGE:-development-gateway-token-stage}"
+      MEDIA_TOKEN: "${MEDIA_TOKEN:-development-media-token}"
+      APP_URL: "${APP_URL-http://127.0.0.1:8080}"
+      STEPIK_URL: "${STEPIK_URL-http://sandbox.localhost:8090}"
+      MEDIA_URL: "${MEDIA_URL-http://127.0.0.1:8105}"
+      ORIGIN_URL: "http://origin:8104"
+      MEDIA_DIR: "/media"
+    depends_on: {migrate: {condition: service_completed_successfully}}
 
   stepik-sync:
     <<: *common
@@ -236,6 +292,7 @@ services:
       GATEWAY_TOKEN: "${GATEWAY_TOKEN_TELEGRAM_BOT:-development-gateway-token-telegram-bot}"
       APP_URL: "${APP_URL-http://127.0.0.1:8080}"
       STEPIK_URL: "${STEPIK_URL-http://sandbox.localhost:8090}"
+      TELEGRAM_WEB_URL: "${TELEGRAM_WEB_URL-http://127.0.0.1:8090}"
       TELEGRAM_BOT_VIDEO_TOKEN: "${TELEGRAM_BOT_VIDEO_TOKEN-}"
       SMTP_URL: "${SMTP_URL-}"
       MAIL_FROM: "${MAIL_FROM-}"
@@ -252,8 +309,8 @@ services:
       LOG_LEVEL: "${LOG_LEVEL:-info}"
       PORT: "8080"
       ADMIN_API_TOKEN: "${ADMIN_API_TOKEN:-development-token-0123456789}"
-      DAEMON_TOKENS: "billing:${GATEWAY_TOKEN_BILLING:-development-gateway-token-billing},box-office:${GATEWAY_TOKEN_BOX_OFFICE:-development-gateway-token-box-office},fulfilment:${GATEWAY_TOKEN_FULFILMENT:-development-gateway-token-fulfilment},guest-list:${GATEWAY_TOKEN_GUEST_LIST:-development-gateway-token-guest-list},monitor:${GATEWAY_TOKEN_MONITOR:-development-gateway-token-monitor},rewards:${GATEWAY_TOKEN_REWARDS:-development-gateway-token-rewards},telegram-bot:${GATEWAY_TOKEN_TELEGRAM_BOT:-development-gateway-token-telegram-bot},webhook-sender:${GATEWAY_TOKEN_WEBHOOK_SENDER:-development-gateway-token-webhook-sender}"
-      DAEMON_URLS: "billing=http://billing:8097,box-office=http://box-office:8101,fulfilment=http://fulfilment:8098,guest-list=http://guest-list:8096,monitor=http://monitor:8099,rewards=http://rewards:8100,telegram-bot=http://telegram-bot:8094,webhook-sender=http://webhook-sender:8095"
+      DAEMON_TOKENS: "billing:${GATEWAY_TOKEN_BILLING:-development-gateway-token-billing},box-office:${GATEWAY_TOKEN_BOX_OFFICE:-development-gateway-token-box-office},fulfilment:${GATEWAY_TOKEN_FULFILMENT:-development-gateway-token-fulfilment},guest-list:${GATEWAY_TOKEN_GUEST_LIST:-development-gateway-token-guest-list},monitor:${GATEWAY_TOKEN_MONITOR:-development-gateway-token-monitor},publisher:${GATEWAY_TOKEN_PUBLISHER:-development-gateway-token-publisher},rewards:${GATEWAY_TOKEN_REWARDS:-development-gateway-token-rewards},stage:${GATEWAY_TOKEN_STAGE:-development-gateway-token-stage},telegram-bot:${GATEWAY_TOKEN_TELEGRAM_BOT:-development-gateway-token-telegram-bot},webhook-sender:${GATEWAY_TOKEN_WEBHOOK_SENDER:-development-gateway-token-webhook-sender}"
+      DAEMON_URLS: "billing=http://billing:8097,box-office=http://box-office:8101,fulfilment=http://fulfilment:8098,guest-list=http://guest-list:8096,monitor=http://monitor:8099,publisher=http://publisher:8106,rewards=http://rewards:8100,stage=http://stage:8102,telegram-bot=http://telegram-bot:8094,webhook-sender=http://webhook-sender:8095"
       STEPIK_URL: "${STEPIK_URL-http://sandbox.localhost:8090}"
       BOOMSTREAM_URL: "${BOOMSTREAM_URL-http://sandbox.localhost:8090}"
       BOOMSTREAM_PLAY_URL: "${BOOMSTREAM_PLAY_URL-http://127.0.0.1:8090}"
@@ -278,6 +335,7 @@ services:
       TRUSTED_PROXIES: "${TRUSTED_PROXIES-}"
       SMTP_URL: "${SMTP_URL-}"
       MAIL_FROM: "${MAIL_FROM-}"
+      MEDIA_URL: "${MEDIA_URL-http://127.0.0.1:8105}"
     ports: ["127.0.0.1:${GATEWAY_PORT:-8080}:8080"]
     depends_on: {migrate: {condition: service_completed_successfully}}
 
@@ -360,6 +418,52 @@ services:
     healthcheck: {disable: true}
     depends_on: {migrate: {condition: service_completed_successfully}}
 
+  # live streams: takes them from encoders, cuts and records them
+  origin:
+    <<: *media
+    command: ["origin"]
+    environment:
+      MEDIA_TOKEN: ${MEDIA_TOKEN:-development-media-token}
+      MEDIA_DIR: /media
+      GATE_ADDRESS: stage:8103
+    ports: ["127.0.0.1:${RTMP_PORT:-1935}:1935"]
+    healthcheck:
+      <<: *seldom
+      test: ["CMD", "bash", "-c", *after_a_rest, "check", ": </dev/tcp/127.0.0.1/8104"]
+
+  # checks viewers and sends to them: --scale edge=3
+  edge:
+    <<: *media
+    command: ["edge"]
+    environment:
+      MEDIA_TOKEN: ${MEDIA_TOKEN:-development-media-token}
+      GATE_ADDRESS: stage:8103
+      ORIGIN_ADDRESS: origin:8104
+      TRUSTED_PROXIES: 10.0.0.0/8,172.16.0.0/12,192.168.0.0/16
+    volumes: []
+    healthcheck:
+      <<: *seldom
+      test: ["CMD", "bash", "-c", *after_a_rest, "check", ": </dev/tcp/127.0.0.1/8105"]
+
+  edge-proxy:
+    <<: *media
+    command: ["nginx", "-e", "stderr", "-c", "/etc/nginx/edges.conf"]
+    volumes: ["./deploy/docker/edges.conf:/etc/nginx/edges.conf:ro"]
+    ports: ["127.0.0.1:${EDGE_PORT:-8105}:8105"]
+    healthcheck: {disable: true}
+
+  # a live lesson with a clock, for the students of the sample course: /live
+  demo-stream:
+    <<: *media
+    command: ["/usr/lib/coursegate/media/demo-stream"]
+    volumes: []
+    healthcheck: {disable: true}
+    environment:
+      GATEWAY_URL: http://web-gateway:8080
+      GATEWAY_TOKEN: ${ADMIN_API_TOKEN:-development-token-0123456789}
+      RTMP_URL: rtmp://origin/live
+    depends_on: [web-gateway, box-office, stage, origin, edge, edge-proxy]
+
   # invented students pass lessons of the sample course; then its log shows each grant
   demo:
     <<: *common
@@ -377,3 +481,4 @@ volumes:
   postgres:
   rabbitmq:
   broker-config:
+  media:

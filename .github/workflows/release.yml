@@ -34,7 +34,9 @@ jobs:
           IMAGE=ghcr.io/${GITHUB_REPOSITORY,,} # registries know no capitals
           echo "${{ github.token }}" | docker login ghcr.io -u "$GITHUB_ACTOR" --password-stdin
           docker build -f deploy/docker/Dockerfile --build-arg PACKAGES=ready --target daemons -t "$IMAGE:${GITHUB_REF_NAME#v}" -t "$IMAGE:latest" .
+          docker build -f deploy/docker/Dockerfile --build-arg PACKAGES=ready --target media -t "$IMAGE-media:${GITHUB_REF_NAME#v}" -t "$IMAGE-media:latest" .
           docker push --all-tags "$IMAGE"
+          docker push --all-tags "$IMAGE-media"
       - name: Release
         env:
           GH_TOKEN: ${{ github.token }}

@@ -1,5 +1,5 @@
 # One image with all programs, out of their Debian packages; compose.yaml says which one a container runs. `--target daemons` leaves
-# the sandbox out, which is for trying things out.
+# the sandbox out, which is for trying things out. `--target media` is a whole Debian for stage, the origin and the edges, which need nginx and ffmpeg.
 #
 # With `--build-arg PACKAGES=ready` nothing is compiled: the packages are those that deploy/package/make has left in dist/.
 ARG PACKAGES=built
@@ -37,10 +37,25 @@ RUN /languages en ru uk
 FROM debian:bookworm-slim AS installed
 RUN useradd --system --uid 10001 --user-group --no-create-home --shell /usr/sbin/nologin coursegate
 COPY --from=packages /packages /packages
-RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends /packages/*.deb fonts-noto-core
+RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
+  /packages/coursegate_*.deb /packages/coursegate-sandbox_*.deb fonts-noto-core
 COPY --from=languages /libicudata.so.* /languages/
 COPY deploy/docker/bare-system deploy/docker/write-broker-config /
 RUN /bare-system /image && install -D /usr/lib/coursegate/sandbox /sandbox/usr/lib/coursegate/sandbox
+
+FROM debian:bookworm-slim AS media
+COPY deploy/local/packages deploy/local/install /src/
+RUN /src/install media && rm -rf /src /var/lib/apt/lists/*
+RUN useradd --system --uid 10001 --user-group --no-create-home --shell /usr/sbin/nologin coursegate && chown coursegate: /media
+COPY --from=packages /packages /packages
+# The package writes a settings file with secrets, which no image may have.
+RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
+  /packages/coursegate_*.deb /packages/coursegate-media_*.deb && rm -rf /etc/coursegate /var/lib/apt/lists/*
+USER coursegate
+ENV PATH=/usr/lib/coursegate:/usr/bin:/usr/sbin HOST=0.0.0.0 ADMIN_PORT=9080
+HEALTHCHECK --interval=5s --timeout=31m --start-period=60s --retries=2 \
+  CMD ["coursegate-ctl", "ready", "--watch", "1800", "--mark", "/dev/shm/ready"]
+CMD ["stage"]
 
 # What is not here can't be attacked, and needs no updates.
 FROM scratch AS daemons

@@ -218,6 +218,16 @@ tests:
       - {eval_time: 2m, expr: *ringing}
       - {eval_time: 4m, expr: *ringing, exp_samples: [{labels: '{alertname="TicketsMissing"}', value: 1}]}
 
+  - name: the disk stops a recording, and later another recording can't be joined
+    interval: 1m
+    input_series:
+      - {series: 'coursegate_faults{kind="recording_stopped"}', values: '0 0 1 1 1 0 0 0'}
+      - {series: 'coursegate_faults{kind="recording_failed"}', values: '0 0 0 0 0 1 1 1'}
+    promql_expr_test:
+      - {eval_time: 2m, expr: *ringing}
+      - {eval_time: 4m, expr: *ringing, exp_samples: [{labels: '{alertname="RecordingDisk"}', value: 1}]}
+      - {eval_time: 7m, expr: *ringing, exp_samples: [{labels: '{alertname="RecordingFailed"}', value: 1}]}
+
   - name: a night without a backup, and one whose backup was broken
     interval: 1m
     input_series:

@@ -82,6 +82,20 @@ groups:
         annotations:
           summary: Buyers have paid, and have no tickets
           runbook: docs/runbook.md#ticketsmissing
+      - alert: RecordingDisk
+        expr: max(coursegate_faults{kind=~"recording_disk|recording_stopped"}) > 0
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: The disk has too little room to record a live stream
+          runbook: docs/runbook.md#recordingdisk
+      - alert: RecordingFailed
+        expr: max(coursegate_faults{kind="recording_failed"}) > 0
+        for: 1m
+        labels: {severity: ticket}
+        annotations:
+          summary: The recording of a live stream could not be joined
+          runbook: docs/runbook.md#recordingfailed
       - alert: SiteAway
         expr: probe_success{job="site"} == 0
         for: 2m

@@ -1,16 +1,17 @@
 # Coursegate for real people, on one machine with Docker.
 #
 #   docker build -t coursegate --target daemons -f ../docker/Dockerfile ../..     or take a released image: then it stands for `coursegate` below
+#   docker build -t coursegate-media --target media -f ../docker/Dockerfile ../..  for live streams: stage, nginx and ffmpeg
 #   (umask 077; docker run --rm coursegate coursegate-ctl settings --compose >.env)     all settings, with new secrets
 #   docker compose --profile caddy up -d                          after a look into .env: APP_URL is the address of the site
 #   docker compose run --rm ctl admin --email you@example.org     the first administrator, and a link to come in by
 #   docker compose run --rm ctl status
 #
-# COURSEGATE_IMAGE in .env names another image than `coursegate`.
+# COURSEGATE_IMAGE and COURSEGATE_IMAGE_MEDIA in .env name other images than these. Encoders need port 1935 of this machine.
 # Caddy gets the certificates by itself. For nginx take `--profile nginx`, and put certificate and key into ./certificates.
-# Another proxy leads to web-gateway:8080 in this network, and /telegram/ to telegram-bot:8443, where bots have webhooks.
+# Another proxy leads to web-gateway:8080 in this network, /media/ to edge:8105, and /telegram/ to telegram-bot:8443, where bots have webhooks.
 #
-# To another version: take its files of this folder, and name its image in .env. Then
+# To another version: take its files of this folder, and name its images in .env. Then
 #
 #   docker compose run --rm ctl upgrade --check
 #   docker compose up -d && docker compose restart rabbitmq     RabbitMQ reads only at its start which events each daemon may send
@@ -42,6 +43,12 @@ x-ours: &ours
 x-daemon: &daemon
   <<: *ours
   depends_on: {migrate: {condition: service_completed_successfully}}
+
+# stage and its nginx have a whole Debian, with ffmpeg, and share the folder of segments and recordings.
+x-media: &media
+  <<: *daemon
+  image: ${COURSEGATE_IMAGE_MEDIA:-coursegate-media}
+  volumes: ["media:/media"]
 
 # They begin as root, to give their files to a user of their own.
 x-server: &server
@@ -90,8 +97,12 @@ x-logins: &logins
   AMQP_URL_GUEST_LIST: "${AMQP_URL_GUEST_LIST:?.env}"
   DATABASE_URL_MONITOR: "${DATABASE_URL_MONITOR:?.env}"
   AMQP_URL_MONITOR: "${AMQP_URL_MONITOR:?.env}"
+  DATABASE_URL_PUBLISHER: "${DATABASE_URL_PUBLISHER:?.env}"
+  AMQP_URL_PUBLISHER: "${AMQP_URL_PUBLISHER:?.env}"
   DATABASE_URL_REWARDS: "${DATABASE_URL_REWARDS:?.env}"
   AMQP_URL_REWARDS: "${AMQP_URL_REWARDS:?.env}"
+  DATABASE_URL_STAGE: "${DATABASE_URL_STAGE:?.env}"
+  AMQP_URL_STAGE: "${AMQP_URL_STAGE:?.env}"
   DATABASE_URL_STEPIK_SYNC: "${DATABASE_URL_STEPIK_SYNC:?.env}"
   AMQP_URL_STEPIK_SYNC: "${AMQP_URL_STEPIK_SYNC:?.env}"
   DATABASE_URL_TELEGRAM_BOT: "${DATABASE_URL_TELEGRAM_BOT:?.env}"
@@ -218,6 +229,30 @@ services:
       OTEL_EXPORTER_OTLP_ENDPOINT: "${OTEL_EXPORTER_OTLP_ENDPOINT-}"
       OTEL_EXPORTER_OTLP_HEADERS: "${OTEL_EXPORTER_OTLP_HEADERS-}"
 
+  publisher:
+    <<: *daemon
+    command: ["publisher"]
+    environment:
+      LOG_LEVEL: "${LOG_LEVEL-}"
+      DATABASE_URL: "${DATABASE_URL_PUBLISHER:?.env}"
+      DATABASE_CONNECTIONS: "${DATABASE_CONNECTIONS-}"
+      AMQP_URL: "${AMQP_URL_PUBLISHER:?.env}"
+      AMQP_PREFIX: "${AMQP_PREFIX-}"
+      AMQP_CA_FILE: "${AMQP_CA_FILE-}"
+      SECRET_KEY: "${SECRET_KEY:?.env}"
+      STEPIK_URL: "${STEPIK_URL-}"
+      INNER_PORT: "8106"
+      GATEWAY_TOKEN: "${GATEWAY_TOKEN_PUBLISHER:?.env}"
+      APP_URL: "${APP_URL:?.env}"
+      MODEL_URL: "${MODEL_URL-}"
+      MODEL_KEY: "${MODEL_KEY-}"
+      MODEL_NAME: "${MODEL_NAME-}"
+      MODEL_KIND: "${MODEL_KIND-}"
+      MODEL_TOKENS_A_DAY: "${MODEL_TOKENS_A_DAY-}"
+      MODEL_PICTURE_NAME: "${MODEL_PICTURE_NAME-}"
+      MODEL_PICTURE_URL: "${MODEL_PICTURE_URL-}"
+      MODEL_PICTURE_KEY: "${MODEL_PICTURE_KEY-}"
+
   rewards:
     <<: *daemon
     command: ["rewards"]
@@ -234,6 +269,35 @@ services:
       GATEWAY_TOKEN: "${GATEWAY_TOKEN_REWARDS:?.env}"
       APP_URL: "${APP_URL:?.env}"
       GIFTS_STARS_A_DAY: "${GIFTS_STARS_A_DAY-}"
+
+  stage:
+    <<: *media
+    command: ["stage"]
+    environment:
+      LOG_LEVEL: "${LOG_LEVEL-}"
+      DATABASE_URL: "${DATABASE_URL_STAGE:?.env}"
+      DATABASE_CONNECTIONS: "${DATABASE_CONNECTIONS-}"
+      AMQP_URL: "${AMQP_URL_STAGE:?.env}"
+      AMQP_PREFIX: "${AMQP_PREFIX-}"
+      AMQP_CA_FILE: "${AMQP_CA_FILE-}"
+      SECRET_KEY: "${SECRET_KEY:?.env}"
+      STEPIK_URL: "${STEPIK_URL-}"
+      INNER_PORT: "8102"
+      GATEWAY_TOKEN: "${GATEWAY_TOKEN_STAGE:?.env}"
+      APP_URL: "${APP_URL:?.env}"
+      MEDIA_URL: "${MEDIA_URL-}"
+      GATE_PORT: "8103"
+      MEDIA_TOKEN: "${MEDIA_TOKEN:?.env}"
+      DEVICES_PER_TICKET: "${DEVICES_PER_TICKET-}"
+      RTMP_URL: "${RTMP_URL-}"
+      ORIGIN_URL: "http://origin:8104"
+      MEDIA_DIR: "/media"
+      RECORDING_MIN_FREE_PERCENT: "${RECORDING_MIN_FREE_PERCENT-}"
+      RECORDING_KEEP_DAYS: "${RECORDING_KEEP_DAYS-}"
+      BOOMSTREAM_UPLOAD_FIELD: "${BOOMSTREAM_UPLOAD_FIELD-}"
+      ORIGIN_RTMP_URL: "${ORIGIN_RTMP_URL-}"
+      FILMINGS_AT_ONCE: "${FILMINGS_AT_ONCE-}"
+      SRT_PORTS: "${SRT_PORTS-}"
 
   stepik-sync:
     <<: *daemon
@@ -267,6 +331,7 @@ services:
       MAIL_FROM: "${MAIL_FROM-}"
       GATEWAY_URL: "http://web-gateway:8080"
       GIFTS_STARS_A_DAY: "${GIFTS_STARS_A_DAY-}"
+      TELEGRAM_WEB_URL: "${TELEGRAM_WEB_URL-}"
       SMTP_CA_FILE: "${SMTP_CA_FILE-}"
       TELEGRAM_API_URL: "${TELEGRAM_API_URL-}"
       TELEGRAM_BOT_TOKEN: "${TELEGRAM_BOT_TOKEN-}"
@@ -299,12 +364,14 @@ services:
       STEPIK_URL: "${STEPIK_URL-}"
       MAIL_FROM: "${MAIL_FROM-}"
       CANARY_STUDENT: "${CANARY_STUDENT-}"
+      MEDIA_URL: "${MEDIA_URL-}"
+      TELEGRAM_WEB_URL: "${TELEGRAM_WEB_URL-}"
       SMTP_CA_FILE: "${SMTP_CA_FILE-}"
       PORT: "8080"
       TRUSTED_PROXIES: "${TRUSTED_PROXIES-}"
       ADMIN_API_TOKEN: "${ADMIN_API_TOKEN:?.env}"
-      DAEMON_TOKENS: "billing:${GATEWAY_TOKEN_BILLING:?.env},box-office:${GATEWAY_TOKEN_BOX_OFFICE:?.env},fulfilment:${GATEWAY_TOKEN_FULFILMENT:?.env},guest-list:${GATEWAY_TOKEN_GUEST_LIST:?.env},monitor:${GATEWAY_TOKEN_MONITOR:?.env},rewards:${GATEWAY_TOKEN_REWARDS:?.env},telegram-bot:${GATEWAY_TOKEN_TELEGRAM_BOT:?.env},webhook-sender:${GATEWAY_TOKEN_WEBHOOK_SENDER:?.env}"
-      DAEMON_URLS: "billing=http://billing:8097,box-office=http://box-office:8101,fulfilment=http://fulfilment:8098,guest-list=http://guest-list:8096,monitor=http://monitor:8099,rewards=http://rewards:8100,telegram-bot=http://telegram-bot:8094,webhook-sender=http://webhook-sender:8095"
+      DAEMON_TOKENS: "billing:${GATEWAY_TOKEN_BILLING:?.env},box-office:${GATEWAY_TOKEN_BOX_OFFICE:?.env},fulfilment:${GATEWAY_TOKEN_FULFILMENT:?.env},guest-list:${GATEWAY_TOKEN_GUEST_LIST:?.env},monitor:${GATEWAY_TOKEN_MONITOR:?.env},publisher:${GATEWAY_TOKEN_PUBLISHER:?.env},rewards:${GATEWAY_TOKEN_REWARDS:?.env},stage:${GATEWAY_TOKEN_STAGE:?.env},telegram-bot:${GATEWAY_TOKEN_TELEGRAM_BOT:?.env},webhook-sender:${GATEWAY_TOKEN_WEBHOOK_SENDER:?.env}"
+      DAEMON_URLS: "billing=http://billing:8097,box-office=http://box-office:8101,fulfilment=http://fulfilment:8098,guest-list=http://guest-list:8096,monitor=http://monitor:8099,publisher=http://publisher:8106,rewards=http://rewards:8100,stage=http://stage:8102,telegram-bot=http://telegram-bot:8094,webhook-sender=http://webhook-sender:8095"
       API_REQUESTS_PER_MINUTE: "${API_REQUESTS_PER_MINUTE-}"
       CHANGES_MB_PER_DAY: "${CHANGES_MB_PER_DAY-}"
       STEPIK_COURSE_ID: "${STEPIK_COURSE_ID-}"
@@ -325,7 +392,6 @@ services:
       TELEGRAM_BOT_VIDEO_TOKEN: "${TELEGRAM_BOT_VIDEO_TOKEN-}"
       TELEGRAM_BOTS: "${TELEGRAM_BOTS-}"
       TELEGRAM_BOT_USERNAME: "${TELEGRAM_BOT_USERNAME-}"
-      TELEGRAM_WEB_URL: "${TELEGRAM_WEB_URL-}"
       TELEGRAM_WIDGET_URL: "${TELEGRAM_WIDGET_URL-}"
       STEPIK_LOGIN_CLIENT_ID: "${STEPIK_LOGIN_CLIENT_ID-}"
       STEPIK_LOGIN_CLIENT_SECRET: "${STEPIK_LOGIN_CLIENT_SECRET-}"
@@ -408,6 +474,33 @@ services:
     command: ["coursegate-ctl", "keep-queues"]
     healthcheck: {disable: true}
 
+  # live streams: takes them from encoders, cuts and records them
+  origin:
+    <<: *media
+    command: ["origin"]
+    environment:
+      MEDIA_TOKEN: ${MEDIA_TOKEN:?.env}
+      MEDIA_DIR: /media
+      GATE_ADDRESS: stage:8103
+    ports: ["${RTMP_PORT:-1935}:1935"]
+    healthcheck:
+      <<: *seldom
+      test: ["CMD", "bash", "-c", *after_a_rest, "check", ": </dev/tcp/127.0.0.1/8104"]
+
+  # checks viewers and sends to them: --scale edge=3
+  edge:
+    <<: *media
+    command: ["edge"]
+    environment:
+      MEDIA_TOKEN: ${MEDIA_TOKEN:?.env}
+      GATE_ADDRESS: stage:8103
+      ORIGIN_ADDRESS: origin:8104
+      TRUSTED_PROXIES: ${TRUSTED_PROXIES-}
+    volumes: []
+    healthcheck:
+      <<: *seldom
+      test: ["CMD", "bash", "-c", *after_a_rest, "check", ": </dev/tcp/127.0.0.1/8105"]
+
   # docker compose run --rm ctl COMMAND
   ctl:
     <<: *ours
@@ -448,3 +541,4 @@ volumes:
   broker-config:
   caddy:
   caddy-config:
+  media:

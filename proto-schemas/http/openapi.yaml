@@ -2422,6 +2422,44 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '503': {$ref: '#/components/responses/Unavailable'}
 
+  /v1/courses/{course_id}/uploads:
+    parameters:
+      - $ref: '#/components/parameters/CourseId'
+    post:
+      tags: [courses]
+      operationId: uploadRecording
+      x-scope: courses
+      summary: Put the recording of a live stream into a lesson
+      description: |
+        The file goes to the course's Boomstream project and becomes the lesson's last video, in the default
+        subscription. `GET /v1/streams/{show_id}/recording` shows the progress. While the recording is on its way or in
+        a lesson, the call changes nothing. There is no dry run.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [show_id, lesson_id]
+              properties:
+                show_id: {type: string, format: uuid}
+                lesson_id: {type: integer, format: int64}
+            example: {show_id: 01900000-0000-7000-8000-000000000035, lesson_id: 2322600}
+      responses:
+        '202':
+          description: The recording is on its way.
+          content:
+            application/json:
+              schema: {type: object, required: [show_id], properties: {show_id: {type: string, format: uuid}}}
+              example: {show_id: 01900000-0000-7000-8000-000000000035}
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/CourseNotFound'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
   /v1/courses/{course_id}/team:
     parameters:
       - $ref: '#/components/parameters/CourseId'

@@ -201,6 +201,44 @@ spec: {selector: {daemon: monitor}, ports: [{name: admin, port: 9080}, {name: in
 ---
 apiVersion: apps/v1
 kind: Deployment
+metadata: {name: publisher, labels: {daemon: publisher}}
+spec:
+  selector: {matchLabels: {daemon: publisher}}
+  template:
+    metadata: {labels: {daemon: publisher}}
+    spec:
+      containers:
+        - name: daemon
+          image: coursegate
+          command: [publisher]
+          env:
+            - {name: LOG_LEVEL, valueFrom: {secretKeyRef: {name: coursegate, key: LOG_LEVEL, optional: true}}}
+            - {name: DATABASE_URL, valueFrom: {secretKeyRef: {name: coursegate, key: DATABASE_URL_PUBLISHER}}}
+            - {name: DATABASE_CONNECTIONS, valueFrom: {secretKeyRef: {name: coursegate, key: DATABASE_CONNECTIONS, optional: true}}}
+            - {name: AMQP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: AMQP_URL_PUBLISHER}}}
+            - {name: AMQP_PREFIX, valueFrom: {secretKeyRef: {name: coursegate, key: AMQP_PREFIX, optional: true}}}
+            - {name: AMQP_CA_FILE, valueFrom: {secretKeyRef: {name: coursegate, key: AMQP_CA_FILE, optional: true}}}
+            - {name: SECRET_KEY, valueFrom: {secretKeyRef: {name: coursegate, key: SECRET_KEY}}}
+            - {name: STEPIK_URL, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_URL, optional: true}}}
+            - {name: INNER_PORT, value: "8106"}
+            - {name: GATEWAY_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_PUBLISHER}}}
+            - {name: APP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: APP_URL}}}
+            - {name: MODEL_URL, valueFrom: {secretKeyRef: {name: coursegate, key: MODEL_URL, optional: true}}}
+            - {name: MODEL_KEY, valueFrom: {secretKeyRef: {name: coursegate, key: MODEL_KEY, optional: true}}}
+            - {name: MODEL_NAME, valueFrom: {secretKeyRef: {name: coursegate, key: MODEL_NAME, optional: true}}}
+            - {name: MODEL_KIND, valueFrom: {secretKeyRef: {name: coursegate, key: MODEL_KIND, optional: true}}}
+            - {name: MODEL_TOKENS_A_DAY, valueFrom: {secretKeyRef: {name: coursegate, key: MODEL_TOKENS_A_DAY, optional: true}}}
+            - {name: MODEL_PICTURE_NAME, valueFrom: {secretKeyRef: {name: coursegate, key: MODEL_PICTURE_NAME, optional: true}}}
+            - {name: MODEL_PICTURE_URL, valueFrom: {secretKeyRef: {name: coursegate, key: MODEL_PICTURE_URL, optional: true}}}
+            - {name: MODEL_PICTURE_KEY, valueFrom: {secretKeyRef: {name: coursegate, key: MODEL_PICTURE_KEY, optional: true}}}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: publisher}
+spec: {selector: {daemon: publisher}, ports: [{name: admin, port: 9080}, {name: inner, port: 8106}]}
+---
+apiVersion: apps/v1
+kind: Deployment
 metadata: {name: rewards, labels: {daemon: rewards}}
 spec:
   selector: {matchLabels: {daemon: rewards}}
@@ -229,6 +267,86 @@ apiVersion: v1
 kind: Service
 metadata: {name: rewards}
 spec: {selector: {daemon: rewards}, ports: [{name: admin, port: 9080}, {name: inner, port: 8100}]}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: stage, labels: {daemon: stage}}
+spec:
+  selector: {matchLabels: {daemon: stage}}
+  template:
+    metadata: {labels: {daemon: stage}}
+    spec:
+      containers:
+        - name: daemon
+          image: coursegate
+          command: [stage]
+          env:
+            - {name: LOG_LEVEL, valueFrom: {secretKeyRef: {name: coursegate, key: LOG_LEVEL, optional: true}}}
+            - {name: DATABASE_URL, valueFrom: {secretKeyRef: {name: coursegate, key: DATABASE_URL_STAGE}}}
+            - {name: DATABASE_CONNECTIONS, valueFrom: {secretKeyRef: {name: coursegate, key: DATABASE_CONNECTIONS, optional: true}}}
+            - {name: AMQP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: AMQP_URL_STAGE}}}
+            - {name: AMQP_PREFIX, valueFrom: {secretKeyRef: {name: coursegate, key: AMQP_PREFIX, optional: true}}}
+            - {name: AMQP_CA_FILE, valueFrom: {secretKeyRef: {name: coursegate, key: AMQP_CA_FILE, optional: true}}}
+            - {name: SECRET_KEY, valueFrom: {secretKeyRef: {name: coursegate, key: SECRET_KEY}}}
+            - {name: STEPIK_URL, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_URL, optional: true}}}
+            - {name: INNER_PORT, value: "8102"}
+            - {name: GATEWAY_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_STAGE}}}
+            - {name: APP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: APP_URL}}}
+            - {name: MEDIA_URL, valueFrom: {secretKeyRef: {name: coursegate, key: MEDIA_URL, optional: true}}}
+            - {name: GATE_PORT, value: "8103"}
+            - {name: MEDIA_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: MEDIA_TOKEN}}}
+            - {name: DEVICES_PER_TICKET, valueFrom: {secretKeyRef: {name: coursegate, key: DEVICES_PER_TICKET, optional: true}}}
+            - {name: RTMP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: RTMP_URL, optional: true}}}
+            - {name: ORIGIN_URL, value: "http://origin:8104"}
+            - {name: RECORDING_MIN_FREE_PERCENT, valueFrom: {secretKeyRef: {name: coursegate, key: RECORDING_MIN_FREE_PERCENT, optional: true}}}
+            - {name: RECORDING_KEEP_DAYS, valueFrom: {secretKeyRef: {name: coursegate, key: RECORDING_KEEP_DAYS, optional: true}}}
+            - {name: BOOMSTREAM_UPLOAD_FIELD, valueFrom: {secretKeyRef: {name: coursegate, key: BOOMSTREAM_UPLOAD_FIELD, optional: true}}}
+            - {name: ORIGIN_RTMP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: ORIGIN_RTMP_URL, optional: true}}}
+            - {name: FILMINGS_AT_ONCE, valueFrom: {secretKeyRef: {name: coursegate, key: FILMINGS_AT_ONCE, optional: true}}}
+            - {name: SRT_PORTS, valueFrom: {secretKeyRef: {name: coursegate, key: SRT_PORTS, optional: true}}}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: stage-media, labels: {daemon: stage-media}}
+spec:
+  selector: {matchLabels: {daemon: stage-media}}
+  template:
+    metadata: {labels: {daemon: stage-media}}
+    spec:
+      containers:
+        - name: daemon
+          image: coursegate-media
+          command: [stage]
+          env:
+            - {name: LOG_LEVEL, valueFrom: {secretKeyRef: {name: coursegate, key: LOG_LEVEL, optional: true}}}
+            - {name: DATABASE_URL, valueFrom: {secretKeyRef: {name: coursegate, key: DATABASE_URL_STAGE}}}
+            - {name: DATABASE_CONNECTIONS, valueFrom: {secretKeyRef: {name: coursegate, key: DATABASE_CONNECTIONS, optional: true}}}
+            - {name: AMQP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: AMQP_URL_STAGE}}}
+            - {name: AMQP_PREFIX, valueFrom: {secretKeyRef: {name: coursegate, key: AMQP_PREFIX, optional: true}}}
+            - {name: AMQP_CA_FILE, valueFrom: {secretKeyRef: {name: coursegate, key: AMQP_CA_FILE, optional: true}}}
+            - {name: SECRET_KEY, valueFrom: {secretKeyRef: {name: coursegate, key: SECRET_KEY}}}
+            - {name: STEPIK_URL, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_URL, optional: true}}}
+            - {name: INNER_PORT, value: "8102"}
+            - {name: GATEWAY_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_STAGE}}}
+            - {name: APP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: APP_URL}}}
+            - {name: MEDIA_URL, valueFrom: {secretKeyRef: {name: coursegate, key: MEDIA_URL, optional: true}}}
+            - {name: GATE_PORT, value: "8103"}
+            - {name: MEDIA_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: MEDIA_TOKEN}}}
+            - {name: DEVICES_PER_TICKET, valueFrom: {secretKeyRef: {name: coursegate, key: DEVICES_PER_TICKET, optional: true}}}
+            - {name: RTMP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: RTMP_URL, optional: true}}}
+            - {name: ORIGIN_URL, value: "http://127.0.0.1:8104"}
+            - {name: MEDIA_DIR, value: "/media"}
+            - {name: RECORDING_MIN_FREE_PERCENT, valueFrom: {secretKeyRef: {name: coursegate, key: RECORDING_MIN_FREE_PERCENT, optional: true}}}
+            - {name: RECORDING_KEEP_DAYS, valueFrom: {secretKeyRef: {name: coursegate, key: RECORDING_KEEP_DAYS, optional: true}}}
+            - {name: BOOMSTREAM_UPLOAD_FIELD, valueFrom: {secretKeyRef: {name: coursegate, key: BOOMSTREAM_UPLOAD_FIELD, optional: true}}}
+            - {name: ORIGIN_RTMP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: ORIGIN_RTMP_URL, optional: true}}}
+            - {name: FILMINGS_AT_ONCE, valueFrom: {secretKeyRef: {name: coursegate, key: FILMINGS_AT_ONCE, optional: true}}}
+            - {name: SRT_PORTS, valueFrom: {secretKeyRef: {name: coursegate, key: SRT_PORTS, optional: true}}}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: stage}
+spec: {selector: {daemon: stage}, ports: [{name: admin, port: 9080}, {name: inner, port: 8102}, {name: gate, port: 8103}]}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -285,6 +403,7 @@ spec:
             - {name: MAIL_FROM, valueFrom: {secretKeyRef: {name: coursegate, key: MAIL_FROM, optional: true}}}
             - {name: GATEWAY_URL, value: "http://web-gateway:8080"}
             - {name: GIFTS_STARS_A_DAY, valueFrom: {secretKeyRef: {name: coursegate, key: GIFTS_STARS_A_DAY, optional: true}}}
+            - {name: TELEGRAM_WEB_URL, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_WEB_URL, optional: true}}}
             - {name: SMTP_CA_FILE, valueFrom: {secretKeyRef: {name: coursegate, key: SMTP_CA_FILE, optional: true}}}
             - {name: TELEGRAM_API_URL, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_API_URL, optional: true}}}
             - {name: TELEGRAM_BOT_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_BOT_TOKEN, optional: true}}}
@@ -331,6 +450,8 @@ spec:
             - {name: STEPIK_URL, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_URL, optional: true}}}
             - {name: MAIL_FROM, valueFrom: {secretKeyRef: {name: coursegate, key: MAIL_FROM, optional: true}}}
             - {name: CANARY_STUDENT, valueFrom: {secretKeyRef: {name: coursegate, key: CANARY_STUDENT, optional: true}}}
+            - {name: MEDIA_URL, valueFrom: {secretKeyRef: {name: coursegate, key: MEDIA_URL, optional: true}}}
+            - {name: TELEGRAM_WEB_URL, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_WEB_URL, optional: true}}}
             - {name: SMTP_CA_FILE, valueFrom: {secretKeyRef: {name: coursegate, key: SMTP_CA_FILE, optional: true}}}
             - {name: PORT, value: "8080"}
             - {name: TRUSTED_PROXIES, valueFrom: {secretKeyRef: {name: coursegate, key: TRUSTED_PROXIES, optional: true}}}
@@ -340,11 +461,13 @@ spec:
             - {name: GATEWAY_TOKEN_FULFILMENT, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_FULFILMENT}}}
             - {name: GATEWAY_TOKEN_GUEST_LIST, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_GUEST_LIST}}}
             - {name: GATEWAY_TOKEN_MONITOR, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_MONITOR}}}
+            - {name: GATEWAY_TOKEN_PUBLISHER, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_PUBLISHER}}}
             - {name: GATEWAY_TOKEN_REWARDS, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_REWARDS}}}
+            - {name: GATEWAY_TOKEN_STAGE, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_STAGE}}}
             - {name: GATEWAY_TOKEN_TELEGRAM_BOT, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_TELEGRAM_BOT}}}
             - {name: GATEWAY_TOKEN_WEBHOOK_SENDER, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_WEBHOOK_SENDER}}}
-            - {name: DAEMON_TOKENS, value: "billing:$(GATEWAY_TOKEN_BILLING),box-office:$(GATEWAY_TOKEN_BOX_OFFICE),fulfilment:$(GATEWAY_TOKEN_FULFILMENT),guest-list:$(GATEWAY_TOKEN_GUEST_LIST),monitor:$(GATEWAY_TOKEN_MONITOR),rewards:$(GATEWAY_TOKEN_REWARDS),telegram-bot:$(GATEWAY_TOKEN_TELEGRAM_BOT),webhook-sender:$(GATEWAY_TOKEN_WEBHOOK_SENDER)"}
-            - {name: DAEMON_URLS, value: "billing=http://billing:8097,box-office=http://box-office:8101,fulfilment=http://fulfilment:8098,guest-list=http://guest-list:8096,monitor=http://monitor:8099,rewards=http://rewards:8100,telegram-bot=http://telegram-bot:8094,webhook-sender=http://webhook-sender:8095"}
+            - {name: DAEMON_TOKENS, value: "billing:$(GATEWAY_TOKEN_BILLING),box-office:$(GATEWAY_TOKEN_BOX_OFFICE),fulfilment:$(GATEWAY_TOKEN_FULFILMENT),guest-list:$(GATEWAY_TOKEN_GUEST_LIST),monitor:$(GATEWAY_TOKEN_MONITOR),publisher:$(GATEWAY_TOKEN_PUBLISHER),rewards:$(GATEWAY_TOKEN_REWARDS),stage:$(GATEWAY_TOKEN_STAGE),telegram-bot:$(GATEWAY_TOKEN_TELEGRAM_BOT),webhook-sender:$(GATEWAY_TOKEN_WEBHOOK_SENDER)"}
+            - {name: DAEMON_URLS, value: "billing=http://billing:8097,box-office=http://box-office:8101,fulfilment=http://fulfilment:8098,guest-list=http://guest-list:8096,monitor=http://monitor:8099,publisher=http://publisher:8106,rewards=http://rewards:8100,stage=http://stage:8102,telegram-bot=http://telegram-bot:8094,webhook-sender=http://webhook-sender:8095"}
             - {name: API_REQUESTS_PER_MINUTE, valueFrom: {secretKeyRef: {name: coursegate, key: API_REQUESTS_PER_MINUTE, optional: true}}}
             - {name: CHANGES_MB_PER_DAY, valueFrom: {secretKeyRef: {name: coursegate, key: CHANGES_MB_PER_DAY, optional: true}}}
             - {name: STEPIK_COURSE_ID, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_COURSE_ID, optional: true}}}
@@ -365,7 +488,6 @@ spec:
             - {name: TELEGRAM_BOT_VIDEO_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_BOT_VIDEO_TOKEN, optional: true}}}
             - {name: TELEGRAM_BOTS, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_BOTS, optional: true}}}
             - {name: TELEGRAM_BOT_USERNAME, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_BOT_USERNAME, optional: true}}}
-            - {name: TELEGRAM_WEB_URL, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_WEB_URL, optional: true}}}
             - {name: TELEGRAM_WIDGET_URL, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_WIDGET_URL, optional: true}}}
             - {name: STEPIK_LOGIN_CLIENT_ID, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_LOGIN_CLIENT_ID, optional: true}}}
             - {name: STEPIK_LOGIN_CLIENT_SECRET, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_LOGIN_CLIENT_SECRET, optional: true}}}

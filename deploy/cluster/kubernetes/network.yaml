@@ -17,7 +17,31 @@ kind: NetworkPolicy
 metadata: {name: behind-the-site}
 spec:
   podSelector: {matchExpressions: [{key: daemon, operator: Exists}]}
-  ingress: [{from: [{podSelector: {matchLabels: {daemon: web-gateway}}}], ports: [{port: 8081, endPort: 8099}]}]
+  ingress: [{from: [{podSelector: {matchLabels: {daemon: web-gateway}}}], ports: [{port: 8081, endPort: 8199}]}]
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {name: edges}
+spec:
+  podSelector: {matchLabels: {server: edge}}
+  ingress: [{ports: [{port: 8105}]}]
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {name: gate}
+spec:
+  podSelector: {matchLabels: {daemon: stage}}
+  ingress: [{from: [{podSelector: {matchLabels: {server: edge}}}], ports: [{port: 8103}]}]
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {name: origin}
+spec:
+  podSelector: {matchLabels: {daemon: stage-media}}
+  ingress:
+    - ports: [{port: 1935}]
+    - from: [{podSelector: {matchLabels: {server: edge}}}, {podSelector: {matchLabels: {daemon: stage}}}]
+      ports: [{port: 8104}]
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

@@ -70,6 +70,16 @@ spec:
   maxReplicas: 8
   metrics: [{type: Resource, resource: {name: cpu, target: {type: AverageValue, averageValue: 500m}}}]
 ---
+# Each viewer of a live stream asks stage every four seconds.
+apiVersion: autoscaling/v2
+kind: HorizontalPodAutoscaler
+metadata: {name: stage}
+spec:
+  scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: stage}
+  minReplicas: 2
+  maxReplicas: 4
+  metrics: [{type: Resource, resource: {name: cpu, target: {type: AverageValue, averageValue: 500m}}}]
+---
 # When machines are emptied, one instance goes at a time, and one broker. CloudNativePG sees to the database itself.
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -15,3 +15,20 @@ spec:
         paths:
           - {path: /telegram/, pathType: Prefix, backend: {service: {name: telegram-bot, port: {number: 8443}}}}
           - {path: /, pathType: Prefix, backend: {service: {name: web-gateway, port: {number: 8080}}}}
+---
+# Viewers of live streams. Their paths hold tokens, so there is no access log. A viewer stays with one edge, which keeps the gate's answer.
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata:
+  name: media
+  annotations:
+    nginx.ingress.kubernetes.io/enable-access-log: "false"
+    nginx.ingress.kubernetes.io/upstream-hash-by: "$remote_addr"
+    nginx.ingress.kubernetes.io/proxy-buffering: "off"
+spec:
+  tls: [{hosts: [learn.example.org], secretName: site-certificate}]
+  rules:
+    - host: learn.example.org
+      http:
+        paths:
+          - {path: /media/, pathType: Prefix, backend: {service: {name: edge, port: {number: 8105}}}}

@@ -19,9 +19,11 @@ import uuid
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
 from build import build  # noqa: E402
 from care import Care  # noqa: E402
+from channels import NEWS, open_channels  # noqa: E402
 from door import open_door  # noqa: E402
 from drill import Drill  # noqa: E402
 from exams import add_exam  # noqa: E402
+from live import Lesson  # noqa: E402
 import losses  # noqa: E402
 from processes import Trouble, call, say, step, take_port  # noqa: E402
 from system import System  # noqa: E402
@@ -34,6 +36,8 @@ LOGS = FOLDER / "log"
 CTL = FOLDER / "ctl.json"  # what `deploy/demo ctl` has to know; there while the demo runs
 PEOPLE = {"author": "author@example.org", "student": "ann@example.org", "graduate": "maria@example.org"}  # as coursegate-ctl demo makes them
 GRADUATE_IN_TELEGRAM = 6_900_000_299
+CHAT = (("author", "Добрый день! Сегодня пишем часы в две строки. Видно и слышно?"), ("graduate", "Да! А на сколько отстаёт картинка?"),
+        ("author", "Сравните с часами у себя: секунды на три."))
 
 WHERE = """
 It runs. Open in a browser:
@@ -45,6 +49,11 @@ It runs. Open in a browser:
                      {site}/work          homework reviews; the author does them in {site}/admin/work
   at an event        {site}{show}
                      this evening, three places left. Maria has two tickets; the author makes a door in {site}/admin/events
+  at a live lesson   {door}/student/live    on the air now, with a chat and the course's offer
+                     {door}/author/studio   its studio; "Stream from this device" puts your camera in the clock's place
+  in Telegram        {sandbox}/{news}   a public channel with a post about this evening
+                     {door}/student/club    a closed channel on sale: Ann buys it, and the bot lets her in
+                     {door}/author/posts    the calendar of posts
   letters            {letters}
   play students      {sandbox}/          pass a step or a lesson by clicking
   on their phones    {sandbox}/phone     write /start to the bot, pass a lesson, and see the notice arrive
@@ -127,6 +136,14 @@ def add_tickets(system, buyer):
         raise Trouble(f"no tickets were sold: {why}") from None
 
 
+def add_channels(system, author):
+    """`author` is a link that signs the author in. Returns the path of the closed channel's product."""
+    try:
+        return open_channels(system, functools.partial(ask_site, system), Visitor(system.place("url", "web-gateway"), author))
+    except (Refused, OSError) as why:
+        raise Trouble(f"the channels did not open: {why}") from None
+
+
 def add_rewards(system):
     """Beside the certificate that `coursegate-ctl demo` has given Maria: a second one that waits for an exam, places, and a gift that waits
     for the author."""
@@ -140,7 +157,19 @@ def add_rewards(system):
     system.control("POST", "telegram/send", {"user": GRADUATE_IN_TELEGRAM, "text": "/start"})  # a bot gives only to whom it has met
 
 
-def show_ways_in(system):
+def begin_lesson(system, make_link):
+    site = system.place("url", "web-gateway")
+
+    def chat(show_id):
+        with contextlib.suppress(Refused, OSError):  # a lesson that begins while a daemon is away goes without
+            for who, text in CHAT:
+                Visitor(site, make_link(PEOPLE[who])).send(f"/live/{show_id}/chat", f"/live/{show_id}/chat", text=text)
+
+    return Lesson({**os.environ, "GATEWAY_URL": site, "GATEWAY_TOKEN": system.secret("ADMIN_API_TOKEN"), "COURSE_ID": str(losses.COURSE)},
+                  LOGS / "demo-stream.log", chat)
+
+
+def show_ways_in(system, started):
     site, sandbox, token = system.place("url", "web-gateway"), system.place("url", "sandbox"), system.secret("ADMIN_API_TOKEN")
     port = take_port(8070)
 
@@ -153,12 +182,22 @@ def show_ways_in(system):
         add_rewards(system)
     with step("selling two tickets for this evening"):
         show = add_tickets(system, make_link(PEOPLE["graduate"]))
-    open_door(port, PEOPLE, make_link)
+    with step("opening two channels in Telegram"):
+        club = add_channels(system, make_link(PEOPLE["author"]))
+    with step("beginning a live lesson"):
+        lesson = begin_lesson(system, make_link)
+        started.callback(lesson.stop)
+        if not lesson.has_begun.wait(120):
+            raise Trouble(f"the live lesson was not announced; the reason is in {LOGS / 'demo-stream.log'}")
+    stepik_ids = {name: ask_site(system, "GET", f"/v1/users?email={email}", None)["users"][0]["stepik_user_id"] for name, email in PEOPLE.items()}
+    open_door(port, PEOPLE, stepik_ids, make_link, {
+        "live": lambda: f"/live/{lesson.show_id}", "studio": lambda: f"/admin/events/{lesson.show_id}/live",
+        "club": lambda: club, "posts": lambda: "/admin/posts"})
     with open(os.open(CTL, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "w", encoding="ascii") as file:
         json.dump({"pid": os.getpid(), "program": str(system.ctl_program), "environment": system.ctl_settings()}, file)
     say(WHERE.format(door=f"http://127.0.0.1:{port}", sandbox=sandbox, site=site, letters=system.letters, token=token, logs=LOGS, pid=os.getpid(),
-                     show=show, daemons=", ".join(f"{d.process.pid} {d.name}" for d in system.daemons),
-                     metrics=", ".join(f":{d.admin_port} {d.name}" for d in system.daemons)))
+                     show=show, news=NEWS, daemons=", ".join(f"{d.process.pid} {d.name}" for d in system.daemons),
+                     metrics=", ".join(f":{d.admin_port} {d.name}" for d in system.daemons if d.name in services.programs())))
 
 
 def run(once, counts, started):
@@ -184,7 +223,7 @@ def run(once, counts, started):
         if system.ctl("demo"):
             raise Trouble(f"the first grants were not confirmed; logs are in {LOGS}")
     if not once:
-        show_ways_in(system)
+        show_ways_in(system, started)
         care = Care(system)
         Drill(system, care)
         care.for_ever()

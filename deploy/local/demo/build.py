@@ -24,7 +24,7 @@ def build(log):
     if free < (4 if is_first else 1):
         raise Trouble(f"only {free:.1f} GB are free on the disk of {services.ROOT}; building and running needs {4 if is_first else 1} GB")
     os.environ.setdefault("CCACHE_DIR", str(services.ROOT / ".local" / "ccache"))
-    steps = [(f"building{' (about ten minutes on two cores)' if is_first else ' what has changed'}; log: {log}",
+    steps = [(f"building{' (about 15 minutes on two cores)' if is_first else ' what has changed'}; log: {log}",
               ["cmake", "--build", folder, "--target", *services.programs(), "coursegate-ctl"])]
     if not (folder / "build.ninja").exists():
         steps.insert(0, ("configuring the build",

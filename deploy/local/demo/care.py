@@ -4,6 +4,7 @@ import pathlib
 import signal
 import time
 
+from channels import give_channels_back
 import losses
 from processes import Trouble, child, say
 
@@ -62,6 +63,7 @@ class Care:
     def reminds_sandbox(self):
         try:
             students, passes = losses.give_back(self.system)
+            give_channels_back(self.system)
         except Trouble as why:  # our side is away, too: soon again
             if next(d for d in self.coming if d.name == "sandbox").age() < PATIENCE:
                 return False

@@ -3,15 +3,20 @@ import http.server
 import threading
 
 
-def open_door(port, people, make_link):
-    """http://127.0.0.1:port/NAME leads to make_link(people[NAME])."""
+def open_door(port, people, stepik_ids, make_link, pages):
+    """http://127.0.0.1:port/NAME leads to make_link(people[NAME]). After the sign-in, /NAME/PAGE leads on to the path pages[PAGE]().
+    The sandbox's pages then play the same person, whose id on Stepik is stepik_ids[NAME]."""
     class Door(http.server.BaseHTTPRequestHandler):
         def do_GET(self):
-            who = people.get(self.path.strip("/"))
+            name, _, page = self.path.strip("/").partition("/")
+            who = people.get(name)
             link = make_link(who) if who else None
+            if link and page in pages:
+                link += f"&next={pages[page]()}"
             self.send_response(303 if link else 503 if who else 404)
             if link:
                 self.send_header("Location", link)
+                self.send_header("Set-Cookie", f"student={stepik_ids[name]}; Path=/; SameSite=Lax")  # cookies know no ports
             self.send_header("Cache-Control", "no-store")
             self.end_headers()
 

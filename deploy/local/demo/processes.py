@@ -85,7 +85,7 @@ def call(method, url, body=None, token=None):
     connection = http.client.HTTPConnection(address.hostname, address.port, timeout=10)
     headers = {"Content-Type": "application/json", **({"Authorization": f"Bearer {token}"} if token else {})}
     try:
-        connection.request(method, address.path, body and json.dumps(body), headers)
+        connection.request(method, address._replace(scheme="", netloc="").geturl(), body and json.dumps(body), headers)
         answer = connection.getresponse()
         return answer.status, json.loads(answer.read() or b"null")
     except ValueError:
@@ -97,15 +97,21 @@ def call(method, url, body=None, token=None):
 
 
 class Daemon:
-    def __init__(self, program, environment, log):
-        self.program, self.name, self.environment, self.log = program, program.name, environment, log
+    """`role` is the one argument of a program that has several roles, and then the daemon's name."""
+
+    def __init__(self, program, environment, log, role=None):
+        self.words, self.name = [program, role] if role else [program], role or program.name
+        self.environment, self.log = environment, log
         self.starts = []
         self.start()
 
     def start(self):
+        if self.starts:  # the workers of a killed nginx would keep its ports
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(self.process.pid, signal.SIGKILL)
         self.starts.append(time.monotonic())
         with open(self.log, "ab") as log:
-            self.process = child([self.program], env=self.environment, stdout=log, stderr=log)
+            self.process = child(self.words, env=self.environment, stdout=log, stderr=log)
 
     def has_ended(self):
         return self.process.poll() is not None
@@ -123,7 +129,7 @@ class Daemon:
 
     def is_ready(self):
         """The port is ours alone, so whoever answers there is this daemon."""
-        return call("GET", f"http://127.0.0.1:{self.admin_port}/ready")[0] == 200
+        return call("GET", f"http://127.0.0.1:{self.admin_port}/ready")[0] in (200, 204)
 
     def last_words(self):
         return "\n  ".join([f"Its log, {self.log}, ends:", *self.log.read_text(errors="replace").splitlines()[-5:]])

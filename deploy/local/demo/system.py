@@ -10,6 +10,7 @@ import time
 
 import services
 from letters import open_mailbox
+from live import Media
 from processes import Daemon, Trouble, call, done, say, take_port
 
 
@@ -61,6 +62,7 @@ class System:
             if self.ports[program] != wanted:
                 say(f"port {wanted} ({program}) is taken; using {self.ports[program]} instead")
         self.inner_ports = {program: take_port(int(wanted)) for program, wanted in services.all_with("INNER_PORT").items()}
+        self.media = Media(folder, self.secret("MEDIA_TOKEN"))
         self.daemons = []
         self.letters = "go to the mail server of SMTP_URL"
 
@@ -129,6 +131,7 @@ class System:
             open_mailbox(smtp, page)
             mail = {"SMTP_URL": f"smtp://127.0.0.1:{smtp}/demo.example.org", "MAIL_FROM": "school@example.org"}
             self.letters = f"http://127.0.0.1:{page}/          sign in with any address, and read its code here"
+        self.daemons += self.media.start(inherited["PATH"], self.logs)
         several = {}  # {a port that others know: [(port, admin port) of each instance]}
         for port, program in enumerate(services.programs(), 9080):
             count = self.counts.get(program, 1)
@@ -136,8 +139,11 @@ class System:
                 own = {name: value for name, value in services.environment(program, self.place).items() if value}
                 if program == "web-gateway":
                     own.update(mail)
+                own.update(self.media.for_program.get(program, {}))
+                if number > 1:
+                    own.pop("MEDIA_DIR", None)  # one instance runs ffmpeg
                 own.update(HOST="127.0.0.1", ADMIN_PORT=str(take_port(port)))
-                for setting, ports in (("PORT", self.ports), ("INNER_PORT", self.inner_ports)):
+                for setting, ports in (("PORT", self.ports), ("INNER_PORT", self.inner_ports), ("GATE_PORT", {"stage": self.media.gate_port})):
                     if program in ports:
                         own[setting] = str(ports[program] if count == 1 else take_port(10000))
                         if count > 1:

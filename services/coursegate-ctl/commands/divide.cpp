@@ -51,7 +51,8 @@ int run_divide(runtime::environment&, const std::vector<std::string>& words)
 {
     const arguments args{words, {}, {}};
     auto daemons = daemon_names();
-    daemons.push_back(queue_keeper);
+    // The origin and the edge of live streams answer --help as daemons do.
+    daemons.insert(daemons.end(), {queue_keeper, "origin", "edge"});
     if (args.positional().size() != 2 ||
         std::find(daemons.begin(), daemons.end(), args.positional()[0]) == daemons.end())
         throw usage_error(fmt::format("say a file, and before it a daemon: {}", fmt::join(daemons, ", ")));

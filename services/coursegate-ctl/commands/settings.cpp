@@ -27,9 +27,10 @@ std::string settings_of_compose()
     });
     return explained_settings(
         all, {{{"POSTGRES_PASSWORD"}, "postgres", "of the database's owner, as in MIGRATE_DATABASE_URL"},
-                 {{"COURSEGATE_IMAGE", "HTTP_PORT", "HTTPS_PORT", "PROGRAM_MEMORY", "SERVER_MEMORY"},
+                 {{"COURSEGATE_IMAGE", "COURSEGATE_IMAGE_MEDIA", "HTTP_PORT", "HTTPS_PORT", "RTMP_PORT",
+                      "PROGRAM_MEMORY", "SERVER_MEMORY"},
                      "compose.yaml",
-                     "the image, the proxy's ports here, and how much memory a container may have"}});
+                     "the images, the ports on this machine, and how much memory a container may have"}});
 }
 
 } // namespace

@@ -121,6 +121,8 @@ std::vector<std::string> add_missing(
                 add(own, [&] { return with_login(all["AMQP_URL"], role, new_password()); });
             else if (name == "GATEWAY_TOKEN")
                 add(own, new_password);
+            else if (name == "MEDIA_TOKEN")
+                add(name, new_password);
             else if (name == "ADMIN_PORT")
                 add(own, [&] { return next_port(all, name, first_admin_port); });
             else if (name == "INNER_PORT")
