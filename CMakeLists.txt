@@ -3,6 +3,7 @@ project(coursegate VERSION 0.1.0 LANGUAGES CXX C)
 
 # Options -------------------------------------------------------------------------------------------
 option(SANITIZE "Build everything under Address + Undefined Behaviour Sanitizer (what CI runs)" OFF)
+option(SANITIZE_SERVICE_TESTS "With SANITIZE: the sources of the services' tests, too, and not only the code that they test" ON)
 option(SANITIZE_THREADS "Build everything under Thread Sanitizer instead" OFF)
 option(BUILD_TESTING "Build the tests" ON)
 option(PRECOMPILE "Parse the common headers once" ON)
@@ -25,6 +26,9 @@ if(SANITIZE)
   add_compile_options(-fno-sanitize=null,alignment)
   add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-ffold-simple-inlines>) # std::move and std::forward are no functions
   add_link_options(-fsanitize=address,undefined)
+  # The sanitizers' tables need half a million relocations in a position-independent program. The linker writes them, each start
+  # applies them, and dpkg-shlibdeps reads them.
+  add_link_options($<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:-no-pie>)
 elseif(SANITIZE_THREADS)
   set(CMAKE_CXX_FLAGS_RELEASE "-O0 -g1")
   add_compile_options(-fsanitize=thread -Wno-tsan) # it knows no fences, which Asio has beside its locks
@@ -76,14 +80,17 @@ if(PRECOMPILE)
   target_precompile_headers(coursegate_precompiled PRIVATE libs/precompiled.hpp)
   if(BUILD_TESTING) # half of what a test takes to compile
     file(CONFIGURE OUTPUT empty.cpp CONTENT "// the precompiled header of the tests needs a source to belong to\n")
-    add_library(coursegate_precompiled_tests OBJECT ${CMAKE_BINARY_DIR}/empty.cpp)
-    target_link_libraries(coursegate_precompiled_tests PRIVATE Boost::headers Threads::Threads fmt::fmt
-      nlohmann_json::nlohmann_json PkgConfig::pqxx)
-    target_precompile_headers(coursegate_precompiled_tests PRIVATE libs/precompiled_tests.hpp)
-    # A test is compiled for longer than it runs. So an exception in an assertion ends its case, which saves a handler in
-    # each, and AddressSanitizer's checks are calls.
-    target_compile_options(coursegate_precompiled_tests PUBLIC -DCATCH_CONFIG_FAST_COMPILE
-      --param=asan-instrumentation-with-call-threshold=0)
+    foreach(header coursegate_precompiled_tests coursegate_precompiled_service_tests)
+      add_library(${header} OBJECT ${CMAKE_BINARY_DIR}/empty.cpp)
+      target_link_libraries(${header} PRIVATE Boost::headers Threads::Threads fmt::fmt nlohmann_json::nlohmann_json PkgConfig::pqxx)
+      target_precompile_headers(${header} PRIVATE libs/precompiled_tests.hpp)
+      # A test is compiled for longer than it runs. So an exception in an assertion ends its case, which saves a handler in
+      # each, and AddressSanitizer's checks are calls.
+      target_compile_options(${header} PUBLIC -DCATCH_CONFIG_FAST_COMPILE --param=asan-instrumentation-with-call-threshold=0)
+    endforeach()
+    if(NOT SANITIZE_SERVICE_TESTS) # they compile in half the time (decision 105)
+      target_compile_options(coursegate_precompiled_service_tests PUBLIC -fno-sanitize=all)
+    endif()
   endif()
 endif()
 

@@ -4,7 +4,8 @@
 #   tests/*_pgtest.cpp  needs PostgreSQL        -> <name>_pgtest, CTest label pg
 #   tests/*_mqtest.cpp  needs RabbitMQ (and may use PostgreSQL) -> <name>_mqtest, CTest label mq
 
-function(coursegate_tests name)
+# coursegate_tests(NAME HEADER LIBRARY…). HEADER picks the precompiled header: _tests or _service_tests.
+function(coursegate_tests name header)
   if(NOT BUILD_TESTING)
     return()
   endif()
@@ -16,7 +17,7 @@ function(coursegate_tests name)
     set(target ${name}_${kind})
     add_executable(${target} ${sources})
     target_link_libraries(${target} PRIVATE ${ARGN} coursegate_testkit)
-    coursegate_use_precompiled(${target} _tests)
+    coursegate_use_precompiled(${target} ${header})
     coursegate_compile_in_batches(${target} ${sources})
     if(kind STREQUAL test)
       set(label unit)
@@ -30,7 +31,7 @@ function(coursegate_tests name)
   endforeach()
 endfunction()
 
-# coursegate_use_precompiled(TARGET [_tests])
+# coursegate_use_precompiled(TARGET [_tests | _service_tests])
 function(coursegate_use_precompiled target)
   if(TARGET coursegate_precompiled${ARGN})
     target_precompile_headers(${target} REUSE_FROM coursegate_precompiled${ARGN})
@@ -75,7 +76,7 @@ function(coursegate_lib name)
   target_link_libraries(coursegate_${name} PUBLIC ${arg_PUBLIC} PRIVATE ${arg_PRIVATE})
   coursegate_use_precompiled(coursegate_${name})
   coursegate_compile_in_batches(coursegate_${name} ${sources})
-  coursegate_tests(${name} coursegate_${name} ${arg_PRIVATE} ${arg_TEST})
+  coursegate_tests(${name} _tests coursegate_${name} ${arg_PRIVATE} ${arg_TEST})
 endfunction()
 
 # coursegate_embed_pages(TARGET [ASSET…]): pages/templates/*.html and pages/assets/* of the folder become part of it, as libs/site reads them,
@@ -119,5 +120,5 @@ function(coursegate_service name)
     add_dependencies(programs ${name})
     install(TARGETS ${name} RUNTIME DESTINATION bin)
   endif()
-  coursegate_tests(${name} ${name}-lib ${arg_TEST})
+  coursegate_tests(${name} _service_tests ${name}-lib ${arg_TEST})
 endfunction()

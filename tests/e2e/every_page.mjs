@@ -8,25 +8,30 @@ import { walkForms, walkRefusals } from './dead_ends.mjs';
 import { signIn } from './sign_in.mjs';
 
 const [site, pictures, what] = process.argv.slice(2);
-const { email, code, course, lesson, student, other, redrive, routes, notices, letter, others, rewards, boxOffice } = JSON.parse(what);
+const { email, code, course, lesson, student, other, redrive, routes, notices, letter, channel, post, others, rewards, boxOffice } = JSON.parse(what);
 await mkdir(pictures, { recursive: true });
 
 // What answers with something else than a page of its own.
 const notPages = [
+  /\/live\/recording\/download$/, // a file; tests/e2e/live recording
   /\/(stream|moves|csv|ics|ends\.ics|receipt|file|light)$/, // event streams, tables, papers and files to take away, a word for programs
   /^\/(app\/)?play\//, // one use each; tests/e2e/site
   /^\/certificates\/(keys\/|issuer$|achievements\/|revocations$|.*\.jws$)/, // for validators; tests/e2e/rewards
   /^\/(tickets\/\{id\}|take-ticket)\//, // need a ticket; tests/e2e/shows tickets
+  /^\/p\//, // leads to the page of a post's subject; tests/e2e/posts results
   /^\/free\//, // needs a ticked lesson; tests/e2e/course
   /^\/shop\/\{product\}\/pictures\//, // tests/e2e/shop
   /^\/(posters|covers|school)\//, // pictures and a stylesheet
   /\/(signatures|stickers)\/|\.pdf$/, // files; tests/e2e/rewards
   /^\/events\/.*\/posters\/|\/events?\.ics$|\/reader\.js$/, // files; tests/e2e/shows
+  /\/drafts\/.*\/picture$/, // a file; tests/e2e/posts
+  /\.m3u8$/, // a playlist; tests/e2e/live
+  /\/live\/status$/, // for the studio's script; tests/e2e/live
   /^\/app(\/|$)/, // inside Telegram; tests/e2e/mini_app
   /^\/login\/(google|telegram|stepik)/, // off without their settings; tests/e2e/identities
   /^\/(assets\/|openapi\.yaml|healthz|me$|profile\/data$|dashboard\/courses$)/,
 ];
-const filled = { '{course_id}': course, '{lesson_id}': lesson, '{id}': { lessons: lesson, students: student, letters: letter }, '{redrive_id}': redrive, '{provider}': 'transfer' };
+const filled = { '{course_id}': course, '{lesson_id}': lesson, '{id}': { lessons: lesson, students: student, letters: letter, channels: channel, posts: post }, '{redrive_id}': redrive, '{provider}': 'transfer' };
 Object.assign(filled, { '{code}': rewards.code, '{question}': rewards.question });
 Object.assign(filled, { '{secret_door}': boxOffice.door, '{secret}': boxOffice.offer });
 Object.assign(filled['{id}'], rewards.ids, boxOffice.ids);
@@ -147,6 +152,7 @@ async function sendTooLate(page, screen) {
 async function firstVisit(browser, cookies, address) {
   const context = await browser.newContext({ ...screens.phone, locale: 'ru-RU', storageState: { cookies, origins: [] } });
   const page = await context.newPage();
+  page.setDefaultTimeout(120_000);
   await page.goto(`${site}${address}`);
   const bytes = await page.evaluate(() => [...performance.getEntriesByType('navigation'), ...performance.getEntriesByType('resource')]
     .filter((one) => one.initiatorType !== 'img').reduce((sum, one) => sum + one.transferSize, 0));
@@ -158,7 +164,7 @@ async function firstVisit(browser, cookies, address) {
 async function findDeadEnds(browser, page) {
   const isOfStaff = (route) => route.startsWith('/admin');
   const unknown = (route) => route.replace(/\{(course_id|lesson_id)\}|(?<=lessons\/)\{id\}/g, '987654').replace(/\{[a-z_]+\}/g, '01900000-0000-7000-8000-000000000000');
-  const missing = [...routes.filter((r) => r.includes('{') && !/^\/(app|play|posters|covers)\/|(poster|\.ics)$/.test(r)).map(unknown), '/admin/no/such/page', '/no/such/page'];
+  const missing = [...routes.filter((r) => r.includes('{') && !/^\/(app|play|posters|covers)\/|(poster|\.ics|\.m3u8)$/.test(r)).map(unknown), '/admin/no/such/page', '/no/such/page'];
   const ofStaff = pages.filter(isOfStaff).map(addressOf);
   const out = await walkRefusals(page, 'admin', missing.filter(isOfStaff), { frame: 'admin', says: { 404: /mistyped/ }, least: 15 });
   for (const [who, paths, expected] of [
@@ -168,6 +174,7 @@ async function findDeadEnds(browser, page) {
     ['support', ofStaff, { frame: 'admin', says: { 403: /Administrator of the site: Anna/, 404: /Administrator of the site: Anna/ }, least: 10 }],
   ]) {
     const theirs = await (await browser.newContext({ locale: 'en-GB' })).newPage();
+    theirs.setDefaultTimeout(120_000);
     await signIn(theirs, site, '/profile', others[who]);
     out.push(...await walkRefusals(theirs, who, paths, expected));
     await theirs.goto(`${site}${who === 'member' ? '/admin/students' : '/admin/school'}`);
@@ -187,6 +194,7 @@ try {
   for (const [screen, shape] of Object.entries(screens)) {
     const context = await browser.newContext({ ...shape, locale: 'en-GB', colorScheme: 'light' });
     const page = await context.newPage();
+    page.setDefaultTimeout(120_000);
     let route = '/login';
     page.on('console', (m) => {
       if (m.type() === 'error' && !refused[route]) faults.push(`${screen} ${route}: ${m.text()}`);

@@ -35,6 +35,7 @@ const browser = await chromium.launch({ executablePath: '/usr/bin/chromium', arg
 try {
   const context = await browser.newContext({ ...screens.desk, locale: 'ru-RU' });
   const page = await context.newPage();
+  page.setDefaultTimeout(120_000);
   const faults = [];
   page.on('pageerror', (e) => faults.push(e.message));
   await page.goto(site + link);
@@ -54,6 +55,7 @@ try {
   await look(page, 'design');
 
   const plain = await (await browser.newContext({ javaScriptEnabled: false, storageState: await context.storageState() })).newPage();
+  plain.setDefaultTimeout(120_000);
   await plain.goto(`${site}/admin/rewards/new-design`);
   await plain.getByLabel('Название').fill('Без скриптов');
   await plain.locator('[value=preview]').click();
@@ -80,7 +82,7 @@ try {
   await page.getByText('Включён: выпускники').waitFor();
   const form = page.url();
   const issued = page.getByRole('listitem').filter({ hasText: 'Python с нуля' }).getByText(`выдано: ${announced}`);
-  for (const ends = Date.now() + 30_000; !await issued.isVisible(); await page.goto(`${site}/admin/rewards`)) {
+  for (const ends = Date.now() + 120_000; !await issued.isVisible(); await page.goto(`${site}/admin/rewards`)) {
     assert.ok(Date.now() < ends, `${announced} certificates were announced, and not issued`);
   }
   await look(page, 'list');

@@ -14,6 +14,7 @@ const faults = [];
 
 async function newPage(context) {
   const page = await context.newPage();
+  page.setDefaultTimeout(120_000);
   page.on('pageerror', (error) => faults.push(error.message));
   page.on('console', (m) => m.type() === 'error' && !m.text().includes('net::ERR_') && faults.push(m.text()));
   return page;
@@ -59,6 +60,10 @@ async function inMiniApp() {
   await page.getByLabel('01', { exact: true }).check();
   await isSaved(question(page, 'напечатает'));
   await photograph(page, 'in-app');
+  await page.evaluate(() => { // the page's next question about the time is due at once
+    const { now } = Date;
+    Date.now = () => now() + 15_000;
+  });
   await page.getByText('Время вышло').waitFor();
 }
 

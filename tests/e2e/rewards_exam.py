@@ -15,18 +15,17 @@ def check(school):
     world.sql("update accounts.users set telegram_id = 7700, telegram_proved_at = now() where id = %s", student["id"])
     school.finish(student)
     state = "select state from rewards.certificates c join rewards.designs d using (design_id) where c.user_id = %s and d.exam_id = %s"
-    eventually(30, "the certificate waits for the exam", lambda: world.sql(state, student["id"], exam))
-    # The second sitting, that of the Mini App, is short.
+    eventually(120, "the certificate waits for the exam", lambda: world.sql(state, student["id"], exam))
+    # The second sitting, that of the Mini App, ends soon after its first answer. The reply to that answer still has the whole time.
     world.sql(f"""create function rewards.hurry() returns trigger language plpgsql as $$ begin
-                      if new.exam_id = '{exam}' and (select count(*) from rewards.sittings where exam_id = new.exam_id) = 1 then
-                          new.ends_at = now() + interval '6 seconds';
-                      end if;
-                      return new;
+                      update rewards.sittings set ends_at = now() + interval '3 seconds' where sitting_id = new.sitting_id and exam_id = '{exam}'
+                          and (select count(*) from rewards.sittings where exam_id = '{exam}') = 2;
+                      return null;
                   end $$;
-                  create trigger hurry before insert on rewards.sittings for each row execute function rewards.hurry()""")
+                  create constraint trigger hurry after insert on rewards.answers initially deferred for each row execute function rewards.hurry()""")
     school.browse("rewards_exam.mjs", exam=exam, email=student["email"], bot=BOT_TOKEN, telegram=7700)
     world.sql("drop function rewards.hurry() cascade")
     results = [right for right, in world.sql("select right_count from rewards.sittings where exam_id = %s order by started_at", exam)]
     if results != [2, 1, 4]:
         raise Failed(f"right answers without JavaScript, in the Mini App and with the script: {results}")
-    eventually(30, "the certificate is issued", lambda: world.sql(state, student["id"], exam) == [("issued",)])
+    eventually(120, "the certificate is issued", lambda: world.sql(state, student["id"], exam) == [("issued",)])

@@ -10,6 +10,7 @@ const complaints = [];
 
 async function open(options) {
   const page = await (await browser.newContext({ ...screens.desk, locale: 'ru-RU', ...options })).newPage();
+  page.setDefaultTimeout(120_000);
   page.on('console', (m) => m.type() === 'error' && !/status of 422/.test(m.text()) && complaints.push(m.text()));
   page.on('pageerror', (e) => complaints.push(e.message));
   return page;

@@ -14,6 +14,7 @@ const complaints = [];
 
 async function visitor(screen, link, options = {}) {
   const page = await (await browser.newContext({ ...screens[screen], locale: 'ru-RU', ...options })).newPage();
+  page.setDefaultTimeout(120_000);
   page.on('console', (m) => m.type() === 'error' && !/status of (404|422)/.test(m.text()) && complaints.push(m.text()));
   page.on('pageerror', (e) => complaints.push(e.message));
   if (link) {

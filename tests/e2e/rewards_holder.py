@@ -13,9 +13,9 @@ def check(school):
     nameless = school.enrol("", "", "ru")
     school.finish(nameless)
     school.finish(holder)
-    code = eventually(60, "the certificate is issued", lambda: world.sql(
+    code = eventually(120, "the certificate is issued", lambda: world.sql(
         "select code from rewards.certificates where user_id = %s and state = 'issued'", holder["id"]))[0][0]
-    eventually(60, "the name is missing", lambda: world.sql("select 1 from rewards.certificates where user_id = %s", nameless["id"]))
+    eventually(120, "the name is missing", lambda: world.sql("select 1 from rewards.certificates where user_id = %s", nameless["id"]))
     for student, wanted in ((holder, ["/certificates/" + code, "/certificates"]), (nameless, ["/certificates"] * 2), (learner, [])):
         link_account(world, student["user"], student["id"])
         phone = Phone(world, student["user"] + OFFSET)

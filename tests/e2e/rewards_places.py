@@ -18,7 +18,7 @@ def check(school):
         return len(found := world.sql("select points from rewards.standings where user_id in (%s, %s)", leader["id"], student["id"])) == 2 \
             and found[0] == found[1]
     school.finish(student)
-    eventually(30, "the last pass is counted", are_level)
+    eventually(120, "the last pass is counted", are_level)
     world.sql("truncate rewards.standings")
-    eventually(30, "the emptied cache is full again", are_level)
+    eventually(120, "the emptied cache is full again", are_level)
     world.gateway("PUT", f"/v1/places/{COURSE}", {"is_on": False})

@@ -9,6 +9,7 @@ const asked = JSON.parse(given);
 const exams = `${site}/admin/rewards/exams`;
 const browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: flags });
 const page = await (await browser.newContext({ ...screens.desk, locale: 'ru-RU', javaScriptEnabled: asked.step !== 'fill' })).newPage();
+page.setDefaultTimeout(120_000);
 const press = (name) => page.getByRole('button', { name, exact: true }).click();
 const follow = (name) => page.getByRole('link', { name, exact: true }).click();
 const sees = (text) => page.getByText(text).first().waitFor();

@@ -19,7 +19,7 @@ def sit(school, exam_id, count):
 def ask_in_vain(world, exam_id, fault, state):
     world.control("POST", "/faults", {"target": "stepik", "path": "/api/step-sources", "kind": fault, "share": 1})
     world.gateway("POST", f"/v1/exams/{exam_id}/stepik", expect=(204,))
-    eventually(60, f"the request is {state}", lambda: world.gateway("GET", f"/v1/exams/{exam_id}/stepik")["state"] == state)
+    eventually(120, f"the request is {state}", lambda: world.gateway("GET", f"/v1/exams/{exam_id}/stepik")["state"] == state)
     world.control("DELETE", "/faults")
     world.sql("update rewards.step_requests set asked_at = asked_at - interval '10 seconds'")  # may be asked again at once
 

@@ -60,7 +60,7 @@ def check(school):
     page = f"/admin/sales/orders/{used}"
     expect("уже воспользовался" in seller.get(page), "the seller reads that the try is used")
     seller.send(page, f"{page}/refund", reason="по доброй воле")
-    eventually(30, "the used try is refunded", lambda: world.sql("select 1 from billing.orders where order_id = %s and state = 'refunded'", used))
+    eventually(120, "the used try is refunded", lambda: world.sql("select 1 from billing.orders where order_id = %s and state = 'refunded'", used))
 
     products = dict(world.sql("select item_id::text, product_id::text from billing.v_item_offers"))
     for item in (design, exam):

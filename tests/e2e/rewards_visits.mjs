@@ -14,7 +14,8 @@ export async function inBrowser(part, visits) {
   async function blank(screen, options = {}) {
     const page = await (await browser.newContext({ ...screens[screen], locale: 'ru-RU', ...options })).newPage();
     page.context().setDefaultTimeout(120_000);
-    page.on('console', (m) => m.type() === 'error' && complaints.push(`${page.url()}: ${m.text()}`));
+    const isEdgesAnswer = (m) => m.location().url.includes('/media/'); // a player learns from 403 and 404 that there is no picture
+    page.on('console', (m) => m.type() === 'error' && !isEdgesAnswer(m) && complaints.push(`${page.url()}: ${m.text()}`));
     page.on('pageerror', (e) => complaints.push(e.message));
     return Object.assign(page, { screen });
   }

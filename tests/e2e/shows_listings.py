@@ -5,7 +5,7 @@ import html
 import re
 import uuid
 
-from box_office import SELLER, add_person, add_show, buy, in_hours, order, pay, receipts_of, save_again, seller, set_up_provider
+from box_office import SELLER, add_person, add_show, buy, in_hours, order, pay, payment_of, receipts_of, save_again, seller, set_up_provider
 from shows_selling import refusal
 from world import COURSE, eventually
 from visitor import Visitor, _Forms  # world knows where it is
@@ -48,10 +48,10 @@ def check_products(school):
     world.sql("delete from tickets.kinds where kind_id = %s", course_product)
 
     unpaid = order(buyer, show)
+    payment = payment_of(school, unpaid)
     world.gateway("POST", f"/v1/shows/{show['show_id']}/cancellation", {"refund": False})
     eventually(120, "the open order ends", lambda: state_of(world, unpaid) == "expired")
     assert "Событие отменено" in buyer.get(f"/shop/{kind}") and show["path"] not in buyer.get("/shop")
-    (payment,), = world.sql("select object_id from billing.payments where order_id = %s", unpaid)
     world.control("POST", f"/payments/{payment}/pay", {})
     eventually(120, "the late money is back", lambda: len(receipts_of(school, unpaid)) == 2)
     assert receipts_of(school, unpaid)[1] == ("refund", "full_prepayment", "cashless", "950.00") and state_of(world, unpaid) == "expired"

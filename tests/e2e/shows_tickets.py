@@ -10,7 +10,7 @@ import tempfile
 
 import psycopg2
 
-from box_office import SELLER, add_person, add_show, buy, order, seller
+from box_office import SELLER, add_person, add_show, buy, order, payment_of, seller
 from door import DIGITS
 from tickets import give_back, link_to, notices, refunds_of
 from world import call, eventually
@@ -171,6 +171,7 @@ def begun_and_cancelled(school):
     anna, slow = add_person(school), add_person(school)
     tickets = buy(school, anna, show, quantity=2)
     bought, unpaid = order_of(world, tickets[0]), order(slow, show)
+    payment = payment_of(school, unpaid)
     world.sql("update tickets.shows set starts_at = now() where show_id = %s", show["show_id"])
     assert "уже началось" in anna.get(f"/tickets/{tickets[0]}/give-back") and "refund-request" not in anna.get(f"/purchases/{bought}")
     paid_days_ago(world, bought, 20)
@@ -180,7 +181,6 @@ def begun_and_cancelled(school):
     assert re.search(r"1\s000\s₽", seller(school).get(f"/admin{show['path']}/cancel"))
     for _ in ("pressed", "again"):
         world.gateway("POST", cancellation, {"refund": True})
-    (payment,), = world.sql("select object_id from billing.payments where order_id = %s", unpaid)
     world.control("POST", f"/payments/{payment}/pay", {})
     eventually(120, "all money is back", lambda: (refunds_of(world, bought), refunds_of(world, unpaid)) == ([100000], [50000]))
     assert not world.sql("select 1 from tickets.tickets where show_id = %s and state = 'valid'", show["show_id"])

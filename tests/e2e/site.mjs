@@ -102,7 +102,7 @@ async function watch(page, lesson, look) {
   await changeSandbox({ seek: 'seconds' });
   await page.reload();
   await button.click();
-  await player.getByText(/^0:/).waitFor();
+  await player.locator('body[data-seek=seconds]').waitFor();
   await player.getByText(/^2:[0-2]/).waitFor();
   await changeSandbox({ seek: 'percent' });
 

@@ -23,6 +23,8 @@ def preloaded(program, shim=None):
     linked = subprocess.run(["ldd", program], capture_output=True, text=True, check=True).stdout
     runtime = re.search(r"=> (\S*libasan\S*)", linked)
     shim = shim or program.parent / SHIM
+    if not shim.exists():  # the loader would only warn, and a run without a single crash would pass
+        raise Failed(f"{shim} is missing: build with the tests")
     return f"{runtime.group(1)}:{shim}" if runtime else str(shim)
 
 

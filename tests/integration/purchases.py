@@ -117,8 +117,8 @@ class Market:
         """As at night: finds the refunds whose notices were lost."""
         self.world.sql("update billing.provider_accounts set compare_at = now()")
 
-    def assert_settled(self, limit=180):
-        """By the providers' ledgers and ours: each order paid once, each refund returned once, and nothing else."""
+    def assert_settled(self, limit=180, free=()):
+        """By the providers' ledgers and ours: each order paid once, each refund returned once, and nothing else but the `free` orders."""
         world = self.world
         eventually(limit, "no money on its way", lambda: self.all_paid() and self.all_returned())
         eventually(limit, "an empty outbox", lambda: world.sql("select count(*) from billing.outbox")[0][0] == 0)
@@ -139,7 +139,7 @@ class Market:
         back = dict(world.sql("select order_id::text, sum(r.amount)::bigint from billing.refunds r join billing.payments using (payment_id) group by 1"))
         if back != self.returned:
             raise Failed(f"refunds that differ from what was decided: {list(back.items() ^ self.returned.items())[:3]}")
-        opened = {order for order, in world.sql("select order_id::text from billing.entitlements")}
+        opened = {order for order, in world.sql("select order_id::text from billing.entitlements")} - set(free)
         kept = {order for order, (_, price) in self.orders.items() if self.returned.get(order) != price}
         if opened != kept:
             raise Failed(f"{len(opened - kept)} orders are open without money, {len(kept - opened)} are paid and not open")

@@ -13,7 +13,7 @@ import urllib.parse
 
 import psycopg2
 from crash import preloaded
-from world import BOT_TOKEN, ROOT, eventually, servers, services, tell_broker, wait
+from world import BOT_TOKEN, DAEMONS, ROOT, eventually, servers, services, tell_broker, wait
 from game_day import EVERYWHERE, Sabotage, to_passes  # world knows where it is
 
 HOUR = 3600
@@ -219,6 +219,10 @@ def let_go(at):
     at.let_go()
 
 
+def killed(daemon):
+    return Sabotage(f"{daemon} is killed, and nobody starts it", "DaemonAway", daemon, 20, lambda at: at.kill(daemon), lambda at: at.start(daemon))
+
+
 TABLE = [
     *EVERYWHERE.values(),
     Sabotage("web-gateway is killed, and nobody starts it", "CanaryBroken", "web-gateway", 60,
@@ -261,4 +265,6 @@ TABLE = [
     Sabotage("an operator pauses changes at Boomstream, and forgets it", "WritesPaused", "", 20,
              lambda at: at.ctl("boomstream", "pause", "--reason", "a game day"), lambda at: at.ctl("boomstream", "resume", "--reason", "it is over"),
              is_alert=False),
+    # Last, because the canary rests until the killed monitor's turn has run out.
+    *(killed(daemon) for daemon in services.daemons() if daemon not in DAEMONS),
 ]

@@ -276,16 +276,20 @@ class World:
             full["PORT"] = self.place("url", daemon).rsplit(":", 1)[1]
         if "INNER_PORT" in full:
             full["INNER_PORT"] = self.place("inner", instance).rsplit(":", 1)[1]
+        if "GATE_PORT" in full:
+            full["GATE_PORT"] = str(free_port())
         full.update(self.extra_env.get(daemon, {}))
         full.update(env)
         self.started[instance] = (daemon, env)
-        log = open(self.log_dir / f"{instance}.log", "ab")
-        self.processes[instance] = subprocess.Popen(
-            [self.bin / daemon], env=full, stdout=log, stderr=log, stdin=subprocess.DEVNULL, start_new_session=True)
+        self.start_program(instance, [self.bin / daemon], full)
         self.admin_ports[instance] = admin
-        log.close()
         if ready:
             self.wait_ready(instance)
+
+    def start_program(self, instance, command, env):
+        """Runs any program until the world ends, with a log like a daemon's."""
+        with open(self.log_dir / f"{instance}.log", "ab") as log:
+            self.processes[instance] = subprocess.Popen(command, env=env, stdout=log, stderr=log, stdin=subprocess.DEVNULL, start_new_session=True)
 
     def wait_ready(self, instance, limit=60):
         def look():
@@ -310,7 +314,10 @@ class World:
         process = self.processes.pop(instance, None)
         if not process or process.poll() is not None:
             return process.returncode if process else None
-        process.send_signal(how)
+        if how == signal.SIGKILL:
+            os.killpg(process.pid, how)  # nginx's workers and stage's ffmpeg, too
+        else:
+            process.send_signal(how)
         try:
             return process.wait(60)
         except subprocess.TimeoutExpired:

@@ -1,0 +1,60 @@
+// The browser's part of live_chat.py: the author in the studio, a viewer in the Mini App, and a viewer without scripts.
+import assert from 'node:assert/strict';
+import { inBrowser } from './rewards_visits.mjs';
+
+const [site, , what] = process.argv.slice(2);
+const asked = JSON.parse(what);
+const row = (page, text) => page.getByRole('log').getByRole('listitem').filter({ hasText: text });
+
+async function write(page, text) {
+  await page.getByLabel('Сообщение в чат').fill(text);
+  await page.getByLabel('Сообщение в чат').press('Enter');
+}
+
+await inBrowser('live-chat', async ({ signedIn, inMiniApp, look }) => {
+  const host = await signedIn('desk', asked.host);
+  await host.goto(`${site}/admin/events/${asked.show}/live`);
+  const app = await inMiniApp(asked.bot, asked.telegram);
+  await app.waitForFunction(() => window.miniApp && document.querySelector('h1'));
+  await app.evaluate((path) => window.miniApp.show(path), `/live/${asked.show}`);
+  await app.getByRole('button', { name: 'Огонь' }).click({ clickCount: 3 });
+  await write(app, '<img src=x> Будет запись?');
+  await row(app, '<img src=x> Будет запись?').waitFor();
+  await row(host, 'Олег С. <img src=x>').waitFor();
+  await write(host, 'Да, запись будет');
+  assert.match(await row(app, 'Да, запись будет').innerText(), /^Команда курса Вера Иванова/);
+  assert.doesNotMatch(await row(app, 'Будет запись?').innerText(), /Команда/);
+  await host.getByRole('button', { name: 'Огонь 3' }).waitFor();
+  await app.locator('.chat').getByText(/^Зрители: [1-9]/).waitFor();
+  await look(app, 'app');
+
+  // Without scripts the answer comes in another tab, and the page with the video stays.
+  const plain = await signedIn('phone', asked.plain, { javaScriptEnabled: false });
+  await plain.goto(`${site}/live/${asked.show}`);
+  await row(plain, 'Да, запись будет').waitFor();
+  const [tab] = await Promise.all([plain.context().waitForEvent('page'), write(plain, 'Пишу без скриптов')]);
+  await row(tab, 'Пишу без скриптов').waitFor();
+  assert.equal(plain.url(), `${site}/live/${asked.show}`);
+
+  await row(app, 'Пишу без скриптов').waitFor();
+  await row(host, 'Пишу без скриптов').getByLabel('Скрыть или заблокировать').click();
+  await host.getByText('Правила чата и блокировки').click();
+  await row(host, 'Пишу без скриптов').getByRole('button', { name: 'Заблокировать' }).click();
+  await row(app, 'Пишу без скриптов').waitFor({ state: 'detached' });
+  await write(tab, 'Почему?');
+  await tab.getByRole('alert').getByText('закрыли вам чат').waitFor();
+  assert.equal(await tab.getByLabel('Сообщение в чат').inputValue(), 'Почему?');
+  await host.getByLabel('Только вопросы').check();
+  await host.locator('.chat').getByRole('button', { name: 'Сохранить' }).click();
+  await app.getByRole('status').getByText('только вопросы').waitFor();
+  await row(host, 'Будет запись?').getByLabel('Скрыть или заблокировать').click();
+  await look(host, 'studio');
+  await host.getByRole('button', { name: 'Разблокировать' }).click();
+  await host.getByRole('button', { name: 'Разблокировать' }).waitFor({ state: 'detached' });
+  await write(app, 'Понятно');
+  await app.getByRole('alert').getByText('только вопросы').waitFor();
+  assert.equal(await app.getByLabel('Сообщение в чат').inputValue(), 'Понятно');
+
+  await host.goto(`${site}/live/${asked.show}/chat`);
+  await look(host, 'alone');
+});

@@ -1,0 +1,99 @@
+// The browser's part of live_player.py.
+import assert from 'node:assert/strict';
+import { inBrowser } from './rewards_visits.mjs';
+import { asked, asViewer, backstage, moves, says, video } from './watching.mjs';
+
+const [site] = process.argv.slice(2);
+const { links, path, bot, telegram } = asked;
+
+async function waits(page, look) {
+  await page.addInitScript(() => {
+    const { now } = Date;
+    Date.now = () => now() + 3_600_000; // the phone's clock is wrong
+  });
+  await page.getByRole('link', { name: 'Эфир', exact: true }).click();
+  await page.getByRole('timer').getByText(/^0\d:\d\d$/).waitFor();
+  assert.equal(page.url(), site + path);
+  await page.getByRole('button', { name: 'Проверить звук' }).click();
+  await page.waitForFunction(() => document.querySelector('video').ended);
+  await look(page, 'waiting');
+}
+
+async function inApp(page) {
+  await page.locator('a[href="/live"]').click();
+  await moves(page);
+  assert.ok(await video(page).evaluate((v) => v.muted));
+  await page.getByRole('button', { name: 'Включить звук' }).click();
+  assert.ok(await video(page).evaluate((v) => !v.muted));
+  assert.ok(await video(page).evaluate(async (v) => {
+    const { src } = v;
+    document.dispatchEvent(new Event('part-shown'));
+    await (await import(document.body.dataset.refresher)).look();
+    return v.isConnected && v.src === src;
+  }), 'a refresh leaves the player alone');
+  assert.equal(await video(page).evaluate((v) => window.miniApp.show('/dashboard').then(() => v.src)), '', 'leaving the view stops the player');
+  await page.locator('a[href="/live"]').click();
+  await moves(page);
+}
+
+async function losesTicket(page) {
+  await backstage('refund');
+  await says(page, 'Билет возвращён');
+  assert.equal(await video(page).getAttribute('src'), null);
+  await page.close();
+}
+
+async function onSecondDevice(desk, look) {
+  await desk.goto(site + path);
+  await says(desk, /Вы уже смотрите на .*Продолжить здесь\?/);
+  await look(desk, 'question');
+  await desk.getByRole('button', { name: 'Смотреть здесь' }).click();
+  await moves(desk);
+}
+
+async function goesOnAfterBreak(page) {
+  await backstage('kill_encoder');
+  await says(page, 'Скоро вернёмся');
+  await backstage('start_encoder');
+  await moves(page);
+}
+
+// The test's own questions run in such a page, but no timer does.
+async function withoutScripts(page) {
+  await page.goto(site + path);
+  for (const began = Date.now(); await page.locator('noscript video').evaluate((v) => v.played.length === 0); await page.waitForTimeout(200)) {
+    assert.ok(Date.now() - began < 120_000, 'the picture does not start without JavaScript');
+    if (await page.locator('noscript video').evaluate((v) => v.error !== null)) await page.reload();
+  }
+  await page.close();
+}
+
+async function recording(page, look) {
+  // The page loads anew soon after it has said that the stream is over.
+  await Promise.all([page.waitForFunction(() => !document.querySelector('[data-says=over]').hidden), backstage('end')]);
+  await page.waitForFunction(() => document.querySelector('[data-recording] > video')?.readyState > 1);
+  assert.equal(page.url(), site + path);
+  await video(page).evaluate((v) => {
+    v.currentTime = 4;
+    v.playbackRate = 0.1; // a recording that has reached its end begins at 0
+    return v.play();
+  });
+  await moves(page);
+  await video(page).evaluate((v) => v.pause());
+  await look(page, 'recording');
+  await page.reload();
+  await page.waitForFunction(() => document.querySelector('video').currentTime >= 4);
+}
+
+await inBrowser('live-player', async ({ signedIn, inMiniApp, look }) => {
+  const [phone, desk, plain] = (await Promise.all([signedIn('phone', links[0]), signedIn('desk', links[1]),
+    signedIn('desk', links[2], { javaScriptEnabled: false })])).map(asViewer);
+  await waits(phone, look);
+  await backstage('start_encoder');
+  await moves(phone);
+  assert.ok(await video(phone).evaluate((v) => !v.muted), 'who has checked the sound gets it');
+  const app = asViewer(await inMiniApp(bot, telegram));
+  await Promise.all([inApp(app), look(phone, 'live').then(() => onSecondDevice(desk, look)), withoutScripts(plain)]);
+  await Promise.all([losesTicket(app), says(phone, 'Вы продолжили просмотр'), goesOnAfterBreak(desk)]);
+  await recording(desk, look);
+});

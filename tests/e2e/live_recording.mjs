@@ -1,0 +1,28 @@
+// The browser's part of live_recording.py: the author puts the recording into a lesson, and a viewer plays it to its end.
+import assert from 'node:assert/strict';
+import { inBrowser } from './rewards_visits.mjs';
+
+const [site, , what] = process.argv.slice(2);
+const asked = JSON.parse(what);
+
+await inBrowser('live-recording', async ({ signedIn, look }) => {
+  const author = await signedIn('phone', asked.author);
+  await author.goto(`${site}/admin/events/${asked.show}/live/recording`);
+  await author.getByText('Пропущен 1 пустой или повреждённый фрагмент').waitFor();
+  await look(author, 'ready');
+  const [file] = await Promise.all([author.waitForEvent('download'), author.getByRole('link', { name: 'Скачать MP4' }).click()]);
+  assert.deepEqual([await file.failure(), file.suggestedFilename()], [null, 'recording.mp4']);
+  await author.getByRole('link', { name: 'К записи' }).click();
+  await author.locator('#upload-lesson').selectOption(asked.lesson);
+  await author.getByRole('button', { name: 'Добавить в этот урок' }).click();
+  await author.locator('#upload-lesson').waitFor({ state: 'detached' });
+
+  const viewer = await signedIn('phone', asked.viewer);
+  await viewer.goto(`${site}/live/${asked.show}`);
+  await viewer.getByText('Доступ к записи закончится').waitFor();
+  await viewer.waitForFunction(() => document.querySelector('video').readyState >= 2);
+  await viewer.locator('video').evaluate((video) => Object.assign(video, { muted: true, playbackRate: 8 }).play());
+  await viewer.waitForFunction(() => document.querySelector('video').ended);
+  assert.equal(await viewer.locator('video').evaluate((video) => Math.round(video.duration)), 7);
+  await look(viewer, 'viewer');
+});

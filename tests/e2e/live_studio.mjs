@@ -1,0 +1,43 @@
+// The browser's part of live_studio.py: the author finds a rehearsal running, goes live, cuts, ends and opens again.
+import assert from 'node:assert/strict';
+import { inBrowser } from './rewards_visits.mjs';
+
+const [site, , what] = process.argv.slice(2);
+const asked = JSON.parse(what);
+
+await inBrowser('live-studio', async ({ signedIn, look }) => {
+  const page = await signedIn('desk', asked.link, { permissions: ['clipboard-read', 'clipboard-write'] });
+  const press = (name) => page.getByRole('button', { name, exact: true }).click();
+  const heading = (name) => page.getByRole('heading', { name }).waitFor();
+  const copied = async (button) => {
+    // The word stays for three seconds only, so the page notes it.
+    await button.evaluate((b) => new MutationObserver(() => { window.hasCopied ||= b.textContent === 'Скопировано'; }).observe(b, { childList: true }));
+    await button.click();
+    await page.waitForFunction(() => window.hasCopied);
+    return page.evaluate(() => navigator.clipboard.readText());
+  };
+  await page.goto(site + asked.page);
+  await heading('Репетиция');
+  await page.getByText('320 × 180, ключевой кадр каждую секунду ✓').waitFor();
+  await page.waitForFunction(() => {
+    const video = document.querySelector('.live-player video');
+    return video.videoWidth === 320 && !video.hidden && video.webkitAudioDecodedByteCount > 0;
+  });
+  await page.getByText('Сервер, ключ и настройки для OBS').click();
+  assert.equal(await copied(page.getByRole('button', { name: 'Скопировать ключ' })), asked.address.split('/').pop());
+  assert.ok(await page.getByLabel('Ключ потока').isHidden());
+  await look(page, 'rehearsal');
+
+  await press('Выйти в эфир сейчас');
+  await heading('Вы в эфире');
+  // The cut comes from elsewhere, so this page has to notice by itself.
+  const csrf = await page.locator('main [name=csrf]').first().inputValue();
+  await page.evaluate(([path, body]) => fetch(`${path}/new-key`, { method: 'POST', body: new URLSearchParams(body) }), [asked.page, { csrf }]);
+  await heading('Картинки нет, зрители ждут');
+  await page.getByText('Завершить эфир').click();
+  await press('Завершить для всех');
+  await heading('Эфир закончился');
+  await press('Открыть эфир снова');
+  await heading('Картинки нет, зрители ждут');
+  assert.ok(!asked.address.endsWith(await page.getByLabel('Ключ потока').inputValue()));
+});

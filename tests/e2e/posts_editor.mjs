@@ -1,0 +1,31 @@
+// An author chooses a subject, types, inserts a slot, sees the look follow, and publishes.
+import { inBrowser } from './rewards_visits.mjs';
+
+const [site, pictures, asked] = process.argv.slice(2);
+const { author, phone, title } = JSON.parse(asked);
+
+await inBrowser('posts', async ({ signedIn, look }) => {
+  const page = await signedIn('desk', author);
+  await page.goto(`${site}/admin/posts`);
+  await page.getByRole('link', { name: 'Новый пост' }).click();
+  await page.getByRole('link', { name: title }).click();
+  await page.getByRole('button', { name: '{{title}}' }).waitFor();
+  await page.locator('.post-bubble img').evaluate((poster) => poster.decode());
+  await page.getByLabel('Текст поста').press('Control+End');
+  await page.keyboard.type('\nЖдём вас: ');
+  await page.getByRole('button', { name: '{{place}}' }).click();
+  await page.locator('.post-bubble', { hasText: 'Ждём вас: Москва' }).waitFor();
+  await page.getByLabel('Новости школы').check();
+  await page.getByRole('button', { name: 'Сохранить черновик' }).click();
+  await page.getByText('Черновик', { exact: true }).waitFor();
+  await page.locator('.post-bubble img').evaluate((poster) => poster.decode());
+  await page.screenshot({ path: `${pictures}/post.png` });
+  await look(page, 'form');
+  const small = await signedIn('phone', phone);
+  await small.goto(page.url());
+  await look(small, 'form');
+  await small.getByRole('button', { name: 'Утвердить и опубликовать' }).click();
+  await small.getByText('Черновик', { exact: true }).waitFor({ state: 'detached' });
+  await page.goto(`${site}/admin/posts`);
+  await look(page, 'calendar');
+});
