@@ -34,6 +34,7 @@ channels:
       - {service: boomstream-grant, queue: boomstream-grant.changes}
       - {service: box-office, queue: box-office.tickets}
       - {service: rewards, queue: rewards.certificates}
+      - {service: stage, queue: stage.thanks}
       - {service: web-gateway, queue: web-gateway.feed}
     bindings:
       amqp: {$ref: '#/components/channelBindings/events'}
@@ -69,7 +70,7 @@ channels:
   notice_wanted.v1:
     description: >-
       A person shall be told something, once, in the right channel and hour.
-    x-published-by: [billing, box-office, fulfilment, guest-list, rewards, web-gateway, webhook-sender]
+    x-published-by: [billing, box-office, fulfilment, guest-list, publisher, rewards, stage, web-gateway, webhook-sender]
     x-read-by:
       - {service: telegram-bot, queue: telegram-bot.notices}
       - {service: web-gateway, queue: web-gateway.feed}
@@ -88,7 +89,7 @@ channels:
   audit_noted.v1:
     description: >-
       A person has changed something in a daemon that does not keep the audit log itself. web-gateway writes it there, once.
-    x-published-by: [billing, box-office, fulfilment, guest-list, rewards, telegram-bot, webhook-sender]
+    x-published-by: [billing, box-office, fulfilment, guest-list, publisher, rewards, stage, telegram-bot, webhook-sender]
     x-read-by:
       - {service: web-gateway, queue: web-gateway.audit}
     bindings:
@@ -251,7 +252,7 @@ channels:
   listings_changed.v1:
     description: >-
       What a daemon offers through billing has changed, such as a kind of ticket.
-    x-published-by: [box-office]
+    x-published-by: [box-office, stage]
     x-read-by:
       - {service: billing, queue: billing.listings}
       - {service: web-gateway, queue: web-gateway.feed}
@@ -359,6 +360,24 @@ channels:
             - $ref: '../proto-schemas/events/envelope.v1.schema.json'
             - properties:
                 data: {$ref: '../proto-schemas/events/sync_requested.v1.schema.json'}
+  post_wanted.v1:
+    description: >-
+      A channel is to show a post, an edit of it, or nothing. Only a higher revision counts.
+    x-published-by: [publisher]
+    x-read-by:
+      - {service: telegram-bot, queue: telegram-bot.posts}
+    bindings:
+      amqp: {$ref: '#/components/channelBindings/events'}
+    subscribe:
+      operationId: receive_post_wanted
+      message:
+        name: post_wanted
+        schemaFormat: application/schema+json;version=draft-07
+        payload:
+          allOf:
+            - $ref: '../proto-schemas/events/envelope.v1.schema.json'
+            - properties:
+                data: {$ref: '../proto-schemas/events/post_wanted.v1.schema.json'}
   exam_finished.v1:
     description: >-
       A student's sitting of an exam was handed in and graded.
@@ -698,6 +717,25 @@ channels:
             - $ref: '../proto-schemas/events/envelope.v1.schema.json'
             - properties:
                 data: {$ref: '../proto-schemas/events/gift_list_changed.v1.schema.json'}
+  post_answered.v1:
+    description: >-
+      A wanted post has an outcome. The outcome stands in the slice's views; the event only says that it is worth looking.
+    x-published-by: [telegram-bot]
+    x-read-by:
+      - {service: publisher, queue: publisher.answers}
+      - {service: web-gateway, queue: web-gateway.feed}
+    bindings:
+      amqp: {$ref: '#/components/channelBindings/events'}
+    subscribe:
+      operationId: receive_post_answered
+      message:
+        name: post_answered
+        schemaFormat: application/schema+json;version=draft-07
+        payload:
+          allOf:
+            - $ref: '../proto-schemas/events/envelope.v1.schema.json'
+            - properties:
+                data: {$ref: '../proto-schemas/events/post_answered.v1.schema.json'}
   course_connected.v1:
     description: >-
       An author connected a course or changed its keys, or the gateway started with a course in its environment.
@@ -766,7 +804,9 @@ channels:
       - {service: box-office, queue: box-office.accounts}
       - {service: fulfilment, queue: fulfilment.accounts}
       - {service: guest-list, queue: guest-list.accounts}
+      - {service: publisher, queue: publisher.accounts}
       - {service: rewards, queue: rewards.accounts}
+      - {service: stage, queue: stage.accounts}
       - {service: telegram-bot, queue: telegram-bot.accounts}
       - {service: web-gateway, queue: web-gateway.feed}
       - {service: webhook-sender, queue: webhook-sender.accounts}
