@@ -1,6 +1,11 @@
 """An author films from the page, with Chromium's fake camera. Pieces of a browser without H.264 are encoded, whatever is sent twice or out
 of turn; an SRT encoder gets in with the key's secret alone."""
+import contextlib
 import json
+import os
+import pathlib
+import re
+import signal
 import subprocess
 import uuid
 
@@ -52,6 +57,27 @@ def check_pieces(school, author):
     expect("takes", school.world.sql("select filming_id::text, take from stage.takes where show_id = %s", show["show_id"]), [(other, 0)])
 
 
+def check_one_ffmpeg(school, author):
+    """A take waits for the end of the last take's ffmpeg, which could connect late and pass for the new one."""
+    world, show = school.world, add_live_show(school)
+    key = world.gateway("GET", f"/v1/streams/{show['show_id']}/key")["key"]
+
+    def begin_take():
+        filming = str(uuid.uuid4())
+        send_piece(author, show, filming, 0, 0)
+        eventually(120, "the take is claimed", lambda: world.sql("select 1 from stage.takes where filming_id = %s and fed_since is not null", filming))
+
+    begin_take()
+    hanging = int(eventually(120, "the take has its ffmpeg", lambda: subprocess.run(
+        ["pgrep", "-P", str(world.processes["stage"].pid), "-f", "--", re.escape(key)], capture_output=True).stdout))
+    os.kill(hanging, signal.SIGSTOP)
+    begin_take()
+    state = pathlib.Path(f"/proc/{hanging}/cmdline")
+    with contextlib.suppress(OSError):
+        if state.read_bytes():
+            raise Failed("a take was claimed while the ffmpeg of the take before still ran")
+
+
 def open_srt(school, author):
     """Returns the show and its address."""
     show = add_live_show(school)
@@ -72,6 +98,7 @@ def check(school):
     world, author = school.world, box_office.seller(school)
     by_srt, address = open_srt(school, author)
     check_pieces(school, author)
+    check_one_ffmpeg(school, author)
 
     def is_aired():
         call_srt(address)

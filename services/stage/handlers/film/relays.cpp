@@ -11,11 +11,14 @@
 #include "coursegate/log/log.hpp"
 #include "coursegate/metrics/metrics.hpp"
 
+#include <boost/scope_exit.hpp>
+
 #include <chrono>
 #include <functional>
 #include <map>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace coursegate::stage {
 namespace {
@@ -61,8 +64,10 @@ private:
         if (d_.settings.first_srt_port > 0)
             co_await listen_for_srt();
         if (std::cmp_less(feeds_.running(), d_.settings.most_takes)) {
-            auto take = co_await d_.db.autocommit(claim_take);
+            auto claim = [shows = fed_shows_](db::transaction& tx) { return claim_take(tx, shows); };
+            auto take = co_await d_.db.autocommit(claim);
             if (take) {
+                fed_shows_.push_back(take->show_id);
                 feeds_.spawn("take", std::bind_front(&relays::feed, this, *take));
                 co_return 0s;
             }
@@ -72,6 +77,11 @@ private:
 
     async::task<void> feed(claimed_take take)
     {
+        BOOST_SCOPE_EXIT_ALL(&)
+        {
+            std::erase(fed_shows_, take.show_id);
+            loop_.wake(); // the show's next take may wait
+        };
         auto find_target = [&](db::transaction& tx) { return target_of(tx, take.show_id); };
         auto fetch = [&](db::transaction& tx) { return fetch_pieces(tx, take.take_id); };
         auto lose = [&](db::transaction& tx) { lose_take(tx, take.take_id); };
@@ -134,6 +144,7 @@ private:
     metrics::gauge& running_ = metrics::get_gauge(
         "coursegate_stage_takes", "Pages whose picture this instance passes on to the origin");
     std::map<int, srt_listener> listeners_; // by port
+    std::vector<base::uuid> fed_shows_;     // whose take has an ffmpeg here
     async::gate feeds_;
     async::loop loop_;
 };

@@ -16,6 +16,7 @@ constexpr db::statement claim_waiting_take{"stage.claim_waiting_take", R"(
     update stage.takes set fed_since = now()
     where take_id = (select take_id from stage.takes
         where fed_since is null and outcome is null and piece_at > now() - interval '10 s'
+            and show_id <> all ($1::uuid[])
         order by piece_at limit 1 for no key update skip locked)
     returning take_id, show_id, container, is_h264)"};
 constexpr db::statement delete_take_pieces{"stage.delete_take_pieces", R"(
@@ -39,9 +40,9 @@ std::string accept_piece(db::transaction& tx, const base::uuid& show_id, const f
     return db::get<std::string>(rows[0], "answer");
 }
 
-std::optional<claimed_take> claim_take(db::transaction& tx)
+std::optional<claimed_take> claim_take(db::transaction& tx, const std::vector<base::uuid>& fed_shows)
 {
-    return db::read_first<claimed_take>(tx.exec(claim_waiting_take));
+    return db::read_first<claimed_take>(tx.exec(claim_waiting_take, fed_shows));
 }
 
 fetched_pieces fetch_pieces(db::transaction& tx, const base::uuid& take_id)

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace coursegate::stage {
 
@@ -35,8 +36,9 @@ struct claimed_take
     bool is_h264 = false;
 };
 
-// A take is claimed once, because a second ffmpeg could not begin in its middle.
-std::optional<claimed_take> claim_take(db::transaction& tx);
+// A take is claimed once, because a second ffmpeg could not begin in its middle. The takes of `fed_shows`
+// wait: the ffmpeg of the take before may still connect to the origin, and would pass for the new take's.
+std::optional<claimed_take> claim_take(db::transaction& tx, const std::vector<base::uuid>& fed_shows);
 
 struct fetched_pieces
 {
