@@ -45,8 +45,9 @@ constexpr db::statement select_sending_work{"posts.select_sending_work", R"(
       exists (select from placements where is_stale) as has_stale,
       exists (select from placements where follows_until > now()) as has_followed)"};
 
-constexpr db::statement select_due_posts{"posts.select_due_posts",
-    "select post_id from posts where state = 'approved' and send_at <= now() order by send_at, post_id limit 2000"};
+constexpr db::statement select_due_posts{"posts.select_due_posts", R"(
+    select post_id from posts where state = 'approved' and send_at <= now()
+    order by row_number() over (partition by course_id order by send_at, post_id), send_at, post_id limit 2000)"};
 
 constexpr db::statement select_due_post{"posts.select_due_post", R"(
     select now(), d.late_at, coalesce(p.approved_facts::text, '') as approved_facts,

@@ -31,7 +31,7 @@ struct sending_work
 };
 sending_work look_for_sending_work(db::transaction& tx);
 
-// The posts whose time has come, oldest first.
+// Up to 2,000 posts whose time has come. The courses take turns, each with its oldest post.
 std::vector<base::uuid> due_posts(db::transaction& tx);
 // Asks for each waiting placement, or holds or skips the post. Does nothing unless the post is approved and due.
 void send_post(db::transaction& tx, const post_press& press, const base::uuid& post_id);
