@@ -3,6 +3,8 @@
 #include "coursegate/base/clock.hpp"
 #include "coursegate/db/transaction.hpp"
 
+#include <algorithm>
+
 namespace coursegate::ctl {
 namespace {
 
@@ -41,13 +43,15 @@ std::string fault_of_room(db::session& owner)
 server_state read_server_state(db::session& owner)
 {
     return owner.transact([&](db::transaction& tx) {
+        const std::chrono::duration<double> before = base::now().time_since_epoch();
         const auto row = tx.exec(read_server)[0];
         server_state out;
         out.version = db::get<int>(row, "version");
         out.connections = db::get<int>(row, "connections");
         out.most_connections = db::get<int>(row, "most");
-        const std::chrono::duration<double> here = base::now().time_since_epoch();
-        out.clock_ahead = db::get<double>(row, "clock") - here.count();
+        const std::chrono::duration<double> after = base::now().time_since_epoch();
+        const auto there = db::get<double>(row, "clock"); // a slow answer is no wrong clock
+        out.clock_ahead = there - std::max(before.count(), std::min(there, after.count()));
         for (const auto& one : tx.exec(read_locks))
             out.locks.push_back(db::get<std::string>(one, "fault"));
         return out;
