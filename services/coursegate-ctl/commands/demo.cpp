@@ -198,7 +198,8 @@ void announce_show(json_api& gateway)
     const auto now = base::now();
     if (!shows.empty() && shows[0]["ends_at"].get<std::string>() > base::to_iso8601(now))
         return;
-    const base::time_point midnight = floor<days>(now + 3h) - 3h;
+    // In Moscow. From 23:45 on the show is tomorrow's, because its post must go out before it begins.
+    const base::time_point midnight = floor<days>(now + 3h + 15min) - 3h;
     const auto start =
         std::clamp<base::time_point>(ceil<hours>(now) + 1h, midnight + 19h, midnight + 23h + 59min);
     const nlohmann::json kind{{"title", "Вход"}, {"currency", "RUB"}, {"amount", "0"}};
