@@ -34,4 +34,6 @@ if (form) {
     clearTimeout(timer);
     timer = setTimeout(redraw, pause);
   });
+  const isTyped = (field) => ['text', 'textarea'].includes(field.type) && field.value !== field.defaultValue;
+  if ([...form.elements].some(isTyped)) redraw(); // keys that came before this script
 }
