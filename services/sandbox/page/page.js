@@ -299,7 +299,7 @@ function showFaults() {
         await loadFaults();
       }),
     }, t('presets')[name]);
-  }), key);
+  }), JSON.stringify([state.language, Object.keys(presets).map((name) => presetRule(name)?.id)])); // a hit must not replace a chip under the finger
   replace(byId('rules'), state.faults.map((f) => element('li', {},
     element('span', {}, `${f.target}: ${f.kind} ${Math.round(f.share * 100)} %${f.path ? ` ${f.path}` : ''}`
       + `${f.left === null ? '' : `, ${t('left')} ${f.left}`}, ${t('hits')} ${f.hits}×`),

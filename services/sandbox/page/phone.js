@@ -442,6 +442,7 @@ function choose() {
   state.bot = Number(byId('bot').value);
   state.chat = 0;
   state.view = null;
+  for (const id of ['begin', 'block']) byId(id).hidden = true; // both need the new chat
   state.pressed = null;
   if (!byId('app').hidden) closeApp();
   window.history.replaceState(null, '', `#${state.user}`);
