@@ -21,7 +21,7 @@ from visitor import Visitor  # noqa: E402
 
 SITE, TOKEN, EDGES, RTMP, *FFMPEG = sys.argv[1:]
 EDGES = EDGES.split(",")
-SECONDS = 20 + 5 * len(EDGES)
+SECONDS = 900  # at most: the end of the stream cuts the encoder off
 ssl._create_default_https_context = ssl._create_unverified_context  # the proxies' certificates are self-signed
 
 
@@ -84,10 +84,12 @@ csrf = re.search('name="csrf" value="([^"]+)"', ann.get("/profile"))[1]
 with subprocess.Popen([*FFMPEG, "-nostdin", "-loglevel", "error", "-re", "-f", "lavfi", "-i", "testsrc2=size=320x180:rate=15", "-f", "lavfi", "-i", "sine",
                        "-t", str(SECONDS), "-c:v", "libx264", "-preset", "ultrafast", "-g", "15", "-c:a", "aac", "-f", "flv",
                        f"{RTMP}/{api('GET', f'/v1/streams/{show}/key')['key']}"]):
-    for one in EDGES:  # each edge may see Ann at another address, so each gets a token of its own
-        watch(one, path_with_token())
+    try:
+        for one in EDGES:  # each edge may see Ann at another address, so each gets a token of its own
+            watch(one, path_with_token())
+    finally:
+        api("POST", f"/v1/streams/{show}/end", {})
 
-api("POST", f"/v1/streams/{show}/end", {})
 eventually("the recording is ready", lambda: api("GET", f"/v1/streams/{show}/recording")["state"] == "ready")
 recording = f"{EDGES[-1]}{path_with_token()}recording/"
 status, file = ask(recording + re.search(r"[0-9a-f-]{36}\.mp4", ask(recording + "index.m3u8")[1].decode())[0])

@@ -76,7 +76,7 @@ def prometheus(servers, daemons, site, folder):
             with open(folder / f"{words[0]}.log", "wb") as log:
                 program = started.enter_context(subprocess.Popen(words, env={"PATH": "/usr/bin", **environment}, stdout=log, stderr=log))
             started.callback(program.kill)
-        eventually(300, "Prometheus reads everything", is_read)
+        eventually(300, "Prometheus reads everything", is_read, every=1)
         yield ask
 
 
@@ -84,12 +84,13 @@ def check(*system):
     """`system`: as prometheus() takes it."""
     with prometheus(*system) as ask:
         alerts = [rule for group in yaml.safe_load((FOLDER / "alerts.yml").read_text(encoding="utf-8"))["groups"] for rule in group["rules"]]
+        empty = [(where, text) for where, text in expressions() if not ABSENT.intersection(NAMES.findall(text))]
 
         def has_all():  # some timers come every 15 seconds
             known = set(ask("label/__name__/values")) | ABSENT
             faults = [f"{rule['alert']} goes by {name}, which nobody tells" for rule in alerts for name in NAMES.findall(rule["expr"]) if name not in known]
-            faults += [f"{where} has no data: {text}" for where, text in expressions()
-                       if not ABSENT.intersection(NAMES.findall(text)) and not ask("query", query=text)["result"]]
+            empty[:] = [(where, text) for where, text in empty if not ask("query", query=text)["result"]]
+            faults += [f"{where} has no data: {text}" for where, text in empty]
             if faults:
                 raise OSError("; ".join(faults))
             return True
