@@ -52,7 +52,8 @@ function unfold() {
 }
 
 const keyOf = (node) => node.id || node.dataset?.lesson || node.getAttribute?.('aria-labelledby') || '';
-const isTwin = (one, other) => one.nodeName === other.nodeName && keyOf(one) === keyOf(other);
+const isLock = (node) => node.matches?.('.unlock'); // the server knows no lock, and unlock() removes it
+const isTwin = (one, other) => one.nodeName === other.nodeName && keyOf(one) === keyOf(other) && !isLock(one);
 // Nothing that is open folds by itself, and what the reader has chosen stays.
 const isReaders = (node, name) => name === 'open' && (node.open || chosen.has(node.id));
 
@@ -82,7 +83,7 @@ function becomeInside(old, now) {
   const drop = () => {
     const gone = at;
     at = at.nextSibling;
-    gone.remove();
+    if (!isLock(gone)) gone.remove();
   };
   for (const child of [...now.childNodes]) {
     if (at?.nodeName === 'IFRAME' && child.matches?.('.player')) { // it plays; the button is for those who don't watch yet
