@@ -8,6 +8,9 @@ export const ofColours = { runOnly: ['color-contrast', 'link-in-text-block'] };
 
 // `others`: selectors of what is not ours to mend. `rules`: all that axe has, or what its option runOnly says.
 export async function assertAccessible(page, what, { others = [], rules = {} } = {}) {
+  // A click returns when the next page begins, and the Mini App shows a part before its stylesheet has come.
+  await page.waitForFunction(() => document.readyState !== 'loading'
+    && [...document.querySelectorAll('link[rel=stylesheet]')].every((link) => link.sheet), null, { polling: 50, timeout: 120_000 });
   // Not by a script tag: the site's Content-Security-Policy would rightly refuse it.
   if (await page.evaluate(() => !globalThis.axe)) await page.evaluate(source);
   const { violations } = await page.evaluate(([not, only]) => axe.run({ exclude: not.map((one) => [one]) },

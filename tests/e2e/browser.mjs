@@ -10,10 +10,16 @@ export const screens = {
 export const flags = ['--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking',
   '--disable-component-update', '--disable-sync'];
 
+// The headless shell is Chromium without tabs and toolbars, and spares a test a third of its processor time. Only the whole browser has a camera.
+export function launch() {
+  const hasCamera = flags.includes('--use-fake-device-for-media-stream');
+  return chromium.launch({ executablePath: hasCamera ? '/usr/bin/chromium' : '/usr/bin/chromium-headless-shell', args: flags });
+}
+
 // Runs `visit(page, screen)` on each screen; throws with everything that was wrong on it. `expected` are console messages
 // that the visit provokes on purpose, `others` the origins that it may reach besides.
 export async function onEachScreen(origin, visit, expected = [], others = []) {
-  const browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: flags });
+  const browser = await launch();
   try {
     for (const [screen, shape] of Object.entries(screens)) {
       const wrong = [];
@@ -43,4 +49,22 @@ export async function unfold(lesson) {
   for (const folded of await lesson.locator('xpath=ancestor::details | ./details').all()) {
     if ((await folded.getAttribute('open')) === null) await folded.locator('summary').first().click();
   }
+}
+
+// Does `act`, and waits until the element has shown `text`. The page itself watches, so a busy test can't miss a text that goes soon.
+export async function showsBriefly(locator, text, act) {
+  const seen = await locator.evaluateHandle((element, wanted) => {
+    const state = { isShown: false };
+    new MutationObserver(() => { state.isShown ||= element.textContent.includes(wanted) && element.checkVisibility(); })
+      .observe(element, { childList: true, characterData: true, subtree: true });
+    return state;
+  }, text);
+  await act();
+  await locator.page().waitForFunction((state) => state.isShown, seen, { polling: 100 });
+}
+
+// Makes the browser a stranger to the site. The page goes first: a page that refreshes itself would notice the loss, and navigate.
+export async function forgetCookies(page, which) {
+  await page.goto('about:blank');
+  await page.context().clearCookies(which);
 }

@@ -1,7 +1,6 @@
 // The browser's part of tests/integration/long/shows_door. Prints its figures as JSON.
 import assert from 'node:assert/strict';
-import { chromium } from 'playwright-core';
-import { flags } from './browser.mjs';
+import { launch } from './browser.mjs';
 import { jsQR, looks, makeFilm, phoneAt, useCamera } from './door_phones.mjs';
 
 const [site, , what] = process.argv.slice(2);
@@ -52,7 +51,7 @@ async function readByJsQR(frames) {
 }
 
 useCamera(film);
-const browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: flags });
+const browser = await launch();
 try {
   const phones = [await phoneAt(browser, site, links[0]), await phoneAt(browser, site, links[1])];
   const half = papers.length / 2;

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { EventEmitter, once } from 'node:events';
 import { SMTPServer } from 'smtp-server';
 import { assertAccessible } from './axe.mjs';
-import { onEachScreen } from './browser.mjs';
+import { forgetCookies, onEachScreen } from './browser.mjs';
 
 const [site, sandbox, pictures, product, port, student] = process.argv.slice(2);
 const atYooKassa = `${sandbox}/yookassa/pay/*`;
@@ -62,8 +62,7 @@ await onEachScreen(site, async (page, screen) => {
     assert.ok(taps <= 4, `${taps} taps`);
     console.log(`desk: bought by an e-mail address alone in ${taps} taps`);
 
-    await page.goto('about:blank'); // a live page would notice the lost session and navigate
-    await page.context().clearCookies();
+    await forgetCookies(page);
     taps = 0;
     await wantsIt();
     await page.getByLabel('E-mail for the receipt').fill('telegram@example.org'); // YooKassa needs one, and Telegram tells none
@@ -90,8 +89,7 @@ await onEachScreen(site, async (page, screen) => {
     used = new URL(await person.getAttribute('href')).hash;
     await person.click();
   };
-  await page.goto('about:blank');
-  await page.context().clearCookies({ name: '__Host-session' });
+  await forgetCookies(page, { name: '__Host-session' });
   await wantsIt();
   await link('Sign in with Telegram').click();
   await link('Decline').click();

@@ -1,9 +1,8 @@
 // every_page.mjs SITE PICTURES WHAT: the browser's part of tests/e2e/every_page.
 import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';
-import { chromium } from 'playwright-core';
 import { assertAccessible, assertAccessibleOn } from './axe.mjs';
-import { flags, screens } from './browser.mjs';
+import { launch, screens } from './browser.mjs';
 import { walkForms, walkRefusals } from './dead_ends.mjs';
 import { signIn } from './sign_in.mjs';
 
@@ -102,6 +101,7 @@ async function sellSomething(page) {
   filled['{id}'].packages = page.url().split('/').pop();
   await page.getByRole('link', { name: 'Sell it' }).click();
   assert.equal(await page.getByLabel('Title').inputValue(), 'Homework review');
+  await page.waitForLoadState();
   assert.equal(await page.getByRole('checkbox', { checked: true }).count(), 1); // the package, and no course by mistake
   await page.locator(`[name="opens-${course}.0.0"]`).check();
   await page.goto(`${site}/shop/${await putOnSale(page, 'Python with homework reviews', '4900')}`);
@@ -189,7 +189,7 @@ const pages = routes.filter((r) => !notPages.some((n) => n.test(r)));
 assert.ok(pages.length >= 20, `only ${pages.length} pages among ${routes.length} routes`);
 
 const faults = [];
-const browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: flags });
+const browser = await launch();
 try {
   for (const [screen, shape] of Object.entries(screens)) {
     const context = await browser.newContext({ ...shape, locale: 'en-GB', colorScheme: 'light' });

@@ -2,12 +2,14 @@
 import assert from 'node:assert/strict';
 import { mkdir, readFile } from 'node:fs/promises';
 import { assertAccessibleOn } from './axe.mjs';
-import { onEachScreen } from './browser.mjs';
+import { onEachScreen, showsBriefly } from './browser.mjs';
 import { signIn } from './sign_in.mjs';
 
 const [site, pictures, what] = process.argv.slice(2);
-const { email, code, rows } = JSON.parse(what);
+const { email, code, rows, brake } = JSON.parse(what);
 await mkdir(pictures, { recursive: true });
+
+const tellBrake = async (deed) => assert.ok((await fetch(`${brake}/${deed}`, { method: 'POST' })).ok, deed);
 
 await onEachScreen(site, async (page, screen) => {
   const look = async (name) => {
@@ -33,26 +35,28 @@ await onEachScreen(site, async (page, screen) => {
   await page.getByText('A Boomstream code has 9 digits, such as 123-456-789.').waitFor();
   await page.getByText('These columns are not used:').waitFor();
   await look('looked-at');
+  await tellBrake('hold');
   await page.getByRole('button', { name: `Create ${rows.toLocaleString('en')} students` }).click();
   await page.getByRole('progressbar').waitFor();
   // The page comes again each second; to be looked at it has to keep still.
   const address = page.url();
-  await page.route(address, async (route) => {
+  await new Promise((isStill) => page.route(address, async (route) => {
+    page.once('load', isStill);
     const answer = await route.fetch();
     const { refresh, ...headers } = answer.headers();
     assert.equal(refresh, '1');
     await route.fulfill({ response: answer, headers });
-  });
-  await page.goto(address);
+  }));
   await page.getByRole('progressbar').waitFor();
   await look('running');
   await page.unroute(address);
   await page.goto(address);
-  await page.getByText('Done.').waitFor({ timeout: 120_000 }); // by itself
+  await tellBrake('release');
+  await page.getByText('Done.').waitFor(); // by itself
   await look('done');
   assert.ok((await page.getByLabel('Text to send').inputValue()).endsWith(`\n${site}/login`));
-  await page.getByRole('button', { name: 'Copy the text' }).click();
-  await page.getByRole('button', { name: 'Copied' }).waitFor();
+  const copy = page.getByRole('button', { name: 'Copy the text' });
+  await showsBriefly(copy, 'Copied', () => copy.click());
 
   const coming = page.waitForEvent('download');
   await page.getByRole('link', { name: 'The result as CSV' }).click();

@@ -1,15 +1,14 @@
 // invite.mjs SITE PICTURES WHO: an author makes a link and invites an address; both guests get to a playing video on a phone.
 // tests/e2e/site runs it.
 import assert from 'node:assert/strict';
-import { chromium } from 'playwright-core';
 import { assertAccessible } from './axe.mjs';
-import { flags, screens } from './browser.mjs';
+import { launch, screens, showsBriefly } from './browser.mjs';
 import { signIn } from './sign_in.mjs';
 
 const [site, pictures, who] = process.argv.slice(2);
 const { author, byLink, byAddress } = JSON.parse(who);
 
-const browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: flags });
+const browser = await launch();
 const open = async (shape) => {
   const page = await (await browser.newContext({ ...shape, locale: 'en-GB' })).newPage();
   page.setDefaultTimeout(120_000);
@@ -49,8 +48,8 @@ try {
   await desk.getByLabel('How many people').fill('1');
   await look(desk, 'form');
   await desk.getByRole('button', { name: 'Make the link' }).click();
-  await desk.getByRole('button', { name: 'Copy the text' }).click();
-  await desk.getByRole('button', { name: 'Copied' }).waitFor();
+  const copy = desk.getByRole('button', { name: 'Copy the text' });
+  await showsBriefly(copy, 'Copied', () => copy.click());
   const [words, link] = (await desk.evaluate(() => navigator.clipboard.readText())).split('\n');
   assert.match(words, /^Vera invites you to/);
   await look(desk, 'link');

@@ -1,13 +1,12 @@
 // leave.mjs SITE EMAIL CODE: a student deletes their account, without scripts.
-import { chromium } from 'playwright-core';
-import { flags } from './browser.mjs';
+import { launch } from './browser.mjs';
 import { signIn } from './sign_in.mjs';
 
 const [site, email, code] = process.argv.slice(2);
-const browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: flags });
+const browser = await launch();
 try {
   const page = await (await browser.newContext({ javaScriptEnabled: false, locale: 'en-GB' })).newPage();
-  page.setDefaultTimeout(30_000);
+  page.setDefaultTimeout(120_000);
   await signIn(page, site, '/profile', { email, code });
   await page.locator('#more > summary').click();
   await page.getByText('What happens, and how to do it').click();

@@ -26,9 +26,10 @@ async function inApp(page) {
   await page.getByRole('button', { name: 'Включить звук' }).click();
   assert.ok(await video(page).evaluate((v) => !v.muted));
   assert.ok(await video(page).evaluate(async (v) => {
+    const { look } = await import(document.body.dataset.refresher); // a stalled picture may begin anew meanwhile
     const { src } = v;
     document.dispatchEvent(new Event('part-shown'));
-    await (await import(document.body.dataset.refresher)).look();
+    await look();
     return v.isConnected && v.src === src;
   }), 'a refresh leaves the player alone');
   assert.equal(await video(page).evaluate((v) => window.miniApp.show('/dashboard').then(() => v.src)), '', 'leaving the view stops the player');
@@ -69,9 +70,14 @@ async function withoutScripts(page) {
 }
 
 async function recording(page, look) {
-  // The page loads anew soon after it has said that the stream is over.
-  await Promise.all([page.waitForFunction(() => !document.querySelector('[data-says=over]').hidden), backstage('end')]);
+  // The page loads anew a second after it has said that the stream is over, so the page notes what it has said.
+  await page.locator('[data-says=over]').evaluate((over) => {
+    const note = () => over.hidden || sessionStorage.setItem('said', 'over');
+    new MutationObserver(note).observe(over, { attributeFilter: ['hidden'] });
+  });
+  await backstage('end');
   await page.waitForFunction(() => document.querySelector('[data-recording] > video')?.readyState > 1);
+  assert.equal(await page.evaluate(() => sessionStorage.getItem('said')), 'over');
   assert.equal(page.url(), site + path);
   await video(page).evaluate((v) => {
     v.currentTime = 4;

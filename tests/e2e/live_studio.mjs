@@ -1,5 +1,6 @@
 // The browser's part of live_studio.py: the author finds a rehearsal running, goes live, cuts, ends and opens again.
 import assert from 'node:assert/strict';
+import { showsBriefly } from './browser.mjs';
 import { inBrowser } from './rewards_visits.mjs';
 
 const [site, , what] = process.argv.slice(2);
@@ -10,10 +11,7 @@ await inBrowser('live-studio', async ({ signedIn, look }) => {
   const press = (name) => page.getByRole('button', { name, exact: true }).click();
   const heading = (name) => page.getByRole('heading', { name }).waitFor();
   const copied = async (button) => {
-    // The word stays for three seconds only, so the page notes it.
-    await button.evaluate((b) => new MutationObserver(() => { window.hasCopied ||= b.textContent === 'Скопировано'; }).observe(b, { childList: true }));
-    await button.click();
-    await page.waitForFunction(() => window.hasCopied);
+    await showsBriefly(button, 'Скопировано', () => button.click());
     return page.evaluate(() => navigator.clipboard.readText());
   };
   await page.goto(site + asked.page);

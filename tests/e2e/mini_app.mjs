@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { assertAccessible, ofColours } from './axe.mjs';
-import { onEachScreen, unfold } from './browser.mjs';
+import { forgetCookies, onEachScreen, unfold } from './browser.mjs';
 import { initData } from './init_data.mjs';
 import { signIn } from './sign_in.mjs';
 
@@ -150,7 +150,7 @@ async function questionsAreAnswered(page, { guest }, look) {
   await page.getByText('Yes, from Stepik.').waitFor();
   await author.getByRole('button', { name: 'Add to what people ask most' }).click();
   await heading(author, 'What people ask most');
-  await page.context().clearCookies();
+  await forgetCookies(page);
   await page.goto(site);
   await page.getByText('Is there a certificate?').waitFor();
   await page.getByRole('link', { name: 'The whole course' }).first().click();
@@ -214,9 +214,13 @@ try {
     await look(frame, 'dashboard');
 
     // Passed, "Check me now" by Telegram's main button, and open without anybody touching it.
+    let release; // no news comes before the press: an open video would take the main button
+    const released = new Promise((resolve) => { release = resolve; });
+    await page.route('**/app/parts/dashboard', (route) => released.then(() => route.continue()));
     await passOnStepik(student);
     await mainButton.getByText('Check me now').waitFor();
-    await mainButton.click();
+    await Promise.all([page.waitForRequest('**/app/dashboard/check'), mainButton.click()]);
+    release();
     const lesson = frame.locator(`[data-lesson="${student.course}-${student.lesson}"]`);
     await frame.locator(`[data-lesson="${student.course}-${student.lesson}"][data-state=open]`).waitFor({ state: 'attached' });
     await frame.getByRole('status').getByText(': open.').waitFor({ state: 'attached' });

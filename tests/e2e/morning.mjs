@@ -1,12 +1,11 @@
 // morning.mjs SITE PICTURES ASKED: the browser's part of tests/e2e/morning.
 import assert from 'node:assert/strict';
-import { chromium } from 'playwright-core';
 import { assertAccessible } from './axe.mjs';
-import { flags, screens } from './browser.mjs';
+import { launch, screens } from './browser.mjs';
 
 const [site, pictures, asked] = process.argv.slice(2);
 const { bot, course, docs, links } = JSON.parse(asked);
-const browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: flags });
+const browser = await launch();
 
 // Signs in for no particular page, and so ends at Today.
 async function comeIn(name, options) {
@@ -141,6 +140,7 @@ await checker.getByText('All quiet. Nobody needs your help.').waitFor();
 
 await owner.getByRole('link', { name: 'Students', exact: true }).click();
 await owner.getByRole('link', { name: 'Guests and invitations' }).click();
+await owner.waitForLoadState();
 assert.deepEqual(await textsOf(owner.locator('[aria-current=page]')), ['Students', 'Guests and invitations']);
 await owner.getByText('More', { exact: true }).click();
 await owner.getByRole('link', { name: 'Health' }).click();

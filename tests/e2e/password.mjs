@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';
 import { SMTPServer } from 'smtp-server';
 import { assertAccessibleOn } from './axe.mjs';
-import { onEachScreen } from './browser.mjs';
+import { forgetCookies, onEachScreen } from './browser.mjs';
 
 const [site, pictures, port] = process.argv.slice(2);
 await mkdir(pictures, { recursive: true });
@@ -40,7 +40,7 @@ const plain = (text) => Buffer.from(text.replace(/=\r\n/g, '').replace(/=([0-9A-
 
 // The newest that has this in it; each is found once.
 async function letterTo(address, part) {
-  for (let tries = 0; tries < 300; tries += 1) {
+  for (let tries = 0; tries < 1200; tries += 1) {
     const found = letters.findLast((l) => l.to === address && !l.isFound && plain(l.text).includes(part));
     if (found) return Object.assign(found, { isFound: true });
     await new Promise((later) => { setTimeout(later, 100); });
@@ -86,11 +86,11 @@ await onEachScreen(site, async (page, screen) => {
   assert.match(first.text, screen === 'desk' ? /^Subject: Set your password\r$/m : /^Subject: =\?UTF-8\?B\?/m);
   assert.match(first.text, /^From: "Coursegate" <site@example\.org>\r$/m);
 
-  await page.context().clearCookies();
+  await forgetCookies(page);
   await ask(email);
   await set(`the second of ${screen}`);
   await letterTo(email, screen === 'desk' ? '- The password was changed' : '- Пароль змінено');
-  await page.context().clearCookies();
+  await forgetCookies(page);
   await page.goto(`${site}/login/password?next=%2Fprofile`);
   await page.getByLabel('E-mail').fill(email);
   await page.getByLabel('Password').fill(`the first of ${screen}`);

@@ -25,7 +25,7 @@ class HurriedClub(Club):
         tg.set_status(self.school, self.chat, self.passer, "left" if self.status(self.passer) == "kicked" else "kicked")
 
     def until(self, what, probe):
-        return eventually(120, what, lambda: probe() or self.sweep(), 0.1)
+        return eventually(120, what, lambda: probe() or self.sweep(), 0.4)
 
     def rows(self, condition, *params):
         return self.world.sql(f"select telegram_id from telegram.channel_members where channel_id = %s and {condition}", self.id, *params)

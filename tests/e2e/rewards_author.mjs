@@ -2,9 +2,8 @@
 import assert from 'node:assert/strict';
 import { mkdir, readFile } from 'node:fs/promises';
 import { execFileSync } from 'node:child_process';
-import { chromium } from 'playwright-core';
 import { assertAccessible } from './axe.mjs';
-import { flags, screens } from './browser.mjs';
+import { launch, screens } from './browser.mjs';
 
 const [site, pictures, what] = process.argv.slice(2);
 const { link, course, graduate, docs } = JSON.parse(what);
@@ -31,7 +30,7 @@ async function drawSignature(page) {
   return { name: 'signature.png', mimeType: 'image/png', buffer: Buffer.from(address.split(',')[1], 'base64') };
 }
 
-const browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: flags });
+const browser = await launch();
 try {
   const context = await browser.newContext({ ...screens.desk, locale: 'ru-RU' });
   const page = await context.newPage();

@@ -1,15 +1,14 @@
 // rewards_exam.mjs SITE PICTURES ASKED: the browser's part of rewards_exam.py. One student uses three tries, in Russian.
 import assert from 'node:assert/strict';
-import { chromium } from 'playwright-core';
 import { assertAccessible } from './axe.mjs';
-import { flags, screens } from './browser.mjs';
+import { launch, screens } from './browser.mjs';
 import { initData } from './init_data.mjs';
 import { signInByLink } from './sign_in.mjs';
 
 const [site, pictures, asked] = process.argv.slice(2);
 const { exam, email, bot, telegram } = JSON.parse(asked);
 const address = `${site}/exams/${exam}`;
-const browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: flags });
+const browser = await launch();
 const faults = [];
 
 async function newPage(context) {

@@ -1,11 +1,10 @@
 // rewards_gifts.mjs SITE PICTURES ASKED: the browser's part of rewards_gifts.py. The author reads Russian.
 import assert from 'node:assert/strict';
-import { chromium } from 'playwright-core';
 import { assertAccessibleOn } from './axe.mjs';
-import { flags, screens } from './browser.mjs';
+import { launch, screens } from './browser.mjs';
 
 const [site, pictures, given] = process.argv.slice(2);
-const browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: flags });
+const browser = await launch();
 const complaints = [];
 
 async function open(options) {
@@ -32,10 +31,13 @@ async function tapGift(page) {
   await look(page, 'offer');
   assert.equal(await page.locator('.gift-picture img').first().evaluate((img) => img.decode().then(() => img.naturalWidth > 0)), true);
   assert.equal(players.length, 0);
+  await page.evaluate(() => { // the animation plays once, for two seconds
+    const isMove = ({ target, oldValue }) => target.closest('.gift-picture svg') && oldValue && oldValue !== target.getAttribute('transform');
+    new MutationObserver((changes) => { window.hasMoved ||= changes.some(isMove); })
+      .observe(document.body, { subtree: true, attributeFilter: ['transform'], attributeOldValue: true });
+  });
   await page.getByRole('button', { name: /Показать анимацию/ }).first().click();
-  const drawing = page.locator('.gift-picture svg');
-  const first = await drawing.innerHTML();
-  await page.waitForFunction((before) => document.querySelector('.gift-picture svg').innerHTML !== before, first);
+  await page.waitForFunction(() => window.hasMoved);
   assert.equal(players.length, 1);
 }
 

@@ -1,15 +1,14 @@
 // rewards_holder.mjs SITE PICTURES ASKED: the browser's part of rewards_holder.py. Its people read Russian.
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
-import { chromium } from 'playwright-core';
 import { assertAccessibleOn } from './axe.mjs';
-import { flags, screens } from './browser.mjs';
+import { launch, screens } from './browser.mjs';
 import { initData } from './init_data.mjs';
 
 const [site, pictures, given] = process.argv.slice(2);
 const asked = JSON.parse(given);
 const address = `${site}/certificates/${asked.code}`;
-const browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: flags });
+const browser = await launch();
 const complaints = [];
 
 async function visitor(screen, link, options = {}) {

@@ -1,13 +1,12 @@
 // rewards_questions.mjs SITE PICTURES ASKED: the browser's part of rewards_questions.py. The author reads Russian.
 import assert from 'node:assert/strict';
-import { chromium } from 'playwright-core';
 import { assertAccessibleOn } from './axe.mjs';
-import { flags, screens } from './browser.mjs';
+import { launch, screens } from './browser.mjs';
 
 const [site, pictures, given] = process.argv.slice(2);
 const asked = JSON.parse(given);
 const exams = `${site}/admin/rewards/exams`;
-const browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: flags });
+const browser = await launch();
 const page = await (await browser.newContext({ ...screens.desk, locale: 'ru-RU', javaScriptEnabled: asked.step !== 'fill' })).newPage();
 page.setDefaultTimeout(120_000);
 const press = (name) => page.getByRole('button', { name, exact: true }).click();

@@ -1,15 +1,14 @@
 // People who visit the school of tests/e2e/rewards in Russian, on the site or in the Mini App.
 import assert from 'node:assert/strict';
-import { chromium } from 'playwright-core';
 import { assertAccessibleOn } from './axe.mjs';
-import { flags, screens } from './browser.mjs';
+import { launch, screens } from './browser.mjs';
 import { initData } from './init_data.mjs';
 
 const [site, pictures] = process.argv.slice(2);
 
 // Runs `visits({ signedIn, inMiniApp, look })`, and fails on any error in a console. Pictures begin with `part`.
 export async function inBrowser(part, visits) {
-  const browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: flags });
+  const browser = await launch();
   const complaints = [];
   async function blank(screen, options = {}) {
     const page = await (await browser.newContext({ ...screens[screen], locale: 'ru-RU', ...options })).newPage();

@@ -2,10 +2,12 @@
 import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';
 import { assertAccessible } from './axe.mjs';
-import { onEachScreen } from './browser.mjs';
+import { onEachScreen, showsBriefly } from './browser.mjs';
 
 const [url, pictures, site, token] = process.argv.slice(2);
 await mkdir(pictures, { recursive: true });
+
+const says = (page, text, act) => showsBriefly(page.locator('#message[role=status]'), text, act);
 
 async function bot(method, body = {}) {
   const answer = await fetch(`${url}/bot${token}/${method}`, { method: 'POST', headers: { 'Content-Type': 'application/json' },
@@ -33,8 +35,7 @@ async function phone(page, screen) {
   const heard = await bot('getUpdates', { offset: -1 });
   await log.getByRole('button', { name: 'Check me' }).click();
   const [{ callback_query: query }] = await bot('getUpdates', { offset: heard[0].update_id + 1, timeout: 10 });
-  await bot('answerCallbackQuery', { callback_query_id: query.id, text: 'Checked' });
-  await page.getByRole('status').getByText('Checked').waitFor();
+  await says(page, 'Checked', () => bot('answerCallbackQuery', { callback_query_id: query.id, text: 'Checked' }));
   await bot('editMessageText', { chat_id: chat, message_id: message, text: 'Four lessons are open.',
     reply_markup: { inline_keyboard: [[{ text: 'Courses', web_app: { url: `${site}/app` } }]] } });
   await log.getByText('Four lessons are open.').waitFor();
@@ -106,8 +107,7 @@ await onEachScreen(url, async (page, screen) => {
 
   // pass it; the video opens by itself, by way of Stepik's grades, our daemons and Boomstream's buyers
   const began = Date.now();
-  await lesson.getByRole('button', { name: `Pass: ${title}` }).click();
-  await page.getByRole('status').getByText(`Passed: ${title}`).waitFor();
+  await says(page, `Passed: ${title}`, () => lesson.getByRole('button', { name: `Pass: ${title}` }).click());
   const row = page.locator('.lesson', { has: page.getByRole('heading', { name: title, exact: true }) });
   const link = row.getByRole('link', { name: 'video is open' });
   // The list has the last 25 calls, and calls to Stepik push this one out soon.
@@ -145,8 +145,7 @@ await onEachScreen(url, async (page, screen) => {
   await page.getByText('Your own fault…').click();
   await page.getByLabel('Only this path').fill('/api/nowhere');
   await page.locator('#kinds').selectOption('failed_200');
-  await page.getByRole('button', { name: 'Switch on' }).click(); // Stepik is chosen: it has no such answer
-  await page.getByRole('status').getByText(/^kind: /).waitFor();
+  await says(page, 'kind: ', () => page.getByRole('button', { name: 'Switch on' }).click()); // Stepik is chosen: it has no such answer
   assert.equal(await page.locator('#rules li').count(), 0);
 
   // the other language, and the keyboard alone

@@ -21,6 +21,7 @@ export async function passSecondFactor(page, email) {
   if (pathname === '/profile/second-factor') {
     await page.locator('#code').fill(codeOf(await page.locator('#key').textContent()));
     await page.locator('main form.fields button').click();
+    await page.locator('.codes ~ p a.button').waitFor(); // it stands behind the last code
     spare.set(email, await page.locator('.codes code').allTextContents());
     await page.locator('main a.button').click();
     await page.waitForURL((url) => url.pathname !== '/profile/second-factor');

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';
 import { assertAccessible } from './axe.mjs';
-import { onEachScreen } from './browser.mjs';
+import { forgetCookies, onEachScreen } from './browser.mjs';
 import { signIn } from './sign_in.mjs';
 
 const [site, sandbox, pictures, shop, who] = process.argv.slice(2);
@@ -67,11 +67,6 @@ async function buyAsStranger(page, screen, provider, atProvider = async () => {}
   console.log(`${screen}, Stepik and ${provider}: ${taps} taps from "I want this" to the video`);
 }
 
-async function forget(page) {
-  await page.goto('about:blank');
-  await page.context().clearCookies();
-}
-
 async function strangersWay(page, screen, look) {
   await page.goto(site);
   await page.getByRole('link', { name: 'Watch a free lesson' }).waitFor();
@@ -100,10 +95,10 @@ async function strangersWay(page, screen, look) {
     await page.getByText('You have asked for the money back.').waitFor();
   }
   for (const provider of ['stripe', 'crypto_pay']) {
-    await forget(page);
+    await forgetCookies(page);
     await buyAsStranger(page, screen, provider);
   }
-  await forget(page);
+  await forgetCookies(page);
 }
 
 async function strangersWayWithoutScript(browser) {
@@ -112,7 +107,7 @@ async function strangersWayWithoutScript(browser) {
   page.setDefaultTimeout(120_000);
   for (const provider of Object.keys(providers)) {
     await buyAsStranger(page, 'plain', provider);
-    await forget(page);
+    await forgetCookies(page);
   }
   await plain.close();
 }

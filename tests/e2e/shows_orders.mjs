@@ -1,5 +1,6 @@
 // The browser's part of shows_orders.py.
 import assert from 'node:assert/strict';
+import { forgetCookies } from './browser.mjs';
 import { inBrowser } from './rewards_visits.mjs';
 
 const [site, , given] = process.argv.slice(2);
@@ -7,7 +8,7 @@ const asked = JSON.parse(given);
 
 // The buyer is signed out at first. After signing in, the order goes on by itself.
 async function orderThree(page, look) {
-  await page.context().clearCookies();
+  await forgetCookies(page);
   await page.goto(`${site}/shops/${asked.shop}?from=Пост-42`);
   await page.locator(`a[href^="/shop/${asked.tries}"]`).click();
   await page.locator('.chips').getByRole('link', { name: '3', exact: true }).click();

@@ -1,5 +1,6 @@
 // The browser's part of shows_selling.py: an author announces a show without JavaScript, and a stranger in another zone buys tickets.
 import assert from 'node:assert/strict';
+import { forgetCookies } from './browser.mjs';
 import { inBrowser, reloadUntil } from './rewards_visits.mjs';
 
 const [site, , asked] = process.argv.slice(2);
@@ -38,7 +39,7 @@ await inBrowser('shows', async ({ signedIn, inMiniApp, look }) => {
 
   const page = await signedIn('phone', buyer, { timezoneId: 'Asia/Novosibirsk' });
   const session = await page.context().cookies();
-  await page.context().clearCookies();
+  await forgetCookies(page);
   await page.goto(`${site}${path}?from=poster`);
   await reloadUntil(page, page.getByText('Осталось 3 места'));
   assert.equal(await page.locator('time').innerText(), `5 июня ${year} в 19:00 (Москва, UTC+3)`);

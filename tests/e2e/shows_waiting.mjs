@@ -1,5 +1,6 @@
 // The browser's part of shows_waiting.py.
 import assert from 'node:assert/strict';
+import { forgetCookies } from './browser.mjs';
 import { inBrowser, reloadUntil } from './rewards_visits.mjs';
 
 const [site, , given] = process.argv.slice(2);
@@ -13,7 +14,7 @@ await inBrowser('waiting', async ({ signedIn, inMiniApp, look }) => {
   await look(buyer, 'join'); // a link alone puts nobody in line
   assert.equal(await buyer.locator('h1').innerText(), 'Лист ожидания');
 
-  await buyer.context().clearCookies();
+  await forgetCookies(buyer);
   await buyer.goto(site + product);
   await look(buyer, 'sold-out');
   await buyer.getByLabel('Сколько мест вам нужно').selectOption('2');

@@ -1,9 +1,8 @@
 // site.mjs SITE SANDBOX PICTURES STUDENTS: the browser's part of tests/e2e/site.
 import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';
-import { chromium } from 'playwright-core';
 import { assertAccessible, assertAccessibleOn } from './axe.mjs';
-import { flags, onEachScreen, screens, unfold } from './browser.mjs';
+import { launch, onEachScreen, screens, showsBriefly, unfold } from './browser.mjs';
 
 const [site, sandbox, pictures, who] = process.argv.slice(2);
 const students = JSON.parse(who);
@@ -69,10 +68,13 @@ async function watch(page, lesson, look) {
   await player.locator('body[data-state=plays]').waitFor();
   assert.equal(page.url(), address); // in the place of its poster
   await look('lesson-playing');
-  await player.getByRole('slider').fill('120');
-  await player.getByText(/^2:0[1-9] /).waitFor(); // it began by itself
-  const told = page.waitForResponse((answer) => answer.url().endsWith('/watched'));
-  await player.getByRole('button', { name: 'Пауза' }).click();
+  await player.getByText(/^(?!0:00 )\d+:\d\d /).waitFor(); // it began by itself
+  const told = page.waitForResponse((answer) => answer.url().endsWith('/watched') && answer.request().postData().includes('position=120'));
+  await player.getByRole('slider').evaluate((slider) => { // at once, so that the video does not go on between the seek and the pause
+    slider.value = 120;
+    slider.dispatchEvent(new Event('change'));
+    document.querySelector('#play').click();
+  });
   assert.equal((await told).status(), 200);
   const source = await page.content();
   assert.ok(!source.includes('id_recovery') && !page.url().includes('play/'), 'a link stands in the page or its address');
@@ -133,20 +135,37 @@ async function lookAway(page, { course, user, later }) {
   await hide(true);
   await passOnStepik({ course, user, lesson: later });
   const elsewhere = await page.context().newPage(); // somebody has to look: nobody sweeps here
+  await elsewhere.addInitScript(() => { Storage.prototype.setItem = () => {}; }); // else that tab uses up the lock's one opening
   await elsewhere.goto(`${site}/dashboard`);
   await elsewhere.locator(`[data-lesson="${course}-${later}"][data-state="open"]`).waitFor({ state: 'attached' });
   await elsewhere.close();
   const button = page.getByRole('button', { name: /^Watch/ });
   assert.equal(await button.count(), 0, 'a page that nobody sees asks for something');
   const began = Date.now();
-  await page.evaluate(() => document.addEventListener('animationstart', ({ animationName }) => { window.played = { ...window.played, [animationName]: true }; }));
-  await page.evaluate((name) => localStorage.setItem('awaited', JSON.stringify([name])), `${course}-${later}`); // the other tab has had the moment
+  // The lock opens in 0.4 s, in which a busy machine may draw no frame. So the test holds its animations.
+  await page.evaluate(() => {
+    const held = new CSSStyleSheet();
+    held.replaceSync('.unlock, .unlock * { animation-play-state: paused !important; }');
+    document.adoptedStyleSheets = [held];
+  });
   assert.ok(await hide(false) > 0, 'a page that is looked at again asks for nothing');
   await button.waitFor();
-  await page.waitForFunction(() => window.played?.shackle); // the lock opens
+  const opens = () => page.evaluate(() => document.getAnimations().some((one) => one.animationName === 'shackle'));
+  assert.ok(await opens(), 'no lock opens');
   assert.ok(!(await page.evaluate(() => localStorage.getItem('awaited'))).includes(`"${course}-${later}"`), 'it would open again');
   console.log(`looked at again, the video is there after ${Date.now() - began} ms`);
-  await page.waitForFunction(() => document.getAnimations().length === 0); // it unfolds
+
+  // news that comes meanwhile removes what the server does not know, but for the lock
+  await page.evaluate(() => {
+    const { fetch } = window;
+    window.fetch = (path, options) => fetch(path, { ...options, headers: {} }); // without a tag the whole part comes
+    document.querySelector('.poster').append(Object.assign(document.createElement('span'), { id: 'outdated' }));
+  });
+  await hide(false);
+  await page.locator('#outdated').waitFor({ state: 'detached' });
+  assert.ok(await opens(), 'news cuts the lock short');
+  await page.evaluate(() => { document.adoptedStyleSheets = []; });
+  await page.waitForFunction(() => !document.querySelector('.unlock') && document.getAnimations().length === 0); // it unfolds
 }
 
 async function profile(page, look) {
@@ -205,9 +224,15 @@ await onEachScreen(site, async (page, screen) => {
     top: document.activeElement.getBoundingClientRect().top }));
   const before = await place();
   await page.emulateMedia({ reducedMotion: 'reduce' });
+  await page.evaluate(() => { // a page whose clock stands never polls, so only its stream can tell it
+    const [now, at] = [Date.now, Date.now()];
+    Date.now = () => at;
+    window.startClock = () => { Date.now = now; };
+  });
   await passOnStepik(student);
   await page.locator(`[data-lesson="${student.course}-${student.lesson}"][data-state="open"]`).waitFor();
   console.log(`${screen}: open on the page at ${Date.now()}`);
+  await page.evaluate(() => window.startClock());
   assert.equal(await page.evaluate(() => document.getAnimations().length), 0);
   const after = await place();
   assert.equal(after.focus, before.focus);
@@ -262,10 +287,11 @@ await onEachScreen(site, async (page, screen) => {
 }, [/the server responded with a status of (403|404|410|422)/], // what is refused on purpose
 [sandbox]); // Boomstream's player, in its frame
 
-const browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: flags });
+const browser = await launch();
 try {
   // From the sign-in page to the playing video: two taps on our pages, and one at Stepik.
   const phone = await (await browser.newContext({ ...screens.phone, locale: 'en-GB' })).newPage();
+  phone.setDefaultTimeout(120_000);
   const newcomer = students.newcomer;
   await passOnStepik(newcomer);
   await phone.goto(`${site}/login`);
@@ -282,9 +308,8 @@ try {
   await tellSandbox('POST', 'pass-many', { course, users: [user], lessons: rest });
   await phone.goto(`${site}/dashboard`);
   await phone.getByRole('img', { name: `Passed ${rest.length + 1} of ${all.length} lessons` }).waitFor();
-  await passOnStepik({ course, user, lesson: last });
+  await showsBriefly(phone.locator('#heard[role=status]'), 'Course finished!', () => passOnStepik({ course, user, lesson: last }));
   await phone.locator('.finished').getByText('Course finished!').waitFor();
-  await phone.getByRole('status').getByText('Course finished!').waitFor({ state: 'attached' });
   await phone.locator('.card').getByRole('button', { name: /^Watch/ }).waitFor(); // what is left to see
   await assertAccessible(phone, 'a finished course');
   await phone.screenshot({ path: `${pictures}/site-phone-finished.png`, scale: 'css' });

@@ -33,7 +33,7 @@ await onEachScreen(site, async (page, screen) => {
   await page.getByText('Open or close several lessons').click();
   const typed = page.locator('[id^=several-form] [name=reason]');
   await typed.fill('half a reason');
-  await page.locator(`.squares .open[href*="lesson=${lesson}#"]`).waitFor({ timeout: 30_000 });
+  await page.locator(`.squares .open[href*="lesson=${lesson}#"]`).waitFor();
   await page.getByRole('button', { name: 'Close this lesson' }).waitFor();
   assert.equal(await typed.inputValue(), 'half a reason');
   await look('student');

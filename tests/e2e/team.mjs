@@ -1,7 +1,7 @@
 // An author invites a curator, who accepts, helps and leaves. Part of tests/e2e/staff: node team.mjs SITE PICTURES
 import assert from 'node:assert/strict';
 import { assertAccessibleOn } from './axe.mjs';
-import { onEachScreen } from './browser.mjs';
+import { forgetCookies, onEachScreen } from './browser.mjs';
 import { signInByLink } from './sign_in.mjs';
 
 const [site, pictures] = process.argv.slice(2);
@@ -11,7 +11,7 @@ await onEachScreen(site, async (page, screen) => {
   let person;
   const become = async (name, email) => {
     person = name;
-    await page.context().clearCookies();
+    await forgetCookies(page);
     await signInByLink(page, site, email);
   };
   const press = (role, name) => {

@@ -7,7 +7,7 @@ import { createHash, createHmac } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { assertAccessibleOn } from './axe.mjs';
-import { onEachScreen } from './browser.mjs';
+import { forgetCookies, onEachScreen } from './browser.mjs';
 import { signIn } from './sign_in.mjs';
 
 const [site, pictures, port, bot, token] = process.argv.slice(2);
@@ -86,7 +86,7 @@ await onEachScreen(site, async (page, screen) => {
   await page.waitForURL(`${site}/profile/identities`);
   await page.getByText(person.username).waitFor();
 
-  await page.context().clearCookies();
+  await forgetCookies(page);
   await page.goto(`${site}/login?next=%2Fprofile`);
   await page.getByRole('link', { name: 'Sign in with Telegram' }).click();
   await page.getByRole('button', { name: 'Accept' }).click();

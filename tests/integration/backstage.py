@@ -1,10 +1,7 @@
 """What happens around a viewer's browser. A script of tests/e2e asks for each deed at the moment it chooses (watching.mjs)."""
-import http.server
-import json
-import threading
 import time
-import traceback
 
+from deeds import serve
 from media import Encoder
 from stage import go_live, stream_address
 from world import eventually
@@ -40,26 +37,10 @@ class Backstage:
     def browse(self, script, deeds, **asked):
         """As School.browse. The script may call the three methods above and the functions in `deeds` by name."""
         deeds = {"start_encoder": self.start_encoder, "kill_encoder": self.kill_encoder, "end": self.end, **deeds}
-
-        class Handler(http.server.BaseHTTPRequestHandler):
-            def do_POST(self):
-                try:
-                    status, body = 200, json.dumps(deeds[self.path[1:]](), default=str)
-                except Exception:  # the script fails with the reason
-                    status, body = 500, traceback.format_exc()
-                self.send_response(status)
-                self.end_headers()
-                self.wfile.write(body.encode())
-
-            def log_message(self, *_):
-                pass
-
-        with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
-            threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
+        with serve(deeds) as address:
             try:
-                return self.school.browse(script, backstage=f"http://127.0.0.1:{server.server_port}", path=f"/live/{self.show['show_id']}", **asked)
+                return self.school.browse(script, backstage=address, path=f"/live/{self.show['show_id']}", **asked)
             finally:
-                server.shutdown()
                 self.kill_encoder()
 
 
