@@ -77,7 +77,7 @@ def secrets_and_owners():
     """{name: (value, the daemons that may have it)}, written down here independently of what the daemons ask for."""
     values = dict(re.findall(r"^(\w*(?:DATABASE_URL|AMQP_URL|TOKEN|SECRET_KEY)\w*)=\"?([^\"\n]+)", SETTINGS.read_text(), re.M))
     owners = {"MIGRATE_DATABASE_URL": set(), "AMQP_URL": {"keep-queues"}, "SECRET_KEY": set(DAEMONS) - {"keep-queues"},
-              "ADMIN_API_TOKEN": {"web-gateway"}, "GATEWAY_TOKEN": {"web-gateway"}}
+              "ADMIN_API_TOKEN": {"web-gateway"}, "GATEWAY_TOKEN": {"web-gateway"}, "MEDIA_TOKEN": {"stage"}}
     expect(owners.keys() <= values.keys(), f"the settings file has only {sorted(values)}")
     for daemon in DAEMONS:
         suffix = daemon.upper().replace("-", "_")
