@@ -26,7 +26,7 @@ try {
     runtime::follow_accounts(daemon, {.join = join_accounts, .forget = forget_account});
 
     const site::pages pages;
-    const context d{daemon.database(), pages, settings};
+    const context d{daemon.database(), pages, settings, daemon.keys()};
     wiring w{daemon, d};
     wire_sending(w);
     wire_editor(w);

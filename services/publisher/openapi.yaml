@@ -475,15 +475,16 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [title, state, held_because, revision, facts_digest, send_at, poster_url, channels, button, link, texts]
+                required: [title, state, is_out, held_because, revision, facts_digest, send_at, poster_url, channels, button, link, texts]
                 properties:
                   title: {type: string}
                   state: {type: string}
+                  is_out: {type: boolean, description: 'Some channel has the post, so cancelling withdraws it there.'}
                   held_because: {type: string, nullable: true}
                   revision: {type: integer}
                   facts_digest: {type: string, nullable: true}
                   send_at: {type: string, format: date-time}
-                  poster_url: {type: string, nullable: true}
+                  poster_url: {type: string, nullable: true, description: 'Needs no sign-in. That of a draft ends with the next change.'}
                   channels: {type: array, items: {type: string}, description: Their titles. Two texts are dealt to them at the approval.}
                   button: {type: string}
                   link: {type: string, nullable: true, description: Of the button in the first channel.}
@@ -732,8 +733,8 @@ components:
         reason:
           type: string
           description: >-
-            Empty, Telegram's own words, or one of `channel_gone`, `late_skipped`, `show_began`, `deleted_by_hand` and
-            `unknown_message`. With `sent` it says why the post can't be changed.
+            Empty, Telegram's own words, or one of `channel_gone`, `late_skipped`, `show_began`, `show_cancelled`,
+            `skipped`, `deleted_by_hand` and `unknown_message`. With `sent` it says why the post can't be changed.
         sent_at: {type: string, format: date-time, nullable: true}
         url: {type: string, nullable: true, description: The message in Telegram.}
         is_changing: {type: boolean, description: An edit or the withdrawal is on its way.}
@@ -742,7 +743,8 @@ components:
           items: {type: string, enum: [retry, is_there, dismiss]}
           description: >-
             What a person may decide now. `retry` sends the post again, or repeats a failed edit; for an `unsure` post it
-            means "it is not there". `dismiss` takes the trouble off Today.
+            means "it is not there". `dismiss` takes the trouble off Today; where a held post is out in other channels, it
+            skips the `waiting` channel.
     PostMoney:
       type: array
       description: By currency, less refunds.

@@ -113,6 +113,9 @@ def check_show_and_poster(school):
     path, buyer = poster_path(school, post), add_person(school)
     expect([fetch(stranger, path), fetch(buyer, path)], [404, 404], "a draft's poster for others")
     plain = fetch(author, path)
+    for_telegram = world.gateway("GET", f"/v1/posts/{post['post_id']}/look")["poster_url"]
+    for_telegram = for_telegram[for_telegram.index("/posters/"):]
+    expect([fetch(stranger, for_telegram), fetch(stranger, for_telegram[:-1])], [plain, 404], "a draft's poster by its token, and by another")
     expect(max(brightness(school, "plain", plain)) < 100, True, "a plain background is dark")
     buy(school, buyer, show)
     expect(lines_of(school, post), [*said, "900 ₽", "Осталось 4 места"], "the show without its cheap kind")

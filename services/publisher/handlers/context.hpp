@@ -3,6 +3,7 @@
 
 #include "clients/drafts/model_settings.hpp"
 
+#include "coursegate/base/keyring.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/runtime/slice_daemon.hpp"
 #include "coursegate/site/inner_server.hpp"
@@ -28,6 +29,7 @@ struct context
     db::pool& db;
     const site::pages& pages;
     const publisher_settings& settings;
+    const base::keyring& keys;
 };
 
 // What each room adds to the daemon.

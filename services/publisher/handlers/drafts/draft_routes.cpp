@@ -180,7 +180,7 @@ async::task<http::response> ask_model_route(drafter& model, http::request& reque
     auto ask = [&](db::transaction& tx) {
         return site::json_response(202, site::json_of(ask_model(tx, model.d, who, request, kind, wish)));
     };
-    auto answer = co_await site::write(model.d.db, model.keys, request, by, ask);
+    auto answer = co_await site::write(model.d.db, model.d.keys, request, by, ask);
     model.wake();
     co_return answer;
 }
@@ -196,7 +196,7 @@ async::task<http::response> take_draft_route(drafter& model, http::request& requ
         return site::json_response(
             200, {{"revision", take_draft(tx, who, request, revision, variant).revision}});
     };
-    co_return co_await site::write(model.d.db, model.keys, request, by, take);
+    co_return co_await site::write(model.d.db, model.d.keys, request, by, take);
 }
 
 async::task<void> wake_drafter(drafter& model)

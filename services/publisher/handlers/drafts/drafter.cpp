@@ -84,8 +84,7 @@ http::client_settings model_client_settings()
 } // namespace
 
 drafter::drafter(runtime::slice_daemon& daemon, const context& dependencies)
-    : d(dependencies), keys(daemon.keys()), background_(daemon.background()),
-      web_(daemon.executor(), model_client_settings())
+    : d(dependencies), background_(daemon.background()), web_(daemon.executor(), model_client_settings())
 {}
 
 void drafter::wake()

@@ -23,7 +23,6 @@ public:
     void wake();
 
     const context& d;
-    const base::keyring& keys;
 
 private:
     async::task<void> work();

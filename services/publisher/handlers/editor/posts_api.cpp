@@ -135,15 +135,15 @@ post cancel_by_api(post_call& c)
     return cancel_post(c.tx, c.who, c.by, c.post_id());
 }
 
-async::task<http::response> write_post_route(const context& d, const base::keyring& keys,
-    post (*deed)(post_call&), int status, http::request& request, const visitor& who)
+async::task<http::response> write_post_route(
+    const context& d, post (*deed)(post_call&), int status, http::request& request, const visitor& who)
 {
     const auto by = who.acting(request);
     auto work = [&](db::transaction& tx) {
         post_call call{tx, request, who, by, site::body_reader(request)};
         return site::json_response(status, whole_post_json(tx, d, deed(call)));
     };
-    co_return co_await site::write(d.db, keys, request, by, work);
+    co_return co_await site::write(d.db, d.keys, request, by, work);
 }
 
 async::task<http::response> list_posts_route(const context& d, http::request& request, const visitor& who)
@@ -203,7 +203,7 @@ void wire_posts_api(wiring& w)
 {
     const auto by = site::with_context(w.d);
     const auto writes = [&](post (*deed)(post_call&), int status) -> site::inner_use {
-        return std::bind_front(write_post_route, std::cref(w.d), std::cref(w.daemon.keys()), deed, status);
+        return std::bind_front(write_post_route, std::cref(w.d), deed, status);
     };
     w.add({{"GET", "/v1/posts", by(list_posts_route)}, {"POST", "/v1/posts", writes(create_by_api, 201)},
         {"GET", "/v1/posts/{id}", by(get_post_route)},

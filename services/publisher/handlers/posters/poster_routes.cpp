@@ -7,6 +7,7 @@
 
 #include "coursegate/async/workers.hpp"
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/base/secret.hpp"
 #include "coursegate/metrics/metrics.hpp"
 #include "coursegate/site/input.hpp"
 #include "coursegate/site/multipart.hpp"
@@ -83,7 +84,10 @@ async::task<http::response> poster_file(const context& d, http::request& request
         const auto p =
             request.query.get("locale") ? std::optional(post_in_form(request)) : find_post(tx, post_id);
         is_public = p && p->has_poster && p->state != "draft" && p->state != "cancelled";
-        if (is_public || (p && site::rights_of(who, site::right::sales).sees(p->course_id)))
+        const auto token = request.query.get("token");
+        const bool has_token =
+            p && p->state == "draft" && token && base::equal_in_constant_time(*token, poster_token(d, *p));
+        if (is_public || has_token || (p && site::rights_of(who, site::right::sales).sees(p->course_id)))
             f = facts_of(tx, p->subject_kind, p->subject_id, p->course_id);
         if (!f)
             throw site::not_found("There is no such picture.");
@@ -184,6 +188,12 @@ void wire_posters(wiring& w)
         {"POST", "/admin/posts/{id}/picture", by(picture_form)},
         {"PUT", "/v1/posts/{id}/picture", by(put_picture)},
         {"DELETE", "/v1/posts/{id}/picture", by(delete_picture_call)}});
+}
+
+std::string poster_token(const context& d, const post& p)
+{
+    const auto signed_text = base::to_string(p.post_id) + "/" + std::to_string(p.revision);
+    return base::to_hex(d.keys.hmac("poster", signed_text)).substr(0, 32);
 }
 
 void add_posters_data(

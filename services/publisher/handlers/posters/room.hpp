@@ -6,9 +6,15 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include <string>
+
 namespace coursegate::publisher {
 
 void wire_posters(wiring& w);
+
+// The query parameter `token` that opens the poster of a draft without a sign-in, until the draft's next change.
+// Telegram needs it to show the poster to an approver.
+std::string poster_token(const context& d, const post& p);
 
 // Sets data["picture"] for post_picture.part.html.
 void add_posters_data(

@@ -1,6 +1,7 @@
 // What telegram-bot needs for an approval: the look of a post, and the notice that a draft waits.
 #include "domain/facts/fill.hpp"
 #include "domain/sending/wording.hpp"
+#include "handlers/posters/room.hpp"
 #include "handlers/results/room.hpp"
 #include "storage/editor/review.hpp"
 #include "storage/results/approvers.hpp"
@@ -25,7 +26,7 @@ nlohmann::json look_as_json(db::transaction& tx, const context& d, const post& p
             out.push_back(texts::said(voice, one.sentence));
         return out;
     };
-    nlohmann::json out{{"title", p.subject_title}, {"state", p.state},
+    nlohmann::json out{{"title", p.subject_title}, {"state", p.state}, {"is_out", is_out(tx, p.post_id)},
         {"held_because", site::json_of(p.held_because)}, {"revision", p.revision},
         {"facts_digest", site::json_or_null(review.facts_digest)}, {"send_at", site::json_of(p.send_at)},
         {"poster_url", nullptr}, {"channels", to.titles}, {"link", nullptr},
@@ -33,7 +34,8 @@ nlohmann::json look_as_json(db::transaction& tx, const context& d, const post& p
     if (!review.current)
         return out;
     if (p.has_poster)
-        out["poster_url"] = poster_url(d.settings.site_url, p.post_id, p.revision, *review.current);
+        out["poster_url"] = poster_url(d.settings.site_url, p.post_id, p.revision, *review.current) +
+                            (p.state == "draft" ? "?token=" + poster_token(d, p) : "");
     const auto link = d.settings.site_url + (to.code.empty() ? review.current->path : "/p/" + to.code);
     out["link"] = link;
     for (std::size_t i = 0; i < p.texts.size(); ++i)

@@ -34,8 +34,7 @@ std::int32_t mark_of_visitor(const base::keyring& keys, const std::string& code,
 }
 
 // A crash or a fault of the database after the page is known loses one click, and nothing else.
-async::task<http::response> follow_link(
-    const context& d, const base::keyring& keys, http::request& request, const visitor&)
+async::task<http::response> follow_link(const context& d, http::request& request, const visitor&)
 {
     const auto code = request.path_parameters.at("code");
     const bool is_code = code.find_first_not_of("0123456789abcdef") == code.npos;
@@ -49,7 +48,7 @@ async::task<http::response> follow_link(
     // web-gateway leaves the header out for a HEAD and for a prefetch.
     if (const auto browser = request.headers.get("Coursegate-Browser").value_or("");
         is_persons_browser(browser)) {
-        const auto mark = mark_of_visitor(keys, code, request.remote_address, browser);
+        const auto mark = mark_of_visitor(d.keys, code, request.remote_address, browser);
         auto count = [&](db::transaction& tx) { count_click(tx, code, mark); };
         try {
             co_await d.db.autocommit(count);
@@ -65,7 +64,7 @@ async::task<http::response> follow_link(
 
 void wire_links(wiring& w)
 {
-    w.add({{"GET", "/p/{code}", std::bind_front(follow_link, std::cref(w.d), std::cref(w.daemon.keys()))}});
+    w.add({{"GET", "/p/{code}", site::with_context(w.d)(follow_link)}});
     w.daemon.every(
         std::chrono::hours(1), "purge-clicks", [&db = w.d.db] { return db.autocommit(purge_clicks); });
 }
