@@ -159,6 +159,9 @@ def comes_with_show(school, author, rival, channel):
     author.send(path, path, **{f"show-{show['show_id']}": "on"})
     returns, stays = add_person(school, locale="en"), add_person(school, locale="en")
     assert "on Telegram: Club" in stays.get(show["path"]) and "Join on Telegram" not in stays.get(show["path"])
+    with undone(world):
+        world.sql("select telegram.set_channel_rights(%s, null, false)", channel)
+        assert world.sql("select from telegram.v_show_channels where show_id = %s", show["show_id"]) == [], "a show promises a lost channel"
     ticket, = buy(school, returns, show)
     buy(school, stays, show)
     assert all("Join on Telegram" in stays.get(page) for page in (show["path"], "/tickets"))

@@ -249,6 +249,38 @@ def tickets_and_mistakes(school):
     assert club.status(staff.phone) == "member"
 
 
+def show_ends(school):
+    """Ticket holders, and students who need no ticket."""
+    world = school.world
+    shows = [add_show(school, is_online=True, place="", **how) for how in ({"kinds": (("Entry", "0", None),)}, {"kinds": (), "audience": "course"})]
+    ids = [show["show_id"] for show in shows]
+    club = HurriedClub(school, title="Evening", shows=ids)
+    guest = club.person(has_it=False)
+    buy(school, guest, shows[0])
+    club.join(guest)
+
+    def let_end(hours_ago):
+        """Returns the shows that still give the channel."""
+        world.sql("update tickets.shows set starts_at = now() - interval '3 days', ends_at = now() - %s * interval '1 hour'"
+                  " where show_id = any (%s::uuid[])", hours_ago, ids)
+        return {source for source, in world.sql("select source from telegram.channel_rights() where channel_id = %s and why = 'show'", club.id)}
+    assert let_end(23) == set(ids) and "Join on Telegram" in guest.get(shows[0]["path"])
+    assert let_end(25) == set() and "on Telegram" not in guest.get(shows[0]["path"])
+    club.is_taken_out(guest.phone, "an event that is over")
+
+
+def nobody_pays_in_vain(school):
+    club = HurriedClub(school, title="For good")
+    owner, banned, shop = club.person(), club.person(), f"/shop/{club.product}"
+    assert "You have it" not in owner.get(shop), "a month can be renewed"
+    school.world.sql("update billing.orders set ends_at = null, term = 'forever' where user_id = %s", owner.id)
+    assert "You have it" in owner.get(shop) and f"{shop}/order" not in owner.get(shop)
+    club.join(banned)
+    assert "has banned you" not in banned.get(shop)
+    tg.set_status(school, club.chat, banned.phone, "kicked")
+    club.until("the product's page tells of the ban", lambda: "has banned you" in banned.get(shop))
+
+
 def check(school):
     before = add_person(school, locale="en")
     before.phone = tg.with_telegram(school, {"id": before.id}, starts=False)
@@ -263,3 +295,5 @@ def check(school):
     link_is_made_again(club, buyer)
     comes_with_course(school)
     tickets_and_mistakes(school)
+    show_ends(school)
+    nobody_pays_in_vain(school)

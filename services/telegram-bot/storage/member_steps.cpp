@@ -12,12 +12,14 @@ namespace {
 
 // A request says that the person was outside. If the row says otherwise, the update may be old, so a check follows.
 // Anybody can add the bot to a busy chat, so the people of a chat without a course cost neither rows nor calls.
+// Here and below: a held channel may have a new owner, so the course's staff learn of no new person in it.
 constexpr db::statement upsert_join_request{"telegram.note_join_request", R"(
     insert into channel_members as m (channel_id, telegram_id, name, username, language_code, status, asked_at,
         by_our_link, due_at)
     select c.channel_id, $3, btrim($4), $5, $6, 'left', clock_timestamp(), coalesce(d.invite_link = $7, false), now()
     from channels c left join channel_doors d using (channel_id)
-    where c.bot = $1 and c.chat_id = $2 and c.course_id is not null
+    where c.bot = $1 and c.chat_id = $2 and c.course_id is not null and (c.held_rights is null
+      or exists (select from channel_members where channel_id = c.channel_id and telegram_id = $3))
     on conflict (channel_id, telegram_id) do update set name = excluded.name, username = excluded.username,
       language_code = excluded.language_code, asked_at = excluded.asked_at, by_our_link = excluded.by_our_link,
       seen_at = now(), tries = 0, loss = case when m.is_managed or m.is_leaving then m.loss end,
@@ -31,7 +33,8 @@ constexpr db::statement upsert_membership{"telegram.note_membership", R"(
     with adder as (update channels set added_by = null where chat_id = $2 and added_by = $3 and $7 <> 'manager')
     insert into channel_members as m (channel_id, telegram_id, name, username, language_code, status, checked_at)
     select c.channel_id, $3, btrim($4), $5, $6, $7, now() from channels c
-    where c.bot = $1 and c.chat_id = $2 and ((c.course_id is not null and c.username is null and $7 in ('inside', 'manager'))
+    where c.bot = $1 and c.chat_id = $2
+      and ((c.course_id is not null and c.held_rights is null and c.username is null and $7 in ('inside', 'manager'))
       or exists (select from channel_members where channel_id = c.channel_id and telegram_id = $3))
     on conflict (channel_id, telegram_id) do update set seen_at = now(), asked_at = null, doubted_at = clock_timestamp(),
       is_managed = m.is_managed and excluded.status in ('inside', 'manager'),

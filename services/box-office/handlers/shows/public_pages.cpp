@@ -171,7 +171,7 @@ nlohmann::json show_data(const context& d, const site::page_words& words, const 
             {"live_path", s.live_path()}, {"gives", admission_in_words(words, false, v.mine.recording_days)}};
     data["join_url"] = has_link ? s.join_url : std::string();
     data["joins"] = joins;
-    data["channels"] = s.is_cancelled() ? std::string() : v.channels;
+    data["channels"] = v.channels;
     data["is_admitted"] = v.mine.is_admitted;
     add_seasons(data, words, v.seasons);
     const bool is_in_by_season = data["has_season"] == true && v.mine.is_admitted && s.is_online;
