@@ -174,6 +174,24 @@ def forged_presses_decide_nothing(school, post, author, rival):
     assert "Tajna" not in str(rival.phone.messages()) and school.world.gateway("GET", f"/v1/posts/{post['post_id']}")["state"] == "draft"
 
 
+def bot_withdraws_no_post(school, show, author):
+    """The post is out in one channel, and held for another."""
+    def press(data):
+        before = author.phone.messages()
+        school.world.control("POST", "/telegram/press", {"user": author.phone.id, "message": before[-1]["message_id"], "data": data})
+        eventually(120, "the bot answers", lambda: author.phone.messages() != before)
+    post = add_post(school, [tg.connect_channel(school)[1]], show)
+    outcome(school, post["post_id"], state="sent")
+    school.world.sql("update posts.posts set state = 'held', held_because = 'late' where post_id = %s", post["post_id"])
+    named = base64.b64encode(uuid.UUID(post["post_id"]).bytes).decode().rstrip("=")
+    press(f"staff_post_{named}")
+    question = eventually(120, "the author is asked", lambda: author.phone.last_with(f"staff_postno_{named}"))
+    press(author.phone.button(question, "staff_postno_").replace("postno", "postend", 1))
+    author.phone.sees("already out in some channels", limit=120)
+    assert school.world.gateway("GET", f"/v1/posts/{post['post_id']}")["state"] == "held"
+    school.world.gateway("POST", f"/v1/posts/{post['post_id']}/cancel", {})
+
+
 def former_adder_keeps_no_hold(school, author, rival, show):
     """The rival manages the author's chats for a while."""
     world = school.world
@@ -190,8 +208,12 @@ def former_adder_keeps_no_hold(school, author, rival, show):
     world.sql("update posts.posts set send_at = now() where post_id = %s", post["post_id"])
     outcome(school, post["post_id"], state="refused")
     assert "Taken" in rival.get("/admin/channels")
+    joins, asks = tg.stranger(school), tg.stranger(school)
+    tg.add_by_hand(school, chat, joins)
+    tg.ask_to_join(school, asks, tg.link_by_hand(school, chat, creates_join_request=True))
     tg.set_status(school, chat, rival.phone, "left")
     known(chat, "added_by is null")
+    assert world.sql("select from telegram.channel_members where telegram_id in (%s, %s)", joins.id, asks.id) == [], "a held channel notes people"
     assert "Taken" not in rival.get("/admin/channels") and tg.posts_in(school, chat) == []
 
     chat = tg.add_channel(school, tg.stranger(school))
@@ -199,6 +221,25 @@ def former_adder_keeps_no_hold(school, author, rival, show):
     tg.ask_to_join(school, tg.stranger(school), tg.link_by_hand(school, chat, creates_join_request=True))
     tg.change_chat(school, chat, title="Busy")  # a chat's updates are handled in order
     assert world.sql("select from telegram.channel_members where channel_id = %s", known(chat, "title = 'Busy'")) == []
+
+
+def correction_needs_every_course(school, show):
+    """An author of two courses has a post for a channel of the second one, whose approver has left. The post goes out, and a member
+    who sells only the first course may not change it."""
+    world, second = school.world, RIVAL_COURSE + 1
+    author = staff(school, "author")
+    world.sql("insert into accounts.user_roles (user_id, role, course_id) values (%s, 'author', %s)", author.id, second)
+    chat, channel = tg.connect_channel(school)
+    world.sql("update telegram.channels set course_id = %s where channel_id = %s", second, channel)
+    post = add_post(school, [channel], show, texts=[TEXT], send_at=in_hours(30))
+    world.sql("update posts.posts set send_at = now(), approved_by = gen_random_uuid() where post_id = %s", post["post_id"])
+    outcome(school, post["post_id"], state="sent")
+    correction = ("PATCH", f"/v1/posts/{post['post_id']}", {"revision": post["revision"], "texts": ["Новое " + TEXT], "approve": True})
+    status, body = Caller(school, staff(school, rights="{sales}"))(*correction)
+    assert (status, json.loads(body)["field"]) == (400, "channel_ids"), body
+    assert Caller(school, author)(*correction)[0] == 200
+    eventually(120, "the post is corrected", lambda: tg.posts_in(school, chat)[0]["text"].startswith("Новое"))
+    world.sql("update telegram.channels set course_id = null where channel_id = %s", channel)
 
 
 def markup_stays_text(school, show, chat, channel):
@@ -219,8 +260,10 @@ def check(school):
     requests = list(requests_of(owner, post, channel, finished(world, post, ask(world, post, "", "picture"))))
     others_get_nothing(school, requests, post, channel, rival)
     forged_presses_decide_nothing(school, post, author, rival)
+    bot_withdraws_no_post(school, show, author)
     former_adder_keeps_no_hold(school, author, rival, show)
     new_post_harms_nobody(owner, show)
+    correction_needs_every_course(school, show)
     markup_stays_text(school, show, chat, channel)
     pictures_are_bounded(school, owner, show)
     odd_input_breaks_nothing(owner, requests)

@@ -1,5 +1,6 @@
 """Approved posts go out once or are held, follow their facts, and report trouble. Each case has a channel of its own, and is a generator:
 all cases take their steps together, so that they share the ticks of publisher."""
+import functools
 import html
 import json
 import re
@@ -100,6 +101,22 @@ def show_moves_and_is_cancelled(c):
     c.shows("Событие отменено.\n")
 
 
+def show_gets_a_new_date_after_its_end(c):
+    show = c.plan_show()
+    yield
+    c.has(state="sent")
+    c.world.sql("update tickets.shows set starts_at = now() - interval '3 hours', ends_at = now() - interval '1 hour' where show_id = %s;"
+                "update posts.placements set last_facts = jsonb_set(last_facts, '{starts_at}', to_jsonb(extract(epoch from now())::bigint - 10800))"
+                " where post_id = %s", show["show_id"], c.post)
+    yield
+    eventually(240, "the end is seen", lambda: c.world.sql(
+        "select 1 from posts.placements where post_id = %s and (is_gone or follows_until is null)", c.post))
+    c.shows("Вечер вопросов")
+    save_again(c.school, show, starts_at=in_hours(120), ends_at=in_hours(122))
+    yield
+    c.shows("Время изменилось.\n")
+
+
 def places_left_wait_for_a_quarter_of_an_hour(c):
     show = c.plan_show("{{places_left}}\n{{title}}\n{{link}}", in_seconds=3600, places=30)
     save_again(c.school, show, places=20)
@@ -149,21 +166,47 @@ def is_deleted_by_hand(c):
     assert not c.messages()
 
 
-def is_only_withdrawn_once_the_channel_has_left(c):
+def is_only_withdrawn_once_the_channel_has_left(c, leave, reason):
     product = put_product(c.school)
     c.plan(product)
     yield
     c.has(state="sent")
-    c.world.sql("update telegram.channels set course_id = null where channel_id = %s", c.channel)
+    leave(c)
     put_product(c.school, product, "700")
     yield
-    c.has(state="sent", reason="chat not found", decisions=["retry", "dismiss"])
+    c.has(state="sent", reason=reason, decisions=["dismiss"] if reason == "channel_gone" else ["retry", "dismiss"])
     c.is_told(f"post_sent/{c.post}/%")
-    assert "500 ₽" in c.shows("Малая группа")["text"].replace("\xa0", " ")
+    assert "500 ₽" in c.shows("Малая группа")["text"].replace("\xa0", " ") and "прежний текст" in c.page()
     c.act("cancel")
     yield
     c.has(state="withdrawn")
     assert not c.messages()
+    c.world.sql("update telegram.channels set course_id = null where channel_id = %s", c.channel)
+
+
+def correction_skips_the_channel_that_has_left(c, leave, reason):
+    left = Case(c.school)
+    c.post = plan(c.school, put_product(c.school), [c.channel, left.channel])
+
+    def settled():
+        found = c.world.gateway("GET", f"/v1/posts/{c.post}/placements")["placements"]
+        return all(one["state"] == "sent" and not one["is_changing"] for one in found) and {one["channel_id"]: one["reason"] for one in found}
+    yield
+    eventually(240, "the post is in both channels", settled)
+    leave(left)
+    c.world.gateway("PATCH", f"/v1/posts/{c.post}", {"revision": 1, "texts": ["Смотрите: " + TEXT], "approve": True})
+    yield
+    assert eventually(240, "both channels have an outcome", settled) == {c.channel: "", left.channel: reason}
+    c.shows("Смотрите")
+    left.shows("Малая группа")
+    c.world.sql("update telegram.channels set course_id = null where channel_id = %s", left.channel)
+
+
+# Each way in which a channel leaves the author, and the reason that the author gets: it is disconnected, its course is another author's, or
+# somebody else has added the bot.
+LEAVINGS = ((lambda c: c.world.gateway("DELETE", f"/v1/channels/{c.channel}", expect=(204,)), "channel_gone"),
+            (lambda c: c.world.sql("update telegram.channels set course_id = %s where channel_id = %s", COURSE + 1000, c.channel), "channel_gone"),
+            (lambda c: c.world.sql("update telegram.channels set held_rights = '{}' where channel_id = %s", c.channel), "chat not found"))
 
 
 def events_come_twice_and_out_of_order(c):
@@ -248,6 +291,33 @@ def show_has_begun(c):
     assert not c.messages()
 
 
+def show_is_cancelled(c):
+    """A correction of a post that is out elsewhere can store the cancellation as an approved fact."""
+    show = c.plan_show(in_seconds=3600)
+    c.world.gateway("POST", f"/v1/shows/{show['show_id']}/cancellation", {"refund": False})
+    c.world.sql("update posts.posts set approved_facts = posts.facts_of(subject_kind, subject_id, course_id) where post_id = %s", c.post)
+    c.let_time_come()
+    yield
+    c.has(state="missed", reason="show_cancelled", decisions=[])
+    assert not c.messages() and "событие отменено" in c.page()
+
+
+def waiting_channel_is_skipped(c):
+    product, late = put_product(c.school), Case(c.school)
+    c.plan(product)
+    yield
+    c.has(state="sent")
+    put_product(c.school, product, "700")
+    c.world.sql("insert into posts.placements (post_id, channel_id) values (%s, %s);"  # as after a retry
+                "update posts.posts set state = 'approved' where post_id = %s", c.post, late.channel, c.post)
+    yield
+    c.is_told(f"post_waits/{c.post}/%")
+    assert "Пост вышел не во всех каналах" in c.page() and c.world.gateway("GET", f"/v1/posts/{c.post}/look")["is_out"]
+    c.press("dismiss")
+    assert c.world.gateway("GET", f"/v1/posts/{c.post}")["state"] == "done" and "Пропущен по вашему решению" in c.page()
+    assert c.messages() and not late.messages()
+
+
 def channel_has_gone_to_another_author(c):
     c.world.sql("update telegram.channels set course_id = %s where channel_id = %s", COURSE + 1000, c.channel)
     c.plan()
@@ -321,9 +391,11 @@ def first_post_is_unsure(c):
 
 
 CASES = (price_changes_and_product_goes, show_moves_and_is_cancelled, places_left_wait_for_a_quarter_of_an_hour, is_corrected_and_withdrawn,
-         is_withdrawn_after_two_days, is_deleted_by_hand, is_only_withdrawn_once_the_channel_has_left, events_come_twice_and_out_of_order,
+         is_withdrawn_after_two_days, is_deleted_by_hand, events_come_twice_and_out_of_order,
+         *(functools.partial(case, leave=leave, reason=reason) for leave, reason in LEAVINGS
+           for case in (is_only_withdrawn_once_the_channel_has_left, correction_skips_the_channel_that_has_left)),
          price_differs_from_the_approval, trusted_template_goes_with_the_new_price, product_is_gone, hour_is_missed, bot_was_away,
-         show_has_begun, channel_has_gone_to_another_author, bot_may_not_post)
+         show_gets_a_new_date_after_its_end, show_has_begun, show_is_cancelled, waiting_channel_is_skipped, channel_has_gone_to_another_author, bot_may_not_post)
 LOSING_CASES = (lost_post_is_found, first_post_is_unsure)
 
 

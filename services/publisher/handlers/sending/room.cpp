@@ -110,8 +110,7 @@ async::task<http::response> outcomes_route(const context& d, http::request& requ
     co_return http::response::json(200, answer);
 }
 
-async::task<http::response> decision_route(
-    const context& d, const base::keyring& keys, http::request& request, const visitor& who)
+async::task<http::response> decision_route(const context& d, http::request& request, const visitor& who)
 {
     const auto post_id = site::path_uuid(request, "id");
     const auto placement_id = site::path_uuid(request, "placement");
@@ -123,7 +122,7 @@ async::task<http::response> decision_route(
         decide_on_placement(tx, who, by, post_id, placement_id, decision);
         return site::json_response(200, outcomes_answer(tx, post_id));
     };
-    co_return co_await site::write(d.db, keys, request, by, work);
+    co_return co_await site::write(d.db, d.keys, request, by, work);
 }
 
 async::task<http::response> decision_form(const context& d, http::request& request, const visitor& who)
@@ -157,8 +156,7 @@ void wire_sending(wiring& w)
     const auto by = site::with_context(d);
     w.add({{"POST", "/admin/posts/{id}/placements/{placement}", by(decision_form)},
         {"GET", "/v1/posts/{id}/placements", by(outcomes_route)},
-        {"POST", "/v1/posts/{id}/placements/{placement}/decisions",
-            std::bind_front(decision_route, std::cref(d), std::cref(w.daemon.keys()))}});
+        {"POST", "/v1/posts/{id}/placements/{placement}/decisions", site::with_context(d)(decision_route)}});
 }
 
 void add_sending_data(
@@ -173,8 +171,8 @@ void add_sending_data(
     for (const auto& o : all) {
         auto row = site::json_of(o);
         row["is"][o.state] = true;
-        for (const auto* const code :
-            {"channel_gone", "deleted_by_hand", "late_skipped", "show_began", "unknown_message"})
+        for (const auto* const code : {"channel_gone", "deleted_by_hand", "late_skipped", "show_began",
+                 "show_cancelled", "skipped", "unknown_message"})
             if (o.reason == code) {
                 row["why"][code] = true;
                 row["reason"] = "";

@@ -67,6 +67,9 @@ constexpr db::statement update_post_cancelled{"posts.update_post_cancelled", R"(
 constexpr db::statement copy_post_picture{"posts.copy_post_picture", R"(
     insert into pictures (post_id, picture_id, jpeg, is_by_model)
     select $2, picture_id, jpeg, is_by_model from pictures where post_id = $1 on conflict do nothing)"};
+constexpr db::statement select_edited_courses{"posts.select_edited_courses", R"(
+    select c.course_id from placements l join posts p using (post_id) join telegram.v_channels c using (channel_id)
+    where post_id = $1 and l.state not in ('refused', 'missed', 'withdrawn') and may_post_in(p, channel_id))"};
 constexpr db::statement delete_old_posts{"posts.delete_old_posts", R"(
     delete from posts where post_id in (select post_id from posts
       where send_at < now() - case when state <> 'draft' or post_id in (select post_id from copies)
@@ -178,33 +181,42 @@ void place_post(db::transaction& tx, const base::uuid& post_id, const std::vecto
 enum class channel_use
 {
     draft,
-    sending,
-    correction
+    sending
 };
 
-// A draft may keep a channel that `who` can't use. A correction needs the right to the channel, and goes to the other
-// channels if the bot has lost one. An unknown channel and that of another author get the same answer.
+// A draft may keep a channel that `who` can't use. An unknown channel and that of another author get the same answer.
 void check_post_channels(db::transaction& tx, const site::visitor& who, const base::uuid& post_id,
     const std::vector<base::uuid>& channel_ids, channel_use use)
 {
-    const auto may = site::rights_of(who);
-    const auto choices = channel_choices(tx, may.changed_courses(), post_id);
+    const auto choices = channel_choices(tx, site::rights_of(who).changed_courses(), post_id);
     for (const auto& id : channel_ids) {
         const auto found = std::ranges::find(choices, id, &channel_choice::channel_id);
-        if (found == choices.end() || (use == channel_use::sending && !found->is_usable) ||
-            (use == channel_use::correction && !may.changes(found->course_id)))
+        if (found == choices.end() || (use == channel_use::sending && !found->is_usable))
             throw site::wrong("channel_ids",
                 say("You can't post in one of these channels now. Leave it out, or check the bot's rights there."));
     }
 }
 
-post correct_post(db::transaction& tx, const site::actor& by, const post& before, const post_wish& wish)
+// A correction needs the right to each channel that it will reach. A channel that has left is no obstacle: it keeps the
+// old text, and the other channels get the new one.
+void check_correction_rights(db::transaction& tx, const site::visitor& who, const base::uuid& post_id)
+{
+    const auto may = site::rights_of(who);
+    for (const auto id : db::column<std::int64_t>(tx.exec(select_edited_courses, post_id), "course_id"))
+        if (!may.changes(id))
+            throw site::wrong("channel_ids",
+                say("The post is also in a channel of another course. Ask the person who approved the post, or an administrator, to correct it."));
+}
+
+post correct_post(db::transaction& tx, const site::visitor& who, const site::actor& by, const post& before,
+    const post_wish& wish)
 {
     if (!wish.is_approved_next)
         throw post_conflict(
             "approve", say("The post is out already. Approve the correction, or withdraw the post."));
     if (wish.what.texts.size() != before.texts.size())
         throw post_conflict("texts", say("The post is out already, so the number of its texts stays."));
+    check_correction_rights(tx, who, before.post_id); // while the post still names its approver
     auto p = before;
     std::tie(p.texts, p.ad_mark, p.has_poster) =
         std::tie(wish.what.texts, wish.what.ad_mark, wish.what.has_poster);
@@ -253,7 +265,7 @@ post save_post(db::transaction& tx, const site::visitor& who, const site::actor&
             throw post_conflict(
                 "send_at", say("The post is out already, so its time and its channels stay."));
         if (has_left)
-            return correct_post(tx, by, *before, wish);
+            return correct_post(tx, who, by, *before, wish);
     }
     else if (count_posts(tx, std::vector{p.course_id}, base::time_point::min(), base::time_point::max()) >=
              most_posts_of_course)
@@ -319,18 +331,17 @@ post approve_post(db::transaction& tx, const site::visitor& who, const site::act
         throw site::wrong("confirms_marks",
             say("The text may state facts outside its slots. Check what is marked on the post's page, and confirm it there."));
     const bool has_left = is_out(tx, post_id);
-    std::vector<base::uuid> channel_ids;
-    for (const auto& l : placements_in(tx, post_id))
-        if (!has_left || (l.state != "refused" && l.state != "missed" && l.state != "withdrawn"))
-            channel_ids.push_back(l.channel_id);
-    if (!has_left && channel_ids.empty())
-        throw site::wrong("channel_ids", say("Choose at least one channel."));
-    check_post_channels(
-        tx, who, post_id, channel_ids, has_left ? channel_use::correction : channel_use::sending);
-    if (!has_left && f.starts_at && *f.starts_at <= std::max(p.send_at, base::now()))
-        throw site::wrong("send_at", say("The event will have begun by then. Choose an earlier time."));
-    if (!has_left)
+    if (has_left)
+        check_correction_rights(tx, who, post_id);
+    else {
+        const auto channel_ids = wish_of(tx, p).channel_ids;
+        if (channel_ids.empty())
+            throw site::wrong("channel_ids", say("Choose at least one channel."));
+        check_post_channels(tx, who, post_id, channel_ids, channel_use::sending);
+        if (f.starts_at && *f.starts_at <= std::max(p.send_at, base::now()))
+            throw site::wrong("send_at", say("The event will have begun by then. Choose an earlier time."));
         tx.exec(deal_post_texts, post_id);
+    }
     auto approved = db::read<post>(tx.exec(
         update_post_approved, post_id, facts_to_json(f).dump(), person_of(who), f.title, has_left)[0]);
     audit_post(tx, by, "approve", &p, approved);

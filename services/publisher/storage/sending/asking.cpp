@@ -95,8 +95,13 @@ constexpr db::statement select_outdated_posts{"posts.select_outdated_posts", R"(
       where needs_edit(placement, facts))"};
 
 constexpr db::statement select_outdated_placements{"posts.select_outdated_placements", R"(
-    select *, now() from placements l where post_id = $1 and state in ('asked', 'sent', 'unsure')
-      and (is_stale or follows_until > now() and needs_edit(l, $2::jsonb)) for update)"};
+    select l.*, now(), l.state = 'sent' and not may_post_in(p, l.channel_id) as is_channel_gone
+    from placements l join posts p using (post_id) where post_id = $1 and l.state in ('asked', 'sent', 'unsure')
+      and (is_stale or follows_until > now() and needs_edit(l, $2::jsonb)) for update of l)"};
+
+constexpr db::statement update_placement_edit_refused{"posts.update_placement_edit_refused", R"(
+    update placements set reason = 'channel_gone', trouble_since = coalesce(trouble_since, now())
+    where placement_id = $1 returning trouble_since = now() as is_new_trouble)"};
 
 constexpr db::statement update_placements_fresh{"posts.update_placements_fresh",
     "update placements set is_stale = false where post_id = $1 and is_stale"};
@@ -137,13 +142,27 @@ events::post_wanted wish_for(
     return out;
 }
 
+std::string content_of(const events::post_wanted& wish)
+{
+    return wish.text + "\n" + wish.preview_url.value_or("");
+}
+
 void publish_wish(db::transaction& tx, const asked_placement& l, const events::post_wanted& wish)
 {
-    const auto content = wish.text + "\n" + wish.preview_url.value_or("");
+    const auto content = content_of(wish);
     if (content == l.asked_content && (l.state != "asked" || wish.not_after == l.not_after))
         return;
     tx.exec(update_placement_wish, l.placement_id, content, wish.not_after);
     outbox::add(tx, "publisher", wish);
+}
+
+void refuse_edit(db::transaction& tx, const post& p, const asked_placement& l,
+    const events::post_wanted& wish, base::time_point now)
+{
+    if (content_of(wish) == l.asked_content)
+        return;
+    if (db::get<bool>(tx.exec(update_placement_edit_refused, l.placement_id)[0], "is_new_trouble"))
+        tell_of_trouble(tx, p, l.state, l.channel_id, now);
 }
 
 void note_facts(db::transaction& tx, const asked_placement& l, const facts& f, bool is_gone, bool follows)
@@ -151,16 +170,19 @@ void note_facts(db::transaction& tx, const asked_placement& l, const facts& f, b
     tx.exec(update_placement_facts, l.placement_id, facts_to_json(f).dump(), is_gone, follows, f.starts_at);
 }
 
-// Why a due post does not go out now: "late_skipped" or "show_began" end it, a `held_because` holds it. Empty: it goes.
+// Why a due post does not go out now: "late_skipped", "show_began" and "show_cancelled" end it, a `held_because` holds
+// it. Empty: it goes.
 std::string_view obstacle_of(const post& p, const facts& approved, const std::optional<facts>& current,
     base::time_point now, bool is_late)
 {
     if (const auto starts_at = current ? current->starts_at : approved.starts_at;
         starts_at && *starts_at <= now)
         return "show_began";
+    if (current && current->is_cancelled)
+        return "show_cancelled";
     if (is_late && p.if_late == "skip")
         return "late_skipped";
-    if (!current || (current->is_cancelled && !approved.is_cancelled))
+    if (!current)
         return "subject_gone";
     if (!p.is_trusted && !material_changes(approved, *current).empty())
         return "facts_changed";
@@ -170,7 +192,8 @@ std::string_view obstacle_of(const post& p, const facts& approved, const std::op
 void stop_post(db::transaction& tx, post p, std::string_view obstacle, base::time_point now)
 {
     using texts::say;
-    const bool is_missed = obstacle == "show_began" || obstacle == "late_skipped";
+    const bool is_missed =
+        obstacle == "show_began" || obstacle == "show_cancelled" || obstacle == "late_skipped";
     p.state = is_missed ? "done" : "held";
     tx.exec(update_post_sending_state, p.post_id, p.state,
         is_missed ? std::nullopt : std::optional(std::string(obstacle)));
@@ -181,7 +204,7 @@ void stop_post(db::transaction& tx, post p, std::string_view obstacle, base::tim
             ? say("The post about “{title}” was not sent, because the event has already begun.")
         : obstacle == "late_skipped"
             ? say("The post about “{title}” missed its time and was skipped, as you chose.")
-        : obstacle == "subject_gone"
+        : obstacle == "subject_gone" || obstacle == "show_cancelled"
             ? say("“{title}” is cancelled or no longer on sale, so the post was not sent.")
         : obstacle == "late"
             ? say("The post about “{title}” missed its time. Send it now, or cancel it.")
@@ -263,10 +286,13 @@ void update_post(db::transaction& tx, const post_press& press, const base::uuid&
         // judges it again with the new facts.
         if (l.state != "asked" || !current || !material_changes(last, *current).empty())
             wish.not_after = now;
-        if (!is_past || db::get<bool>(row, "is_stale"))
+        const bool has_news = !is_past || db::get<bool>(row, "is_stale");
+        if (has_news && db::get<bool>(row, "is_channel_gone") && !wish.is_withdrawn)
+            refuse_edit(tx, *p, l, wish, now);
+        else if (has_news)
             publish_wish(tx, l, wish);
-        note_facts(
-            tx, l, current.value_or(last), !current && !is_past, !wish.is_withdrawn && (current || !is_past));
+        // A show that has ended stays followed: one that did not take place may still get a new date.
+        note_facts(tx, l, current.value_or(last), !current, !wish.is_withdrawn);
     }
     tx.exec(update_placements_fresh, post_id);
 }

@@ -41,24 +41,34 @@ constexpr db::statement update_placement_answered{"posts.update_placement_answer
 constexpr db::statement update_post_due_again{"posts.update_post_due_again",
     "update posts set state = 'approved' where post_id = $1 and state = 'done'"};
 
+constexpr db::statement update_post_no_longer_held{"posts.update_post_no_longer_held", R"(
+    update posts set state = 'done', held_because = null where post_id = $1 and state = 'held'
+      and not exists (select from placements where post_id = $1 and state = 'waiting'))"};
+
+// $2: the post is out. A held post that is out can't be cancelled in its waiting channels alone, so each can be skipped.
 constexpr db::statement select_post_outcomes{"posts.select_post_outcomes", R"(
     select l.placement_id, l.channel_id, c.title as channel, l.reason, l.sent_at, l.url,
       case when l.state = 'waiting' and p.state = 'cancelled' then 'withdrawn' else l.state end as state,
       l.state = 'sent' and (l.is_awaited or l.is_stale) as is_changing,
       array_remove(array[
         case when l.state = 'unsure' then 'is_there' end,
-        case when l.state = 'unsure' or l.state in ('refused', 'missed') and p.state in ('approved', 'held', 'done')
+        case when l.reason in ('channel_gone', 'show_cancelled') then null
+          when l.state = 'unsure' or l.state in ('refused', 'missed') and p.state in ('approved', 'held', 'done')
           or l.state = 'sent' and l.reason not in ('', 'unknown_message') and not l.is_awaited then 'retry' end,
-        case when l.state <> 'unsure' and l.trouble_since is not null then 'dismiss' end], null) as decisions
+        case when l.state <> 'unsure' and l.trouble_since is not null
+          or l.state = 'waiting' and p.state = 'held' and $2 then 'dismiss' end], null) as decisions
     from placements l join posts p using (post_id) left join telegram.v_channels c
       on c.channel_id = l.channel_id and l.reason <> 'channel_gone'
     where l.post_id = $1 order by c.title, l.placement_id)"};
 
-// A retry of a sent placement repeats the edit; any other retry sends the post anew.
+// A retry of a sent placement repeats the edit; any other retry sends the post anew. Dismissing a waiting placement
+// skips that channel.
 constexpr db::statement update_placement_decided{"posts.update_placement_decided", R"(
     update placements set trouble_since = null,
-      state = case when $2 = 'is_there' then 'sent' when $2 = 'retry' and state <> 'sent' then 'waiting' else state end,
-      reason = case $2 when 'is_there' then 'unknown_message' when 'retry' then '' else reason end,
+      state = case when $2 = 'is_there' then 'sent' when $2 = 'retry' and state <> 'sent' then 'waiting'
+        when state = 'waiting' then 'missed' else state end,
+      reason = case when $2 = 'is_there' then 'unknown_message' when $2 = 'retry' then ''
+        when state = 'waiting' then 'skipped' else reason end,
       sent_at = case when $2 = 'is_there' then asked_at else sent_at end,
       is_awaited = is_awaited and $2 <> 'retry', is_stale = is_stale or $2 = 'retry' and state = 'sent',
       asked_content = case when $2 = 'retry' then '' else asked_content end,
@@ -111,7 +121,7 @@ void tell_of_trouble(db::transaction& tx, const post& p, std::string_view state,
 
 std::vector<post_outcome> outcomes_of(db::transaction& tx, const base::uuid& post_id)
 {
-    return db::read_all<post_outcome>(tx.exec(select_post_outcomes, post_id));
+    return db::read_all<post_outcome>(tx.exec(select_post_outcomes, post_id, is_out(tx, post_id)));
 }
 
 void decide_on_placement(db::transaction& tx, const site::visitor& who, const site::actor& by,
@@ -129,8 +139,7 @@ void decide_on_placement(db::transaction& tx, const site::visitor& who, const si
             "The placement's state has changed, and this decision no longer applies.", "decision");
     const auto state =
         db::get<std::string>(tx.exec(update_placement_decided, placement_id, decision)[0], "state");
-    if (state == "waiting")
-        tx.exec(update_post_due_again, post_id);
+    tx.exec(state == "waiting" ? update_post_due_again : update_post_no_longer_held, post_id);
     const auto channel = base::to_string(was->channel_id);
     site::write_audit(tx, "publisher", by, "post.decide",
         "course/" + std::to_string(p.course_id) + "/post/" + base::to_string(post_id),

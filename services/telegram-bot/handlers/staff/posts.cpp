@@ -30,6 +30,7 @@ struct post_look
         return value.is_string() ? value.get<std::string>() : std::string();
     }
     bool waits() const { return answer.is_ok() && (text("state") == "draft" || text("state") == "held"); }
+    bool is_out() const { return answer.body.value("is_out", false); }
     std::string mark() const
     {
         const auto shown =
@@ -143,6 +144,14 @@ void add_post_look(response& out, const tools& with, const turn& t, const post_l
     out.replies.push_back({question_about_post(with, t, look)});
 }
 
+// Cancelling would delete the post in the channels that have it, and only the site warns of that.
+response post_is_partly_out(const tools& with, const turn& t, const post_look& look)
+{
+    const auto words = html(t.voice,
+        say("The post is already out in some channels. On the post's page you can skip the others, or withdraw the post everywhere."));
+    return response::in_place(t, about_post(with, t, look, words));
+}
+
 // Nothing has been decided by this press.
 response post_has_changed(const tools& with, const turn& t, const post_look& look)
 {
@@ -194,6 +203,8 @@ async::task<response> offer_cancelling_post(tools& with, const turn& t, const ca
     const auto look = co_await read_post_look(with, t, pressed);
     if (!look.waits() || look.mark() != pressed.word(3))
         co_return post_has_changed(with, t, look);
+    if (look.is_out())
+        co_return post_is_partly_out(with, t, look);
     auto m = about_post(with, t, look,
         html(t.voice,
             say("The post will not go out without an approval. Change it on the site, or cancel it for good.")));
@@ -208,6 +219,8 @@ async::task<response> decide_on_post(tools& with, const turn& t, const callback_
     if (!look.waits() || look.mark() != pressed.word(3))
         co_return post_has_changed(with, t, look);
     const bool approves = pressed.word(1) == "postyes";
+    if (!approves && look.is_out())
+        co_return post_is_partly_out(with, t, look);
     auto body = nlohmann::json::object();
     if (approves)
         body = {{"revision", look.answer.body.at("revision")}, {"facts_digest", look.text("facts_digest")},
