@@ -22,7 +22,7 @@ set(parsers ${gateway}/clients/id_token.cpp)
 foreach(name clock encoding error secret uuid)
   list(APPEND parsers ${top}/libs/base/src/${name}.cpp)
 endforeach()
-foreach(name address cleaned code email encoding number phone sentence table)
+foreach(name address characters cleaned code email encoding number phone sentence table)
   list(APPEND parsers ${top}/libs/input/src/${name}.cpp)
 endforeach()
 foreach(name csv_writer form input multipart)
@@ -38,7 +38,8 @@ endforeach()
 foreach(name gift_format html_text pasted question question_check question_lines question_table right_answer)
   list(APPEND parsers ${top}/services/rewards/domain/exams/${name}.cpp)
 endforeach()
-list(APPEND parsers ${top}/services/box-office/domain/tickets/code.cpp)
+list(APPEND parsers ${top}/services/box-office/domain/tickets/code.cpp ${top}/services/stage/domain/studio/origin_answers.cpp
+  ${top}/services/publisher/domain/facts/markup.cpp)
 add_library(parsers STATIC ${parsers})
 # -O1: the fuzzer's own recommendation. Every parser is instrumented, and so is what it calls of ours.
 target_compile_options(parsers PUBLIC -O1 -g1 -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=all)
@@ -46,7 +47,7 @@ target_compile_options(parsers PUBLIC -O1 -g1 -fsanitize=fuzzer-no-link,address,
 target_include_directories(parsers BEFORE PUBLIC stand-in)
 target_include_directories(parsers PUBLIC ${gateway} ${top}/libs/http/src ${top}/libs/http/include ${top}/libs/base/include
   ${top}/libs/async/include ${top}/libs/log/include ${top}/libs/courses/include ${top}/libs/input/include ${top}/libs/texts/include
-  ${top}/libs/site/include ${top}/services/rewards ${top}/services/box-office)
+  ${top}/libs/site/include ${top}/services/rewards ${top}/services/box-office ${top}/services/stage ${top}/services/publisher)
 target_link_libraries(parsers PUBLIC OpenSSL::Crypto Boost::headers fmt::fmt utf8proc idn2 ${phonenumber} protobuf)
 # Reading these was most of what each of thirty small files took.
 target_precompile_headers(parsers PRIVATE <fmt/format.h> <boost/system/result.hpp> <algorithm> <chrono> <functional> <map> <memory>

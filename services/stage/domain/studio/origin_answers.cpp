@@ -45,7 +45,7 @@ publisher publisher_of(std::string_view stream, std::string_view client)
     out.frame_rate = up_to("frame_rate", 240);
     out.video_codec = xml_element(xml_element(stream, "video"), "codec");
     out.audio_codec = xml_element(xml_element(stream, "audio"), "codec");
-    out.bytes = number("bytes_in");
+    out.bytes = std::clamp<std::int64_t>(number("bytes_in"), 0, std::int64_t{1} << 59); // its bits fit, too
     // bw_in, in bit/s, is 0 for the first ten seconds.
     const auto recent = number("bw_in") / 1000;
     out.kbit_per_second =
