@@ -497,7 +497,7 @@ paths:
                         html: {type: string, description: Telegram's HTML.}
                         faults: {type: array, items: {type: string}, description: The post can't be approved.}
                         marks: {type: array, items: {type: string}, description: The approver confirms them.}
-              example: {title: Algebra, state: draft, held_because: null, revision: 1, facts_digest: 5d41402abc4b2a76, send_at: '2030-01-10T10:00:00.000000Z', poster_url: null, channels: [News], button: Open, link: 'https://school.example/p/3f2a8c7e6b10', texts: [{html: '<b>Algebra</b>', faults: [], marks: []}]}
+              example: {title: Algebra, state: draft, is_out: false, held_because: null, revision: 1, facts_digest: 5d41402abc4b2a76, send_at: '2030-01-10T10:00:00.000000Z', poster_url: null, channels: [News], button: Open, link: 'https://school.example/p/3f2a8c7e6b10', texts: [{html: '<b>Algebra</b>', faults: [], marks: []}]}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}

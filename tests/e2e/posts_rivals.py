@@ -235,8 +235,14 @@ def correction_needs_every_course(school, show):
     world.sql("update posts.posts set send_at = now(), approved_by = gen_random_uuid() where post_id = %s", post["post_id"])
     outcome(school, post["post_id"], state="sent")
     correction = ("PATCH", f"/v1/posts/{post['post_id']}", {"revision": post["revision"], "texts": ["Новое " + TEXT], "approve": True})
-    status, body = Caller(school, staff(school, rights="{sales}"))(*correction)
-    assert (status, json.loads(body)["field"]) == (400, "channel_ids"), body
+    member = Caller(school, staff(school, rights="{sales}"))
+    own = tg.connect_channel(school)[1]
+    both = add_post(school, [own, channel], show, texts=[TEXT])
+    eventually(120, "the post is in both channels", lambda: world.gateway("GET", f"/v1/posts/{both['post_id']}")["status"] == "sent")
+    for state in ("sent", "refused", "missed"):  # a retry would send the correction
+        world.sql("update posts.placements set state = %s where post_id = %s and channel_id = %s", state, both["post_id"], channel)
+        status, body = member("PATCH", f"/v1/posts/{both['post_id']}", correction[2])
+        assert (status, json.loads(body)["field"]) == (400, "channel_ids"), (state, body)
     assert Caller(school, author)(*correction)[0] == 200
     eventually(120, "the post is corrected", lambda: tg.posts_in(school, chat)[0]["text"].startswith("Новое"))
     world.sql("update telegram.channels set course_id = null where channel_id = %s", channel)

@@ -69,7 +69,7 @@ constexpr db::statement copy_post_picture{"posts.copy_post_picture", R"(
     select $2, picture_id, jpeg, is_by_model from pictures where post_id = $1 on conflict do nothing)"};
 constexpr db::statement select_edited_courses{"posts.select_edited_courses", R"(
     select c.course_id from placements l join posts p using (post_id) join telegram.v_channels c using (channel_id)
-    where post_id = $1 and l.state not in ('refused', 'missed', 'withdrawn') and may_post_in(p, channel_id))"};
+    where post_id = $1 and l.state <> 'withdrawn' and may_post_in(p, channel_id))"};
 constexpr db::statement delete_old_posts{"posts.delete_old_posts", R"(
     delete from posts where post_id in (select post_id from posts
       where send_at < now() - case when state <> 'draft' or post_id in (select post_id from copies)
@@ -197,7 +197,7 @@ void check_post_channels(db::transaction& tx, const site::visitor& who, const ba
     }
 }
 
-// A correction needs the right to each channel that it will reach. A channel that has left is no obstacle: it keeps the
+// A correction needs the right to each channel that it can reach, also by a retry. A channel that has left is no obstacle: it keeps the
 // old text, and the other channels get the new one.
 void check_correction_rights(db::transaction& tx, const site::visitor& who, const base::uuid& post_id)
 {
@@ -205,7 +205,7 @@ void check_correction_rights(db::transaction& tx, const site::visitor& who, cons
     for (const auto id : db::column<std::int64_t>(tx.exec(select_edited_courses, post_id), "course_id"))
         if (!may.changes(id))
             throw site::wrong("channel_ids",
-                say("The post is also in a channel of another course. Ask the person who approved the post, or an administrator, to correct it."));
+                say("The post also goes to a channel of another course. Ask somebody who may sell both courses to correct it."));
 }
 
 post correct_post(db::transaction& tx, const site::visitor& who, const site::actor& by, const post& before,

@@ -52,7 +52,7 @@ constexpr db::statement select_post_outcomes{"posts.select_post_outcomes", R"(
       l.state = 'sent' and (l.is_awaited or l.is_stale) as is_changing,
       array_remove(array[
         case when l.state = 'unsure' then 'is_there' end,
-        case when l.reason in ('channel_gone', 'show_cancelled') then null
+        case when l.reason = 'show_cancelled' or l.reason = 'channel_gone' and not may_post_in(p, l.channel_id) then null
           when l.state = 'unsure' or l.state in ('refused', 'missed') and p.state in ('approved', 'held', 'done')
           or l.state = 'sent' and l.reason not in ('', 'unknown_message') and not l.is_awaited then 'retry' end,
         case when l.state <> 'unsure' and l.trouble_since is not null
@@ -108,7 +108,7 @@ void tell_of_trouble(db::transaction& tx, const post& p, std::string_view state,
                                              : say("A post could not be changed");
     const auto text =
         state == "refused"
-            ? say("A channel did not take the post about “{title}”. The post's page says why, and lets you try again.")
+            ? say("A channel did not take the post about “{title}”. The post's page says why, and what you can do.")
         : state == "unsure"
             ? say("Telegram did not confirm the post about “{title}”. Look into the channel, and answer on the post's page.")
             : say("The bot could not edit or withdraw the post about “{title}”, so readers still see the old text.");
