@@ -94,6 +94,37 @@ def call_srt(address):
                            "-f", "mpegts", address], capture_output=True, text=True, timeout=120)
 
 
+def check_srt_outlasts_its_key(school, show, address):
+    """The key is replaced as for a person who has left the team. Returns the new address."""
+    world = school.world
+
+    def encoder():
+        return world.sql("select encoder_id from stage.streams where show_id = %s", show["show_id"])[0][0]
+
+    def call_anew():
+        nonlocal caller
+        if not caller or caller.poll() is not None:  # the port may not listen yet
+            caller = subprocess.Popen(["ffmpeg", "-v", "quiet", "-re", *SOURCES, "-c:v", "libx264", "-preset", "ultrafast", "-g", "10", "-f", "mpegts", address],
+                                      stdin=subprocess.DEVNULL)
+        return encoder()
+
+    def arrived():
+        return world.sql("select coalesce(max(bytes), 0) from stage.arrivals where show_id = %s", show["show_id"])[0][0]
+    caller = None
+    eventually(120, "the last encoder has gone", lambda: not encoder())
+    try:
+        connected = eventually(120, "an SRT encoder is connected", call_anew)
+        world.sql("update stage.streams set key_salt = gen_random_uuid() where show_id = %s", show["show_id"])
+        for _ in range(4):  # longer than a round of the listeners
+            before = arrived()
+            eventually(120, "the picture goes on", lambda before=before: arrived() > before or encoder() != connected)
+        assert encoder() == connected
+    finally:
+        caller.kill()
+        caller.wait()
+    return world.gateway("PUT", f"/v1/streams/{show['show_id']}/srt", {})["address"]
+
+
 def check(school):
     world, author = school.world, box_office.seller(school)
     by_srt, address = open_srt(school, author)
@@ -104,6 +135,7 @@ def check(school):
         call_srt(address)
         return has_segment(school, by_srt)
     eventually(120, "an SRT encoder's picture has become segments", is_aired)
+    address = check_srt_outlasts_its_key(school, by_srt, address)
 
     show = add_live_show(school)
     print(school.browse("live_film.mjs", link=school.sign_in_link(box_office.SELLER), path=f"/admin{show['path']}/live"), end="")

@@ -6,6 +6,7 @@ import box_office
 from media import Encoder
 from stage import add_live_show, go_live, stream_address
 from studio import Studio
+from tickets import notices
 from world import COURSE, eventually
 from visitor import Refused  # world knows where it is
 
@@ -55,6 +56,20 @@ def check_rights(school, studio, key):
             assert ": 404" in str(refused), refused
 
 
+def check_former_staff(school):
+    """Of two members who leave, one has seen the key."""
+    world, show = school.world, add_live_show(school, minutes=600)
+    reader, other = (box_office.add_person(school) for _ in range(2))
+    for member in (reader, other):
+        world.sql("insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{sales}')", COURSE, member.id)
+    address = stream_address(school, show)
+    assert address.split("key=")[1] in reader.get(Studio(school, show).page)
+    assert world.sql("select user_id::text from stage.key_readers where show_id = %s", show["show_id"]) == [(reader.id,)]
+    world.sql("delete from accounts.team_members where user_id in (%s, %s)", reader.id, other.id)
+    eventually(120, "the author is told of the new key", lambda: notices(world, f"stream-key/{show['show_id']}/%"))
+    assert not takes(school, address) and stream_address(school, show) != address
+
+
 def check_clock(school, show):
     world, studio = school.world, Studio(school, show)
 
@@ -99,6 +114,7 @@ def check(school):
         school.browse("live_studio.mjs", link=school.sign_in_link(box_office.SELLER), page=studio.page, address=address)
         eventually(120, "the encoder is cut off", encoder.is_refused)
     assert not takes(school, address)
+    check_former_staff(school)
 
     world.sql("update stage.streams set state_since = now() - interval '3 minutes' where show_id = %s", studio.id)
     studio.do("new-key")  # wakes the daemon

@@ -5,6 +5,7 @@
 #include "storage/money/thanks.hpp"
 #include "storage/numbers/ratings.hpp"
 #include "storage/player/audience.hpp"
+#include "storage/studio/key_readers.hpp"
 
 namespace coursegate::stage {
 
@@ -15,6 +16,7 @@ void join_accounts(db::transaction& tx, const base::uuid& from, const base::uuid
     join_thanks_accounts(tx, from, to);
     join_numbers(tx, from, to);
     join_chat_accounts(tx, from, to);
+    move_key_reader(tx, from, to);
 }
 
 void forget_account(db::transaction& tx, const base::uuid& user_id)
@@ -24,6 +26,7 @@ void forget_account(db::transaction& tx, const base::uuid& user_id)
     forget_thanks_account(tx, user_id);
     forget_numbers(tx, user_id);
     forget_chat_account(tx, user_id);
+    move_key_reader(tx, user_id, std::nullopt);
 }
 
 } // namespace coursegate::stage

@@ -13,6 +13,7 @@
 
 #include <boost/scope_exit.hpp>
 
+#include <algorithm>
 #include <chrono>
 #include <functional>
 #include <map>
@@ -119,10 +120,17 @@ private:
 
     async::task<void> listen_for_srt()
     {
-        auto find = [this](db::transaction& tx) { return wanted_listeners(tx); };
+        std::vector<int> on_air;
+        auto find = [&](db::transaction& tx) {
+            on_air = srt_ports_on_air(tx);
+            return wanted_listeners(tx);
+        };
         const auto wanted = co_await d_.db.transact(find);
+        // A key that is replaced while the encoder stays does not cut the picture. The origin refuses the old key to any
+        // later caller.
         std::erase_if(listeners_, [&](const auto& one) {
-            return !wanted.contains(one.first) || wanted.at(one.first) != one.second.target;
+            return !wanted.contains(one.first) ||
+                   (wanted.at(one.first) != one.second.target && std::ranges::count(on_air, one.first) == 0);
         });
         for (const auto& [port, target] : wanted) {
             auto& listener = listeners_[port];
@@ -130,7 +138,8 @@ private:
                 continue;
             if (listener.ffmpeg) {
                 const auto result = co_await listener.ffmpeg->finish(0s);
-                const auto before = std::exchange(listener.errors, without_key(result.errors, target));
+                const auto before =
+                    std::exchange(listener.errors, without_key(result.errors, listener.target));
                 if (!result.is_ok() && listener.errors.size() != before.size()) // addresses in the text vary
                     log::info("the ffmpeg of an SRT port ended early",
                         {{"port", port}, {"status", result.status}, {"detail", listener.errors}});

@@ -4,6 +4,7 @@
 #include "storage/film/srt_ports.hpp"
 #include "storage/streams/streams.hpp"
 #include "storage/studio/deeds.hpp"
+#include "storage/studio/key_readers.hpp"
 
 #include "coursegate/site/limit_reached.hpp"
 #include "coursegate/site/page_form.hpp"
@@ -29,6 +30,7 @@ async::task<std::string> open_srt_port(
         const auto s = stream_to_change(tx, who, show_id);
         if (d.settings.first_srt_port == 0)
             throw site::not_found("SRT is off: the operator has not set SRT_PORTS.");
+        note_key_reader(tx, show_id, who.user_id); // the address holds the key
         if (const auto port = srt_port_of(tx, show_id))
             return srt_address(tx, d, show_id, *port);
         const auto port = may_publish(s, base::now())

@@ -2,6 +2,7 @@
 #include "handlers/studio/room.hpp"
 #include "storage/streams/streams.hpp"
 #include "storage/studio/deeds.hpp"
+#include "storage/studio/key_readers.hpp"
 
 #include "coursegate/site/idempotency.hpp"
 #include "coursegate/site/reading.hpp"
@@ -28,8 +29,10 @@ async::task<http::response> stream_key_route(const context& d, http::request& re
     site::query_reader(request).finish();
     auto body = [&](db::transaction& tx) {
         nlohmann::json out{{"server", d.settings.rtmp_url}, {"key", nullptr}};
-        if (may_publish(stream_to_change(tx, who, show_id), base::now()))
+        if (may_publish(stream_to_change(tx, who, show_id), base::now())) {
             out["key"] = stream_key(tx, d.keys, show_id).expose();
+            note_key_reader(tx, show_id, who.user_id);
+        }
         return out;
     };
     const auto found = co_await d.db.transact(body);

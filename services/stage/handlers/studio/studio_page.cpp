@@ -8,6 +8,7 @@
 #include "handlers/studio/room.hpp"
 #include "storage/streams/streams.hpp"
 #include "storage/studio/deeds.hpp"
+#include "storage/studio/key_readers.hpp"
 
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/reading.hpp"
@@ -62,9 +63,11 @@ async::task<http::response> draw_studio(
             {"tab", {{"studio", true}}}, {"edits", edits}, {"studio", studio_status_data(tx, d, who, s)},
             {"viewers_url", d.settings.site_url + s.path()}};
         data["studio"]["error"] = error;
-        if (edits && may_publish(s, base::now()))
+        if (edits && may_publish(s, base::now())) {
             data["studio"]["obs"] = {
                 {"server", d.settings.rtmp_url}, {"key", stream_key(tx, d.keys, show_id).expose()}};
+            note_key_reader(tx, show_id, who.user_id);
+        }
         // The other rooms' parts.
         if (data["studio"].contains("obs"))
             add_srt_data(tx, d, s, data);
@@ -130,6 +133,8 @@ void wire_studio(wiring& w)
     });
     add_stream_api(w);
     watch_encoders(w);
+    w.daemon.every(std::chrono::seconds(5), "stream-keys",
+        [&db = w.d.db] { return db.transact(renew_keys_of_former_staff); });
 }
 
 } // namespace coursegate::stage

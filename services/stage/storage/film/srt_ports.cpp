@@ -18,6 +18,8 @@ constexpr db::statement insert_srt_port{"stage.insert_srt_port", R"(
     returning port)"};
 constexpr db::statement select_srt_ports{
     "stage.select_srt_ports", "select port, show_id from stage.srt_ports"};
+constexpr db::statement select_srt_ports_on_air{"stage.select_srt_ports_on_air",
+    "select port from stage.srt_ports join stage.streams using (show_id) where encoder_id is not null"};
 constexpr db::statement delete_srt_port{
     "stage.delete_srt_port", "delete from stage.srt_ports where port = $1"};
 
@@ -41,6 +43,11 @@ std::map<int, base::uuid> assigned_srt_ports(db::transaction& tx)
     for (const auto& row : tx.exec(select_srt_ports))
         shows[db::get<int>(row, "port")] = db::get<base::uuid>(row, "show_id");
     return shows;
+}
+
+std::vector<int> srt_ports_on_air(db::transaction& tx)
+{
+    return db::column<int>(tx.exec(select_srt_ports_on_air), "port");
 }
 
 void free_srt_port(db::transaction& tx, int port)

@@ -7,6 +7,7 @@
 
 #include <map>
 #include <optional>
+#include <vector>
 
 namespace coursegate::stage {
 
@@ -19,6 +20,8 @@ std::optional<int> assign_srt_port(db::transaction& tx, const stream& s, int fir
 
 // The shows by their ports.
 std::map<int, base::uuid> assigned_srt_ports(db::transaction& tx);
+// The ports of the shows to which an encoder is connected, by SRT or otherwise.
+std::vector<int> srt_ports_on_air(db::transaction& tx);
 void free_srt_port(db::transaction& tx, int port);
 
 } // namespace coursegate::stage

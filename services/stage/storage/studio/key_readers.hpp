@@ -1,0 +1,22 @@
+// Remembers who has seen a stream's key, and replaces the key when one of them loses the right to stream.
+#pragma once
+
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
+
+#include <optional>
+
+namespace coursegate::stage {
+
+// Call it wherever the key is shown; the stream's row must exist. A nil `user_id`, the operator's token, is not noted.
+void note_key_reader(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id);
+
+// Replaces these keys, and tells the staff in the same transaction. An encoder that is connected stays, so that no
+// lesson is cut off; its next connection needs the new key.
+void renew_keys_of_former_staff(db::transaction& tx);
+
+// The row moves to the account `to`. Without `to` the account is erased: its row stays under a random id until the key is
+// replaced.
+void move_key_reader(db::transaction& tx, const base::uuid& from, const std::optional<base::uuid>& to);
+
+} // namespace coursegate::stage
