@@ -11,6 +11,7 @@ from box_office import add_person, add_telegram, buy, seller
 from chat import admit, say
 from shop import put_on_sale
 from stage import add_live_show, go_live
+from tickets import notices
 from world import BOT_TOKEN, COURSE, ROOT, eventually
 
 TITLE = "Как устроены генераторы в Python"
@@ -42,6 +43,44 @@ def without_ticket(school, show, outsider):
     unknown = str(uuid.uuid4())
     (status, _, page), (_, _, other) = (as_stranger(world, f"/live/{one}") for one in (hidden, unknown))
     assert status == 404 and page.replace(hidden, unknown) == other
+
+
+def without_picture(school):
+    """What people read, and can buy, when a show has no stream for them."""
+    world, student = school.world, school.enrol()
+    world.gateway("POST", "/v1/syncs", {"course": COURSE, "user": student["email"]})
+    few = add_live_show(school, kinds=(), minutes=600, audience="course", places=5)
+    eventually(120, "the student is enrolled", lambda: world.sql("select from tickets.v_show_insiders where user_id = %s", student["id"]))
+    world.sql("update accounts.users set locale = 'ru', locale_known = true where id = %s", student["id"])
+    visitor = world.visitor(student["email"])
+    assert "Взять билет" in visitor.get(f"/live/{few['show_id']}")
+    world.gateway("POST", f"/v1/shows/{few['show_id']}/cancellation", {"refund": False})
+    assert all("отменено" in person.get(f"/live/{few['show_id']}") for person in (visitor, seller(school)))
+
+    show = add_live_show(school, kinds=(("С записью", "0", None), ("Без записи", "500", None)), minutes=600)
+    world.sql("update tickets.kinds set recording_days = 0 where kind_id = %s", show["kinds"][1]["kind_id"])
+    buy(school, visitor := add_person(school), show)
+
+    def on_sale(state):
+        go_live(school, show, state)
+        return [world.sql("select is_on_sale from tickets.v_listings where item_id = %s", kind["kind_id"])[0][0] for kind in show["kinds"]]
+    assert [on_sale(state) for state in ("live", "over", "away", "waiting", "over")] == [[True, True], [True, False], [True, True], [True, True], [False, False]]
+    assert "Без записи" not in seller(school).get(show["path"]) and "/live/" not in seller(school).get(few["path"])
+    go_live(school, show, "waiting")
+    world.sql("update tickets.shows set starts_at = now() - interval '2 days', ends_at = now() - interval '1 day' where show_id = %s", show["show_id"])
+    assert "эфира не было" in visitor.get(f"/live/{show['show_id']}")
+
+
+def told_again_when_put_off(school):
+    show, guest = add_live_show(school, kinds=(("Эфир", "0", None),)), add_person(school)
+    buy(school, guest, show)
+    for nth in (1, 2):
+        go_live(school, show)
+        eventually(120, f"the guest has notice {nth}", lambda nth=nth: nth == sum(
+            reader == guest.id for reader, _, _ in notices(school.world, f"stream_began/{show['show_id']}%")))
+        go_live(school, show, "waiting")
+        school.world.sql("delete from stage.live_guests where show_id = %s", show["show_id"])  # as when the new date is far
+    school.world.gateway("POST", f"/v1/shows/{show['show_id']}/cancellation", {"refund": False})
 
 
 def take_pictures(school):
@@ -77,3 +116,5 @@ def check(school):
     assert f"/live/{show['show_id']}" in str(phone.buttons(notice))
     assert [sum("Мы в эфире" in m.get("text", "") for m in one.messages()) for one in (phone, annas_phone)] == [1, 0], "Anna had the page open"
     eventually(120, "the menu has no stream", lambda: 'href="/live"' not in anna.get("/profile"))
+    without_picture(school)
+    told_again_when_put_off(school)

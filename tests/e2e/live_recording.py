@@ -117,6 +117,8 @@ def expire(school, show, holder):
     assert world.sql(kept, show["show_id"]) == [(7, "ready")]
     seller(school).send(page, f"{page}/keep")
     assert world.sql(kept, show["show_id"]) == [(90, "ready")]
+    world.gateway("POST", f"/v1/shows/{show['show_id']}/cancellation", {"refund": False})
+    assert colours_of(download(seller(school), show)) and f'href="/live/{show["show_id"]}"' not in seller(school).get(page)
     world.sql("update stage.recordings set delete_at = now(), warned_at = now() - interval '7 days' where show_id = %s", show["show_id"])
     eventually(120, "the files are deleted", lambda: not files_of(school, show))
     assert recording_of(school, show)["state"] == "deleted"

@@ -24,7 +24,8 @@ constexpr db::statement select_kind_offers{"tickets.offers_of", R"(
         (select place_in_line from billing.v_waiting where product_id = k.kind_id and user_id = $2) as place_in_line,
         k.admits_to, (select coalesce(k.recording_days, s.recording_days) from tickets.shows s
          where s.show_id = k.show_id and s.is_live and k.admits_to <> 'door') as recording_days
-    from tickets.kinds k where k.show_id = $1 and k.is_on and (not k.is_pass
+    from tickets.kinds k join tickets.shows e using (show_id)
+    where k.show_id = $1 and k.is_on and not (e.is_live and tickets.is_kind_spent(e, k)) and (not k.is_pass
         or exists (select from billing.v_listed_products where item_id = k.kind_id and is_on_sale)
         and exists (select from tickets.v_listing_guests where item_id = k.kind_id and user_id = $2))
     order by k.number)"};
@@ -34,13 +35,15 @@ constexpr db::statement select_kind_prices{"tickets.prices_of", R"(
         (select places_left::int from billing.v_places_left where product_id = k.kind_id) as places_left,
         false as can_be_ordered, null::uuid as open_order_id, null::int as place_in_line, k.admits_to,
         null::int as recording_days
-    from tickets.kinds k where k.show_id = $1 and k.is_on and not k.is_pass)"};
+    from tickets.kinds k join tickets.shows e using (show_id)
+    where k.show_id = $1 and k.is_on and not k.is_pass and not (e.is_live and tickets.is_kind_spent(e, k)))"};
 
 constexpr db::statement select_count_held{"tickets.count_held_tickets",
     "select count(*) as n from tickets.tickets where holder_id = $2 and show_id = $1 and state = 'valid'"};
 constexpr db::statement select_admission{"tickets.admission_of", R"(
     select exists (select from tickets.v_admitted where show_id = $1 and user_id = $2) as is_admitted,
-        case when s.is_live and tickets.is_left_to_watch(s, r.days) then r.days end as recording_days,
+        case when s.is_live and s.state = 'announced' and tickets.is_left_to_watch(s, r.days) then r.days end
+            as recording_days,
         coalesce(r.is_viewer and (s.is_online or (select not bool_or(f.has_door) from tickets.ticket_facts f
             where f.show_id = $1 and f.holder_id = $2 and f.state = 'valid')), false) as only_watches
     from tickets.shows s, (select max(recording_days) as days, bool_or(why <> 'staff') as is_viewer

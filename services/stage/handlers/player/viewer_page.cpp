@@ -66,7 +66,7 @@ http::response draw_viewer_page(db::transaction& tx, const context& d, const vis
     const auto s = find_stream(tx, show_id);
     const bool is_admitted = s && admission_of(tx, show_id, who.user_id);
     // A show for a course's students and a wrong id get the same answer.
-    if (!s || (!is_admitted && is_show_for_course(tx, show_id))) {
+    if (!s || (!is_admitted && is_show_hidden_from(tx, show_id, who.user_id))) {
         if (who.is_known())
             throw site::not_found("There is no such event.");
         const nlohmann::json data{{"path", "/live/" + base::to_string(show_id)}};
@@ -75,7 +75,9 @@ http::response draw_viewer_page(db::transaction& tx, const context& d, const vis
     auto data = stream_head(d, *s, who);
     data["source"] = base::percent_encode(source);
     std::vector<std::string> scripts;
-    if (is_admitted && !s->is_cancelled)
+    const bool is_missed = !s->is_over() && !may_publish(*s, base::now());
+    data["is_missed"] = is_missed;
+    if (is_admitted && !s->is_cancelled && !is_missed)
         add_viewer_rooms(tx, d, *s, who, data, scripts);
     auto part = d.pages.draw("live", data, reader_of(who));
     part.scripts = std::move(scripts);

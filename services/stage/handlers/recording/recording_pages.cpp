@@ -77,9 +77,10 @@ nlohmann::json recording_page_data(db::transaction& tx, const context& d, const 
     const site::page_words words(d.pages, who);
     const auto r = recording_of(tx, s.show_id, d.settings.recording_keep_days);
     nlohmann::json data{{"show_id", base::to_string(s.show_id)}, {"title", s.title},
-        {"own_path", s.studio_path() + "/recording"}, {"viewer_path", s.path()}, {"is_coming", r.is_coming()},
-        {"edits", rights_of(who).changes(s.course_id)}, {"disk", disk_data(words, r)},
-        {"length", recording_length(r.seconds)}, {"megabytes", words.number((r.bytes + 999'999) / 1'000'000)},
+        {"own_path", s.studio_path() + "/recording"}, {"viewer_path", s.is_cancelled ? "" : s.path()},
+        {"is_coming", r.is_coming()}, {"edits", rights_of(who).changes(s.course_id)},
+        {"disk", disk_data(words, r)}, {"length", recording_length(r.seconds)},
+        {"megabytes", words.number((r.bytes + 999'999) / 1'000'000)},
         {"remarks", recording_remarks(words, r)}};
     data["tab"]["recording"] = true;
     data["is"][r.state] = true;
@@ -121,10 +122,9 @@ std::string download_url(db::transaction& tx, const context& d, const visitor& w
         throw site::refused(site::refusal::forbidden, site::slug::forbidden,
             "A download belongs to a person. Use the API key of somebody on the staff.");
     const auto token = new_viewer_token(d, show_id);
-    if (give_token(tx, s, who, {.takes_over = true}, token, 1).verdict != "watch")
+    if (give_token(tx, s, who, {.takes_over = true, .is_download = true}, token, 1).verdict != "watch")
         throw site::refused(site::refusal::forbidden, site::slug::forbidden,
-            s.is_cancelled ? "The event is cancelled."
-                           : "The picture was started too often. Try again in ten minutes.");
+            "The picture was started too often. Try again in ten minutes.");
     audit_recording(tx, by, s, "stream.recording_download");
     return fmt::format("{}/media/{}/{}/recording/{}.mp4?download=1", d.settings.media_url, token,
         base::to_string(show_id), base::to_string(*r.version));

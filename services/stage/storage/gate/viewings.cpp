@@ -59,7 +59,7 @@ std::optional<admission> admission_of(
 token_verdict give_token(db::transaction& tx, const stream& s, const site::visitor& who,
     const token_wish& wish, const std::string& token, int devices_per_ticket)
 {
-    if (s.is_cancelled)
+    if (s.is_cancelled && !wish.is_download)
         return {"cancelled"};
     ensure_stream(tx, s.show_id);
     return db::read<token_verdict>(tx.exec(call_give_token, s.show_id, who.user_id, session_of_viewer(who),

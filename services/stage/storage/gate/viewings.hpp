@@ -38,6 +38,7 @@ struct token_wish
 {
     std::string old_token{}; // the page's last token, which keeps the viewing; may be empty
     bool takes_over = false;
+    bool is_download = false; // by the staff, who keep the recording of a cancelled show
 };
 
 // Makes `token` the only token of the page's viewing, if the verdict is "watch". A page in the same browser and a

@@ -16,8 +16,9 @@
 namespace coursegate::stage {
 namespace {
 
-constexpr db::statement select_is_for_course{
-    "stage.select_is_for_course", "select from tickets.v_shows where show_id = $1 and audience = 'course'"};
+constexpr db::statement select_is_hidden{"stage.select_is_hidden", R"(
+    select from tickets.v_shows where show_id = $1 and audience = 'course'
+        and not exists (select from tickets.v_show_insiders where show_id = $1 and user_id = $2))"};
 constexpr db::statement select_streams_of_guest{"stage.select_streams_of_guest", R"(
     select s.* from stage.live_guests g join stage.live_shows() s using (show_id)
     where g.user_id = $1 and s.state <> 'over' order by s.starts_at, s.number)"};
@@ -33,7 +34,7 @@ constexpr db::statement mark_called_guests{"stage.mark_called_guests", R"(
         limit 200 for update of g skip locked)
     update stage.live_guests g set is_told = true from due join stage.live_shows() s using (show_id)
     where (g.user_id, g.show_id) = (due.user_id, due.show_id)
-    returning g.user_id, g.show_id, g.is_unasked, s.course_id, s.title, exists (
+    returning g.user_id, g.show_id, g.is_unasked, s.course_id, s.title, s.began_at, exists (
         select from stage.viewings v where (v.user_id, v.show_id) = (g.user_id, g.show_id)
             and v.seen_at > s.began_at - interval '40 seconds') as is_there)"};
 
@@ -44,9 +45,10 @@ struct called_guest
     bool is_unasked = false;
     std::int64_t course_id = 0;
     std::string title;
+    base::time_point began_at{}; // a show that is put off begins again
     bool is_there = false;
 };
-BOOST_DESCRIBE_STRUCT(called_guest, (), (user_id, show_id, is_unasked, course_id, title, is_there))
+BOOST_DESCRIBE_STRUCT(called_guest, (), (user_id, show_id, is_unasked, course_id, title, began_at, is_there))
 
 // True: more guests may be due.
 bool call_some_guests(db::transaction& tx)
@@ -57,8 +59,9 @@ bool call_some_guests(db::transaction& tx)
         if (g.is_there)
             continue;
         const auto id = base::to_string(g.show_id);
-        events::notice_wanted n(g.user_id, "stream_began/" + id, say("We are live: “{title}”"),
-            say("The stream has begun. Come and watch."), {{"title", g.title}});
+        events::notice_wanted n(g.user_id, "stream_began/" + id + "/" + base::to_iso8601(g.began_at),
+            say("We are live: “{title}”"), say("The stream has begun. Come and watch."),
+            {{"title", g.title}});
         n.leads_to("/live/" + id, say("Watch"));
         n.course_id = g.course_id;
         n.until = base::now() + std::chrono::minutes(30);
@@ -71,9 +74,9 @@ bool call_some_guests(db::transaction& tx)
 
 } // namespace
 
-bool is_show_for_course(db::transaction& tx, const base::uuid& show_id)
+bool is_show_hidden_from(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id)
 {
-    return !tx.exec(select_is_for_course, show_id).empty();
+    return !tx.exec(select_is_hidden, show_id, user_id).empty();
 }
 
 std::vector<stream> streams_of_guest(db::transaction& tx, const base::uuid& user_id)

@@ -10,8 +10,8 @@
 
 namespace coursegate::stage {
 
-// True if the show is hidden from everybody but the course's students.
-bool is_show_for_course(db::transaction& tx, const base::uuid& show_id);
+// True if the show is for a course's students, and the person is none and has no ticket.
+bool is_show_hidden_from(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id);
 
 // The streams behind the person's entry "Live now", the earliest first.
 std::vector<stream> streams_of_guest(db::transaction& tx, const base::uuid& user_id);
