@@ -178,6 +178,7 @@ def begun_and_cancelled(school):
     cancellation = f"/v1/shows/{show['show_id']}/cancellation"
     world.gateway("POST", cancellation, {"refund": False})
     assert "решает продавец" in anna.get(f"/tickets/{tickets[0]}/give-back"), "the scale does not cut the price of a cancelled show"
+    assert re.search(r"1\s000\s₽", re.search(r"По условиям[^<]*", anna.get(f"/purchases/{bought}"))[0]), "nor does it on the order's page"
     assert re.search(r"1\s000\s₽", seller(school).get(f"/admin{show['path']}/cancel"))
     for _ in ("pressed", "again"):
         world.gateway("POST", cancellation, {"refund": True})

@@ -35,6 +35,10 @@ constexpr db::statement select_used_try{"billing.has_used_try", R"(
       and not exists (select from jsonb_to_recordset(o.contents) as c(item_id uuid) where c.item_id is null)
       and exists (select from billing.v_used_goods u where u.order_id = o.order_id))"};
 
+constexpr db::statement select_called_off{"billing.is_called_off", R"(
+    select from billing.v_listings
+    where item_id = $1 and amount is not null and sells_until is not null and happens_at is null)"};
+
 constexpr db::statement select_consequences{"billing.refund_consequences", R"(
     select distinct t.on_refund from billing.v_bought_goods b join billing.v_goods_terms t using (item_id)
     where b.order_id = $1 and not exists (select from billing.v_used_goods u
@@ -87,6 +91,9 @@ refund_standing refund_standing_of(db::transaction& tx, const order& o)
     const auto terms = terms_of(tx, o.seller_id, o.created_at);
     if (auto percent = terms ? terms->percent_back(asked_at - *o.paid_at) : std::nullopt) {
         if (*percent > 0 && o.total.currency == currency::stars) // Telegram returns all Stars or none
+            percent = 100;
+        // The scale is for a buyer who changes their mind, and does not cut the price of what the seller has called off.
+        if (*percent < 100 && !tx.exec(select_called_off, o.product_id).empty())
             percent = 100;
         const auto kept =
             share_of(o.total, o.quantity - o.returned, o.quantity).parts * (100 - *percent) / 100;
