@@ -7,6 +7,7 @@ import uuid
 
 from box_office import SELLER, add_person, add_show, buy, in_hours, order, pay, payment_of, receipts_of, save_again, seller, set_up_provider
 from shows_selling import refusal
+from tickets import notices
 from world import COURSE, eventually
 from visitor import Visitor, _Forms  # world knows where it is
 
@@ -149,6 +150,8 @@ def check_seasons(school):
     pay(school, bought)
     assert receipts_of(school, bought) == [("payment", "full_payment", "cashless", "1500.00")]
     assert online["join_url"] in holder.get(online["path"]) and online["join_url"] not in stranger.get(online["path"])
+    save_again(school, online, starts_at=in_hours(50), ends_at=in_hours(52), join_url=online["join_url"])
+    eventually(120, "the holder hears that the show has moved", lambda: holder.id in [reader for reader, _, _ in notices(world, f"show/{online['show_id']}/%")])
     assert pass_of(later) not in holder.get(later["path"]) and pass_of(hall) not in stranger.get(hall["path"])
     action, fields, _ = next(form for form in _Forms(stranger.get(hall["path"])).all if form[0].endswith("/order"))
     stranger.get(f"/shop/{pass_of(hall)}/order", {**fields, "way": "any RUB 0"})
