@@ -1,5 +1,6 @@
 // The browser's part of shows_door.py.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { looks, makeFilm, phoneAt, useCamera } from './door_phones.mjs';
 import { inBrowser } from './rewards_visits.mjs';
 
@@ -76,6 +77,16 @@ async function worksOffline(front, yard) {
   shows(await yard.nthVerdict(0), 'in', /Борис/);
 }
 
+async function forgetsTheEveningThatWasPutOff() {
+  const source = readFileSync(new URL('../../services/box-office/pages/assets/door_ledger.js', import.meta.url), 'base64');
+  const { Ledger } = await import(`data:text/javascript;base64,${source}`);
+  const ledger = Object.assign(new Ledger(), { scans: [1, 2].map((number) => ({ number, is_let_in: true, at: number * 86_400_000 })) });
+  ledger.list = { opens_at: 2 * 86_400 };
+  ledger.index();
+  assert.deepEqual([...ledger.entries.keys()], [2]);
+}
+
+await forgetsTheEveningThatWasPutOff();
 useCamera(film);
 await inBrowser('door', async ({ signedIn, look }) => {
   const author = await signedIn('desk', link);

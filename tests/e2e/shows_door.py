@@ -10,7 +10,7 @@ import threading
 import urllib.request
 import uuid
 
-from box_office import SELLER, add_person, add_show, in_hours, seller
+from box_office import SELLER, add_person, add_show, in_hours, save_again, seller
 from door import add_door, buy_codes, number_in, print_ticket, report_of
 from world import COURSE, call
 
@@ -116,6 +116,17 @@ def only_its_day(school, show, code):
     assert verdicts(world, link, scan(code), scan(code, at=in_hours(-11))) == ["unknown", "in"]
 
 
+def put_off_after_opening(school):
+    world, show = school.world, add_show(school, hours=2)
+    link, (code,) = add_door(world, show, "Вход"), buy_codes(school, show, 1)
+    assert verdicts(world, link, scan(code)) == ["in"]
+    show = save_again(school, show, starts_at=in_hours(3), ends_at=in_hours(5))
+    assert verdicts(world, link, scan(code, False)) == ["double"], "an hour later is the same evening"
+    show = save_again(school, show, starts_at=in_hours(7 * 24), ends_at=in_hours(7 * 24 + 2))
+    save_again(school, show, starts_at=in_hours(2), ends_at=in_hours(4))  # the new day has come
+    assert verdicts(world, link, scan(code)) == ["in"]
+
+
 def names_need_their_right(school, show, link):
     world, member, tab = school.world, add_person(school), f"/admin{show['path']}/doors"
     world.sql("insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{sales}') returning 1", COURSE, member.id)
@@ -142,4 +153,5 @@ def check(school):
     without_script(school, link, codes["typed"])
     what_a_link_may(school, show, link, codes)
     names_need_their_right(school, show, link)
+    put_off_after_opening(school)
     only_its_day(school, other, codes["other_show"])

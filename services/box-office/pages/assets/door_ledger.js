@@ -4,6 +4,7 @@
 // reload or a lost answer the scan is sent again under the same id, which the server stores once.
 const AT_ONCE = 200; // scans in a request
 const PATIENCE = 20_000; // ms
+const CLOCK_ERROR = 60; // s
 
 const done = request => new Promise((resolve, reject) => {
   request.onsuccess = () => resolve(request.result);
@@ -53,7 +54,8 @@ export class Ledger {
 
   // `entries` has each ticket's first entry at any door.
   index() {
-    const { tickets = [], entries = [], doors, door } = this.list ?? {};
+    const { tickets = [], entries = [], doors, door, opens_at: opensAt = 0 } = this.list ?? {};
+    this.scans = this.scans.filter(scan => scan.at >= (opensAt - CLOCK_ERROR) * 1000); // the show may have been put off
     this.tickets = new Map(tickets.map(([number, issue, name]) => [number, { issue, name }]));
     this.entries = new Map(entries.map(([number, seconds, nth]) => [number, { at: seconds * 1000, door: doors[nth] }]));
     for (const { number, at, is_let_in: isLetIn, first } of this.scans)

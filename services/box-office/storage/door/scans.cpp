@@ -18,7 +18,7 @@ namespace {
 // Every list is ordered, because the answer's entity tag is a hash of this text.
 constexpr db::statement select_door_list{"scans.list", R"(
     select jsonb_build_object('show', s.number, 'time_zone', s.time_zone, 'door', d.title,
-      'closes_at', extract(epoch from d.closes_at)::bigint,
+      'opens_at', extract(epoch from d.opens_at)::bigint, 'closes_at', extract(epoch from d.closes_at)::bigint,
       'keys', jsonb_object($2::bigint[]::text[], $3::text[]),
       'kinds', (select coalesce(jsonb_object_agg(k.number, k.title), '{}') from tickets.kinds k where k.show_id = s.show_id),
       'stream_kinds', array(select k.number from tickets.kinds k where k.show_id = s.show_id and k.admits_to = 'stream' order by 1),

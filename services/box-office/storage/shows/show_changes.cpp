@@ -56,6 +56,10 @@ constexpr db::statement upsert_kind{"tickets.save_kind", R"(
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)
     on conflict (kind_id) do update set title = $5, currency = $6, amount = $7, places = $8, is_on = $9,
         admits_to = $10, recording_days = $11)"};
+// A show that is put off after its doors have opened keeps its tickets, so the first evening's scans must not count.
+constexpr db::statement delete_scans_before_opening{"tickets.delete_scans_before_opening", R"(
+    delete from tickets.scans c using tickets.door_facts d
+    where d.show_id = $1 and c.door_id = d.door_id and c.scanned_at < d.opens_at)"};
 constexpr db::statement delete_unsold_kinds{"tickets.delete_unsold_kinds",
     "delete from tickets.kinds where show_id = $1 and not is_on and not is_pass"};
 
@@ -364,6 +368,8 @@ show save_show(db::transaction& tx, const site::visitor& who, const site::actor&
     refuse_less_than_sold(tx, before, wish, kinds_before, kinds);
 
     const auto after = store_show(tx, before, s);
+    if (after.starts_at > before.starts_at)
+        tx.exec(delete_scans_before_opening, s.show_id);
     for (const auto& k : kinds)
         tx.exec(upsert_kind, k.kind_id, s.show_id, s.course_id, k.number, k.title, k.currency, k.amount,
             k.places, k.is_on, k.admits_to, k.recording_days);
