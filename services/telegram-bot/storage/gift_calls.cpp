@@ -123,19 +123,21 @@ void tell_rewards(db::transaction& tx, const pqxx::result& changed)
         outbox::add(tx, "telegram-bot", events::gift_answered{purchase_id});
 }
 
-void store_gift_outcome(
+// False: the call is in none of the states `after`.
+bool store_gift_outcome(
     db::transaction& tx, const base::uuid& id, const std::vector<std::string>& after, const gift_outcome& o)
 {
     using kind = gift_outcome::kind;
     auto detail = o.detail;
     std::erase(detail, '\0');
     if (o.is == kind::later)
-        tx.exec(update_gift_paused, id, after, detail, o.pause.count());
-    else if (o.is == kind::unknown)
-        tell_rewards(tx, tx.exec(update_gift_unknown, id, after, detail));
-    else
-        tell_rewards(tx, tx.exec(update_gift_settled, id, after, o.is == kind::done ? "done" : "refused",
-                             o.reason, detail));
+        return tx.exec(update_gift_paused, id, after, detail, o.pause.count()).affected_rows() > 0;
+    const auto* const state = o.is == kind::done ? "done" : "refused";
+    const auto changed = o.is == kind::unknown
+                             ? tx.exec(update_gift_unknown, id, after, detail)
+                             : tx.exec(update_gift_settled, id, after, state, o.reason, detail);
+    tell_rewards(tx, changed);
+    return !changed.empty();
 }
 
 } // namespace
@@ -168,9 +170,9 @@ bool begin_gift_call(db::transaction& tx, const waiting_gift& g, std::int64_t bo
     return tx.exec(update_gift_asked, g.purchase_id, bot_id, chat_id).affected_rows() > 0;
 }
 
-void hold_back_gift(db::transaction& tx, const base::uuid& purchase_id, const gift_outcome& o)
+bool hold_back_gift(db::transaction& tx, const base::uuid& purchase_id, const gift_outcome& o)
 {
-    store_gift_outcome(tx, purchase_id, {"waiting"}, o);
+    return store_gift_outcome(tx, purchase_id, {"waiting"}, o);
 }
 
 void end_gift_call(db::transaction& tx, const base::uuid& purchase_id, const gift_outcome& o)

@@ -39,8 +39,8 @@ std::optional<waiting_gift> next_gift(db::transaction& tx, const std::vector<std
 bool begin_gift_call(db::transaction& tx, const waiting_gift& g, std::int64_t bot_id, std::int64_t chat_id,
     std::int64_t most_stars);
 
-// Stores a refusal or a pause that was found before the intent. Does nothing if the gift no longer waits.
-void hold_back_gift(db::transaction& tx, const base::uuid& purchase_id, const gift_outcome& o);
+// Stores a refusal or a pause that was found before the intent. False: the gift no longer waits, and nothing is stored.
+bool hold_back_gift(db::transaction& tx, const base::uuid& purchase_id, const gift_outcome& o);
 // Stores what the call gave, unless the list of transactions has settled it first.
 void end_gift_call(db::transaction& tx, const base::uuid& purchase_id, const gift_outcome& o);
 

@@ -184,7 +184,11 @@ TEST_CASE("lists, stickers and the reasons why a gift is refused", "[gifts]")
         s.number(
             "select count(*) from telegram.v_gift_stickers where sha256 = encode(sha256(content), 'hex')") ==
         16);
+    // One instance buys the last piece. The other is late and finds the gift gone, but does not read the balance anew:
+    // a reading during the call would count the gift twice.
+    s.fail_once("latency", "getAvailableGifts");
     CHECK(s.give(s.wish(ann, "8")) == "done");
+    CHECK(s.number("select balance from telegram.gift_lists") == 1000);
     CHECK(s.number("select balance from telegram.v_gift_lists") == 985);
     const auto changes = s.told("gift_list_changed");
     s.fail_once("empty_body", "getAvailableGifts");

@@ -139,8 +139,10 @@ async::task<bool> send_next_gift(const gift_tools& giver, std::vector<std::strin
     }
     else {
         outcome = std::get<gift_outcome>(prepared);
-        const auto hold = [&](db::transaction& tx) { hold_back_gift(tx, g->purchase_id, outcome); };
-        co_await pool.transact(hold);
+        const auto hold = [&](db::transaction& tx) { return hold_back_gift(tx, g->purchase_id, outcome); };
+        const bool is_held_back = co_await pool.transact(hold);
+        if (!is_held_back) // another instance was first, and may have bought the last piece
+            co_return true;
     }
     if (outcome.is != gift_outcome::kind::done)
         log::warning("a gift is not sent, or not known to be",
