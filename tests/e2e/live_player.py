@@ -65,7 +65,7 @@ def without_picture(school):
         go_live(school, show, state)
         return [world.sql("select is_on_sale from tickets.v_listings where item_id = %s", kind["kind_id"])[0][0] for kind in show["kinds"]]
     assert [on_sale(state) for state in ("live", "over", "away", "waiting", "over")] == [[True, True], [True, False], [True, True], [True, True], [False, False]]
-    assert "Без записи" not in seller(school).get(show["path"]) and "/live/" not in seller(school).get(few["path"])
+    assert "Билетов в продаже нет" in as_stranger(world, show["path"])[2] and "/live/" not in seller(school).get(few["path"])
     go_live(school, show, "waiting")
     world.sql("update tickets.shows set starts_at = now() - interval '2 days', ends_at = now() - interval '1 day' where show_id = %s", show["show_id"])
     assert "эфира не было" in visitor.get(f"/live/{show['show_id']}")
