@@ -1089,7 +1089,7 @@ components:
         door_id: {type: string, format: uuid}
         show_id: {type: string, format: uuid}
         title: {type: string}
-        shows_names: {type: boolean}
+        shows_names: {type: boolean, description: False if the link was shown to somebody who lacks the right `students` now.}
         opens_at: {type: string, format: date-time, description: 24 hours before the show.}
         closes_at: {type: string, format: date-time, description: 6 hours after its end.}
         state: {type: string, enum: [early, open, over, ended], description: A door that is over takes late scans for a week.}

@@ -140,6 +140,24 @@ def names_need_their_right(school, show, link):
     assert verdicts(world, own, scan("x")) == 404
 
 
+def names_go_with_their_right(school, show, code):
+    """Two members leave the team. The first has never seen the link."""
+    world, tab = school.world, f"/admin{show['path']}/doors"
+    link, other, reader = add_door(world, show, "Служебный вход"), add_person(school), add_person(school)
+    for member in (other, reader):
+        world.sql("insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{sales,students}') returning 1", COURSE, member.id)
+    assert link in reader.get(tab)
+
+    def names_without(member):
+        world.sql("delete from accounts.team_members where user_id = %s returning 1", member.id)
+        listed = call(world.gateway_url, "GET", f"{link}/list")[1]["tickets"]
+        answered = call(world.gateway_url, "POST", f"{link}/scans", {"scans": [scan(code, is_let_in=False)]})[1]["scans"]
+        return {ticket[2] for ticket in listed} | {answered[0]["name"]}
+    assert "Борис Орлов" in names_without(other)
+    assert names_without(reader) == {""}
+    assert "нет к ним доступа" in seller(school).get(tab)
+
+
 def check(school):
     world, show, other = school.world, add_show(school, hours=2), add_show(school)
     codes = dict(zip(("in_russian", "slow", "twice", "returned", "returned_later", "replaced", "typed"), buy_codes(school, show, 7, "Борис", "Орлов")))
@@ -153,5 +171,6 @@ def check(school):
     without_script(school, link, codes["typed"])
     what_a_link_may(school, show, link, codes)
     names_need_their_right(school, show, link)
+    names_go_with_their_right(school, show, codes["typed"])
     put_off_after_opening(school)
     only_its_day(school, other, codes["other_show"])

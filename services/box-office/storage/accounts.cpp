@@ -1,5 +1,6 @@
 #include "storage/accounts.hpp"
 
+#include "storage/door/doors.hpp"
 #include "storage/reminders/reminders.hpp"
 #include "storage/tickets/tickets.hpp"
 #include "storage/wallet/wallet.hpp"
@@ -10,6 +11,7 @@ void join_accounts(db::transaction& tx, const base::uuid& from, const base::uuid
 {
     join_tickets(tx, from, to);
     join_reminders(tx, from, to);
+    move_door_reader(tx, from, to);
 }
 
 void forget_account(db::transaction& tx, const base::uuid& user_id)
@@ -17,6 +19,7 @@ void forget_account(db::transaction& tx, const base::uuid& user_id)
     forget_tickets(tx, user_id);
     forget_wallet(tx, user_id);
     forget_reminders(tx, user_id);
+    move_door_reader(tx, user_id, std::nullopt);
 }
 
 } // namespace coursegate::box_office

@@ -25,12 +25,15 @@ bool reads_holders(const visitor& who, const show& s)
 }
 
 // The link scans and may show names, so only a reader who could make the same door gets it.
-nlohmann::json door_for_staff(const context& d, const visitor& who, const show& s, const door& one)
+nlohmann::json door_for_staff(
+    db::transaction& tx, const context& d, const visitor& who, const show& s, const door& one)
 {
     auto out = site::json_of(one);
     const bool has_link = (one.state == "early" || one.state == "open") &&
                           rights_of(who).changes(s.course_id) && (!one.shows_names || reads_holders(who, s));
     out["url"] = has_link ? nlohmann::json(d.site_url + link_of(d.keys, one.door_id)) : nlohmann::json();
+    if (has_link)
+        note_door_reader(tx, one.door_id, who.user_id);
     return out;
 }
 
@@ -68,7 +71,7 @@ nlohmann::json doors_page_data(db::transaction& tx, const context& d, const visi
     for (const auto& one : doors_of(tx, s.show_id)) {
         if (one.state == "ended")
             continue;
-        auto row = door_for_staff(d, who, s, one);
+        auto row = door_for_staff(tx, d, who, s, one);
         row.update({{"opens", words.moment(one.opens_at)}, {"closes", words.moment(one.closes_at)}});
         if (row["url"].is_string()) {
             const auto qr = images::qr_code_of(row["url"].get<std::string>());
@@ -89,7 +92,7 @@ async::task<http::response> draw_doors(
     auto body = [&](db::transaction& tx) {
         return doors_page_data(tx, d, who, show_to_see(tx, who, show_id));
     };
-    auto data = co_await d.db.snapshot(body);
+    auto data = co_await d.db.transact(body);
     data["error"] = error;
     co_return answer_of(d.pages.draw("admin_event_doors", data, reader_of(who)), error.empty() ? 200 : 422);
 }
@@ -140,10 +143,10 @@ async::task<http::response> doors_route(const context& d, http::request& request
         nlohmann::json out{{"doors", nlohmann::json::array()},
             {"report", site::json_of(report_of_doors(tx, show_id, reads_holders(who, s)))}};
         for (const auto& one : doors_of(tx, show_id))
-            out["doors"].push_back(door_for_staff(d, who, s, one));
+            out["doors"].push_back(door_for_staff(tx, d, who, s, one));
         return out;
     };
-    const auto found = co_await d.db.snapshot(body);
+    const auto found = co_await d.db.transact(body);
     co_return http::response::json(200, found);
 }
 
@@ -157,7 +160,7 @@ async::task<http::response> add_door_route(const context& d, http::request& requ
     auto work = [&](db::transaction& tx) {
         const auto s = show_to_change(tx, who, show_id);
         return site::json_response(
-            201, door_for_staff(d, who, s, add_door(tx, d.keys, by, s, title, reads_holders(who, s))));
+            201, door_for_staff(tx, d, who, s, add_door(tx, d.keys, by, s, title, reads_holders(who, s))));
     };
     co_return co_await site::write(d.db, d.keys, request, by, work);
 }

@@ -29,6 +29,15 @@ constexpr db::statement insert_door{"doors.add", R"(
 constexpr db::statement update_door_ended{"doors.end", R"(
     update tickets.doors set ended_at = now() where door_id = $1 and ended_at is null returning title)"};
 
+constexpr db::statement insert_door_reader{"doors.note_reader", R"(
+    insert into tickets.door_readers (door_id, user_id)
+    select door_id, $2 from tickets.doors where door_id = $1 and shows_names on conflict do nothing)"};
+
+constexpr db::statement move_door_reader_rows{"doors.move_reader", R"(
+    with gone as (delete from tickets.door_readers where user_id = $1 returning door_id)
+    insert into tickets.door_readers (door_id, user_id)
+    select door_id, coalesce($2, gen_random_uuid()) from gone on conflict do nothing)"};
+
 constexpr db::statement count_expected_tickets{"doors.count_tickets", R"(
     select count(*) as tickets from tickets.tickets t join tickets.kinds k using (kind_id)
     where t.show_id = $1 and k.admits_to <> 'stream'
@@ -116,6 +125,17 @@ void end_door(db::transaction& tx, const site::actor& by, const show& s, const b
     if (const auto title = db::get_first<std::string>(tx.exec(update_door_ended, door_id), "title"))
         site::write_audit(tx, "box-office", by, "door.end", door_in_audit(s, door_id),
             {{"event", s.title}, {"title", *title}}, nullptr);
+}
+
+void note_door_reader(db::transaction& tx, const base::uuid& door_id, const base::uuid& user_id)
+{
+    if (!user_id.is_nil())
+        tx.exec(insert_door_reader, door_id, user_id);
+}
+
+void move_door_reader(db::transaction& tx, const base::uuid& from, const std::optional<base::uuid>& to)
+{
+    tx.exec(move_door_reader_rows, from, to);
 }
 
 entry_report report_of_doors(db::transaction& tx, const base::uuid& show_id, bool with_names)

@@ -44,6 +44,12 @@ door add_door(db::transaction& tx, const base::keyring& keys, const site::actor&
 // A door that has ended already stays as it is. Throws `refused` (not_found).
 void end_door(db::transaction& tx, const site::actor& by, const show& s, const base::uuid& door_id);
 
+// Call it wherever the link is shown. The door shows no names while one of its readers may not see them. A nil `user_id`,
+// the operator's token, is not noted.
+void note_door_reader(db::transaction& tx, const base::uuid& door_id, const base::uuid& user_id);
+// Without `to` the account is erased: its rows stay under a random id, which has no rights.
+void move_door_reader(db::transaction& tx, const base::uuid& from, const std::optional<base::uuid>& to);
+
 struct door_count
 {
     base::uuid door_id{};

@@ -24,7 +24,7 @@ constexpr db::statement select_door_list{"scans.list", R"(
       'stream_kinds', array(select k.number from tickets.kinds k where k.show_id = s.show_id and k.admits_to = 'stream' order by 1),
       'doors', (select jsonb_agg(o.title order by o.door_id) from tickets.doors o where o.show_id = s.show_id),
       'tickets', (select coalesce(jsonb_agg(jsonb_build_array(t.number, case when t.state = 'valid' then t.issue else 0 end,
-            case when d.shows_names then coalesce(nullif(t.holder_name, ''), trim(concat_ws(' ', n.first_name, n.last_name))) else '' end)
+            case when $4 then coalesce(nullif(t.holder_name, ''), trim(concat_ws(' ', n.first_name, n.last_name))) else '' end)
           order by t.number), '[]')
         from tickets.tickets t join tickets.kinds k using (kind_id) left join accounts.v_names n on n.user_id = t.holder_id
         where t.show_id = s.show_id and k.admits_to <> 'stream'),
@@ -71,7 +71,8 @@ std::string list_for_door(db::transaction& tx, const door& d)
         numbers.push_back(k.number);
         keys.push_back(base::to_base64(k.key));
     }
-    return db::get<std::string>(tx.exec(select_door_list, d.door_id, numbers, keys)[0], "list");
+    return db::get<std::string>(
+        tx.exec(select_door_list, d.door_id, numbers, keys, d.shows_names)[0], "list");
 }
 
 std::vector<scan_verdict> take_scans(db::transaction& tx, const door& d, const std::vector<scan>& scans)
