@@ -194,9 +194,7 @@ TEST_CASE("a day of history is back-tested within a second", "[.long]")
     CHECK(run_backtest({}, occasions, history, 500, noon).stars == 495); // nearly all wait
     const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
     WARN("10,000 finishers and 14,500 sightings: " << took.count() << " s");
-#ifndef __SANITIZE_ADDRESS__
-    CHECK(took < 1s);
-#endif
+    CHECK(took < 1s); // of an optimised build
 }
 
 } // namespace
