@@ -3,6 +3,8 @@
 // account from being linked to another one (decision 65).
 #pragma once
 
+#include "domain/names.hpp"
+
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/keyring.hpp"
 #include "coursegate/base/uuid.hpp"
