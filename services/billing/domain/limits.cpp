@@ -10,7 +10,9 @@ struct provider_limits
     std::int64_t least, most; // in the currency's smallest part
 };
 
-// docs/decisions/0060 says how sure each number is.
+// No provider's API reports its limits. YooKassa's minimum of 1 RUB, and Stripe's 50 cents and eight digits, are the
+// vendors' usual limits. The rest are estimates that were not tried at the real services: YooKassa's maximum (a
+// contract may set less), Stripe's minimum in UAH, Crypto Pay's range and the maximum of Stars.
 constexpr provider_limits known_limits[] = {
     {"yookassa", currency::rub, 1'00, 700'000'00}, {"stripe", currency::usd, 50, 999'999'99},
     {"stripe", currency::eur, 50, 999'999'99},

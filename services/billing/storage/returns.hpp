@@ -1,4 +1,4 @@
-// Pieces of an order that go back one by one (decision 83). One transaction counts the pieces, decides their refund,
+// Pieces of an order that go back one by one. One transaction counts the pieces, decides their refund,
 // frees their places and publishes entitlement_changed. A crash before COMMIT leaves nothing. After COMMIT
 // `orders.returned` has reached the wanted number, so the same wish changes nothing, and the payment worker
 // sends the money.

@@ -1,4 +1,4 @@
-// billing.stocks: places that run out (decision 82).
+// billing.stocks: places that run out.
 //
 // Triggers on billing.orders keep `taken` in step, so code that expires, cancels or refunds an order calls nothing
 // here. Places are taken at once and freed at COMMIT. The order of locks is: buyer, orders, promo codes, the seller's

@@ -1,4 +1,4 @@
-// What a member of a seller's team may do in the shop (decision 68). The right `sales` lets a member in; each
+// What a member of a seller's team may do in the shop (decision 67). The right `sales` lets a member in; each
 // deed that gives money or videos away needs a tick beside it. Owners pass every check.
 #pragma once
 

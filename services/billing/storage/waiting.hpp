@@ -1,4 +1,4 @@
-// billing.waiting: people wait in line for a product that is sold out (decision 84). waiting_offers.hpp serves the line.
+// billing.waiting: people wait in line for a product that is sold out. waiting_offers.hpp serves the line.
 //
 // A person's row is locked after that person's orders. Each change is one transaction and idempotent, so after a
 // crash the same request can be sent again.

@@ -1,4 +1,4 @@
-// Serves the waiting lists: a free place becomes an order of the first person whose wish fits (decision 84).
+// Serves the waiting lists: a free place becomes an order of the first person whose wish fits.
 //
 // Nothing wakes this work: it compares wishes with free places each second, so the way in which a place became free
 // does not matter. Any number of instances may run it. A crash before COMMIT leaves nothing, and the next round

@@ -1,5 +1,5 @@
 // divide: writes one daemon's part of the settings to a file. systemd runs this as root before each start of
-// the daemon, and then starts the daemon under its own user with that file as its environment (decision 57).
+// the daemon, and then starts the daemon under its own user with that file as its environment (decision 42).
 //
 // A crash leaves the old file or the new one, and systemd starts no daemon after a failure here.
 #include "commands/divide.hpp"

@@ -1,4 +1,4 @@
-// Storage quotas: how many bytes a buyer, a package, an author and all together may keep here (decision 56).
+// Storage quotas: how many bytes a buyer, a package, an author and all together may keep here.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"

@@ -1,4 +1,4 @@
-// A holder gives a ticket back, and the money goes to the buyer (decision 87).
+// A holder gives a ticket back, and the money goes to the buyer.
 //
 // A ticket is returned in one transaction with the event that wakes billing. A crash before COMMIT leaves a valid
 // ticket. After COMMIT the ticket stands in the view `v_returned_goods`, and billing refunds it once.

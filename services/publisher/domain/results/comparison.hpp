@@ -2,7 +2,7 @@
 // learn how many people saw a post.
 //
 // Interval and test are exact and hold at every look at once ("anytime-valid"): an author who looks daily and stops at the
-// first verdict is still misled in at most 5 % of posts. docs/decisions/0104-two-texts-are-compared-by-buyers.md says how.
+// first verdict is still misled in at most 5 % of posts. The service's README describes the method.
 #pragma once
 
 #include <cstdint>

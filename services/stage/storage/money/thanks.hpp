@@ -1,4 +1,4 @@
-// Thanks in money. billing sells an item with an open amount for each show, and this room adds the words (decision 94).
+// Thanks in money. billing sells an item with an open amount for each show, and this room adds the words.
 #pragma once
 
 #include "domain/streams/stream.hpp"

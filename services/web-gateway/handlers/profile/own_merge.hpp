@@ -1,4 +1,4 @@
-// A person joins two accounts of their own (decision 64), after signing in to both within ten minutes. A code or
+// A person joins two accounts of their own, after signing in to both within ten minutes. A code or
 // a link from staff does not count: staff could use it, too. A sealed cookie keeps the first sign-in while the
 // second one replaces the browser's session.
 #pragma once

@@ -1,4 +1,4 @@
-// One person, one account (decision 64): before a further account is made in a browser that has been signed in
+// One person, one account: before a further account is made in a browser that has been signed in
 // here, the person is asked "Been here before?", with the way of that time first.
 //
 // A cookie keeps the name of that way and nothing else, so the next person at the computer learns no name.

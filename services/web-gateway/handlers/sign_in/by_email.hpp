@@ -1,4 +1,4 @@
-// Signing in by an e-mail address alone (decision 64): the address, then the eight digits or the link of a
+// Signing in by an e-mail address alone: the address, then the eight digits or the link of a
 // letter. Until the address is proved nothing looks at accounts, so no page and no letter tells who is here.
 // All routes are open to anybody, and are 404 without a mail server.
 #pragma once

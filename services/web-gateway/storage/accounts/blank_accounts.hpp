@@ -1,6 +1,6 @@
 // A blank account is one that a launch of the Mini App or a question in the bot made, and that holds nothing yet: no other way in, no
 // purchase, no lesson. Its owner may have an older account here, so a blank account never keeps its Telegram
-// account from being linked to another one (decision 65).
+// account from being linked to another one.
 #pragma once
 
 #include "domain/names.hpp"

@@ -1,4 +1,4 @@
-// Finds the account of a person who has just proved an e-mail address by a letter (decision 64).
+// Finds the account of a person who has just proved an e-mail address by a letter.
 #pragma once
 
 #include "domain/names.hpp"

@@ -1,6 +1,6 @@
 // The subset of Mustache that our templates use, filled directly from JSON or from C++ objects: {{name}},
-// {{{name}}} (unescaped), {{a.b}}, {{.}}, {{#section}}, {{^inverted}}, {{! comments}}. (The library we used
-// before copied the data first and wrote a page blank by blank: docs/decisions/0009.)
+// {{{name}}} (unescaped), {{a.b}}, {{.}}, {{#section}}, {{^inverted}}, {{! comments}}. Kainjow Mustache was
+// too slow for the dashboard: it copies all data first and writes a page in many small parts.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
