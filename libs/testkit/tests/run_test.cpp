@@ -1,5 +1,7 @@
 #include "coursegate/testkit/run.hpp"
 
+#include "coursegate/testkit/midnight.hpp"
+
 #include <boost/asio/post.hpp>
 #include <catch2/catch.hpp>
 
@@ -50,4 +52,13 @@ TEST_CASE("the fake clock moves when told to")
     testkit::fake_clock clock(base::time_point{});
     clock.advance(90s);
     CHECK(base::to_iso8601(clock.now()) == "1970-01-01T00:01:30.000000Z");
+}
+
+TEST_CASE("a test that depends on the date waits only around midnight")
+{
+    const auto midnight = base::parse_iso8601("2027-01-01T00:00:00Z").value();
+    CHECK(testkit::delay_to_avoid_midnight(midnight - 31s) == 0s);
+    CHECK(testkit::delay_to_avoid_midnight(midnight - 30s) == 35s);
+    CHECK(testkit::delay_to_avoid_midnight(midnight + 2s) == 3s);
+    CHECK(testkit::delay_to_avoid_midnight(midnight + 6s) == 0s);
 }

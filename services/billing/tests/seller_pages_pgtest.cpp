@@ -2,6 +2,7 @@
 #include "storage/strangers.hpp"
 #include "tests/till.hpp"
 
+#include "coursegate/testkit/midnight.hpp"
 #include "coursegate/testkit/openapi.hpp"
 
 #include <nlohmann/json.hpp>
@@ -300,6 +301,7 @@ TEST_CASE(
     "a transfer is confirmed and given back by hand, and each number is the sum of its entries", "[seller]")
 {
     back_office o;
+    testkit::avoid_midnight();
     const auto order = o.order();
     const auto payment = o.want(order, "transfer");
     o.ask(payment);

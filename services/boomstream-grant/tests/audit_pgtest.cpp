@@ -137,10 +137,10 @@ TEST_CASE("a shorter access than the course's is extended by the audit")
 {
     world w;
     const auto users = open_course(w);
-    w.sql("update catalog.courses set access_until = '2030-06-30 20:59:59+00'");
+    w.sql("update catalog.courses set access_until = '2080-06-30 20:59:59+00'");
     w.play([&]() -> async::task<void> {
         co_await all_open(w);
-        CHECK(w.stub.buyers["SUB11"]["111111110"].end == "2030-06-30 23:59:59");
+        CHECK(w.stub.buyers["SUB11"]["111111110"].end == "2080-06-30 23:59:59");
         w.sql("update catalog.courses set access_until = null;" // the first student's end is now an own end
               "insert into accounts.student_ends select user_id, course_id, ends_at from access.buyers"
               " where user_id = '" +

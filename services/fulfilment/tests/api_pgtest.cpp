@@ -5,6 +5,7 @@
 
 #include "coursegate/async/gate.hpp"
 #include "coursegate/slices/slices.hpp"
+#include "coursegate/testkit/midnight.hpp"
 #include "coursegate/testkit/openapi.hpp"
 #include "coursegate/testkit/played_gateway.hpp"
 
@@ -239,6 +240,7 @@ TEST_CASE("a package can't take the id of another slice's item, even of one that
 TEST_CASE("a buyer's program uses units, and reads when there is one again")
 {
     open_workshop w;
+    testkit::avoid_midnight(std::chrono::hours(3));
     w.ask(w.clara, "PUT", "/v1/packages/" + w.text(w.reviews.package_id), "/v1/packages/{package_id}", 200,
         {{"course_id", 5}, {"title", "Reviews"}, {"units_a_day", 2}, {"address_kinds", {"github"}},
             {"required_fields", {"Group"}}});
@@ -247,7 +249,7 @@ TEST_CASE("a buyer's program uses units, and reads when there is one again")
     w.sell(anna);
     site::visitor who;
     who.user_id = anna.user_id;
-    who.time_zone = "Europe/Berlin";
+    who.time_zone = "Europe/Moscow";
     const auto use = [&](const nlohmann::json& more, int status) {
         nlohmann::json wish{{"package_id", w.text(w.reviews.package_id)},
             {"address", "github.com/anna/homework"}, {"fields", {{"Group", "B2"}}}};

@@ -4,6 +4,7 @@
 #include "workshop.hpp"
 
 #include "coursegate/slices/slices.hpp"
+#include "coursegate/testkit/midnight.hpp"
 #include "coursegate/testkit/played_gateway.hpp"
 
 #include <boost/asio/io_context.hpp>
@@ -81,6 +82,7 @@ public:
 TEST_CASE("a buyer sends a link, somebody does it on a page, and the buyer reads the answer", "[pages]")
 {
     front_office o;
+    testkit::avoid_midnight();
     CHECK_THAT(
         o.page(o.anna, "/work"), Contains("You can send 2 more today") && Contains("name=\"address\""));
 

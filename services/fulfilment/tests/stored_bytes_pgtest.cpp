@@ -2,6 +2,7 @@
 
 #include "coursegate/async/gate.hpp"
 #include "coursegate/site/refused.hpp"
+#include "coursegate/testkit/midnight.hpp"
 #include "coursegate/testkit/run.hpp"
 
 #include <catch2/catch.hpp>
@@ -51,6 +52,7 @@ struct file_workshop : workshop
 TEST_CASE("a cancelled file is deleted, and a day has three tries for each unit")
 {
     file_workshop w;
+    testkit::avoid_midnight();
     const auto anna = w.customer();
     unit_wish last;
     for (int i = 0; i < 6; ++i) {

@@ -3,6 +3,7 @@
 #include "coursegate/async/gate.hpp"
 #include "coursegate/runtime/accounts.hpp"
 #include "coursegate/site/refused.hpp"
+#include "coursegate/testkit/midnight.hpp"
 #include "coursegate/testkit/run.hpp"
 
 #include <catch2/catch.hpp>
@@ -15,7 +16,8 @@ TEST_CASE(
     "of 64 tries at the same moment exactly two get a unit, and the others read when there is one again")
 {
     workshop w;
-    const auto anna = w.add_buyer("Europe/Berlin");
+    testkit::avoid_midnight(std::chrono::hours(3));
+    const auto anna = w.add_buyer("Europe/Moscow");
     w.sell(anna);
     boost::asio::io_context loop;
     auto settings = w.settings_as("fulfilment");
@@ -46,6 +48,7 @@ TEST_CASE(
 TEST_CASE("a form that is sent twice uses one unit; a task_id of somebody else's is refused")
 {
     workshop w;
+    testkit::avoid_midnight();
     const auto anna = w.add_buyer();
     w.sell(anna);
     const auto wish = w.wish();
@@ -62,6 +65,7 @@ TEST_CASE("a form that is sent twice uses one unit; a task_id of somebody else's
 TEST_CASE("who takes a task back has the unit again, as long as nobody is at it")
 {
     workshop w;
+    testkit::avoid_midnight();
     const auto anna = w.add_buyer();
     w.sell(anna);
     const auto first = *w.use(anna).made;

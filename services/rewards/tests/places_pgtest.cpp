@@ -2,6 +2,8 @@
 #include "storage/places/standings.hpp"
 #include "tests/school.hpp"
 
+#include "coursegate/testkit/midnight.hpp"
+
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
@@ -47,6 +49,7 @@ public:
 void live_histories(int count)
 {
     ranked_school s;
+    testkit::avoid_midnight();
     s.sql("insert into rewards.ranked_courses values (5)");
     std::mt19937 random(Catch::rngSeed());
     std::string expected;
@@ -103,6 +106,7 @@ void live_histories(int count)
 TEST_CASE("a student sees points, a place and neighbours without names, and may hide", "[places]")
 {
     ranked_school s;
+    testkit::avoid_midnight();
     std::vector<tests::student> all;
     for (int i = 0; i < 14; ++i) {
         all.push_back(s.add_student());

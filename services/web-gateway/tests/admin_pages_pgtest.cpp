@@ -9,6 +9,7 @@
 #include "coursegate/events/notice_sent.hpp"
 #include "coursegate/site/csv_writer.hpp"
 #include "coursegate/site/days.hpp"
+#include "coursegate/testkit/midnight.hpp"
 
 #include <set>
 
@@ -133,6 +134,7 @@ document data_of(const std::optional<http::sse_event>& e)
 TEST_CASE("the list of grants has every clock, filters, pages, and for authors only their courses")
 {
     admin_area s;
+    testkit::avoid_midnight();
     const auto annas = s.grant_of(s.anna, 5, 501);
     const auto failed = s.grant_of(s.anna, 5, 502, "failed");
     s.g.sql("update fixture.v_grants set provider_reason = 'user <not> found', cause = 'manual' where state "
@@ -220,6 +222,7 @@ TEST_CASE("the list of grants has every clock, filters, pages, and for authors o
 TEST_CASE("how long it took today is told in percentiles and by hour, to authors of their courses")
 {
     admin_area s;
+    testkit::avoid_midnight();
     CHECK(s.support.get("/admin/grants").says("No video of a lesson that was passed today has opened yet."));
     const auto now = base::now(); // of all, or an hour could begin among them
     auto fill = [&]() -> async::task<void> {
@@ -395,6 +398,7 @@ TEST_CASE("a stream keeps to its filter, tells what left it, and puts together w
 TEST_CASE("numbers: who takes a course, how far people come, and what nobody watched")
 {
     admin_area s;
+    testkit::avoid_midnight();
     s.grant_of(s.anna, 5, 501);
     s.grant_of(s.boris, 5, 501);
     s.grant_of(s.boris, 5, 502, "confirmed", "2 days");

@@ -563,16 +563,16 @@ TEST_CASE("a course's page shows its lessons, how fresh they are and what they c
     };
     const auto before = o.g.everything();
     CHECK(settings("5", "").status == 422);
-    CHECK(settings("", "2030-13-01").status == 422);
+    CHECK(settings("", "2080-13-01").status == 422);
     // An earlier end than "never" is shown first with the people who lose something by it.
-    const auto asked = settings("30", "2030-06-30");
+    const auto asked = settings("30", "2080-06-30");
     CHECK(
-        asked.says("1 person has open videos in this course. They close on 30 June 2030, earlier than now."));
-    CHECK(asked.hidden("access_until") == "2030-06-30");
+        asked.says("1 person has open videos in this course. They close on 30 June 2080, earlier than now."));
+    CHECK(asked.hidden("access_until") == "2080-06-30");
     CHECK(asked.hidden("sweep_seconds") == "30");
     CHECK(asked.hidden("paused") == "on");
     CHECK(o.g.everything() == before);
-    CHECK(settings("30", "2030-06-30", asked.hidden("closes_earlier_for")).header("Location") ==
+    CHECK(settings("30", "2080-06-30", asked.hidden("closes_earlier_for")).header("Location") ==
           "/admin/courses/5?done=settings");
     o.g.sql("insert into fixture.v_ends_to_follow values (5, 90000)");
     const auto follows = o.at.get("/admin/courses/5");
@@ -581,13 +581,13 @@ TEST_CASE("a course's page shows its lessons, how fresh they are and what they c
     const auto after = o.at.get("/admin/courses/5?done=settings");
     CHECK(after.says("New name"));
     CHECK(after.says("a sweep every 30 seconds"));
-    CHECK(after.says("value=\"2030-06-30\""));
+    CHECK(after.says("value=\"2080-06-30\""));
     CHECK(after.says("The course is paused"));
     CHECK(o.g.last_event("course_connected").at("/data/course_id") == "5");
     // What ended this morning does not open again until midnight because the title is another one.
-    o.g.sql("update catalog.courses set access_until = '2030-06-30 10:00+00' where course_id = 5");
-    CHECK(settings("30", "2030-06-30").status == 303);
-    CHECK(o.g.count("catalog.courses where access_until = '2030-06-30 10:00+00'") == 1);
+    o.g.sql("update catalog.courses set access_until = '2080-06-30 10:00+00' where course_id = 5");
+    CHECK(settings("30", "2080-06-30").status == 303);
+    CHECK(o.g.count("catalog.courses where access_until = '2080-06-30 10:00+00'") == 1);
 }
 
 TEST_CASE("an author finds a student on Stepik by e-mail, and links whom they know it to be")

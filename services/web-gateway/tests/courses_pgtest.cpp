@@ -46,14 +46,14 @@ TEST_CASE("a course is connected with sealed keys that no answer and no table sh
     running_gateway g;
     const std::string body = R"({"stepik_client_id": "client", "stepik_client_secret": "hush-stepik",
         "boomstream_api_key": "hush-boomstream", "default_subscription": "SBXGROUP", "title": "Основы",
-        "access_until": "2027-01-01T00:00:00+03:00", "sweep_seconds": 60})";
+        "access_until": "2090-01-01T00:00:00+03:00", "sweep_seconds": 60})";
     const auto made = g.call("PUT", "/v1/courses/247644", body);
     REQUIRE(made.status == 201);
     CHECK(made.at("/title") == "Основы");
     CHECK(made.at("/state") == "connected");
     CHECK(made.at("/source") == "admin");
     CHECK(made.at("/has_boomstream_key") == "true");
-    CHECK(made.at("/access_until") == "2026-12-31T21:00:00.000000Z");
+    CHECK(made.at("/access_until") == "2089-12-31T21:00:00.000000Z");
     CHECK(made.at("/sweep_seconds") == "60");
     CHECK(open_box(g, "stepik_client_secret_box", "247644") == "hush-stepik");
     CHECK(open_box(g, "boomstream_api_key_box", "247644") == "hush-boomstream");

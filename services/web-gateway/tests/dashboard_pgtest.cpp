@@ -1,6 +1,7 @@
 #include "classroom.hpp"
 
 #include "coursegate/metrics/metrics.hpp"
+#include "coursegate/testkit/midnight.hpp"
 #include "coursegate/testkit/openapi.hpp"
 
 #include <regex>
@@ -289,6 +290,7 @@ TEST_CASE("names of students, courses and lessons are text and not markup")
 TEST_CASE("the part that moves comes alone, and again only when it has changed")
 {
     classroom c;
+    testkit::avoid_midnight();
     c.g.sql("update fixture.v_enrolments set last_read_at = '2026-01-06'");
     c.grant(501, "confirmed", "'2026-01-06'"); // too long ago for a word on how fast it was
     c.sign_in();
@@ -492,6 +494,7 @@ TEST_CASE("the dashboard in JSON is of the person who asks, and of nobody else")
 TEST_CASE("the dashboard in JSON comes again only when it has changed")
 {
     classroom c;
+    testkit::avoid_midnight();
     c.g.sql("update fixture.v_enrolments set last_read_at = '2026-01-06'");
     c.grant(501, "confirmed", "'2026-01-06'"); // too long ago for a word on how fast it was
     c.sign_in();

@@ -8,6 +8,7 @@
 
 #include "coursegate/events/lesson_passed.hpp"
 #include "coursegate/slices/slices.hpp"
+#include "coursegate/testkit/midnight.hpp"
 
 using namespace coursegate;
 using namespace coursegate::web_gateway;
@@ -59,6 +60,7 @@ struct staff_room : classroom
 TEST_CASE("the first page tells an author how today goes, who needs somebody and who has just passed what")
 {
     staff_room s;
+    testkit::avoid_midnight();
     CHECK(s.boris.get("/admin").says("Today nobody has studied yet"));
     s.g.sql("update fixture.v_enrolments set last_viewed = now()");
     s.grant(504, "failed");
@@ -127,6 +129,7 @@ TEST_CASE("a slice's row without a time stops neither Today nor the menu")
 TEST_CASE("Today and the menu show money, waiting work and faults, each to who holds the right")
 {
     staff_room s;
+    testkit::avoid_midnight();
     s.g.wiring().navigation = slices::find("fulfilment").navigation;
     const auto bar_of = [&](browser& b) {
         s.g.run([&] { return follow_menu(s.g.wiring()); });
