@@ -9,8 +9,9 @@ namespace {
 
 events::notice_wanted about_a_ticket()
 {
-    events::notice_wanted n(*base::parse_uuid("0197a1b0-1000-7c33-9a01-a1b2c3d4e5f6"), "ticket/7",
-        "Your ticket is here", "{title} begins {when}.", {{"title", "C++"}});
+    events::notice_wanted n(events::sender::school(),
+        *base::parse_uuid("0197a1b0-1000-7c33-9a01-a1b2c3d4e5f6"), "ticket/7", "Your ticket is here",
+        "{title} begins {when}.", {{"title", "C++"}});
     n.times = {{"when", *base::parse_iso8601("2026-07-03T10:00:00Z")}};
     n.leads_to("/tickets/7?from=notice", "To the ticket");
     return n;

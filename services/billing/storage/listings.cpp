@@ -102,7 +102,7 @@ bool take_back_from_former_guest(db::transaction& tx)
     const auto r = found[0];
     const auto order_id = db::get<base::uuid>(r, "order_id");
     take_back(tx, order_id);
-    events::notice_wanted n(db::get<base::uuid>(r, "user_id"),
+    events::notice_wanted n(events::sender::school(), db::get<base::uuid>(r, "user_id"),
         "order/" + base::to_string(order_id) + "/lapsed", say("Your free place at “{title}” has ended"),
         say("It came with a season ticket or a course that does not cover this day any more. Your ticket is no longer valid."),
         {{"title", db::get<std::string>(r, "listed_title")}});

@@ -126,7 +126,7 @@ void add_refund_request(db::transaction& tx, const order& o, const std::string& 
     const auto id = base::to_string(o.order_id);
     for (const auto& user_id :
         db::column<base::uuid>(tx.exec(select_told_of_request, o.seller_id), "user_id")) {
-        events::notice_wanted n(user_id, "sale/" + id + "/refund-asked",
+        events::notice_wanted n(events::sender::school(), user_id, "sale/" + id + "/refund-asked",
             say("A buyer asks for the money back"), say("“{title}”, order {number}"),
             {{"title", o.title}, {"number", std::to_string(o.number)}});
         n.leads_to("/admin/sales/orders/" + id, say("To the order"));
@@ -159,7 +159,7 @@ void decline_refund(
         throw wrong("answer", say("Tell the buyer in a few words why."));
     tx.exec(update_request, order_id, std::string("declined"), why);
     const auto id = base::to_string(order_id);
-    events::notice_wanted n(o.user_id, "order/" + id + "/refund-declined",
+    events::notice_wanted n(events::sender::school(), o.user_id, "order/" + id + "/refund-declined",
         say("The seller has declined the refund"), say("“{title}”, order {number}"),
         {{"title", o.title}, {"number", std::to_string(o.number)}});
     n.leads_to("/purchases/" + id, say("To the order"));

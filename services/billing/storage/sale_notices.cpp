@@ -95,7 +95,8 @@ void tell_of_order(db::transaction& tx, const base::uuid& order_id, const events
 {
     const auto path = "/admin/sales/orders/" + base::to_string(order_id);
     for (const auto& r : tx.exec(select_told_of_order, order_id)) {
-        events::notice_wanted n(db::get<base::uuid>(r, "user_id"), "sale/" + base::to_string(order_id),
+        events::notice_wanted n(events::sender::school(), db::get<base::uuid>(r, "user_id"),
+            "sale/" + base::to_string(order_id),
             db::get<bool>(r, "is_free") ? say("A free order") : say("An order is paid: {total}"),
             say("“{title}”, order {number}"),
             {{"total", total_of(r)},
@@ -120,8 +121,8 @@ void tell_of_days(db::transaction& tx)
         const auto seller = base::to_string(db::get<base::uuid>(r, "seller_id"));
         const auto fact = "sales/" + seller + "/" + db::get<std::string>(r, "currency") + "/" +
                           base::to_iso8601(db::get<base::time_point>(r, "at"));
-        events::notice_wanted n(db::get<base::uuid>(r, "user_id"), fact, say("Sold today: {total}"),
-            say("Orders paid since yesterday evening: {orders}"),
+        events::notice_wanted n(events::sender::school(), db::get<base::uuid>(r, "user_id"), fact,
+            say("Sold today: {total}"), say("Orders paid since yesterday evening: {orders}"),
             {{"total", total_of(r)}, {"orders", std::to_string(db::get<int>(r, "orders"))}});
         n.leads_to("/admin/sales?seller=" + seller, say("To the sales"));
         outbox::add(tx, "billing", n);

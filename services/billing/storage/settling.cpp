@@ -112,12 +112,12 @@ std::string told_amount(db::transaction& tx, const order& o, std::int64_t parts)
     return found.empty() ? in_a_text(m) : shown(m, db::get<std::string>(found[0], "locale"));
 }
 
-events::notice_wanted notice_about(const order& o, const std::string& what, std::string_view heading,
-    std::string_view text, std::map<std::string, std::string> values)
+events::notice_wanted notice_about(events::sender from, const order& o, const std::string& what,
+    std::string_view heading, std::string_view text, std::map<std::string, std::string> values)
 {
     values.emplace("title", with_quantity(o.title, o.quantity));
     const auto id = base::to_string(o.order_id);
-    events::notice_wanted n(o.user_id, "order/" + id + "/" + what, heading, text, std::move(values));
+    events::notice_wanted n(from, o.user_id, "order/" + id + "/" + what, heading, text, std::move(values));
     n.leads_to("/purchases/" + id, say("To the purchase"));
     return n;
 }
@@ -142,7 +142,8 @@ std::string_view text_of_purchase(const order& o)
 
 events::notice_wanted notice_of_purchase(db::transaction& tx, const order& o, std::int64_t course_id)
 {
-    auto n = notice_about(o, "paid", say("“{title}” is yours"), text_of_purchase(o), {});
+    auto n = notice_about(events::sender::course_if(o.is_given, course_id), o, "paid",
+        say("“{title}” is yours"), text_of_purchase(o), {});
     if (o.opens != opening::no_videos) {
         static const texts::catalogue all;
         texts::listener buyer;
@@ -153,15 +154,13 @@ events::notice_wanted notice_of_purchase(db::transaction& tx, const order& o, st
     if (o.ends_at)
         n.times = {{"ends", *o.ends_at}};
     n.course_id = course_id;
-    if (o.is_given)
-        n.sender_course_id = course_id;
     return n;
 }
 
 // Whoever pays an open amount gets nothing that could be “yours”.
 events::notice_wanted notice_of_open_amount(db::transaction& tx, const order& o, std::int64_t course_id)
 {
-    auto n = notice_about(o, "paid", say("Thank you!"),
+    auto n = notice_about(events::sender::school(), o, "paid", say("Thank you!"),
         say("{amount} for “{title}” has arrived. The receipt is here."),
         {{"amount", told_amount(tx, o, o.total.parts)}});
     n.course_id = course_id;
@@ -215,7 +214,8 @@ void pay(db::transaction& tx, const base::uuid& order_id, const events::cause& b
 void tell_what_lacks(db::transaction& tx, const order& o, std::int64_t at_hand, const events::cause& because)
 {
     const auto lacks = o.total.parts - at_hand;
-    auto n = notice_about(o, "lacks/" + std::to_string(lacks), say("Not all of the money has arrived"),
+    auto n = notice_about(events::sender::school(), o, "lacks/" + std::to_string(lacks),
+        say("Not all of the money has arrived"),
         say("For “{title}” there is still {amount} to pay. Pay it until {until}, else what has come goes back."),
         {{"amount", told_amount(tx, o, lacks)}});
     n.times = {{"until", o.expires_at}};
@@ -229,7 +229,7 @@ void give_back(db::transaction& tx, const order& o, const settlement& s, const e
     return_surplus(tx, o.order_id, amount, std::string(in_short(s.why)));
     // The notice gets a fresh key, because two surpluses of the same amount need two notices.
     outbox::add(tx, service,
-        notice_about(o, "back/" + base::to_string(base::new_uuid()),
+        notice_about(events::sender::school(), o, "back/" + base::to_string(base::new_uuid()),
             say("{amount} is on its way back to you"), told(s.why),
             {{"amount", told_amount(tx, o, s.goes_back)}}),
         because);
@@ -313,8 +313,8 @@ void tell_of_refund(db::transaction& tx, const base::uuid& refund_id, const even
     const auto o = read_order(r);
     const money amount{db::get<std::int64_t>(r, "amount"), o.total.currency};
     outbox::add(tx, service,
-        notice_about(o, "refund/" + base::to_string(refund_id), say("{amount} is back with you"),
-            say("For “{title}”. A bank may take some days to show it."),
+        notice_about(events::sender::school(), o, "refund/" + base::to_string(refund_id),
+            say("{amount} is back with you"), say("For “{title}”. A bank may take some days to show it."),
             {{"amount", told_amount(tx, o, amount.parts)}, {"title", o.title}}),
         because);
     if (db::get<std::string>(r, "decided_by") == service)

@@ -73,7 +73,7 @@ events::notice_wanted notice_of_wish(
     const pqxx::row& r, const std::string& what, std::string_view heading, std::string_view text)
 {
     const auto product = base::to_string(db::get<base::uuid>(r, "product_id"));
-    events::notice_wanted n(db::get<base::uuid>(r, "user_id"),
+    events::notice_wanted n(events::sender::school(), db::get<base::uuid>(r, "user_id"),
         "waiting/" + product + "/" + base::to_iso8601(db::get<base::time_point>(r, "since")) + "/" + what,
         heading, text,
         {{"title", with_quantity(db::get<std::string>(r, "title"), db::get<int>(r, "quantity"))}});

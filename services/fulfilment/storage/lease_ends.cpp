@@ -50,8 +50,8 @@ constexpr db::statement delete_cancelled_file{
 events::notice_wanted notice(const locked_task& t, const lease_end& e, const std::string& what,
     std::string_view heading, std::string_view text, const char* place)
 {
-    events::notice_wanted out(
-        t.user_id, "task/" + base::to_string(t.task_id) + "/" + what, heading, text, {{"title", t.title}});
+    events::notice_wanted out(events::sender::school(), t.user_id,
+        "task/" + base::to_string(t.task_id) + "/" + what, heading, text, {{"title", t.title}});
     if (!e.said.empty())
         out.values.emplace(place, beginning_of(e.said, longest_quote));
     out.leads_to(path_of_own_task(t.task_id), say("Have a look"));

@@ -103,7 +103,7 @@ int note_silent(db::transaction& tx)
         if (name.empty())
             name = base::to_string(id).substr(0, 8);
         for (const auto& r : tx.exec(select_told_of_silence, id, last_seen)) {
-            events::notice_wanted n(db::get<base::uuid>(r, "user_id"),
+            events::notice_wanted n(events::sender::school(), db::get<base::uuid>(r, "user_id"),
                 "worker/" + base::to_string(id) + "/silent/" + base::to_iso8601(last_seen),
                 say("A worker is silent: {worker}"),
                 say("Last heard of {when}. What was leased to it is free for others again."),
@@ -121,7 +121,7 @@ void tell_of_waiting(db::transaction& tx)
 {
     for (const auto& r : tx.exec(take_waiting)) {
         const auto course_id = db::get<std::int64_t>(r, "course_id");
-        events::notice_wanted n(db::get<base::uuid>(r, "user_id"),
+        events::notice_wanted n(events::sender::school(), db::get<base::uuid>(r, "user_id"),
             "work/" + std::to_string(course_id) + "/" +
                 base::to_iso8601(db::get<base::time_point>(r, "told_at")),
             say("Homework waits for you"), say("“{course}”, in line: {n}"),

@@ -147,12 +147,12 @@ void welcome(db::transaction& tx, const base::uuid& user_id, std::int64_t course
     using texts::say;
     const auto found = tx.exec(select_title, course_id);
     const auto title = found.empty() ? std::string() : db::get<std::string>(found[0], "title");
-    events::notice_wanted n(user_id, fact_of(course_id), say("You are a guest of “{course}”"),
+    events::notice_wanted n(events::sender::course(course_id), user_id, fact_of(course_id),
+        say("You are a guest of “{course}”"),
         say("All its videos are open to you, whatever you have passed on Stepik."),
         {{"course", shown(course_id, title)}});
     n.leads_to("/invitations", say("To the invitation"));
     n.course_id = course_id;
-    n.sender_course_id = course_id;
     outbox::add(tx, service, n);
     tell(tx, user_id, course_id, {});
 }
@@ -163,11 +163,11 @@ void ask_to_accept(db::transaction& tx, const base::uuid& user_id, std::int64_t 
     using texts::say;
     const auto found = tx.exec(select_title, course_id);
     const auto title = found.empty() ? std::string() : db::get<std::string>(found[0], "title");
-    events::notice_wanted asks(user_id, fact_of(course_id), say("You are invited to “{course}”"),
+    events::notice_wanted asks(events::sender::course(course_id), user_id, fact_of(course_id),
+        say("You are invited to “{course}”"),
         say("If you accept, its videos open to you, and its author sees your name."),
         {{"course", shown(course_id, title)}});
     asks.leads_to("/invitations", say("To the invitation"));
-    asks.sender_course_id = course_id;
     outbox::add(tx, service, asks);
 }
 

@@ -23,7 +23,8 @@ struct desk : notice_school
 {
     events::notice_wanted word(const std::string& fact = "webhook_off/1") const
     {
-        events::notice_wanted n(anna, fact, heading, text, {{"address", "https://a.example.org/<x>"}});
+        events::notice_wanted n(
+            events::sender::school(), anna, fact, heading, text, {{"address", "https://a.example.org/<x>"}});
         n.leads_to("/admin/webhooks/1", "To the webhook");
         return n;
     }
@@ -387,7 +388,7 @@ TEST_CASE("an answer comes to the chat that asked, whatever the settings, and si
     select gen_random_uuid(), question_id, n, n = 2, (array['Why a.test?', '<See> https://a.test'])[n]
     from accounts.questions, generate_series(1, 2) n)");
     d.has_quiet_hours();
-    events::notice_wanted n(d.anna,
+    events::notice_wanted n(events::sender::school(), d.anna,
         "question/" + d.one("select message_id from accounts.question_messages where is_answer"),
         "Your question has an answer", "If something is still unclear, ask on in the same conversation.");
     n.urgent = true;

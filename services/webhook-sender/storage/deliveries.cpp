@@ -182,8 +182,8 @@ void tell_owner(db::transaction& tx, const actor& by, const due_webhook& w, cons
     if (!owner)
         return; // created with the admin token, whose holder reads the audit log
     const auto id = base::to_string(w.webhook_id);
-    events::notice_wanted n(*owner, "webhook_off/" + id + "/" + std::to_string(d.delivery_id),
-        say("Your webhook was switched off"),
+    events::notice_wanted n(events::sender::school(), *owner,
+        "webhook_off/" + id + "/" + std::to_string(d.delivery_id), say("Your webhook was switched off"),
         t.is_gone
             ? say("{address} answered 410 Gone: events are no longer wanted there. If that was a mistake, open the "
                   "webhook and press “Go on”; what has not arrived can be sent again there.")

@@ -91,7 +91,7 @@ void remind(db::transaction& tx, const base::keyring& boxes, const texts::catalo
 {
     const bool is_hour = step == "hour";
     const bool watches = s.is_live && !who.has_door;
-    events::notice_wanted n(who.user_id,
+    events::notice_wanted n(events::sender::course_if(who.is_unasked, s.course_id), who.user_id,
         "show_reminder/" + base::to_string(s.show_id) + "/" + base::to_iso8601(s.starts_at) + "/" + step,
         is_hour ? say("Starting soon: “{title}”") : say("A reminder: “{title}”"),
         watches       ? say("The live stream begins {when}.")
@@ -117,8 +117,6 @@ void remind(db::transaction& tx, const base::keyring& boxes, const texts::catalo
             held, [&](const ticket& t) { return t.show_id != s.show_id || t.holder_id != who.user_id; });
         n.qr_codes = qr_codes_of(tx, boxes, held);
     }
-    if (who.is_unasked)
-        n.sender_course_id = s.course_id;
     outbox::add(tx, "box-office", n);
 }
 

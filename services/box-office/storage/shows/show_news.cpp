@@ -55,7 +55,7 @@ std::string_view heading_of_change(const show& before, const show& after)
 
 void tell_people_of_change(db::transaction& tx, const show& before, const show& after)
 {
-    events::notice_wanted n({},
+    events::notice_wanted n(events::sender::course(after.course_id), {},
         "show/" + base::to_string(after.show_id) + "/" + std::to_string(after.sequence),
         heading_of_change(before, after), text_of_change(before, after), {{"title", after.title}});
     if (!after.is_online)

@@ -85,7 +85,8 @@ void ask_seller(db::transaction& tx, const ticket& t)
 {
     tx.exec(update_request, t.ticket_id, "asked");
     for (const auto& user_id : db::column<base::uuid>(tx.exec(select_who_answers, t.course_id), "user_id")) {
-        auto n = ticket_notice(t, user_id, "tickets/" + base::to_string(t.order_id) + "/asked-back",
+        auto n = ticket_notice(events::sender::school(), t, user_id,
+            "tickets/" + base::to_string(t.order_id) + "/asked-back",
             say("A guest asks to give a ticket back"), say("“{title}”, ticket {number}"));
         n.leads_to("/admin/events/" + base::to_string(t.show_id) + "/requests", say("To the request"));
         outbox::add(tx, "box-office", n);
@@ -103,7 +104,7 @@ void tell_of_returned(db::transaction& tx, const std::vector<ticket>& returned)
 {
     const auto& t = returned.front();
     // An order that is paid again brings its tickets back, so a ticket may be returned more than once.
-    auto n = ticket_notice(t, t.holder_id.value(),
+    auto n = ticket_notice(events::sender::school(), t, t.holder_id.value(),
         "tickets/" + base::to_string(t.order_id) + "/returned/" + base::to_string(base::new_uuid()),
         say("A ticket is no longer valid"),
         say("The seller has taken back these tickets for “{title}”: {number}. Any money goes to the person who paid."));
@@ -190,7 +191,8 @@ void answer_request(db::transaction& tx, const base::keyring& boxes, const site:
     tx.exec(update_request, ticket_id, "declined");
     if (t.holder_id)
         outbox::add(tx, "box-office",
-            ticket_notice(t, *t.holder_id, "ticket/" + base::to_string(ticket_id) + "/declined",
+            ticket_notice(events::sender::school(), t, *t.holder_id,
+                "ticket/" + base::to_string(ticket_id) + "/declined",
                 say("The seller has declined the refund"),
                 say("Ticket {number} for “{title}” is still valid.")));
 }

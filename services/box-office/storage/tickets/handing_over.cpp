@@ -92,12 +92,13 @@ std::optional<ticket> accept_ticket(db::transaction& tx, const base::keyring& bo
     tx.exec(update_holder, t->ticket_id, user_id);
     const auto fact = "ticket/" + base::to_string(t->ticket_id) + "/issue/" + std::to_string(t->issue + 1);
     auto accepted = find_ticket(tx, t->ticket_id);
-    auto welcome = ticket_notice(*t, user_id, fact, say("Your ticket: “{title}”"),
+    auto welcome = ticket_notice(events::sender::school(), *t, user_id, fact, say("Your ticket: “{title}”"),
         say("You have accepted a ticket. “{title}” begins {when}."));
     welcome.qr_codes = qr_codes_of(tx, boxes, {accepted.value()});
     outbox::add(tx, "box-office", welcome);
     outbox::add(tx, "box-office",
-        ticket_notice(*t, t->holder_id.value(), fact, say("Your ticket has been handed over"),
+        ticket_notice(events::sender::school(), *t, t->holder_id.value(), fact,
+            say("Your ticket has been handed over"),
             say("Ticket {number} for “{title}” was accepted by your link. Your code for it no longer works.")));
     audit_ticket(tx, by, "ticket.hand_over", *t);
     return accepted;

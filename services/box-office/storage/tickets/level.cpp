@@ -38,17 +38,16 @@ void tell_of_new_tickets(db::transaction& tx, const base::keyring& boxes, const 
     const base::uuid& holder_id, std::string fact)
 {
     const auto& t = made.front();
-    auto n = ticket_notice(t, holder_id, std::move(fact), say("Your ticket: “{title}”"),
+    const bool is_gift = !tx.exec(select_is_given, t.order_id).empty();
+    auto n = ticket_notice(events::sender::course_if(is_gift, t.course_id), t, holder_id, std::move(fact),
+        say("Your ticket: “{title}”"),
         t.is_cancelled
             ? say("The event “{title}” is cancelled. You can ask for the money back on your ticket.")
             : say("“{title}” begins {when}. Your tickets are ready."));
     if (made.size() == 1 && t.may_watch && !t.has_door)
         n.leads_to("/live/" + base::to_string(t.show_id), say("To the live stream"));
     n.qr_codes = qr_codes_of(tx, boxes, made);
-    if (tx.exec(select_is_given, t.order_id).empty())
-        n.urgent = true; // the buyer is waiting for the ticket
-    else
-        n.sender_course_id = t.course_id;
+    n.urgent = !is_gift; // a buyer is waiting for the ticket
     outbox::add(tx, "box-office", n);
 }
 

@@ -7,10 +7,10 @@
 
 namespace coursegate::box_office {
 
-events::notice_wanted ticket_notice(const ticket& t, const base::uuid& whom, std::string fact,
-    std::string_view heading, std::string_view text)
+events::notice_wanted ticket_notice(events::sender from, const ticket& t, const base::uuid& whom,
+    std::string fact, std::string_view heading, std::string_view text)
 {
-    events::notice_wanted n(whom, std::move(fact), heading, text,
+    events::notice_wanted n(from, whom, std::move(fact), heading, text,
         {{"title", t.show_title}, {"number", std::to_string(t.number)}});
     n.times = {{"when", t.starts_at}};
     n.course_id = t.course_id;

@@ -20,8 +20,8 @@ BOOST_DESCRIBE_STRUCT(ticket, (),
         may_watch))
 
 // A notice that leads to /tickets. `heading` and `text` may have {title}, {number} and {when}.
-events::notice_wanted ticket_notice(const ticket& t, const base::uuid& whom, std::string fact,
-    std::string_view heading, std::string_view text);
+events::notice_wanted ticket_notice(events::sender from, const ticket& t, const base::uuid& whom,
+    std::string fact, std::string_view heading, std::string_view text);
 
 // 409, with a text of the catalogue.
 site::refused ticket_conflict(std::string_view sentence, std::string field = {});

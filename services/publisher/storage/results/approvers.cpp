@@ -47,7 +47,8 @@ void ask_for_approvals(db::transaction& tx)
     for (const auto& row : tx.exec(update_approvals_asked)) {
         const auto p = find_post(tx, db::get<base::uuid>(row, "post_id")).value();
         const auto waiting = db::get<std::int64_t>(row, "waiting");
-        events::notice_wanted n({}, "draft/" + std::to_string(p.revision), say("A post waits for approval"),
+        events::notice_wanted n(events::sender::school(), {}, "draft/" + std::to_string(p.revision),
+            say("A post waits for approval"),
             waiting == 1
                 ? say("The post about “{title}” is planned for {when}. It goes out only when somebody approves it.")
                 : say("The post about “{title}” is planned for {when}. Posts that wait for approval: {count}."),

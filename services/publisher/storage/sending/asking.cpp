@@ -210,7 +210,8 @@ void stop_post(db::transaction& tx, post p, std::string_view obstacle, base::tim
             ? say("The post about “{title}” missed its time. Send it now, or cancel it.")
             : say("The price, time or place of “{title}” has changed since you approved the post. Read the post and approve it again.");
     tell_approvers(tx, p,
-        events::notice_wanted({}, "stopped/" + base::to_string(p.post_id) + "/" + base::to_iso8601(now),
+        events::notice_wanted(events::sender::school(), {},
+            "stopped/" + base::to_string(p.post_id) + "/" + base::to_iso8601(now),
             say("A post has not gone out"), text, {{"title", p.subject_title}}));
 }
 

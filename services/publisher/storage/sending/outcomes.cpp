@@ -114,7 +114,7 @@ void tell_of_trouble(db::transaction& tx, const post& p, std::string_view state,
             : say("The bot could not edit or withdraw the post about “{title}”, so readers still see the old text.");
     const auto about = state == "refused" ? "" : base::to_string(p.post_id) + "/";
     tell_approvers(tx, p,
-        events::notice_wanted({},
+        events::notice_wanted(events::sender::school(), {},
             "post_" + std::string(state) + "/" + about + base::to_string(channel_id) + "/" + hour, heading,
             text, {{"title", p.subject_title}}));
 }

@@ -24,14 +24,13 @@ struct certificate_notice
 void tell_certificate_holder(db::transaction& tx, const design& d, const certificate& c, bool is_unasked,
     const certificate_notice& says)
 {
-    events::notice_wanted n(c.user_id, "certificate/" + base::to_string(c.certificate_id) + "/" + says.fact,
-        says.heading, says.text, {{"title", c.newest ? c.newest->title : d.title}});
+    events::notice_wanted n(events::sender::course_if(is_unasked, d.courses.front()), c.user_id,
+        "certificate/" + base::to_string(c.certificate_id) + "/" + says.fact, says.heading, says.text,
+        {{"title", c.newest ? c.newest->title : d.title}});
     if (c.withdrawn_reason)
         n.values["reason"] = *c.withdrawn_reason;
     n.leads_to(says.link, says.button);
     n.course_id = d.courses.front();
-    if (is_unasked)
-        n.sender_course_id = d.courses.front();
     outbox::add(tx, "rewards", n);
 }
 

@@ -118,12 +118,11 @@ int give_try(db::transaction& tx, const site::actor& by, const exam& e, const ba
         throw site::limit_reached(
             "user", because(say("One person can be given at most {most} tries."), most_given_tries));
     const auto id = base::to_string(e.exam_id);
-    events::notice_wanted n(user_id, "exam/" + id + "/try/" + std::to_string(*given),
-        say("You have another try"), say("The author has given you one more try at the exam “{exam}”."),
-        {{"exam", e.title}});
+    events::notice_wanted n(events::sender::course(e.course_id), user_id,
+        "exam/" + id + "/try/" + std::to_string(*given), say("You have another try"),
+        say("The author has given you one more try at the exam “{exam}”."), {{"exam", e.title}});
     n.leads_to("/exams/" + id, say("To the exam"));
     n.course_id = e.course_id;
-    n.sender_course_id = e.course_id;
     outbox::add(tx, "rewards", n, site::cause_of(by));
     audit_exam(tx, by, "exam.give_try", e, nullptr, {{"user_id", base::to_string(user_id)}});
     return db::get<int>(tx.exec(select_tries_after_gift, e.exam_id, user_id)[0], "tries");

@@ -51,7 +51,8 @@ void tell_spender(db::transaction& tx, const bot& b, const base::uuid& user_id, 
     std::string_view heading, texts::phrase text, const std::string& path, bool is_urgent = false)
 {
     text.values["bot"] = b.username;
-    events::notice_wanted n(user_id, "gifts/" + b.name + "/" + fact, heading, text.text, text.values);
+    events::notice_wanted n(
+        events::sender::school(), user_id, "gifts/" + b.name + "/" + fact, heading, text.text, text.values);
     n.leads_to(path, say("To the gifts"));
     n.urgent = is_urgent;
     outbox::add(tx, "rewards", n);
@@ -125,12 +126,12 @@ void invite_to_bot(
     if (students.empty())
         return;
     for (const auto& user_id : db::column<base::uuid>(tx.exec(insert_invited, b.name, students), "user_id")) {
-        events::notice_wanted n(user_id, "gifts/" + b.name + "/open",
-            say("The school would like to give you a gift"),
+        events::notice_wanted n(events::sender::course(course_of_student.at(user_id)), user_id,
+            "gifts/" + b.name + "/open", say("The school would like to give you a gift"),
             say("The gift is for finishing the course, and it comes in Telegram. Connect Telegram in your profile, then open @{bot} and press “Start”."),
             {{"bot", b.username}});
         n.leads_to("/profile", say("To the profile"));
-        n.course_id = n.sender_course_id = course_of_student.at(user_id);
+        n.course_id = course_of_student.at(user_id);
         outbox::add(tx, "rewards", n);
     }
 }

@@ -59,14 +59,12 @@ bool call_some_guests(db::transaction& tx)
         if (g.is_there)
             continue;
         const auto id = base::to_string(g.show_id);
-        events::notice_wanted n(g.user_id, "stream_began/" + id + "/" + base::to_iso8601(g.began_at),
-            say("We are live: “{title}”"), say("The stream has begun. Come and watch."),
-            {{"title", g.title}});
+        events::notice_wanted n(events::sender::course_if(g.is_unasked, g.course_id), g.user_id,
+            "stream_began/" + id + "/" + base::to_iso8601(g.began_at), say("We are live: “{title}”"),
+            say("The stream has begun. Come and watch."), {{"title", g.title}});
         n.leads_to("/live/" + id, say("Watch"));
         n.course_id = g.course_id;
         n.until = base::now() + std::chrono::minutes(30);
-        if (g.is_unasked)
-            n.sender_course_id = g.course_id;
         outbox::add(tx, "stage", n);
     }
     return !guests.empty();

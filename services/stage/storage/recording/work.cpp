@@ -105,7 +105,7 @@ void tell_keepers(db::transaction& tx, const stream& s, const std::string& fact,
 {
     for (const auto& user_id :
         db::column<base::uuid>(tx.exec(select_recording_keepers, s.course_id), "user_id")) {
-        events::notice_wanted n(user_id, fact, heading, text, {{"title", s.title}});
+        events::notice_wanted n(events::sender::school(), user_id, fact, heading, text, {{"title", s.title}});
         n.times = times;
         n.course_id = s.course_id;
         n.leads_to(s.studio_path() + "/recording", say("To the recording"));
@@ -174,12 +174,10 @@ bool tell_of_ready_recording(db::transaction& tx)
         if (!s)
             break;
         last = db::get<base::uuid>(row, "user_id");
-        events::notice_wanted n(
+        events::notice_wanted n(events::sender::course_if(db::get<bool>(row, "is_unasked"), s->course_id),
             *last, fact, heading, say("You can watch it until {ends}."), {{"title", s->title}});
         n.until = n.times["ends"] = db::get<base::time_point>(row, "until");
         n.course_id = s->course_id;
-        if (db::get<bool>(row, "is_unasked"))
-            n.sender_course_id = s->course_id;
         n.leads_to(s->path(), say("Watch the recording"));
         outbox::add(tx, "stage", n);
     }

@@ -64,7 +64,7 @@ void tell_of_absences(db::transaction& tx)
     for (const auto& row : tx.exec(update_told_away)) {
         const auto show_id = db::get<std::string>(row, "show_id");
         const auto since = db::get<base::time_point>(row, "state_since");
-        events::notice_wanted n(db::get<base::uuid>(row, "user_id"),
+        events::notice_wanted n(events::sender::school(), db::get<base::uuid>(row, "user_id"),
             "stream-away/" + show_id + "/" + base::to_iso8601(since), say("No picture: {title}"),
             say("The picture of “{title}” stopped {when}, and viewers are waiting. Start streaming again, or end the stream in the studio."),
             {{"title", db::get<std::string>(row, "title")}});

@@ -51,7 +51,7 @@ void renew_keys_of_former_staff(db::transaction& tx)
     using texts::say;
     for (const auto& row : tx.exec(update_keys_of_former_staff)) {
         const auto show_id = db::get<std::string>(row, "show_id");
-        events::notice_wanted n(db::get<base::uuid>(row, "user_id"),
+        events::notice_wanted n(events::sender::school(), db::get<base::uuid>(row, "user_id"),
             "stream-key/" + show_id + "/" + base::to_iso8601(db::get<base::time_point>(row, "now")),
             say("New stream key: {title}"),
             say("Somebody who had seen the stream key of “{title}” has left the team, so the key is new. Copy the new key, or the new SRT address, from the studio."),

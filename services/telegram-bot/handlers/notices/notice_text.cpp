@@ -176,9 +176,9 @@ letter_text closing_letter(const tools& with, const texts::voice& voice, const c
 events::notice_wanted course_finished(
     const base::uuid& user_id, std::int64_t course_id, const std::string& title)
 {
-    events::notice_wanted out(user_id, std::string(finished_fact) + std::to_string(course_id),
-        say("You have finished “{course}”!"), say("Every task is solved. Congratulations!"),
-        {{"course", title}});
+    events::notice_wanted out(events::sender::school(), user_id,
+        std::string(finished_fact) + std::to_string(course_id), say("You have finished “{course}”!"),
+        say("Every task is solved. Congratulations!"), {{"course", title}});
     out.course_id = course_id;
     out.leads_to("/finished/" + std::to_string(course_id), say("See my result"));
     return out;

@@ -41,7 +41,7 @@ const faults::fault& fault_of(const incident& i, const std::vector<faults::fault
 void tell_by_mail(db::transaction& tx, const incident& i, const faults::fault& f)
 {
     for (const auto& author : authors_without_chat(tx, i.course_id)) {
-        events::notice_wanted n(author, "incident/" + std::to_string(i.incident_id),
+        events::notice_wanted n(events::sender::school(), author, "incident/" + std::to_string(i.incident_id),
             say("“{course}” needs your help"), f.sentence().text,
             {{"course", f.course_title}, {"n", std::to_string(f.n)}});
         n.leads_to(f.page(), say("Admin area"));

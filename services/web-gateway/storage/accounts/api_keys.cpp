@@ -140,7 +140,7 @@ int tell_of_ending_api_keys(db::transaction& tx)
 {
     using texts::say;
     for (const auto& r : tx.exec(mark_ending)) {
-        events::notice_wanted n(db::get<base::uuid>(r, "user_id"),
+        events::notice_wanted n(events::sender::school(), db::get<base::uuid>(r, "user_id"),
             "api_key_ends/" + base::to_string(db::get<base::uuid>(r, "key_id")),
             say("An API key of yours ends soon"),
             say("“{name}” ends {when}. Make a new key, and give it to the program that uses this one."),

@@ -130,7 +130,7 @@ std::string add_question_message(db::transaction& tx, const asked_question& q, b
 void tell_of_question(db::transaction& tx, const asked_question& q, const std::string& fact)
 {
     for (const auto& row : tx.exec(select_answerers, q.course_id)) {
-        events::notice_wanted n(db::get<base::uuid>(row, "user_id"), fact,
+        events::notice_wanted n(events::sender::school(), db::get<base::uuid>(row, "user_id"), fact,
             say("A question waits for your answer"),
             q.course_id ? say("It is about “{course}”.") : say("It is addressed to the school."));
         if (q.course_id)
@@ -143,7 +143,7 @@ void tell_of_question(db::transaction& tx, const asked_question& q, const std::s
 
 void tell_of_answer(db::transaction& tx, const asked_question& q, const std::string& fact)
 {
-    events::notice_wanted n(q.user_id, fact, say("Your question has an answer"),
+    events::notice_wanted n(events::sender::school(), q.user_id, fact, say("Your question has an answer"),
         say("If something is still unclear, ask on in the same conversation."));
     n.course_id = q.course_id;
     n.urgent = q.in_bot; // a reply in a chat comes to people who want no notices, too

@@ -115,8 +115,8 @@ void accept_team_invitation(
     const auto reader = db::get_optional<base::uuid>(taken[0], "reader");
     if (!reader)
         return;
-    events::notice_wanted n(*reader, "team_accepted/" + base::to_string(invitation.id),
-        say("Your invitation to the team was accepted"),
+    events::notice_wanted n(events::sender::school(), *reader,
+        "team_accepted/" + base::to_string(invitation.id), say("Your invitation to the team was accepted"),
         say("{name} wants to join the team of “{course}”. Check who it is, and confirm."),
         {{"name", invitation.accepted_by->name},
             {"course", course_named(tx, invitation.course_id, "course").name()}});
@@ -136,8 +136,8 @@ bool confirm_team_invitation(db::transaction& tx, const actor& by, const base::u
     const auto user_id = db::get<base::uuid>(rows[0], "accepted_by");
     set_rights(tx, by, manager, course_id, user_id,
         rights_named(db::get<std::vector<std::string>>(rows[0], "rights")), non_member::joins);
-    events::notice_wanted n(user_id, "team_joined/" + base::to_string(id), say("You are in the team"),
-        say("The author of “{course}” has confirmed you. You can begin."),
+    events::notice_wanted n(events::sender::school(), user_id, "team_joined/" + base::to_string(id),
+        say("You are in the team"), say("The author of “{course}” has confirmed you. You can begin."),
         {{"course", course_named(tx, course_id, "course").name()}});
     n.leads_to("/admin", say("Manage"));
     n.course_id = course_id;

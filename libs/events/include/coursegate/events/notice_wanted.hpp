@@ -2,7 +2,8 @@
 // any daemon, in the transaction of the change that it reports; read by telegram-bot, which knows how to
 // reach people, and web-gateway's feed.
 //
-//   events::notice_wanted n(user_id, "ticket/" + id, say("Your ticket is here"), say("It begins {when}."));
+//   events::notice_wanted n(events::sender::school(), user_id, "ticket/" + id,
+//       say("Your ticket is here"), say("It begins {when}."));
 //   n.times = {{"when", begins_at}};
 //   n.leads_to("/tickets/" + id, say("To the ticket"));
 //   outbox::add(tx, "ticket-office", n);
@@ -14,6 +15,33 @@
 #include <utility>
 
 namespace coursegate::events {
+
+// Who is accountable for a notification. Every notification has to name its sender, so that no new feature
+// lets an author write to strangers without a limit.
+class sender
+{
+public:
+    // The course's staff cause the notification, and the recipient has not asked for it (an invitation, a
+    // gift). It counts towards a daily limit, and the recipient can block the sender.
+    static sender course(std::int64_t course_id) { return sender(course_id); }
+
+    // No limit applies. Use it only where no author can reach a stranger: the recipient is one of the staff,
+    // or the notification is about the recipient's own order, ticket or request.
+    static sender school() { return sender(std::nullopt); }
+
+    // The course if the notification is unsolicited, and the school otherwise.
+    static sender course_if(bool is_unsolicited, std::optional<std::int64_t> course_id)
+    {
+        return is_unsolicited ? sender(course_id) : school();
+    }
+
+    std::optional<std::int64_t> course_id() const { return course_id_; }
+
+private:
+    explicit sender(std::optional<std::int64_t> course_id) : course_id_(course_id) {}
+
+    std::optional<std::int64_t> course_id_;
+};
 
 struct notice_wanted
 {
@@ -34,16 +62,16 @@ struct notice_wanted
         course_id{};     // Stepik's id of the course whose bot sends it; left out: any bot
     bool urgent = false; // sent at any hour, even to people who turned notices off
     std::optional<base::time_point> until{}; // the expiry: after this time the notice is not sent
-    // Set this where an act of a course's staff causes the notice and the person has not asked for it (an
-    // invitation, a gift): Stepik's id of that course. Such notices have limits, and people can refuse them.
+    // Stepik's id of the sending course; left out: the school. See `sender`.
     std::optional<std::int64_t> sender_course_id{};
     // Caption → a page of the site. Telegram gets each as a QR picture below the notice; a letter has none.
     std::map<std::string, std::string> qr_codes{};
 
-    notice_wanted() = default;
-    notice_wanted(const base::uuid& whom, std::string about, std::string_view in_short,
+    notice_wanted() = default; // for decoding
+    notice_wanted(sender from, const base::uuid& whom, std::string about, std::string_view in_short,
         std::string_view in_full, std::map<std::string, std::string> with = {})
-        : user_id(whom), fact(std::move(about)), heading(in_short), text(in_full), values(std::move(with))
+        : user_id(whom), fact(std::move(about)), heading(in_short), text(in_full), values(std::move(with)),
+          sender_course_id(from.course_id())
     {}
     void leads_to(std::string path, std::string_view words)
     {
