@@ -109,14 +109,6 @@ void caretaker::hold_back()
 void caretaker::restore()
 {
     declare_all(*impl_->link, impl_->configuration, impl_->wanted);
-    // Temporary until 0.2.0: only earlier versions had this queue.
-    impl_->link->delete_queue(impl_->configuration.prefix + ".missed");
-}
-
-void caretaker::retire(const std::string& queue_name)
-{
-    for (const auto& name : queues_of(full_name(impl_->configuration.prefix, queue_name)))
-        impl_->link->delete_queue(name);
 }
 
 void caretaker::rebind()

@@ -164,11 +164,6 @@ void declare(const settings& s, const topology& t)
     for (const auto& name : {listeners_exchange(s.prefix), unheard_exchange(s.prefix)})
         c->delete_exchange(name);
     declare_all(*c, s, t);
-    // Temporary until 0.2.0: queues were bound to the events exchange itself once, and then to one that looked at routing keys.
-    c->delete_exchange(s.prefix + ".routes");
-    for (const auto& q : t.queues)
-        for (const auto& key : q.bindings)
-            c->unbind(full_name(s.prefix, q.name), events_exchange(s.prefix), key);
     c->close();
 }
 

@@ -37,15 +37,6 @@ TEST_CASE("what was deleted is named, and is there again")
     CHECK(care.missing().empty());
 }
 
-TEST_CASE("a retired queue goes with its retry and dead queues")
-{
-    fixture f;
-    caretaker care(f.broker.settings(), f.wanted);
-    care.retire(f.wanted.queues[0].name);
-    care.retire(f.wanted.queues[0].name); // at each start of keep-queues
-    CHECK(care.missing().size() == retry_queues(f.name()).size() + 2);
-}
-
 TEST_CASE("an event that found no binding is published again once, one that nobody is to get stays")
 {
     fixture f;

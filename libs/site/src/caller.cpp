@@ -179,9 +179,7 @@ std::optional<caller> read_caller(
         const auto at = time_of(all.at("at").get<std::int64_t>());
         if (now - at > caller_lasts || at - now > caller_lasts)
             return std::nullopt;
-        // Temporary until 0.3.0: the previous gateway signs no headers. Nobody else can leave the member out.
-        if (const auto headers = find<std::string>(all, "headers");
-            headers && *headers != url_base64(base::sha256(r.headers)))
+        if (all.at("headers").get<std::string>() != url_base64(base::sha256(r.headers)))
             return std::nullopt;
         caller out;
         out.signed_at = at;

@@ -39,9 +39,6 @@ void rest(amqp::caretaker& care)
 [[noreturn]] void look_after(amqp::caretaker& care, base::backoff& pause)
 {
     care.restore(); // nobody has looked since who knows when
-    // Temporary until 0.3.0: billing had this queue in 0.1.0. migrate can't delete it: the keep-queues of before still runs
-    // then, and would put it back.
-    care.retire("billing.sales");
     for (int look = 1;; ++look) {
         if (const auto sent = care.bring_back_unheard(); sent > 0)
             log::warning("events that found no queue are published again", {{"events", sent}});

@@ -50,10 +50,6 @@ public:
     void restore(); // declares and binds everything, and lets events pass again
     void rebind();  // bindings only; existing bindings stay unchanged
 
-    // Deletes a queue that has left the topology ("billing.sales"), its retry and dead queues, and all messages in them.
-    // A queue that is not there is no error.
-    void retire(const std::string& queue_name);
-
     // Events that found no binding although a queue is to get them are published again; returns how many.
     std::size_t bring_back_unheard();
 
