@@ -28,8 +28,8 @@ constexpr int orders_of_page = 50;
 
 constexpr auto order_chips = std::to_array<std::pair<std::string_view, std::string_view>>({
     {"", say("All")},
-    {"paid", say("Paid ones")},
-    {"open", say("Waiting for money")},
+    {"paid", say("Paid orders")},
+    {"open", say("Waiting")},
     {"refunded", say("Refunds")},
     {"expired", say("Not paid")},
 });

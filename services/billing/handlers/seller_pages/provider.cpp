@@ -70,7 +70,8 @@ provider_form form_of(std::string_view provider)
             say("Add it in your Stripe dashboard, below “Developers”, “Webhooks”, with the events checkout.session.*, refund.* and charge.dispute.*. Then enter the webhook's signing secret below."),
             say("Signing secret of the webhook")};
     if (provider == "crypto_pay")
-        return {{issued}, say("Token of the app"), say("@CryptoBot gives it to you: Crypto Pay, Create App."),
+        return {{issued}, say("Token of the app"),
+            say("@CryptoBot gives you the token: Crypto Pay, Create App."),
             say("Enter it at @CryptoBot, below “Webhooks” of the app: payments are noticed within a second then."),
             {}, say("Russian law forbids sellers in Russia to take cryptocurrency for goods and services.")};
     if (provider == "stars")
