@@ -124,8 +124,6 @@ async::task<void> intake::cancel()
 {
     cancel_wanted_ = true;
     wake();
-    // The state needs its own variable: g++ 12.2 compiles a loop condition into a trap if the condition has a
-    // temporary with a destructor and the loop's body awaits.
     for (;;) {
         const bool connected = current().connected;
         if (!connected)

@@ -78,7 +78,7 @@ task<void> loop::run()
         rest = std::min(rest, longest_rest);
         due_ = steady::now() + rest;
         was_woken_ = true;
-        if (rest.count() > 0) // g++ 12: no co_await behind ||
+        if (rest.count() > 0)
             was_woken_ = co_await woken_->wait_for(rest);
         due_ = std::min(due_, steady::now());
     }

@@ -12,9 +12,6 @@ using namespace coursegate;
 using namespace coursegate::http;
 using namespace coursegate::http::tests;
 
-// Results are named before they are checked: CHECK evaluates an expression with co_await in it more than once
-// (g++ 12.2).
-
 TEST_CASE_METHOD(fixture, "the deadline ends everything, and says whether the request had gone out")
 {
     const auto began = std::chrono::steady_clock::now();

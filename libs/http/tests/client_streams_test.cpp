@@ -15,9 +15,6 @@ using namespace coursegate;
 using namespace coursegate::http;
 using namespace coursegate::http::tests;
 
-// Results are named before they are checked: CHECK evaluates an expression with co_await in it more than once
-// (g++ 12.2).
-
 TEST_CASE_METHOD(fixture, "redirects are followed only where asked for, and take no secrets to strangers")
 {
     std::string elsewhere;

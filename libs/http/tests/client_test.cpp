@@ -7,9 +7,6 @@ using namespace coursegate;
 using namespace coursegate::http;
 using namespace coursegate::http::tests;
 
-// Results are named before they are checked: CHECK evaluates an expression with co_await in it more than once
-// (g++ 12.2).
-
 TEST_CASE_METHOD(fixture, "a request goes out as asked and its answer comes back whole")
 {
     answering there(loop, [](const std::string&, int) { return ok("hello", "X-One: 1\r\nx-two: 2\r\n"); });

@@ -86,8 +86,6 @@ inline std::string get(const std::string& target, const std::string& more = {})
     return "GET " + target + " HTTP/1.1\r\nHost: x\r\n" + more + "\r\n";
 }
 
-// CHECK evaluates an expression with co_await in it more than once under g++ 12.2: these name it, then check
-// it.
 inline async::task<void> expect_body(wire::peer& p, std::string body)
 {
     const auto r = co_await p.hear_reply();

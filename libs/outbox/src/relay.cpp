@@ -187,8 +187,7 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
                 continue;
             }
             bool more = true;
-            while (!stopping && more) // g++ 12: no co_await behind && in a loop's condition
-            {
+            while (!stopping && more) {
                 more = co_await round(me);
                 if (more && polls)
                     co_await keep_house();
@@ -313,7 +312,7 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
         std::string fault;
         try {
             claimed batch;
-            if (alone) // g++ 12: no co_await in a conditional expression
+            if (alone)
                 batch = co_await pool.autocommit(body);
             else
                 batch = co_await pool.transact(body);

@@ -1,5 +1,5 @@
 // Times in the listener's zone and words. Zones come from the system's tzdata by way of cctz: the C library
-// knows only the one zone of the process, and g++ 12 has no std::chrono::time_zone.
+// knows only the one zone of the process, and libstdc++ 12 has no std::chrono::time_zone.
 #include "coursegate/texts/voice.hpp"
 
 #include <cctz/civil_time.h>

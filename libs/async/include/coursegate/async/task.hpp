@@ -1,10 +1,4 @@
 // The one coroutine type of the project and the two ways to start one.
-//
-// g++ 12.2 destroys a brace-built aggregate or a value-capturing lambda twice when it stands in the same
-// statement as co_await. Name it, then await it. In the condition of a loop it also runs a co_await behind &&
-// or || that must not run: `while (more && co_await step())` steps once more when `more` is false. Write the
-// await into the body. Catch2's CHECK and REQUIRE hold such a loop: awaited inside of them, everything
-// happens twice.
 #pragma once
 
 #include <boost/asio/any_io_executor.hpp>

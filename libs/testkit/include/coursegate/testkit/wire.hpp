@@ -53,8 +53,7 @@ public:
     // Reads up to and including `mark`, or until the connection ends.
     async::task<std::string> hear_until(std::string mark)
     {
-        bool is_open =
-            true; // a variable: g++ 12.2 breaks a coroutine without variables that awaits in a condition
+        bool is_open = true;
         while (is_open && heard_.find(mark) == std::string::npos)
             is_open = co_await more();
         co_return take(is_open ? heard_.find(mark) + mark.size() : heard_.size());
