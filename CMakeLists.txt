@@ -1,57 +1,46 @@
 cmake_minimum_required(VERSION 3.25)
+include(libs/compiler.cmake)
 project(coursegate VERSION 0.1.0 LANGUAGES CXX C)
+coursegate_check_compiler()
 
 # Options -------------------------------------------------------------------------------------------
-option(SANITIZE "Build everything under Address + Undefined Behaviour Sanitizer (what CI runs)" OFF)
-option(SANITIZE_SERVICE_TESTS "With SANITIZE: the sources of the services' tests, too, and not only the code that they test" ON)
-option(SANITIZE_THREADS "Build everything under Thread Sanitizer instead" OFF)
+# Without a CMAKE_BUILD_TYPE the build is as quick as it can be: no optimisation and no debug information.
+# Packages and benchmarks use Release. docs/decisions/0107-compiler-and-build.md has the reasons.
+option(SANITIZE "Build with AddressSanitizer and UndefinedBehaviorSanitizer" OFF)
+option(SANITIZE_THREADS "Build with ThreadSanitizer" OFF)
 option(BUILD_TESTING "Build the tests" ON)
-option(PRECOMPILE "Parse the common headers once" ON)
-option(BATCHES "Compile several files at a time: a clean build takes much less, one after a change a little more" OFF)
+option(PRECOMPILE "Compile the common headers once (libs/precompiled)" ON)
+option(BATCHES "Compile many sources as one translation unit (libs/batches.py)" ON)
+set(EDITED_SOURCES "" CACHE STRING "Sources to compile outside their batch, relative to the top folder")
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1 -DNDEBUG")
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
-if(NOT CMAKE_BUILD_TYPE)
-  set(CMAKE_BUILD_TYPE Release)
-endif()
-if(SANITIZE)
-  # -O0 -g1: a Beast-TLS file costs 33 s so, 109 s at -O1. Line tables are enough for a sanitizer report.
-  set(CMAKE_CXX_FLAGS_RELEASE "-O0 -g1")
-  add_compile_options(-fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer)
-  # A third off the build: the check of every pointer before its use, and of its alignment. AddressSanitizer stops at a
-  # null pointer by itself, and nothing here casts bytes to wider types.
-  add_compile_options(-fno-sanitize=null,alignment)
-  add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-ffold-simple-inlines>) # std::move and std::forward are no functions
-  add_link_options(-fsanitize=address,undefined)
-  # The sanitizers' tables need half a million relocations in a position-independent program. The linker writes them, each start
-  # applies them, and dpkg-shlibdeps reads them.
-  add_link_options($<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:-no-pie>)
-elseif(SANITIZE_THREADS)
-  set(CMAKE_CXX_FLAGS_RELEASE "-O0 -g1")
-  add_compile_options(-fsanitize=thread -Wno-tsan) # it knows no fences, which Asio has beside its locks
-  add_link_options(-fsanitize=thread)
-else()
-  set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1 -DNDEBUG")
-  # g++ 12 warns of overflows inside std::string that are not there once it inlines (GCC bugs 105329, 105651), and of
-  # Asio's coroutine frames being freed by the wrong operator (GCC bug 109224).
-  add_compile_options(-Wno-array-bounds -Wno-stringop-overflow -Wno-stringop-overread -Wno-restrict
-    -Wno-maybe-uninitialized -Wno-mismatched-new-delete)
-endif()
-add_compile_options(--param=ggc-min-heapsize=524288) # kB that the compiler may use before it tidies up
-add_compile_options(-Wall -Wextra -Wpedantic -Wshadow=local -Werror
-  $<$<COMPILE_LANGUAGE:CXX>:-Wnon-virtual-dtor> $<$<COMPILE_LANGUAGE:CXX>:-Woverloaded-virtual>)
+# The compiler is about 15 % faster when its heap is in huge pages.
+set(CMAKE_CXX_COMPILER_LAUNCHER env GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864)
+
+add_compile_options(-Wall -Wextra -Wpedantic -Wnon-virtual-dtor -Woverloaded-virtual -Werror)
 add_link_options(-fuse-ld=mold -Wl,--as-needed)
 
-find_program(CCACHE ccache)
-if(CCACHE)
-  # what ccache must be told to trust: precompiled headers, and objects that do not name the build folder
-  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_NOHASHDIR=1 ${CCACHE})
+if(SANITIZE)
+  add_compile_options(-g1 -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer)
+  # These two checks would add half to the build's time. AddressSanitizer stops at a null pointer by itself, and
+  # nothing here casts bytes to wider types.
+  add_compile_options(-fno-sanitize=null,alignment)
+  add_compile_options(-fsanitize-address-use-after-return=never) # it multiplies the memory of every thread
+  add_link_options(-fsanitize=address,undefined)
+  # In a position-independent program, the sanitizers' tables need half a million relocations at each start.
+  add_link_options($<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:-no-pie>)
+elseif(SANITIZE_THREADS)
+  add_compile_options(-g1 -fsanitize=thread)
+  add_link_options(-fsanitize=thread)
 endif()
 
 # Third-party libraries, all from Debian ------------------------------------------------------------
+coursegate_report_missing_packages()
 find_package(Threads REQUIRED)
 find_package(Boost 1.81 REQUIRED)
 find_package(OpenSSL REQUIRED)
@@ -71,44 +60,21 @@ pkg_check_modules(jemalloc REQUIRED IMPORTED_TARGET jemalloc)
 # Asio and Beast are compiled once (libs/async, libs/http) instead of in every file that includes them.
 add_compile_definitions(BOOST_ASIO_SEPARATE_COMPILATION BOOST_BEAST_SEPARATE_COMPILATION BOOST_ASIO_NO_DEPRECATED)
 
-# What nearly every file needs, parsed and partly compiled once: a third off a clean build. Every file still includes what it
-# uses; a build with PRECOMPILE=OFF proves it (tests/run --long).
-if(PRECOMPILE)
-  add_compile_definitions(FMT_SHARED) # a precompiled header wants the same macros everywhere
-  add_library(coursegate_precompiled STATIC libs/precompiled.cpp)
-  target_link_libraries(coursegate_precompiled PRIVATE Boost::headers Threads::Threads fmt::fmt nlohmann_json::nlohmann_json)
-  target_precompile_headers(coursegate_precompiled PRIVATE libs/precompiled.hpp)
-  if(BUILD_TESTING) # half of what a test takes to compile
-    file(CONFIGURE OUTPUT empty.cpp CONTENT "// the precompiled header of the tests needs a source to belong to\n")
-    foreach(header coursegate_precompiled_tests coursegate_precompiled_service_tests)
-      add_library(${header} OBJECT ${CMAKE_BINARY_DIR}/empty.cpp)
-      target_link_libraries(${header} PRIVATE Boost::headers Threads::Threads fmt::fmt nlohmann_json::nlohmann_json PkgConfig::pqxx)
-      target_precompile_headers(${header} PRIVATE libs/precompiled_tests.hpp)
-      # A test is compiled for longer than it runs. So an exception in an assertion ends its case, which saves a handler in
-      # each, and AddressSanitizer's checks are calls.
-      target_compile_options(${header} PUBLIC -DCATCH_CONFIG_FAST_COMPILE --param=asan-instrumentation-with-call-threshold=0)
-    endforeach()
-    if(NOT SANITIZE_SERVICE_TESTS) # they compile in half the time (decision 105)
-      target_compile_options(coursegate_precompiled_service_tests PUBLIC -fno-sanitize=all)
-    endif()
-  endif()
-endif()
-
-if(BATCHES)
-  # The system's own first: what a version manager puts in its place takes ten times as long to start, and it is started for each target.
-  find_program(PYTHON3 python3 PATHS /usr/bin NO_DEFAULT_PATH)
-  find_program(PYTHON3 python3 REQUIRED)
-  # a source that is included looks like a header to g++
-  add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-Wno-subobject-linkage>)
-endif()
+# The system's Python comes first: a version manager's wrapper takes ten times as long to start, once for each target.
+find_program(PYTHON3 python3 HINTS /usr/bin REQUIRED)
 
 # Two functions say how a lib or a service folder is laid out ----------------------------------------
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/libs)
 include(targets)
-add_custom_target(programs) # what the scripts of tests/ start: tests/run begins with them while the other tests are compiled
+add_custom_target(programs) # the daemons and tools, without the test programs
 
 enable_testing()
 
+if(PRECOMPILE)
+  add_subdirectory(libs/precompiled)
+else()
+  add_compile_options(-Wno-deprecated-declarations) # libs/precompiled/common.hpp says why
+endif()
 add_subdirectory(libs/base)
 add_subdirectory(libs/async)
 add_subdirectory(libs/log)

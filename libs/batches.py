@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-"""batches.py LINES FOLDER FILE…: sorts C++ sources into batches of up to so many lines and writes a source into FOLDER for each, that includes its files. Prints
-what it wrote.
+"""batches.py FOLDER SOURCES EDITED: sorts C++ sources into batches, writes a source that includes each batch into FOLDER,
+and prints their paths. SOURCES and EDITED are CMake lists. An edited source keeps its slot but is not included, so that
+the other batches stay as they are.
 
 Files of one translation unit share their unnamed namespace and see each other's headers. So what a file has for itself gets a
 longer name there, by macro, where another file of the batch means something else by it: all headers are read before. Where the
@@ -12,13 +13,22 @@ import pathlib
 import re
 import sys
 
+MAX_SOURCES = 120  # in one batch: about 15,000 lines, 20 s and 700 MB
 ROOT = pathlib.Path(__file__).resolve().parent.parent
-FOLDERS = [*ROOT.glob("libs/*/include"), *ROOT.glob("libs/*/src"), *ROOT.glob("services/*"), *ROOT.glob("services/*/tests")]
+FOLDERS = [
+    *ROOT.glob("libs/*/include"),
+    *ROOT.glob("libs/*/src"),
+    *ROOT.glob("services/*"),
+    *ROOT.glob("services/*/tests"),
+]
 INCLUDE = re.compile(r'^#include (?:"([^"]+)"|<[^>]+>)', re.M)
 UNNAMED = re.compile(r"^namespace \{\n(?:([^\n]*\n)\}$|(.*?)^\} // namespace$)", re.M | re.S)
 TYPE = re.compile(r"^(?:struct|class|enum class|enum|union) (\w+)", re.M)
-FUNCTION = re.compile(r"^(?:\[\[\w+\]\] )?(?!struct|class|enum|union|using|namespace|template|friend|requires|private|public|const|return)"
-                      r"[A-Za-z][^({=;\n]*?(\w+)\(", re.M)
+FUNCTION = re.compile(
+    r"^(?:\[\[\w+\]\] )?(?!struct|class|enum|union|using|namespace|template|friend|requires|private|public|const|return)"
+    r"[A-Za-z][^({=;\n]*?(\w+)\(",
+    re.M,
+)
 CONSTANT = re.compile(r"^(?:inline )?const(?:expr|init)? .*", re.M)
 VALUE = re.compile(r"(?![A-Z_]+\b)([A-Za-z]\w*)(?:\[\w*\])?\s*(?:=|\{|;|$)")
 VARIABLE = re.compile(r"^(?!using|return|friend|struct|class|enum)[A-Za-z][\w:<>, *&]* (\w+)(?:\{.*\})?;", re.M)
@@ -33,13 +43,18 @@ FOUND_BY_ARGUMENT = {"to_json", "from_json", "begin", "end", "swap"}
 def declared(text, where):
     """What each name of the first column means: its place, or what it is another name for."""
     values = " ".join(" ".join(VALUE.findall(line)) for line in CONSTANT.findall(text)).split()
-    return {**{name: where for name in (*TYPE.findall(text), *FUNCTION.findall(text), *VARIABLE.findall(text), *values)},
-            **dict(ALIAS.findall(text)), **{name: what for what, name in BORROWED.findall(text)}}
+    return {
+        **{name: where for name in (*TYPE.findall(text), *FUNCTION.findall(text), *VARIABLE.findall(text), *values)},
+        **dict(ALIAS.findall(text)),
+        **{name: what for what, name in BORROWED.findall(text)},
+    }
 
 
 @functools.cache
 def header(name, near):
-    return next((found.resolve() for folder in (near, *near.parents, *FOLDERS) if (found := folder / name).is_file()), None)
+    return next(
+        (found.resolve() for folder in (near, *near.parents, *FOLDERS) if (found := folder / name).is_file()), None
+    )
 
 
 @functools.cache
@@ -47,25 +62,28 @@ def names_of_header(path):
     return declared(LITERAL.sub('""', path.read_text()), path)
 
 
+@functools.cache
+def included_by(path):
+    return {header(name, path.parent) for name in INCLUDE.findall(path.read_text()) if name} - {None}
+
+
 def headers_of(path):
     todo, done = [path], {path}
     while todo:
-        one = todo.pop()
-        for name in filter(None, INCLUDE.findall(one.read_text())):
-            found = header(name, one.parent)
-            if found and found not in done:
-                done.add(found)
-                todo.append(found)
+        found = included_by(todo.pop()) - done
+        done |= found
+        todo += found
     return done - {path}
 
 
 class source:
     def __init__(self, path):
         self.path, self.text = path, path.read_text()
-        self.lines = self.text.count("\n")
         self.headers = headers_of(path)
         code = LITERAL.sub('""', self.text)
-        self.own = declared("".join(one + more for one, more in UNNAMED.findall(code)), path) | dict(ALIAS.findall(code))
+        self.own = declared("".join(one + more for one, more in UNNAMED.findall(code)), path) | dict(
+            ALIAS.findall(code)
+        )
         self.seen = declared(UNNAMED.sub("", code), path)
         for found in sorted(self.headers):
             self.seen |= names_of_header(found)
@@ -75,9 +93,14 @@ class source:
     @functools.cache
     def clashes(self, other):
         """Which of its own names the other file means something else by."""
-        return {name for name, what in self.own.items()
-                if (theirs := other.own.get(name) or other.seen.get(name)) and theirs != what and not borrowed_from(what, name, theirs)
-                and (name in other.own or name in other.called or theirs != self.seen.get(name))}
+        return {
+            name
+            for name, what in self.own.items()
+            if (theirs := other.own.get(name) or other.seen.get(name))
+            and theirs != what
+            and not borrowed_from(what, name, theirs)
+            and (name in other.own or name in other.called or theirs != self.seen.get(name))
+        }
 
     @functools.cache
     def stands(self, other):
@@ -111,21 +134,20 @@ def write(path, batch):
 
 
 def main():
-    largest, folder = int(sys.argv[1]), pathlib.Path(sys.argv[2])
+    folder = pathlib.Path(sys.argv[1])
+    paths, edited = ({pathlib.Path(name).resolve() for name in names.split(";") if name} for names in sys.argv[2:])
     folder.mkdir(parents=True, exist_ok=True)
-    sources = [source(pathlib.Path(name).resolve()) for name in sys.argv[3:]]
-    lines = sum(one.lines for one in sources)
-    room = 1.05 * lines / math.ceil(lines / largest) if lines else 0
+    size = len(paths) / max(1, math.ceil(len(paths) / MAX_SOURCES))
     batches = []
-    for one in sorted(sources, key=lambda one: -one.lines):
-        fitting = [batch for batch in batches if sum(other.lines for other in batch) + one.lines <= room
-                   and all(one.stands(other) and other.stands(one) for other in batch)]
-        if fitting:  # where most of its headers have been read already
-            max(fitting, key=lambda batch: len(one.headers & set().union(*(other.headers for other in batch)))).append(one)
+    for one in map(source, sorted(paths)):
+        for batch in batches:
+            if len(batch) < size and all(one.stands(other) and other.stands(one) for other in batch):
+                batch.append(one)
+                break
         else:
             batches.append([one])
     for number, batch in enumerate(batches, 1):
-        write(folder / f"batch_{number}.cpp", batch)
+        write(folder / f"batch_{number}.cpp", [one for one in batch if one.path not in edited])
 
 
 main()

@@ -1,4 +1,7 @@
 # Browser libraries that Debian lacks are fetched from npm while the build is configured, pinned by their hashes.
+# The file missing-npm-packages in the build folder lists those that could not be fetched.
+include_guard(GLOBAL)
+file(REMOVE ${CMAKE_BINARY_DIR}/missing-npm-packages)
 set(NPM_REGISTRY https://registry.npmjs.org CACHE STRING "Where the build fetches browser libraries")
 
 # Unpacks the files ARGN ("package/LICENSE") of `package` into `folder`, and sets `is_fetched`. Without the registry it
@@ -10,6 +13,7 @@ function(coursegate_fetch_npm package version sha256 folder loss)
   file(DOWNLOAD ${NPM_REGISTRY}/${package}/-/${name}-${version}.tgz ${archive} TIMEOUT 60 TLS_VERIFY ON STATUS status)
   if(NOT status MATCHES "^0;")
     message(WARNING "${package} could not be fetched from ${NPM_REGISTRY} (${status}): ${loss}.")
+    file(APPEND ${CMAKE_BINARY_DIR}/missing-npm-packages "${package}\n")
     return()
   endif()
   file(SHA256 ${archive} found)

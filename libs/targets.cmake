@@ -4,49 +4,42 @@
 #   tests/*_pgtest.cpp  needs PostgreSQL        -> <name>_pgtest, CTest label pg
 #   tests/*_mqtest.cpp  needs RabbitMQ (and may use PostgreSQL) -> <name>_mqtest, CTest label mq
 
-# coursegate_tests(NAME HEADER LIBRARY…). HEADER picks the precompiled header: _tests or _service_tests.
-function(coursegate_tests name header)
-  if(NOT BUILD_TESTING)
-    return()
-  endif()
-  foreach(kind test pgtest mqtest)
-    file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/tests/*_${kind}.cpp)
-    if(NOT sources)
-      continue()
+# coursegate_test_program(TARGET LABEL) registers a Catch2 program with CTest as LABEL/TARGET.
+function(coursegate_test_program target label)
+  target_link_libraries(${target} PRIVATE coursegate_testkit)
+  coursegate_use_precompiled(${target} tests)
+  add_test(NAME ${label}/${target} COMMAND ${target} --reporter compact WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
+  set_tests_properties(${label}/${target} PROPERTIES LABELS ${label} SKIP_RETURN_CODE 77 TIMEOUT 1800)
+endfunction()
+
+# coursegate_tests(NAME LIBRARY…) makes the test programs of the current folder.
+function(coursegate_tests name)
+  set(suffixes test pgtest mqtest)
+  set(labels unit pg mq)
+  foreach(suffix label IN ZIP_LISTS suffixes labels)
+    file(GLOB sources CONFIGURE_DEPENDS tests/*_${suffix}.cpp)
+    if(BUILD_TESTING AND sources)
+      set(target ${name}_${suffix})
+      add_executable(${target} ${sources})
+      target_link_libraries(${target} PRIVATE ${ARGN})
+      coursegate_compile_in_batches(${target} ${sources})
+      coursegate_test_program(${target} ${label})
+      list(LENGTH sources size)
+      set_tests_properties(${label}/${target} PROPERTIES COST ${size}) # CTest starts the largest programs first
     endif()
-    set(target ${name}_${kind})
-    add_executable(${target} ${sources})
-    target_link_libraries(${target} PRIVATE ${ARGN} coursegate_testkit)
-    coursegate_use_precompiled(${target} ${header})
-    coursegate_compile_in_batches(${target} ${sources})
-    if(kind STREQUAL test)
-      set(label unit)
-    elseif(kind STREQUAL pgtest)
-      set(label pg)
-    else()
-      set(label mq)
-    endif()
-    add_test(NAME ${target} COMMAND ${target} WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-    set_tests_properties(${target} PROPERTIES LABELS ${label} SKIP_RETURN_CODE 77 TIMEOUT 300)
   endforeach()
 endfunction()
 
-# coursegate_use_precompiled(TARGET [_tests | _service_tests])
-function(coursegate_use_precompiled target)
-  if(TARGET coursegate_precompiled${ARGN})
-    target_precompile_headers(${target} REUSE_FROM coursegate_precompiled${ARGN})
-    target_compile_options(${target} PRIVATE $<TARGET_PROPERTY:coursegate_precompiled${ARGN},INTERFACE_COMPILE_OPTIONS>)
-    target_link_libraries(${target} PRIVATE coursegate_precompiled)
-    # Before all archives: else the linker may take an instantiation from a member of Boost's, with all that this member defines.
-    get_target_property(type ${target} TYPE)
-    if(type STREQUAL EXECUTABLE)
-      target_sources(${target} PRIVATE $<TARGET_OBJECTS:coursegate_precompiled>)
-    endif()
+# coursegate_use_precompiled(TARGET HEADER), where HEADER is `common` or `tests` (libs/precompiled).
+function(coursegate_use_precompiled target header)
+  if(PRECOMPILE)
+    target_precompile_headers(${target} REUSE_FROM precompiled_${header})
+    target_link_libraries(${target} PRIVATE precompiled_${header}_code)
   endif()
 endfunction()
 
-# coursegate_compile_in_batches(TARGET FILE…), where BATCHES says so: several files as one, which saves what each would
-# read and generate for itself. Which go together is for batches.py to say.
+# coursegate_compile_in_batches(TARGET FILE…) is a unity build. CMake's own cannot keep apart the file-local names that
+# several sources share; batches.py can.
 function(coursegate_compile_in_batches target)
   if(NOT BATCHES)
     return()
@@ -54,15 +47,12 @@ function(coursegate_compile_in_batches target)
   set(files ${ARGN})
   list(FILTER files EXCLUDE REGEX "(^|/)main\\.cpp$") # a program with its own main() leaves this one out of a library
   list(TRANSFORM files PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/ REGEX "^[^/]")
-  # Each batch compiles the templates that its files share once more, and both of two processors want work until the end.
-  # A batch takes some 1.2 GB of memory.
-  set(lines 3200)
-  if(SANITIZE) # the tests run while the last batches are compiled
-    set(lines 4500)
-  endif()
-  execute_process(COMMAND ${PYTHON3} -I -S ${CMAKE_SOURCE_DIR}/libs/batches.py ${lines} ${CMAKE_CURRENT_BINARY_DIR}/${target}.batches
-    ${files} OUTPUT_VARIABLE batches OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
+  list(TRANSFORM EDITED_SOURCES PREPEND ${CMAKE_SOURCE_DIR}/ OUTPUT_VARIABLE edited)
+  execute_process(
+    COMMAND ${PYTHON3} -I -S ${CMAKE_SOURCE_DIR}/libs/batches.py ${CMAKE_CURRENT_BINARY_DIR}/${target}.batches "${files}" "${edited}"
+    OUTPUT_VARIABLE batches OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
   string(REPLACE "\n" ";" batches "${batches}")
+  list(REMOVE_ITEM files ${edited})
   set_source_files_properties(${files} PROPERTIES HEADER_FILE_ONLY ON)
   target_sources(${target} PRIVATE ${batches})
 endfunction()
@@ -74,9 +64,9 @@ function(coursegate_lib name)
   add_library(coursegate_${name} STATIC ${sources})
   target_include_directories(coursegate_${name} PUBLIC include PRIVATE src)
   target_link_libraries(coursegate_${name} PUBLIC ${arg_PUBLIC} PRIVATE ${arg_PRIVATE})
-  coursegate_use_precompiled(coursegate_${name})
+  coursegate_use_precompiled(coursegate_${name} common)
   coursegate_compile_in_batches(coursegate_${name} ${sources})
-  coursegate_tests(${name} _tests coursegate_${name} ${arg_PRIVATE} ${arg_TEST})
+  coursegate_tests(${name} coursegate_${name} ${arg_PRIVATE} ${arg_TEST})
 endfunction()
 
 # coursegate_embed_pages(TARGET [ASSET…]): pages/templates/*.html and pages/assets/* of the folder become part of it, as libs/site reads them,
@@ -107,18 +97,15 @@ function(coursegate_service name)
   add_library(${name}-lib STATIC ${sources})
   target_include_directories(${name}-lib PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
   target_link_libraries(${name}-lib PUBLIC ${arg_LIBS})
-  if(NOT SANITIZE) # services wait more than they compute, and -O2 takes half as long again to compile them
-    target_compile_options(${name}-lib PRIVATE -O1 -finline-small-functions)
-  endif()
-  coursegate_use_precompiled(${name}-lib)
+  coursegate_use_precompiled(${name}-lib common)
   coursegate_compile_in_batches(${name}-lib ${sources})
   coursegate_embed_pages(${name}-lib ${arg_ASSETS})
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/main.cpp)
     add_executable(${name} main.cpp)
     target_link_libraries(${name} PRIVATE ${name}-lib)
-    coursegate_use_precompiled(${name})
+    coursegate_use_precompiled(${name} common)
     add_dependencies(programs ${name})
     install(TARGETS ${name} RUNTIME DESTINATION bin)
   endif()
-  coursegate_tests(${name} _service_tests ${name}-lib ${arg_TEST})
+  coursegate_tests(${name} ${name}-lib ${arg_TEST})
 endfunction()

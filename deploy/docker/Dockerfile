@@ -12,7 +12,7 @@ COPY libs /src/libs
 COPY proto-schemas /src/proto-schemas
 COPY services /src/services
 WORKDIR /src
-RUN cmake -S . -B /build -G Ninja -DBUILD_TESTING=OFF -DBATCHES=ON && cmake --build /build
+RUN cmake -S . -B /build -G Ninja -DBUILD_TESTING=OFF -DCMAKE_BUILD_TYPE=Release && cmake --build /build
 COPY deploy/package /src/deploy/package
 COPY deploy/monitoring /src/deploy/monitoring
 COPY README.md /src/

@@ -1,7 +1,6 @@
 find_library(oath oath REQUIRED) # codes of people's own devices
 
 # What all daemons behind it offer programs, as one description: GET /openapi.yaml.
-find_program(PYTHON3 python3 REQUIRED)
 file(GLOB descriptions CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/services/*/openapi.yaml)
 set(openapi ${CMAKE_CURRENT_BINARY_DIR}/openapi.yaml)
 set(merge ${CMAKE_SOURCE_DIR}/proto-schemas/http/merge)

@@ -33,10 +33,8 @@ const std::vector<coursegate::contract::known_event>& coursegate::contract::know
 
 add_executable(contract_test events_test.cpp openapi_test.cpp ${CMAKE_CURRENT_BINARY_DIR}/known_events.cpp)
 target_include_directories(contract_test PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
-target_link_libraries(contract_test PRIVATE coursegate_events coursegate_slices coursegate_testkit
+target_link_libraries(contract_test PRIVATE coursegate_events coursegate_slices
   nlohmann_json::nlohmann_json fmt::fmt)
 # Without it a faulty document ends the program instead of being refused.
 target_compile_definitions(contract_test PRIVATE VALIJSON_USE_EXCEPTIONS=1)
-add_test(NAME contract_test COMMAND contract_test WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-set_tests_properties(contract_test PROPERTIES LABELS unit TIMEOUT 120)
-coursegate_use_precompiled(contract_test _tests)
+coursegate_test_program(contract_test unit)

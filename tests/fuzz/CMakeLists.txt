@@ -1,5 +1,5 @@
-# Fuzz targets (libFuzzer): one program per parser that eats bytes from outside. A project of its own, because libFuzzer
-# comes with clang and the rest is built with g++; tests/fuzz/run builds and runs them.
+# Fuzz targets (libFuzzer): one program per parser that eats bytes from outside. A project of its own, because the parsers
+# are instrumented for coverage; tests/fuzz/run builds and runs them.
 cmake_minimum_required(VERSION 3.25)
 project(coursegate-fuzz LANGUAGES CXX)
 set(CMAKE_CXX_STANDARD 20)
@@ -10,10 +10,6 @@ find_package(OpenSSL REQUIRED)
 find_package(Boost 1.81 REQUIRED)
 find_package(fmt REQUIRED)
 find_library(phonenumber libphonenumber.so.8 REQUIRED)
-find_program(CCACHE ccache)
-if(CCACHE)
-  set(CMAKE_CXX_COMPILER_LAUNCHER ${CCACHE})
-endif()
 
 set(top ${CMAKE_CURRENT_SOURCE_DIR}/../..)
 set(gateway ${top}/services/web-gateway)
@@ -43,8 +39,6 @@ list(APPEND parsers ${top}/services/box-office/domain/tickets/code.cpp ${top}/se
 add_library(parsers STATIC ${parsers})
 # -O1: the fuzzer's own recommendation. Every parser is instrumented, and so is what it calls of ours.
 target_compile_options(parsers PUBLIC -O1 -g1 -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=all)
-# clang 14 and libstdc++ 12 do not agree about coroutines; no parser needs them, and the stand-in says so.
-target_include_directories(parsers BEFORE PUBLIC stand-in)
 target_include_directories(parsers PUBLIC ${gateway} ${top}/libs/http/src ${top}/libs/http/include ${top}/libs/base/include
   ${top}/libs/async/include ${top}/libs/log/include ${top}/libs/courses/include ${top}/libs/input/include ${top}/libs/texts/include
   ${top}/libs/site/include ${top}/services/rewards ${top}/services/box-office ${top}/services/stage ${top}/services/publisher)

@@ -25,7 +25,7 @@ struct pqxx::string_traits<coursegate::db::param>
     static std::string to_string(const coursegate::db::param& p) { return *p.text(); }
 };
 
-#ifdef __SANITIZE_ADDRESS__
+#if __has_feature(address_sanitizer)
 // libpqxx 6.4 leaks one PGresult whenever a connection breaks during a statement
 // (connection_base::make_result throws before it owns the result): two kilobytes per lost connection. Also,
 // fontconfig, which billing uses for receipts, never frees its cache of the system's fonts. Every other leak
