@@ -14,7 +14,16 @@ What does 7 // 2 give? {=3 ~3.5 ~4 ~1}
 
 def add_exam(api, course):
     """`api(method, path, body)` returns the answer's JSON. Returns the ids of the exam and of its first question."""
-    exam = api("POST", "/v1/exams", {"course_id": course, "title": "Python Basics: final exam", "minutes": 10, "pass_percent": 60,
-                                     "pause_minutes": 0})["exam_id"]
+    exam = api(
+        "POST",
+        "/v1/exams",
+        {
+            "course_id": course,
+            "title": "Python Basics: final exam",
+            "minutes": 10,
+            "pass_percent": 60,
+            "pause_minutes": 0,
+        },
+    )["exam_id"]
     added = api("POST", f"/v1/exams/{exam}/imports", {"text": QUESTIONS})
     return exam, added["questions"][0]["question_id"]

@@ -12,12 +12,12 @@ PATIENCE = 180  # seconds until all is well again
 
 class Sabotage(NamedTuple):
     name: str
-    page: str               # of docs/runbook.md: the light. Empty: it mends itself before anybody notices
-    about: str              # whom the light names; empty: nobody
-    within: int             # seconds until it is red
+    page: str  # of docs/runbook.md: the light. Empty: it mends itself before anybody notices
+    about: str  # whom the light names; empty: nobody
+    within: int  # seconds until it is red
     do: Callable
-    undo: Callable          # the cause ends, or a person does what the runbook says; what it did is nobody's to mend
-    is_alert: bool = True   # else coursegate-ctl doctor tells, and no alert (here)
+    undo: Callable  # the cause ends, or a person does what the runbook says; what it did is nobody's to mend
+    is_alert: bool = True  # else coursegate-ctl doctor tells, and no alert (here)
 
 
 def is_calm(one, at):
@@ -41,13 +41,17 @@ def play(one, at):
     finally:
         one.undo(at)
     began, passed = time.monotonic(), at.passed()
-    at.eventually(PATIENCE, f"all is well again: {one.name}", lambda: at.are_open(passed) and not (one.page and at.is_red(one)))
+    at.eventually(
+        PATIENCE, f"all is well again: {one.name}", lambda: at.are_open(passed) and not (one.page and at.is_red(one))
+    )
     yield time.monotonic() - began
 
 
 def to_passes(at, words):
     """Erlang for what happens to Q, in which passed lessons wait."""
-    return at.broker(f'rabbit_amqqueue:with(rabbit_misc:r(<<"/">>, queue, <<"{at.prefix}.boomstream-grant.passes">>), fun(Q) -> {words} end).')
+    return at.broker(
+        f'rabbit_amqqueue:with(rabbit_misc:r(<<"/">>, queue, <<"{at.prefix}.boomstream-grant.passes">>), fun(Q) -> {words} end).'
+    )
 
 
 def delete_queue(at):
@@ -56,27 +60,59 @@ def delete_queue(at):
 
 
 def publish_nonsense(at):
-    at.broker(f'rabbit_basic:publish(rabbit_misc:r(<<"/">>, exchange, <<>>), <<"{at.prefix}.stepik-sync.requests">>, [], <<"nonsense">>).')
+    at.broker(
+        f'rabbit_basic:publish(rabbit_misc:r(<<"/">>, exchange, <<>>), <<"{at.prefix}.stepik-sync.requests">>, [], <<"nonsense">>).'
+    )
 
 
 EVERYWHERE = {
     "hangs": Sabotage(
-        "boomstream-grant hangs", "DaemonAway", "boomstream-grant", 20,
-        lambda at: at.signal("boomstream-grant", signal.SIGSTOP), lambda at: at.signal("boomstream-grant", signal.SIGCONT)),
+        "boomstream-grant hangs",
+        "DaemonAway",
+        "boomstream-grant",
+        20,
+        lambda at: at.signal("boomstream-grant", signal.SIGSTOP),
+        lambda at: at.signal("boomstream-grant", signal.SIGCONT),
+    ),
     "database": Sabotage(
-        "PostgreSQL is stopped", "DatabaseAway", "", 20,
-        lambda at: at.servers("stop-database"), lambda at: at.servers("start-database")),
+        "PostgreSQL is stopped",
+        "DatabaseAway",
+        "",
+        20,
+        lambda at: at.servers("stop-database"),
+        lambda at: at.servers("start-database"),
+    ),
     "memory": Sabotage(
-        "RabbitMQ has no memory left", "BrokerBlocks", "", 20,
+        "RabbitMQ has no memory left",
+        "BrokerBlocks",
+        "",
+        20,
         lambda at: at.broker("vm_memory_monitor:set_vm_memory_high_watermark(0.00001)."),
-        lambda at: at.broker("vm_memory_monitor:set_vm_memory_high_watermark({absolute, 2147483648}).")),
+        lambda at: at.broker("vm_memory_monitor:set_vm_memory_high_watermark({absolute, 2147483648})."),
+    ),
     "nonsense": Sabotage(
-        "Boomstream answers nonsense", "ProviderCircuitOpen", "", 60,
-        lambda at: at.fault("boomstream", "bad_gateway_html"), lambda at: at.no_faults()),
+        "Boomstream answers nonsense",
+        "ProviderCircuitOpen",
+        "",
+        60,
+        lambda at: at.fault("boomstream", "bad_gateway_html"),
+        lambda at: at.no_faults(),
+    ),
     "queue": Sabotage(
-        "a queue is deleted while keep-queues hangs", "UnheardEvents", "boomstream-grant.passes", 20,
-        delete_queue, lambda at: at.signal("keep-queues", signal.SIGCONT), is_alert=False),
+        "a queue is deleted while keep-queues hangs",
+        "UnheardEvents",
+        "boomstream-grant.passes",
+        20,
+        delete_queue,
+        lambda at: at.signal("keep-queues", signal.SIGCONT),
+        is_alert=False,
+    ),
     "letter": Sabotage(
-        "a message comes that nobody can read", "DeadLetters", "", 30,
-        publish_nonsense, lambda at: at.ctl("dead", "drop", "stepik-sync.requests", "--yes", "--reason", "a game day")),
+        "a message comes that nobody can read",
+        "DeadLetters",
+        "",
+        30,
+        publish_nonsense,
+        lambda at: at.ctl("dead", "drop", "stepik-sync.requests", "--yes", "--reason", "a game day"),
+    ),
 }

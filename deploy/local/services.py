@@ -68,12 +68,14 @@ def all_with(setting):
 
 def filled(text, place):
     """`text` with what stands in braces; place(kind, name) knows the place."""
+
     def one(match):
         if match[1] == "daemon_tokens":
             return ",".join(f"{daemon}:{filled(token, place)}" for daemon, token in all_with("GATEWAY_TOKEN").items())
         if match[1] == "daemon_urls":
             return ",".join(f"{daemon}={place('inner', daemon)}" for daemon in all_with("INNER_PORT"))
         return place(match[1], match[2])
+
     return re.sub(r"\{([a-z_]+)(?::([A-Za-z0-9_-]+))?\}", one, text)
 
 
@@ -81,8 +83,12 @@ def environment(program, place, for_tests=False):
     """All that `program` is started with, but HOST and ADMIN_PORT. Also asks place() for `database` and `broker`: the URLs of a login."""
     own = settings(program, "tests" if for_tests else "demo")
     if program in daemons():
-        own = {"SECRET_KEY": "{secret:SECRET_KEY}", "DATABASE_URL": f"{{database:{program}}}",
-               "AMQP_URL": f"{{broker:{program}}}", **own}
+        own = {
+            "SECRET_KEY": "{secret:SECRET_KEY}",
+            "DATABASE_URL": f"{{database:{program}}}",
+            "AMQP_URL": f"{{broker:{program}}}",
+            **own,
+        }
     return {name: filled(value, place) for name, value in own.items()}
 
 

@@ -11,10 +11,17 @@ from visitor import Refused
 SHOP = {"shop_id": "100500", "secret": "test_sandbox-shop-key", "tax_system": "2", "vat_code": "1"}
 APP = {"secret": "42:sandbox-crypto-pay-token-known-to-all", "receipts": "nobody"}
 STRIPE = {"secret": "sk_test_sandbox", "receipts": "nobody"}
-TERMS = {"kind": "sole_proprietor", "legal_name": "ИП Иванова Вера Павловна", "tax_number": "500100732259",
-         "days-1": "14", "percent-1": "100", "days-2": "30", "percent-2": "50",
-         "offer": "Это учебный магазин: деньги здесь ненастоящие.\n\n1. Продавец открывает покупателю доступ к видео курса.\n2. Доступ личный.",
-         "privacy": "Мы храним имя, почту и заказы, чтобы открывать видео и присылать чеки. Удалить аккаунт можно в профиле."}
+TERMS = {
+    "kind": "sole_proprietor",
+    "legal_name": "ИП Иванова Вера Павловна",
+    "tax_number": "500100732259",
+    "days-1": "14",
+    "percent-1": "100",
+    "days-2": "30",
+    "percent-2": "50",
+    "offer": "Это учебный магазин: деньги здесь ненастоящие.\n\n1. Продавец открывает покупателю доступ к видео курса.\n2. Доступ личный.",
+    "privacy": "Мы храним имя, почту и заказы, чтобы открывать видео и присылать чеки. Удалить аккаунт можно в профиле.",
+}
 
 
 def open_shop(author, control, course, title, prices, about="", for_buyers=False):
@@ -26,19 +33,33 @@ def open_shop(author, control, course, title, prices, about="", for_buyers=False
         path = f"/admin/sales/money/{provider}"
         address = re.search(r'id="notices"[^>]* value="([^"]+)"', author.send(path, path, **settings))[1]
         control("PUT", f"payments/{provider.replace('_', '-')}", {"notice_url": address})
-    author.send("/admin/sales/money/stripe", "/admin/sales/money/stripe", notice_secret="whsec_sandbox")  # known once Stripe has the address
+    author.send(
+        "/admin/sales/money/stripe", "/admin/sales/money/stripe", notice_secret="whsec_sandbox"
+    )  # known once Stripe has the address
     author.send("/admin/sales/money/crypto_pay", "/admin/sales/money/crypto_pay/state", state="on")
     if "XTR" in prices:  # the school's bot takes them
         author.send("/admin/sales/money/stars", "/admin/sales/money/stars", receipts="nobody")
     if for_buyers:
         author.send("/admin/sales/products", f"/admin/sales/courses/{course}", for_buyers="yes")
-    product = put_on_sale(author, prices, title=title, about=about, opening="by_passing" if for_buyers else None, **{f"opens-{course}.0.0": "on"})
+    product = put_on_sale(
+        author,
+        prices,
+        title=title,
+        about=about,
+        opening="by_passing" if for_buyers else None,
+        **{f"opens-{course}.0.0": "on"},
+    )
     return f"/shop/{product}"
 
 
 def put_on_sale(author, prices, **typed):
     """`typed` goes into the form of a new product. Returns its id."""
-    page = author.send("/admin/sales/new-product", "/admin/sales/products/", **typed, **{f"price-{currency}": price for currency, price in prices.items()})
+    page = author.send(
+        "/admin/sales/new-product",
+        "/admin/sales/products/",
+        **typed,
+        **{f"price-{currency}": price for currency, price in prices.items()},
+    )
     product = re.search(r"/admin/sales/products/([0-9a-f-]{36})/state", page)[1]
     author.send(f"/admin/sales/products/{product}", f"/admin/sales/products/{product}/state", state="on_sale")
     return product
@@ -47,9 +68,14 @@ def put_on_sale(author, prices, **typed):
 def _png(width, height, colour_at):
     def chunk(kind, content):
         return struct.pack(">I", len(content)) + kind + content + struct.pack(">I", zlib.crc32(kind + content))
+
     rows = b"".join(b"\0" + b"".join(bytes(colour_at(x, y)) for x in range(width)) for y in range(height))
-    return (b"\x89PNG\r\n\x1a\n" + chunk(b"IHDR", struct.pack(">IIBBBBB", width, height, 8, 2, 0, 0, 0))
-            + chunk(b"IDAT", zlib.compress(rows)) + chunk(b"IEND", b""))
+    return (
+        b"\x89PNG\r\n\x1a\n"
+        + chunk(b"IHDR", struct.pack(">IIBBBBB", width, height, 8, 2, 0, 0, 0))
+        + chunk(b"IDAT", zlib.compress(rows))
+        + chunk(b"IEND", b"")
+    )
 
 
 def _editor(x, y):
@@ -64,17 +90,25 @@ def _editor(x, y):
 
 
 def _bust(x, y):
-    is_inside = (x - 88) ** 2 + (y - 70) ** 2 < 32 ** 2 or (x - 88) ** 2 + (y - 178) ** 2 < 66 ** 2
+    is_inside = (x - 88) ** 2 + (y - 70) ** 2 < 32**2 or (x - 88) ** 2 + (y - 178) ** 2 < 66**2
     return (214, 220, 250) if is_inside else (110, 90 + y // 4, 210)
 
 
 def tell_story(author, product):
     """Fills in the page of a product, whose path is `product`: pictures, teacher and questions."""
     page = f"/admin/sales/products/{product.split('/')[-1]}/page"
-    author.send(page, page, cover=_png(800, 450, _editor), face=_png(176, 176, _bust), teacher="Вера Иванова",
-                teacher_about="Десять лет пишет на Python и шесть лет учит тех, кто начинает с нуля.")
-    for question, answer in (("Я никогда не программировал. Получится?", "Да: курс начинается с первой строки кода."),
-                             ("Можно смотреть с телефона?", "Да, на сайте и в Telegram.")):
+    author.send(
+        page,
+        page,
+        cover=_png(800, 450, _editor),
+        face=_png(176, 176, _bust),
+        teacher="Вера Иванова",
+        teacher_about="Десять лет пишет на Python и шесть лет учит тех, кто начинает с нуля.",
+    )
+    for question, answer in (
+        ("Я никогда не программировал. Получится?", "Да: курс начинается с первой строки кода."),
+        ("Можно смотреть с телефона?", "Да, на сайте и в Telegram."),
+    ):
         author.send("/admin/faq", "/admin/faq", entry=None, question=question, answer=answer)
 
 
@@ -82,10 +116,21 @@ def sell_show(api, control, buyer):
     """Gives the next show a poster, a price and five places, of which `buyer` buys two. `api(method, path, body)` is the site's API.
     Returns the path of the show's page."""
     show = api("GET", "/v1/shows", None)["shows"][0]
-    kept = {name: show[name] for name in ("course_id", "title", "about", "starts_at", "ends_at", "time_zone", "place", "state")}
+    kept = {
+        name: show[name]
+        for name in ("course_id", "title", "about", "starts_at", "ends_at", "time_zone", "place", "state")
+    }
     kind = show["kinds"][0]["kind_id"]
-    api("PUT", f"/v1/shows/{show['show_id']}", {**kept, "places": 5, "poster": base64.b64encode(_png(800, 450, _editor)).decode(),
-                                                "kinds": [{"kind_id": kind, "title": "Вход", "currency": "RUB", "amount": "700"}]})
+    api(
+        "PUT",
+        f"/v1/shows/{show['show_id']}",
+        {
+            **kept,
+            "places": 5,
+            "poster": base64.b64encode(_png(800, 450, _editor)).decode(),
+            "kinds": [{"kind_id": kind, "title": "Вход", "currency": "RUB", "amount": "700"}],
+        },
+    )
     deadline = time.monotonic() + 120
     while time.monotonic() < deadline:  # billing follows the show a moment later
         show = api("GET", f"/v1/shows/{show['show_id']}", None)
@@ -103,16 +148,38 @@ def sell_show(api, control, buyer):
 
 def sell_work(author, course, title, prices, about="", a_day=3):
     """In a shop that is open: what people do for a buyer, so many times a day for a month. Returns the product's id."""
-    page = author.send("/admin/work/new-package", "/admin/work/packages/", course=str(course), title=title, about=about, units_a_day=str(a_day), due_hours="48")
+    page = author.send(
+        "/admin/work/new-package",
+        "/admin/work/packages/",
+        course=str(course),
+        title=title,
+        about=about,
+        units_a_day=str(a_day),
+        due_hours="48",
+    )
     package = re.search(r"/admin/work/packages/([0-9a-f-]{36})", page)[1]
-    return put_on_sale(author, prices, title=title, about=about, term="month", **{f"opens-{course}.0.0": None, f"opens-{course}.0.0.{package}": "on"})
+    return put_on_sale(
+        author,
+        prices,
+        title=title,
+        about=about,
+        term="month",
+        **{f"opens-{course}.0.0": None, f"opens-{course}.0.0.{package}": "on"},
+    )
 
 
 def show_work(author, buyer, email, product):
     """The buyer is given the product and sends two things, of which the author does one."""
     author.send("/admin/sales/orders", "/admin/sales/orders", email=email, product=product)
-    for address, words in (("https://github.com/ann/first-steps", "Правильно ли я использую цикл?"),
-                           ("https://github.com/ann/tables", "Посмотрите, пожалуйста, второе задание.")):
+    for address, words in (
+        ("https://github.com/ann/first-steps", "Правильно ли я использую цикл?"),
+        ("https://github.com/ann/tables", "Посмотрите, пожалуйста, второе задание."),
+    ):
         buyer.send("/work", "/work/", address=address, words=words)
     task = re.search(r"/admin/work/tasks/[0-9a-f-]{36}", author.send("/admin/work", "/admin/work/next"))[0]
-    author.send(task, f"{task}/result", word="done", said="Цикл верный. Попробуйте ещё вариант с enumerate:\nhttps://docs.python.org/3/library/functions.html#enumerate")
+    author.send(
+        task,
+        f"{task}/result",
+        word="done",
+        said="Цикл верный. Попробуйте ещё вариант с enumerate:\nhttps://docs.python.org/3/library/functions.html#enumerate",
+    )

@@ -56,7 +56,9 @@ class Visitor:
 
     def __init__(self, site, link=None):
         self.site = site
-        policy = http.cookiejar.DefaultCookiePolicy(secure_protocols=("http", "https"))  # as browsers do it on this machine
+        policy = http.cookiejar.DefaultCookiePolicy(
+            secure_protocols=("http", "https")
+        )  # as browsers do it on this machine
         self.cookies = http.cookiejar.CookieJar(policy)
         self._open = urllib.request.build_opener(urllib.request.HTTPCookieProcessor(self.cookies)).open
         if link:
@@ -67,11 +69,19 @@ class Visitor:
         body, headers = None if fields is None else urllib.parse.urlencode(fields).encode(), {}
         if any(isinstance(value, bytes) for value in (fields or {}).values()):
             boundary = uuid.uuid4().hex
-            body = b"".join(f'--{boundary}\r\nContent-Disposition: form-data; name="{name}"\r\n\r\n'.encode()
-                            + (value if isinstance(value, bytes) else value.encode()) + b"\r\n" for name, value in fields.items())
-            body, headers = body + f"--{boundary}--\r\n".encode(), {"Content-Type": f"multipart/form-data; boundary={boundary}"}
+            body = b"".join(
+                f'--{boundary}\r\nContent-Disposition: form-data; name="{name}"\r\n\r\n'.encode()
+                + (value if isinstance(value, bytes) else value.encode())
+                + b"\r\n"
+                for name, value in fields.items()
+            )
+            body, headers = body + f"--{boundary}--\r\n".encode(), {
+                "Content-Type": f"multipart/form-data; boundary={boundary}"
+            }
         try:
-            with self._open(urllib.request.Request(urllib.parse.urljoin(self.site, path), body, headers), timeout=30) as answer:
+            with self._open(
+                urllib.request.Request(urllib.parse.urljoin(self.site, path), body, headers), timeout=30
+            ) as answer:
                 return answer.read().decode("utf-8", "replace")
         except urllib.error.HTTPError as e:
             if e.code >= 500:

@@ -17,7 +17,7 @@ import time
 import uuid
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
-from build import build  # noqa: E402
+from build import PROGRAMS, Build, check_disk_space  # noqa: E402
 from care import Care  # noqa: E402
 from channels import NEWS, open_channels  # noqa: E402
 from door import open_door  # noqa: E402
@@ -34,10 +34,26 @@ from visitor import Refused, Visitor  # noqa: E402
 FOLDER = services.ROOT / ".local" / os.environ.get("DEMO_FOLDER", "demo")
 LOGS = FOLDER / "log"
 CTL = FOLDER / "ctl.json"  # what `deploy/demo ctl` has to know; there while the demo runs
-PEOPLE = {"author": "author@example.org", "student": "ann@example.org", "graduate": "maria@example.org"}  # as coursegate-ctl demo makes them
+PEOPLE = {
+    "author": "author@example.org",
+    "student": "ann@example.org",
+    "graduate": "maria@example.org",
+}  # as coursegate-ctl demo makes them
 GRADUATE_IN_TELEGRAM = 6_900_000_299
-CHAT = (("author", "Добрый день! Сегодня пишем часы в две строки. Видно и слышно?"), ("graduate", "Да! А на сколько отстаёт картинка?"),
-        ("author", "Сравните с часами у себя: секунды на три."))
+CHAT = (
+    ("author", "Добрый день! Сегодня пишем часы в две строки. Видно и слышно?"),
+    ("graduate", "Да! А на сколько отстаёт картинка?"),
+    ("author", "Сравните с часами у себя: секунды на три."),
+)
+
+MAIN_JOB = ["sandbox", "web-gateway", "stepik-sync", "boomstream-grant"]
+
+FIRST_LINKS = """
+Videos open already. The bot, the shop and the other modules follow; meanwhile, open in a browser:
+  as the author      {door}/author
+  as a student       {door}/student
+  play students      {sandbox}/          pass a lesson by clicking, and see its grant here
+"""
 
 WHERE = """
 It runs. Open in a browser:
@@ -54,7 +70,7 @@ It runs. Open in a browser:
   in Telegram        {sandbox}/{news}   a public channel with a post about this evening
                      {door}/student/club    a closed channel on sale: Ann buys it, and the bot lets her in
                      {door}/author/posts    the calendar of posts
-  letters            {letters}
+  email              {mailbox}
   play students      {sandbox}/          pass a step or a lesson by clicking
   on their phones    {sandbox}/phone     write /start to the bot, pass a lesson, and see the notice arrive
 
@@ -99,8 +115,14 @@ def lock_folder():
 def start_guard(lock, system):
     """Stops the servers as soon as our end of its pipe is closed: by us, or by our death."""
     with open(LOGS / "servers.log", "ab") as log:
-        return subprocess.Popen(["bash", "-c", 'cat; exec "$0" down "$1"', system.servers_program, system.servers_folder],
-                                stdin=subprocess.PIPE, stdout=log, stderr=log, start_new_session=True, pass_fds=[lock.fileno()])
+        return subprocess.Popen(
+            ["bash", "-c", 'cat; exec "$0" down "$1"', system.servers_program, system.servers_folder],
+            stdin=subprocess.PIPE,
+            stdout=log,
+            stderr=log,
+            start_new_session=True,
+            pass_fds=[lock.fileno()],
+        )
 
 
 def fill_shop(system, author, student):
@@ -108,14 +130,30 @@ def fill_shop(system, author, student):
     site = system.place("url", "web-gateway")
     try:
         seller = Visitor(site, author)
-        course = open_shop(seller, system.control, losses.COURSE, "Основы Python: все уроки сразу", {"RUB": "1500", "USD": "19", "USDT": "18", "XTR": "900"},
-                           "# Чему вы научитесь\n- Писать **свои программы** с первого урока\n- Работать со строками, списками и файлами\n"
-                           "- Читать чужой код и [документацию](https://docs.python.org/3/)")
+        course = open_shop(
+            seller,
+            system.control,
+            losses.COURSE,
+            "Основы Python: все уроки сразу",
+            {"RUB": "1500", "USD": "19", "USDT": "18", "XTR": "900"},
+            "# Чему вы научитесь\n- Писать **свои программы** с первого урока\n- Работать со строками, списками и файлами\n"
+            "- Читать чужой код и [документацию](https://docs.python.org/3/)",
+        )
         tell_story(seller, course)
         free = system.control("GET", "subscriptions")["lessons"][0]["lesson"]
-        call("PUT", f"{site}/v1/courses/{losses.COURSE}/free-lessons", {"lessons": [{"lesson_id": free}]}, system.secret("ADMIN_API_TOKEN"))
-        reviews = sell_work(seller, losses.COURSE, "Проверка домашних заданий", {"RUB": "2000", "USDT": "24"},
-                            "Пришлите ссылку на решение: автор прочитает код и ответит, что исправить.")
+        call(
+            "PUT",
+            f"{site}/v1/courses/{losses.COURSE}/free-lessons",
+            {"lessons": [{"lesson_id": free}]},
+            system.secret("ADMIN_API_TOKEN"),
+        )
+        reviews = sell_work(
+            seller,
+            losses.COURSE,
+            "Проверка домашних заданий",
+            {"RUB": "2000", "USDT": "24"},
+            "Пришлите ссылку на решение: автор прочитает код и ответит, что исправить.",
+        )
         show_work(seller, Visitor(site, student), PEOPLE["student"], reviews)
     except (Refused, OSError) as why:
         raise Trouble(f"the shop did not open: {why}") from None
@@ -131,7 +169,9 @@ def ask_site(system, method, path, body):
 def add_tickets(system, buyer):
     """`buyer` is a link that signs somebody in. Returns the path of the show that `coursegate-ctl demo` has announced."""
     try:
-        return sell_show(functools.partial(ask_site, system), system.control, Visitor(system.place("url", "web-gateway"), buyer))
+        return sell_show(
+            functools.partial(ask_site, system), system.control, Visitor(system.place("url", "web-gateway"), buyer)
+        )
     except (Refused, OSError) as why:
         raise Trouble(f"no tickets were sold: {why}") from None
 
@@ -139,7 +179,9 @@ def add_tickets(system, buyer):
 def add_channels(system, author):
     """`author` is a link that signs the author in. Returns the path of the closed channel's product."""
     try:
-        return open_channels(system, functools.partial(ask_site, system), Visitor(system.place("url", "web-gateway"), author))
+        return open_channels(
+            system, functools.partial(ask_site, system), Visitor(system.place("url", "web-gateway"), author)
+        )
     except (Refused, OSError) as why:
         raise Trouble(f"the channels did not open: {why}") from None
 
@@ -149,12 +191,24 @@ def add_rewards(system):
     for the author."""
     api = functools.partial(ask_site, system)
     exam, _ = add_exam(api, losses.COURSE)
-    api("PUT", f"/v1/certificate-designs/{uuid.uuid4()}", {
-        "courses": [losses.COURSE], "exam_id": exam, "language": "en", "title": "Python Basics, with the exam", "signer": "Vera Ivanova",
-        "signer_role": "Author of the course", "is_on": True})
+    api(
+        "PUT",
+        f"/v1/certificate-designs/{uuid.uuid4()}",
+        {
+            "courses": [losses.COURSE],
+            "exam_id": exam,
+            "language": "en",
+            "title": "Python Basics, with the exam",
+            "signer": "Vera Ivanova",
+            "signer_role": "Author of the course",
+            "is_on": True,
+        },
+    )
     api("PUT", f"/v1/places/{losses.COURSE}", {"is_on": True})
     system.control("PUT", "telegram/balance", {"stars": 210})
-    system.control("POST", "telegram/send", {"user": GRADUATE_IN_TELEGRAM, "text": "/start"})  # a bot gives only to whom it has met
+    system.control(
+        "POST", "telegram/send", {"user": GRADUATE_IN_TELEGRAM, "text": "/start"}
+    )  # a bot gives only to whom it has met
 
 
 def begin_lesson(system, make_link):
@@ -165,17 +219,50 @@ def begin_lesson(system, make_link):
             for who, text in CHAT:
                 Visitor(site, make_link(PEOPLE[who])).send(f"/live/{show_id}/chat", f"/live/{show_id}/chat", text=text)
 
-    return Lesson({**os.environ, "GATEWAY_URL": site, "GATEWAY_TOKEN": system.secret("ADMIN_API_TOKEN"), "COURSE_ID": str(losses.COURSE)},
-                  LOGS / "demo-stream.log", chat)
+    return Lesson(
+        {
+            **os.environ,
+            "GATEWAY_URL": site,
+            "GATEWAY_TOKEN": system.secret("ADMIN_API_TOKEN"),
+            "COURSE_ID": str(losses.COURSE),
+        },
+        LOGS / "demo-stream.log",
+        chat,
+    )
 
 
-def show_ways_in(system, started):
-    site, sandbox, token = system.place("url", "web-gateway"), system.place("url", "sandbox"), system.secret("ADMIN_API_TOKEN")
+def sign_in_link(system, email):
+    url = system.place("url", "web-gateway") + "/v1/sign-in-links"
+    return (call("POST", url, {"user": email}, system.secret("ADMIN_API_TOKEN"))[1] or {}).get("url")
+
+
+def serve_links(system, pages):
+    """Returns the address under which the links that sign the sample people in are served."""
+
+    def stepik_id(email):
+        return ask_site(system, "GET", f"/v1/users?email={email}", None)["users"][0]["stepik_user_id"]
+
     port = take_port(8070)
+    open_door(port, PEOPLE, stepik_id, functools.partial(sign_in_link, system), pages)
+    return f"http://127.0.0.1:{port}"
 
-    def make_link(who):
-        return (call("POST", f"{site}/v1/sign-in-links", {"user": who}, token)[1] or {}).get("url")
 
+def enable_ctl(system):
+    with open(os.open(CTL, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "w", encoding="ascii") as file:
+        json.dump({"pid": os.getpid(), "program": str(system.ctl_program), "environment": system.ctl_settings()}, file)
+
+
+def fill_modules(system, started, door, pages):
+    """Adds the modules' sample data, adds their pages to `pages`, and prints all links."""
+    site, sandbox, token = (
+        system.place("url", "web-gateway"),
+        system.place("url", "sandbox"),
+        system.secret("ADMIN_API_TOKEN"),
+    )
+    make_link = functools.partial(sign_in_link, system)
+    with step("issuing a certificate and announcing an event"):
+        if system.ctl("demo", "--only-modules"):
+            raise Trouble(f"the certificate or the event is missing; logs are in {LOGS}")
     with step("opening the sample shop"):
         fill_shop(system, make_link(PEOPLE["author"]), make_link(PEOPLE["student"]))
     with step("adding an exam, places and Stars for gifts"):
@@ -189,26 +276,70 @@ def show_ways_in(system, started):
         started.callback(lesson.stop)
         if not lesson.has_begun.wait(120):
             raise Trouble(f"the live lesson was not announced; the reason is in {LOGS / 'demo-stream.log'}")
-    stepik_ids = {name: ask_site(system, "GET", f"/v1/users?email={email}", None)["users"][0]["stepik_user_id"] for name, email in PEOPLE.items()}
-    open_door(port, PEOPLE, stepik_ids, make_link, {
-        "live": lambda: f"/live/{lesson.show_id}", "studio": lambda: f"/admin/events/{lesson.show_id}/live",
-        "club": lambda: club, "posts": lambda: "/admin/posts"})
-    with open(os.open(CTL, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "w", encoding="ascii") as file:
-        json.dump({"pid": os.getpid(), "program": str(system.ctl_program), "environment": system.ctl_settings()}, file)
-    say(WHERE.format(door=f"http://127.0.0.1:{port}", sandbox=sandbox, site=site, letters=system.letters, token=token, logs=LOGS, pid=os.getpid(),
-                     show=show, news=NEWS, daemons=", ".join(f"{d.process.pid} {d.name}" for d in system.daemons),
-                     metrics=", ".join(f":{d.admin_port} {d.name}" for d in system.daemons if d.name in services.programs())))
+    pages.update(
+        live=lambda: f"/live/{lesson.show_id}",
+        studio=lambda: f"/admin/events/{lesson.show_id}/live",
+        club=lambda: club,
+        posts=lambda: "/admin/posts",
+    )
+    say(
+        WHERE.format(
+            door=door,
+            sandbox=sandbox,
+            site=site,
+            mailbox=system.mailbox,
+            token=token,
+            logs=LOGS,
+            pid=os.getpid(),
+            show=show,
+            news=NEWS,
+            daemons=", ".join(f"{d.process.pid} {d.name}" for d in system.daemons),
+            metrics=", ".join(f":{d.admin_port} {d.name}" for d in system.daemons if d.name in services.programs()),
+        )
+    )
+
+
+def install(section):
+    """Keeps the terminal, where sudo may ask for a password. A signal does not leave the packages half installed."""
+    with subprocess.Popen([services.ROOT / "deploy/local/install", section]) as process:
+        if process.wait():
+            raise Trouble("the packages could not be installed; the reason is above")
+
+
+def start_when_built(system, care, build):
+    """Starts each program of `build` as soon as it is linked, and looks after the running ones meanwhile."""
+    waiting = set(build.names)
+    while waiting:
+        care.poll()
+        ready = waiting.intersection(build.finished())
+        if ready != waiting:
+            ready.discard("monitor")  # it would report the daemons that are still being built
+        if ready:
+            system.start_daemons(sorted(ready))
+            enable_ctl(system)
+            say(f"  started {', '.join(sorted(ready))}")
+        waiting -= ready
+        time.sleep(0.2)
 
 
 def run(once, counts, started):
+    began = time.monotonic()
     FOLDER.mkdir(parents=True, exist_ok=True)
     lock = lock_folder()
     CTL.unlink(missing_ok=True)
     shutil.rmtree(LOGS, ignore_errors=True)
     LOGS.mkdir()
-    programs = build(LOGS / "build.log")
-    began = time.monotonic()
-    system = System(programs, FOLDER, LOGS, counts)
+    check_disk_space()
+    build = Build([*MAIN_JOB, "coursegate-ctl"], LOGS / "build.log")
+    started.callback(build.stop)
+    with step(f"building what opens videos (at first about 3 minutes on two cores); log: {build.log}", build.progress):
+        install("run")
+        build.wait()
+    if not once:
+        build = Build([name for name in services.programs() if name not in MAIN_JOB], LOGS / "build-modules.log")
+        started.callback(build.stop)
+
+    system = System(PROGRAMS, FOLDER, LOGS, counts)
     started.callback(start_guard(lock, system).communicate)  # closes the pipe and waits
     started.callback(system.stop_daemons)
     started.callback(CTL.unlink, missing_ok=True)
@@ -216,21 +347,36 @@ def run(once, counts, started):
         system.start_servers()
     with step("making the database: schemas, logins, queues"):
         system.make_database()
-    with step("starting the daemons and the sandbox", system.awaited):
-        system.start_daemons()
-    say(f"everything is up after {time.monotonic() - began:.1f} s")
+    with step(f"starting {', '.join(MAIN_JOB)}", system.awaited):
+        system.configure_daemons()
+        system.start_daemons(MAIN_JOB)
     with step("connecting the sample course, whose students pass their first lessons"):
-        if system.ctl("demo"):
+        if system.ctl("demo", "--no-modules"):
             raise Trouble(f"the first grants were not confirmed; logs are in {LOGS}")
-    if not once:
-        show_ways_in(system, started)
-        care = Care(system)
-        Drill(system, care)
-        care.for_ever()
+    if once:
+        return
+
+    pages = {}
+    door = serve_links(system, pages)
+    enable_ctl(system)
+    say(FIRST_LINKS.format(door=door, sandbox=system.place("url", "sandbox")))
+    care = Care(system)
+    care.poll()
+    with step(f"building the other daemons; log: {build.log}", build.progress):
+        install("media")
+        start_when_built(system, care, build)
+    say(f"everything is up after {time.monotonic() - began:.0f} s")
+    care.mute()  # the graduate is about to pass every lesson
+    fill_modules(system, started, door, pages)
+    Drill(system, care)
+    care.for_ever()
 
 
 def main(once, counts):
-    heard = [signal.SIGINT, signal.SIGTERM]  # SIGINT even where a shell switched it off, as it does for what runs in the background
+    heard = [
+        signal.SIGINT,
+        signal.SIGTERM,
+    ]  # SIGINT even where a shell switched it off, as it does for what runs in the background
     if signal.getsignal(signal.SIGHUP) != signal.SIG_IGN:  # nohup
         heard.append(signal.SIGHUP)
     for number in heard:
@@ -264,4 +410,9 @@ def ctl(words):
 
 if sys.argv[1:2] == ["ctl"]:
     sys.exit(ctl(sys.argv[2:]))
-sys.exit(main("--once" in sys.argv, {name: int(count) for name, is_count, count in (w.partition("=") for w in sys.argv[1:]) if is_count}))
+sys.exit(
+    main(
+        "--once" in sys.argv,
+        {name: int(count) for name, is_count, count in (w.partition("=") for w in sys.argv[1:]) if is_count},
+    )
+)

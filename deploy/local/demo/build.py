@@ -1,39 +1,57 @@
-"""The programs: built, or there already."""
+"""Builds programs in the background, unless COURSEGATE_BIN names a folder that has them."""
+import contextlib
 import os
 import pathlib
 import re
 import shutil
+import signal
 
 import services
-from processes import Trouble, done, step
+from processes import Trouble, child
+
+IS_PREBUILT = "COURSEGATE_BIN" in os.environ
+PROGRAMS = pathlib.Path(os.environ.get("COURSEGATE_BIN", services.ROOT / "build" / "bin")).resolve()
 
 
-def progress_in(log):
-    """From Ninja's last "[12/80]". One step compiles many files, so the number may stand for a minute."""
-    counts = re.findall(r"(?m)^\[(\d+)/(\d+)\]", log.read_text(errors="replace"))
-    return "{} of {} steps done".format(*counts[-1]) if counts else ""
-
-
-def build(log):
-    """The folder with the programs."""
-    if "COURSEGATE_BIN" in os.environ:
-        return pathlib.Path(os.environ["COURSEGATE_BIN"]).resolve()
-    folder = services.ROOT / os.environ.get("DEMO_BUILD_DIR", "build")
-    is_first = not (folder / "bin" / "coursegate-ctl").exists()
+def check_disk_space():
+    needed = 1 if (PROGRAMS / "coursegate-ctl").exists() else 4
     free = shutil.disk_usage(services.ROOT).free / 1e9
-    if free < (4 if is_first else 1):
-        raise Trouble(f"only {free:.1f} GB are free on the disk of {services.ROOT}; building and running needs {4 if is_first else 1} GB")
-    os.environ.setdefault("CCACHE_DIR", str(services.ROOT / ".local" / "ccache"))
-    steps = [(f"building{' (about 15 minutes on two cores)' if is_first else ' what has changed'}; log: {log}",
-              ["cmake", "--build", folder, "--target", *services.programs(), "coursegate-ctl"])]
-    if not (folder / "build.ninja").exists():
-        steps.insert(0, ("configuring the build",
-                         ["cmake", "-S", services.ROOT, "-B", folder, "-G", "Ninja", "-DBUILD_TESTING=OFF", "-DBATCHES=ON"]))
-    for what, words in steps:
-        with open(log, "wb") as out, step(what, lambda: progress_in(log)):
-            code = done(words, stdout=out, stderr=out)
-        if code != 0:
-            lines = log.read_text(errors="replace").splitlines()
+    if free < needed and not IS_PREBUILT:
+        raise Trouble(f"only {free:.1f} GB are free on the disk of {services.ROOT}; the demo needs {needed} GB")
+
+
+class Build:
+    """Starts to build the programs `names`, and writes the compiler's output to the file `log`."""
+
+    def __init__(self, names, log):
+        self.names, self.log = names, log
+        with open(log, "wb") as out:
+            command = [services.ROOT / "deploy/local/build", "build", *names]
+            self.process = child(["true"] if IS_PREBUILT else command, stdout=out, stderr=out)
+
+    def progress(self):
+        """From Ninja's last "[12/80]". One step compiles many files, so the number may stay for half a minute."""
+        counts = re.findall(r"(?m)^\[(\d+)/(\d+)\]", self.log.read_text(errors="replace"))
+        return "{} of {} steps done".format(*counts[-1]) if counts else "configuring"
+
+    def finished(self):
+        """The programs that can be started by now. Raises Trouble if the build has failed."""
+        code = self.process.poll()
+        output = self.log.read_text(errors="replace")
+        if code:
+            lines = output.splitlines()
             first = next((i for i, line in enumerate(lines) if "rror" in line or "FAILED" in line), 0)
-            raise Trouble("\n".join(["the build failed:", *lines[first:first + 30], f"All of it is in {log}"]))
-    return folder / "bin"
+            raise Trouble("\n".join(["the build failed:", *lines[first : first + 30], f"All of it is in {self.log}"]))
+        # Ninja prints a step when it has ended.
+        linked = re.findall(r"Linking CXX executable bin/(\S+)\n(?!FAILED)", output)
+        return [name for name in self.names if code == 0 or name in linked]
+
+    def wait(self):
+        self.process.wait()
+        self.finished()
+
+    def stop(self):
+        if self.process.poll() is None:
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(self.process.pid, signal.SIGTERM)
+            self.process.wait()

@@ -14,28 +14,45 @@ PATIENCE = 30  # seconds for what was under way when somebody was killed
 class Care:
     def __init__(self, system):
         self.system = system
-        self.watch = None      # prints each grant
-        self.keeper = None     # puts back what is lost of the broker's exchanges and queues
-        self.coming = []       # daemons that were started again and are not ready yet
-        self.count_until = 0   # when to count the losses for the last time; 0: they are told
+        self.watch = None  # prints each grant
+        self.keeper = None  # puts back what is lost of the broker's exchanges and queues
+        self.coming = []  # daemons that were started again and are not ready yet
+        self.count_until = 0  # when to count the losses for the last time; 0: they are told
 
     def for_ever(self):
         while True:
-            self.look_at_servers()
-            self.look_at_daemons()
-            if self.count_until and not self.coming:
-                self.tell_losses()
-            if self.keeper is None or self.keeper.poll() is not None:
-                with open(self.system.logs / "keep-queues.log", "ab") as log:
-                    self.keeper = child([self.system.ctl_program, "keep-queues"], stdout=log, stderr=log,
-                                        env={**os.environ, "AMQP_URL": self.system.place("broker", "admin")})
-            if self.watch is None or self.watch.poll() is not None:  # it gives up where the site is away for seconds
-                with open(self.system.logs / "watch.log", "wb") as log:
-                    self.watch = child([self.system.ctl_program, "watch"], env={**os.environ, **self.system.ctl_settings()}, stderr=log)
+            self.poll()
             time.sleep(0.2)
 
+    def poll(self):
+        self.look_at_servers()
+        self.look_at_daemons()
+        if self.count_until and not self.coming:
+            self.tell_losses()
+        if self.keeper is None or self.keeper.poll() is not None:
+            with open(self.system.logs / "keep-queues.log", "ab") as log:
+                self.keeper = child(
+                    [self.system.ctl_program, "keep-queues"],
+                    stdout=log,
+                    stderr=log,
+                    env={**os.environ, "AMQP_URL": self.system.place("broker", "admin")},
+                )
+        if self.watch is None or self.watch.poll() is not None:  # it gives up where the site is away for seconds
+            with open(self.system.logs / "watch.log", "wb") as log:
+                self.watch = child(
+                    [self.system.ctl_program, "watch"], env={**os.environ, **self.system.ctl_settings()}, stderr=log
+                )
+
+    def mute(self):
+        """No grants are printed until the next poll()."""
+        self.watch.terminate()
+        self.watch.wait()
+
     def look_at_servers(self):
-        for name, verb, pid_file in (("PostgreSQL", "start-database", "pg/postmaster.pid"), ("RabbitMQ", "start-broker", "rabbit/pid")):
+        for name, verb, pid_file in (
+            ("PostgreSQL", "start-database", "pg/postmaster.pid"),
+            ("RabbitMQ", "start-broker", "rabbit/pid"),
+        ):
             if is_killed(self.system.servers_folder / pid_file):
                 say(f"\n{name} was killed; it is started again")
                 time.sleep(1)  # PostgreSQL does not start while children of the killed one hold its memory
@@ -90,7 +107,9 @@ class Care:
                 self.count_until = 0
             return
         if is_last or not missing:
-            say(f"lost: {missing or 'nothing'}. Passed on Stepik: {passed} lessons; open here: {passed - missing}; asked for twice: {twice}")
+            say(
+                f"lost: {missing or 'nothing'}. Passed on Stepik: {passed} lessons; open here: {passed - missing}; asked for twice: {twice}"
+            )
             self.count_until = 0
 
 

@@ -39,7 +39,9 @@ def add_chat(system, rights, **chat):
 def open_channels(system, api, author):
     """`api(method, path, body)` is the site's API, and `author` a Visitor. Returns the path of the closed channel's product."""
     owner = system.control("GET", f"courses/{COURSE}")["author"]["user"] + TELEGRAM_OFFSET
-    system.control("POST", "telegram/send", {"user": owner, "text": "/start"})  # the bot tells the author of each new channel
+    system.control(
+        "POST", "telegram/send", {"user": owner, "text": "/start"}
+    )  # the bot tells the author of each new channel
     path = add_chat(system, list(RIGHTS.values()), user=owner, title=CLUB)
     system.control("POST", f"{path}/posts", {"text": "Добро пожаловать! По четвергам разбираем здесь ваши задачи."})
     add_chat(system, ["post_messages"], user=owner, title="Новости школы", username=NEWS)
@@ -47,28 +49,61 @@ def open_channels(system, api, author):
     def connected():
         found = {c["username"]: c["channel_id"] for c in api("GET", "/v1/channels", None)["channels"] if c["course_id"]}
         return len(found) == 2 and found
+
     ids = wait_for("connecting the sample channels", connected)
 
-    template = next(t for t in api("GET", "/v1/post-templates", None)["templates"] if (t["subject_kind"], t["locale"]) == ("show", "ru"))
+    template = next(
+        t
+        for t in api("GET", "/v1/post-templates", None)["templates"]
+        if (t["subject_kind"], t["locale"]) == ("show", "ru")
+    )
     show = next(s for s in api("GET", "/v1/shows", None)["shows"] if not s["is_online"])
-    api("POST", "/v1/posts", {"course_id": COURSE, "subject_kind": "show", "subject_id": show["show_id"], "locale": "ru",
-                              "texts": [template["text"]], "channel_ids": [ids[NEWS]], "approve": True})
+    api(
+        "POST",
+        "/v1/posts",
+        {
+            "course_id": COURSE,
+            "subject_kind": "show",
+            "subject_id": show["show_id"],
+            "locale": "ru",
+            "texts": [template["text"]],
+            "channel_ids": [ids[NEWS]],
+            "approve": True,
+        },
+    )
     box = re.search(rf'name="(opens-[^"]*{ids[None]})"', author.get(f"/admin/sales/new-product?item={ids[None]}"))[1]
-    return "/shop/" + put_on_sale(author, {"RUB": "300", "XTR": "150"}, title=CLUB, term="month",
-                                  about="Закрытый канал в Telegram: разборы задач и ответы на вопросы.", **{f"opens-{COURSE}.0.0": None, box: "on"})
+    return "/shop/" + put_on_sale(
+        author,
+        {"RUB": "300", "XTR": "150"},
+        title=CLUB,
+        term="month",
+        about="Закрытый канал в Telegram: разборы задач и ответы на вопросы.",
+        **{f"opens-{COURSE}.0.0": None, box: "on"},
+    )
 
 
 def give_channels_back(system):
     """Gives a restarted sandbox the channels that the bot knows, with their ids, members, invite links and the bot's posts."""
-    limits = {name: value for name, value in system.control("GET", "settings").items()
-              if name in ("telegram_chat_per_second", "telegram_group_per_minute")}
+    limits = {
+        name: value
+        for name, value in system.control("GET", "settings").items()
+        if name in ("telegram_chat_per_second", "telegram_group_per_minute")
+    }
     system.control("PUT", "settings", dict.fromkeys(limits, 0))
     there = {chat["id"] for chat in system.control("GET", "telegram/chats")["chats"]}
     for c in (c for c in rows(system, KNOWN) if c["chat_id"] not in there):
         for person in (c["added_by"], *c["people"]):
             system.control("POST", "telegram/users", {"user": person})
-        path = add_chat(system, [right for column, right in RIGHTS.items() if c[column]], id=c["chat_id"], user=c["added_by"], title=c["title"],
-                        kind="channel" if c["kind"] == "channel" else "supergroup", username=c["username"] or "", people=c["people"])
+        path = add_chat(
+            system,
+            [right for column, right in RIGHTS.items() if c[column]],
+            id=c["chat_id"],
+            user=c["added_by"],
+            title=c["title"],
+            kind="channel" if c["kind"] == "channel" else "supergroup",
+            username=c["username"] or "",
+            people=c["people"],
+        )
         if c["invite_link"] and c["can_invite"]:
             system.control("POST", f"{path}/links", {"by": BOT, "link": c["invite_link"], "creates_join_request": True})
         last = len(system.control("GET", path)["messages"])
@@ -76,6 +111,10 @@ def give_channels_back(system):
             for gap in range(last + 1, post["id"]):  # later edits name the post by its id
                 system.control("POST", f"{path}/posts", {"text": "…"})
                 system.control("DELETE", f"{path}/posts/{gap}")
-            call("POST", f"{system.place('url', 'sandbox')}/bot{BOT_TOKEN}/sendMessage", {**post["body"], "chat_id": c["chat_id"]})
+            call(
+                "POST",
+                f"{system.place('url', 'sandbox')}/bot{BOT_TOKEN}/sendMessage",
+                {**post["body"], "chat_id": c["chat_id"]},
+            )
             last = post["id"]
     system.control("PUT", "settings", limits)

@@ -3,9 +3,10 @@ import http.server
 import threading
 
 
-def open_door(port, people, stepik_ids, make_link, pages):
+def open_door(port, people, stepik_id, make_link, pages):
     """http://127.0.0.1:port/NAME leads to make_link(people[NAME]). After the sign-in, /NAME/PAGE leads on to the path pages[PAGE]().
-    The sandbox's pages then play the same person, whose id on Stepik is stepik_ids[NAME]."""
+    The sandbox's pages then play the same person, whose id on Stepik is stepik_id(people[NAME])."""
+
     class Door(http.server.BaseHTTPRequestHandler):
         def do_GET(self):
             name, _, page = self.path.strip("/").partition("/")
@@ -16,7 +17,9 @@ def open_door(port, people, stepik_ids, make_link, pages):
             self.send_response(303 if link else 503 if who else 404)
             if link:
                 self.send_header("Location", link)
-                self.send_header("Set-Cookie", f"student={stepik_ids[name]}; Path=/; SameSite=Lax")  # cookies know no ports
+                self.send_header(
+                    "Set-Cookie", f"student={stepik_id(who)}; Path=/; SameSite=Lax"
+                )  # cookies know no ports
             self.send_header("Cache-Control", "no-store")
             self.end_headers()
 

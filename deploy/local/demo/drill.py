@@ -15,6 +15,7 @@ INVENTED = 10**12  # above: the students of `coursegate-ctl demo`, whose lessons
 
 class Drill:
     """`at`, as game_day.py calls it."""
+
     prefix = "coursegate"
 
     def __init__(self, system, care):
@@ -33,7 +34,9 @@ class Drill:
 
     def show(self):
         """Tells the page, which knows nothing after a restart. True when its button was pressed."""
-        return (call("PUT", f"{self.system.place('url', 'sandbox')}/control/game-day", self.page)[1] or {}).get("is_wanted")
+        return (call("PUT", f"{self.system.place('url', 'sandbox')}/control/game-day", self.page)[1] or {}).get(
+            "is_wanted"
+        )
 
     def run(self):
         self.page = {"is_on": True, "sabotages": [], "status_page": self.page["status_page"]}
@@ -61,10 +64,16 @@ class Drill:
     def study(self):
         """Somebody passes a lesson now and then, as long as there are any."""
         try:
-            lessons = [lesson["lesson"] for module in self.system.control("GET", f"courses/{losses.COURSE}")["modules"]
-                       for lesson in module["lessons"] if lesson["gradable"]]
+            lessons = [
+                lesson["lesson"]
+                for module in self.system.control("GET", f"courses/{losses.COURSE}")["modules"]
+                for lesson in module["lessons"]
+                if lesson["gradable"]
+            ]
             students = [s for s in self.system.control("GET", "progress")["students"] if s["user"] > INVENTED]
-            for student, lesson in [(s["user"], lesson) for lesson in lessons for s in students if lesson not in s["lessons"]]:
+            for student, lesson in [
+                (s["user"], lesson) for lesson in lessons for s in students if lesson not in s["lessons"]
+            ]:
                 if not self.page["is_on"]:
                     break
                 self.system.control("POST", "pass", {"user": student, "lesson": lesson})
@@ -81,8 +90,17 @@ class Drill:
 
     # ---- lights
     def is_red(self, one):
-        asked = subprocess.run([self.system.ctl_program, "doctor", "--json"], env={**os.environ, **self.system.ctl_settings()}, capture_output=True, text=True)
-        self.said = {f["runbook"].split("#")[1]: f["what"] for f in json.loads(asked.stdout)["findings"] if one.about in f["what"]}
+        asked = subprocess.run(
+            [self.system.ctl_program, "doctor", "--json"],
+            env={**os.environ, **self.system.ctl_settings()},
+            capture_output=True,
+            text=True,
+        )
+        self.said = {
+            f["runbook"].split("#")[1]: f["what"]
+            for f in json.loads(asked.stdout)["findings"]
+            if one.about in f["what"]
+        }
         return one.page.lower() in self.said
 
     def eventually(self, limit, what, probe):
@@ -98,14 +116,22 @@ class Drill:
 
     # ---- what can be done to it
     def signal(self, name, number):
-        process = self.care.keeper if name == "keep-queues" else next(d.process for d in self.system.daemons if d.name == name)
+        process = (
+            self.care.keeper
+            if name == "keep-queues"
+            else next(d.process for d in self.system.daemons if d.name == name)
+        )
         process.send_signal(number)
 
     def servers(self, verb):
         self.system.run_servers(verb)
 
     def broker(self, words):
-        subprocess.run([self.system.servers_program, "eval", self.system.servers_folder, words], check=True, stdout=subprocess.DEVNULL)
+        subprocess.run(
+            [self.system.servers_program, "eval", self.system.servers_folder, words],
+            check=True,
+            stdout=subprocess.DEVNULL,
+        )
 
     def fault(self, target, kind):
         self.own_fault = self.system.control("POST", "faults", {"target": target, "kind": kind, "share": 1})["id"]

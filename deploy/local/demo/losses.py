@@ -23,7 +23,9 @@ NOTICES = """select provider, '/billing/notices/' || provider || '/' || notice_t
 
 def rows(system, query):
     words = f"select coalesce(json_agg(t), '[]') from ({query.format(course=COURSE)}) t"
-    asked = subprocess.run(["psql", "-AtXc", words, "coursegate"], env={**os.environ, **system.servers}, capture_output=True, text=True)
+    asked = subprocess.run(
+        ["psql", "-AtXc", words, "coursegate"], env={**os.environ, **system.servers}, capture_output=True, text=True
+    )
     if asked.returncode:
         raise Trouble(f"the database does not answer: {asked.stderr.strip()}")
     return json.loads(asked.stdout)
@@ -34,7 +36,9 @@ def count(system):
     ours = rows(system, OURS)
     known = {r["user"] for r in ours}
     answered = {(r["user"], r["lesson"]) for r in ours if r["is_answered"]}
-    progress, ledger = (call("GET", f"{system.place('url', 'sandbox')}/control/{what}")[1] for what in ("progress", "ledger"))
+    progress, ledger = (
+        call("GET", f"{system.place('url', 'sandbox')}/control/{what}")[1] for what in ("progress", "ledger")
+    )
     if not progress or not ledger:
         raise Trouble("the sandbox does not answer")
     passed = {(s["user"], lesson) for s in progress["students"] for lesson in s["lessons"] if s["user"] in known}
@@ -43,7 +47,8 @@ def count(system):
 
 def give_back(system):
     """The servers that the sandbox plays don't forget; it does. What we know of them goes back: who is enrolled, what they passed,
-    by the audit that compares grants with Boomstream's buyers, what they may watch, and where its shops hear of payments."""
+    by the audit that compares grants with Boomstream's buyers, what they may watch, and where its shops hear of payments.
+    """
     its_course = system.control("GET", f"courses/{COURSE}")  # as at its start: lessons that people added since are gone
     its_lessons = {lesson["lesson"] for module in its_course["modules"] for lesson in module["lessons"]}
     students = rows(system, STUDENTS)
@@ -52,8 +57,15 @@ def give_back(system):
         if all(body.values()):
             system.control("POST", path, body)
     for shop in rows(system, NOTICES):
-        system.control("PUT", f"payments/{shop['provider'].replace('_', '-')}",
-                       {"notice_url": system.place("url", "web-gateway") + shop["path"]})
-    call("POST", f"{system.place('url', 'web-gateway')}/v1/courses/{COURSE}/audits", {"dry_run": False, "budget": 100000},
-         system.secret("ADMIN_API_TOKEN"))
+        system.control(
+            "PUT",
+            f"payments/{shop['provider'].replace('_', '-')}",
+            {"notice_url": system.place("url", "web-gateway") + shop["path"]},
+        )
+    call(
+        "POST",
+        f"{system.place('url', 'web-gateway')}/v1/courses/{COURSE}/audits",
+        {"dry_run": False, "budget": 100000},
+        system.secret("ADMIN_API_TOKEN"),
+    )
     return len(students), len(passes)

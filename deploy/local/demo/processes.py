@@ -32,6 +32,7 @@ def step(what, progress=lambda: ""):
     def repeat():
         while not ended.wait(8):
             say(f"  … {time.monotonic() - began:.0f} s{': ' + far if (far := progress()) else ''}")
+
     say(what)
     threading.Thread(target=repeat, daemon=True).start()
     try:
@@ -42,8 +43,9 @@ def step(what, progress=lambda: ""):
 
 def child(words, **how):
     """In a session of its own: Ctrl-C at the terminal is for us to handle. It gets a SIGTERM when we die, whatever we die of."""
-    return subprocess.Popen(["setpriv", "--pdeathsig", "TERM", *map(str, words)], stdin=subprocess.DEVNULL,
-                            start_new_session=True, **how)
+    return subprocess.Popen(
+        ["setpriv", "--pdeathsig", "TERM", *map(str, words)], stdin=subprocess.DEVNULL, start_new_session=True, **how
+    )
 
 
 def done(words, **how):

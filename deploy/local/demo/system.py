@@ -9,7 +9,7 @@ import subprocess
 import time
 
 import services
-from letters import open_mailbox
+from inbox import open_mailbox
 from live import Media
 from processes import Daemon, Trouble, call, done, say, take_port
 
@@ -46,14 +46,20 @@ class Secrets:
 
 class System:
     """`counts`: of which programs there are several."""
+
     servers_program = services.ROOT / os.environ.get("DEMO_SERVERS", "deploy/local/servers")
 
     def __init__(self, programs, folder, logs, counts):
         self.programs, self.folder, self.logs, self.counts = programs, folder, logs, counts
         self.ctl_program = programs / "coursegate-ctl"
         self.servers_folder = folder / "servers"
-        self.servers = {"PGHOST": "127.0.0.1", "PGPORT": "0", "AMQP_HOST": "127.0.0.1", "AMQP_PORT": "5672",
-                        "OWNER_DATABASE_URL": "postgresql://127.0.0.1/postgres"}  # until they run
+        self.servers = {
+            "PGHOST": "127.0.0.1",
+            "PGPORT": "0",
+            "AMQP_HOST": "127.0.0.1",
+            "AMQP_PORT": "5672",
+            "OWNER_DATABASE_URL": "postgresql://127.0.0.1/postgres",
+        }  # until they run
         self.secret = Secrets(folder / "secrets")
         self.ports = {}
         for program, wanted in services.all_with("PORT").items():
@@ -61,10 +67,13 @@ class System:
             self.ports[program] = take_port(wanted)
             if self.ports[program] != wanted:
                 say(f"port {wanted} ({program}) is taken; using {self.ports[program]} instead")
-        self.inner_ports = {program: take_port(int(wanted)) for program, wanted in services.all_with("INNER_PORT").items()}
+        self.inner_ports = {
+            program: take_port(int(wanted)) for program, wanted in services.all_with("INNER_PORT").items()
+        }
         self.media = Media(folder, self.secret("MEDIA_TOKEN"))
         self.daemons = []
-        self.letters = "go to the mail server of SMTP_URL"
+        self.instances = {}  # {program: [(environment, log) of each instance]}
+        self.mailbox = "goes to the mail server of SMTP_URL"
 
     def place(self, kind, name):
         """What stands in braces in a demo.env."""
@@ -76,7 +85,9 @@ class System:
             return f"http://127.0.0.1:{self.inner_ports[name]}"
         if (kind, name) == ("database", "owner"):
             return self.servers["OWNER_DATABASE_URL"].removesuffix("/postgres") + "/coursegate"
-        password = self.secret(("DATABASE_PASSWORD_" if kind == "database" else "AMQP_PASSWORD_") + services.variable(name))
+        password = self.secret(
+            ("DATABASE_PASSWORD_" if kind == "database" else "AMQP_PASSWORD_") + services.variable(name)
+        )
         login = f"{services.role(name)}:{password}"
         if kind == "database":
             return "postgresql://{}@{PGHOST}:{PGPORT}/coursegate".format(login, **self.servers)
@@ -91,10 +102,16 @@ class System:
 
     def ctl_settings(self):
         bot = services.environment("telegram-bot", self.place)
-        return {**services.logins(self.place), **{f"ADMIN_PORT_{services.variable(d.name)}": str(d.admin_port) for d in self.daemons},
-                "APP_URL": self.place("site", "web-gateway"), "TELEGRAM_API_URL": bot["TELEGRAM_API_URL"],
-                "TELEGRAM_BOT_TOKEN": bot["TELEGRAM_BOT_TOKEN"], "GATEWAY_URL": self.place("url", "web-gateway"),
-                "GATEWAY_TOKEN": self.secret("ADMIN_API_TOKEN"), "SANDBOX_URL": self.place("url", "sandbox")}
+        return {
+            **services.logins(self.place),
+            **{f"ADMIN_PORT_{services.variable(d.name)}": str(d.admin_port) for d in self.daemons},
+            "APP_URL": self.place("site", "web-gateway"),
+            "TELEGRAM_API_URL": bot["TELEGRAM_API_URL"],
+            "TELEGRAM_BOT_TOKEN": bot["TELEGRAM_BOT_TOKEN"],
+            "GATEWAY_URL": self.place("url", "web-gateway"),
+            "GATEWAY_TOKEN": self.secret("ADMIN_API_TOKEN"),
+            "SANDBOX_URL": self.place("url", "sandbox"),
+        }
 
     def ctl(self, *words, **how):
         return done([self.ctl_program, *words], env={**os.environ, **self.ctl_settings()}, **how)
@@ -109,13 +126,27 @@ class System:
             if self.ctl("definitions", stdout=out):
                 raise Trouble("coursegate-ctl could not write the broker's definitions; its reason is above")
         self.run_servers("down")  # nothing, unless a demo was killed together with its guard
-        shutil.rmtree(self.servers_folder / "rabbit" / "mnesia", ignore_errors=True)  # its messages are about a database that goes now
+        shutil.rmtree(
+            self.servers_folder / "rabbit" / "mnesia", ignore_errors=True
+        )  # its messages are about a database that goes now
         self.run_servers("up", "--definitions", definitions)
         self.servers = dict(w.split("=", 1) for w in shlex.split((self.servers_folder / "env").read_text()) if "=" in w)
 
     def make_database(self):
-        made = subprocess.run(["psql", "-Xqd", "postgres", "-c", "drop database if exists coursegate with (force)", "-c",
-                               "create database coursegate"], env={**os.environ, **self.servers}, capture_output=True, text=True)
+        made = subprocess.run(
+            [
+                "psql",
+                "-Xqd",
+                "postgres",
+                "-c",
+                "drop database if exists coursegate with (force)",
+                "-c",
+                "create database coursegate",
+            ],
+            env={**os.environ, **self.servers},
+            capture_output=True,
+            text=True,
+        )
         if made.returncode:
             raise Trouble(f"the database could not be made: {made.stderr.strip()}")
         with open(self.logs / "migrate.log", "w+", encoding="utf-8") as log:
@@ -123,36 +154,54 @@ class System:
                 log.seek(0)
                 raise Trouble(f"coursegate-ctl migrate failed: {log.read()}")
 
-    def start_daemons(self):
+    def configure_daemons(self):
+        """Gives every instance its settings and ports, and starts the mailbox and the load balancer that they name."""
         inherited = {name: value for name, value in os.environ.items() if not name.startswith("PG") and name != "PORT"}
         mail = {}
         if not inherited.get("SMTP_URL"):
             smtp, page = take_port(8025), take_port(8026)
             open_mailbox(smtp, page)
             mail = {"SMTP_URL": f"smtp://127.0.0.1:{smtp}/demo.example.org", "MAIL_FROM": "school@example.org"}
-            self.letters = f"http://127.0.0.1:{page}/          sign in with any address, and read its code here"
-        self.daemons += self.media.start(inherited["PATH"], self.logs)
+            self.mailbox = (
+                f"http://127.0.0.1:{page}/          all email arrives here, so you can sign in with any address"
+            )
         several = {}  # {a port that others know: [(port, admin port) of each instance]}
         for port, program in enumerate(services.programs(), 9080):
             count = self.counts.get(program, 1)
             for number in range(1, count + 1):
                 own = {name: value for name, value in services.environment(program, self.place).items() if value}
-                if program == "web-gateway":
+                if "SMTP_URL" in services.settings(program):
                     own.update(mail)
                 own.update(self.media.for_program.get(program, {}))
                 if number > 1:
                     own.pop("MEDIA_DIR", None)  # one instance runs ffmpeg
                 own.update(HOST="127.0.0.1", ADMIN_PORT=str(take_port(port)))
-                for setting, ports in (("PORT", self.ports), ("INNER_PORT", self.inner_ports), ("GATE_PORT", {"stage": self.media.gate_port})):
+                for setting, ports in (
+                    ("PORT", self.ports),
+                    ("INNER_PORT", self.inner_ports),
+                    ("GATE_PORT", {"stage": self.media.gate_port}),
+                ):
                     if program in ports:
                         own[setting] = str(ports[program] if count == 1 else take_port(10000))
                         if count > 1:
                             several.setdefault(ports[program], []).append((own[setting], own["ADMIN_PORT"]))
                 log = self.logs / f"{program}{f'-{number}' if number > 1 else ''}.log"
-                self.daemons.append(Daemon(self.programs / program, {**inherited, **own}, log))
+                self.instances.setdefault(program, []).append(({**inherited, **own}, log))
         if several:
-            self.daemons.append(Daemon(proxy(several, self.folder), {**inherited, "ADMIN_PORT": str(take_port(9180))}, self.logs / "haproxy.log"))
-        for daemon in self.daemons:
+            self.daemons.append(
+                Daemon(
+                    proxy(several, self.folder),
+                    {**inherited, "ADMIN_PORT": str(take_port(9180))},
+                    self.logs / "haproxy.log",
+                )
+            )
+
+    def start_daemons(self, programs):
+        """Returns when all instances of these programs are ready."""
+        new = self.media.start(os.environ["PATH"], self.logs) if "stage" in programs else []
+        new += [Daemon(self.programs / name, *instance) for name in programs for instance in self.instances[name]]
+        self.daemons += new
+        for daemon in new:
             while not daemon.is_ready():
                 if daemon.has_ended() or daemon.age() > 60:
                     how = daemon.how_it_ended() if daemon.has_ended() else "is not ready after 60 s"

@@ -139,7 +139,7 @@ const std::vector<command>& own_commands()
             run_dead},
         {"watch", "watch [--course ID] [--count N] [--seconds N]",
             "grants as they flow, with the time each step took", run_watch},
-        {"demo", "demo [--students N] [--passes N]",
+        {"demo", "demo [--students N] [--passes N] [--no-modules | --only-modules]",
             "fill a fresh system with the sandbox's sample course and let students pass lessons", run_demo},
     };
     return table;

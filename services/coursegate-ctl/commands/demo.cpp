@@ -225,7 +225,7 @@ std::vector<std::int64_t> new_student_ids(base::time_point now, std::int64_t cou
 
 int run_demo(runtime::environment& env, const std::vector<std::string>& words)
 {
-    const arguments args{words, {"--students", "--passes"}, {}};
+    const arguments args{words, {"--students", "--passes"}, {"--no-modules", "--only-modules"}};
     const auto gateway_url = env.url("GATEWAY_URL", "the gateway's API");
     const auto token = env.secret("GATEWAY_TOKEN", "a token of the gateway's API");
     const auto sandbox_url = env.url("SANDBOX_URL", "the sandbox");
@@ -237,6 +237,14 @@ int run_demo(runtime::environment& env, const std::vector<std::string>& words)
 
     names known;
     const auto lessons = wait_for_structure(gateway, known);
+    const auto fill_modules = [&] {
+        graduate_one(sandbox, gateway, lessons.size());
+        announce_show(gateway);
+    };
+    if (args.has("--only-modules")) {
+        fill_modules();
+        return 0;
+    }
     fmt::print("course {}: {} lessons, {} of them with tasks\n", sample_course, known.lessons.size(),
         lessons.size());
     gateway.put(fmt::format("/v1/courses/{}", sample_course), {{"title", "Основы Python"}});
@@ -300,8 +308,8 @@ int run_demo(runtime::environment& env, const std::vector<std::string>& words)
             failed ? "; Boomstream refused some, see above" : "; see coursegate-ctl status");
         return 1;
     }
-    graduate_one(sandbox, gateway, lessons.size()); // last, so that no grant waits for the graduate's videos
-    announce_show(gateway);
+    if (!args.has("--no-modules"))
+        fill_modules(); // last, so that no grant waits for the graduate's videos
     fmt::print("\n{} lessons passed, {} videos opened\n", expected, confirmed.load());
     return 0;
 }

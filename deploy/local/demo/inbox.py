@@ -1,4 +1,4 @@
-"""The demo's mail server: it delivers nothing, and shows the letters on a page."""
+"""The demo's mail server: it delivers nothing, and shows each email on a page."""
 import collections
 import email
 import email.policy
@@ -11,24 +11,26 @@ import threading
 from aiosmtpd.controller import Controller
 
 PAGE = """<!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
-<meta name="color-scheme" content="light dark"><link rel="icon" href="data:,"><title>Letters</title>
+<meta name="color-scheme" content="light dark"><link rel="icon" href="data:,"><title>Mailbox</title>
 <style>body {{ font: 1rem/1.5 system-ui; max-width: 40rem; margin: 2rem auto; padding: 0 1rem; overflow-wrap: anywhere }}
 article {{ border-top: 1px solid gray }} article > div {{ white-space: pre-wrap; margin-bottom: 1rem }}</style>
-<main><h1>Letters</h1><p>What the site has sent, the newest first. Nothing leaves this machine. <a href="/">Look again</a></p>{}</main></html>"""
+<main><h1>Mailbox</h1><p>All email that Coursegate has sent, the newest first. Nothing leaves this machine. <a href="/">Refresh</a></p>{}</main></html>"""
 
 
-def shown(letter):
-    text = re.sub(r"https?://\S+", r'<a href="\g<0>">\g<0></a>', html.escape(letter.get_content()))
-    return f"<article><h2>{html.escape(letter['Subject'])}</h2><p>To {html.escape(letter['To'])}</p><div>{text}</div></article>"
+def shown(message):
+    text = re.sub(
+        r"https?://\S+", r'<a href="\g<0>">\g<0></a>', html.escape(message.get_body(("plain",)).get_content())
+    )
+    return f"<article><h2>{html.escape(message['Subject'])}</h2><p>To {html.escape(message['To'])}</p><div>{text}</div></article>"
 
 
 def open_mailbox(smtp_port, page_port):
     """Both servers end with the process."""
-    letters = collections.deque(maxlen=100)
+    messages = collections.deque(maxlen=1000)
 
     class Mailbox:
         async def handle_DATA(self, _server, _session, envelope):
-            letters.appendleft(shown(email.message_from_bytes(envelope.content, policy=email.policy.default)))
+            messages.appendleft(shown(email.message_from_bytes(envelope.content, policy=email.policy.default)))
             return "250 OK"
 
     class Page(http.server.BaseHTTPRequestHandler):
@@ -37,11 +39,13 @@ def open_mailbox(smtp_port, page_port):
             self.send_header("Content-Type", "text/html; charset=utf-8")
             self.send_header("Cache-Control", "no-store")
             self.end_headers()
-            self.wfile.write(PAGE.format("".join(list(letters))).encode())
+            self.wfile.write(PAGE.format("".join(list(messages))).encode())
 
         def log_message(self, *_):
             pass
 
     logging.getLogger("mail.log").setLevel(logging.ERROR)
     Controller(Mailbox(), hostname="127.0.0.1", port=smtp_port, server_hostname="demo", ready_timeout=30).start()
-    threading.Thread(target=http.server.ThreadingHTTPServer(("127.0.0.1", page_port), Page).serve_forever, daemon=True).start()
+    threading.Thread(
+        target=http.server.ThreadingHTTPServer(("127.0.0.1", page_port), Page).serve_forever, daemon=True
+    ).start()
