@@ -297,7 +297,6 @@ services:
       BOOMSTREAM_UPLOAD_FIELD: "${BOOMSTREAM_UPLOAD_FIELD-}"
       ORIGIN_RTMP_URL: "${ORIGIN_RTMP_URL-}"
       FILMINGS_AT_ONCE: "${FILMINGS_AT_ONCE-}"
-      SRT_PORTS: "${SRT_PORTS-}"
 
   stepik-sync:
     <<: *daemon

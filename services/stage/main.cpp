@@ -37,7 +37,6 @@ try {
     wire_numbers(w);
     wire_chat(w);
     wire_film(w);
-    wire_srt(w);
     wire_recording(w);
 
     site::inner_server server{daemon, settings.inner, pages, std::move(w.routes)};

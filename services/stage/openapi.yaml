@@ -61,36 +61,6 @@ paths:
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
 
-  /v1/streams/{show_id}/srt:
-    put:
-      tags: [studio]
-      operationId: openSrtPort
-      x-scope: sales
-      summary: Give the stream an SRT address, or read the one that it has
-      description: |
-        The port listens within three seconds, and until the stream is over. A course has at most two ports. The answer
-        is 404 where the operator has not set `SRT_PORTS`.
-      parameters:
-        - {name: show_id, in: path, required: true, schema: {type: string, format: uuid}, example: 01900000-0000-7000-8000-000000000035}
-      responses:
-        '200':
-          description: The address for an encoder in the mode "caller". It is as secret as the key.
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [address]
-                properties:
-                  address: {type: string}
-              example: {address: 'srt://school.example:9000?passphrase=00000000000000000000000000000000'}
-        '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
-        '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
-        '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
-        '404': {$ref: '#/components/responses/NoLiveShow'}
-        '409': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/KeyReused'}
-        '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
-        '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
-
   /v1/streams/{show_id}/start:
     post:
       tags: [studio]

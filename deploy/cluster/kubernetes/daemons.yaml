@@ -303,7 +303,6 @@ spec:
             - {name: BOOMSTREAM_UPLOAD_FIELD, valueFrom: {secretKeyRef: {name: coursegate, key: BOOMSTREAM_UPLOAD_FIELD, optional: true}}}
             - {name: ORIGIN_RTMP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: ORIGIN_RTMP_URL, optional: true}}}
             - {name: FILMINGS_AT_ONCE, valueFrom: {secretKeyRef: {name: coursegate, key: FILMINGS_AT_ONCE, optional: true}}}
-            - {name: SRT_PORTS, valueFrom: {secretKeyRef: {name: coursegate, key: SRT_PORTS, optional: true}}}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -341,7 +340,6 @@ spec:
             - {name: BOOMSTREAM_UPLOAD_FIELD, valueFrom: {secretKeyRef: {name: coursegate, key: BOOMSTREAM_UPLOAD_FIELD, optional: true}}}
             - {name: ORIGIN_RTMP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: ORIGIN_RTMP_URL, optional: true}}}
             - {name: FILMINGS_AT_ONCE, valueFrom: {secretKeyRef: {name: coursegate, key: FILMINGS_AT_ONCE, optional: true}}}
-            - {name: SRT_PORTS, valueFrom: {secretKeyRef: {name: coursegate, key: SRT_PORTS, optional: true}}}
 ---
 apiVersion: v1
 kind: Service

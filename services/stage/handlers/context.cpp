@@ -2,8 +2,6 @@
 
 #include "coursegate/runtime/environment.hpp"
 
-#include <sstream>
-
 namespace coursegate::stage {
 namespace {
 
@@ -20,22 +18,11 @@ std::string host_of_site(const std::string& url)
 void read_relay_settings(runtime::environment& env, stage_settings& s)
 {
     s.origin_rtmp_url = env.text("ORIGIN_RTMP_URL",
-        "where stage sends filmed and SRT streams; empty: rtmp://HOST/live, with the host of ORIGIN_URL", "");
+        "where stage sends filmed streams; empty: rtmp://HOST/live, with the host of ORIGIN_URL", "");
     if (s.origin_rtmp_url.empty())
         s.origin_rtmp_url = "rtmp://" + host_of_site(s.origin_url) + "/live";
     s.most_takes = static_cast<int>(
         env.integer("FILMINGS_AT_ONCE", "pages that may film at once; each needs an ffmpeg", 0, 100, 4));
-    s.srt_host = host_of_site(s.rtmp_url);
-    const auto ports =
-        env.text("SRT_PORTS", "UDP ports for SRT, one for each show: 9000-9009; empty: no SRT", "");
-    if (ports.empty())
-        return;
-    char dash = 0;
-    std::istringstream range{ports};
-    range >> s.first_srt_port >> dash >> s.last_srt_port;
-    if (range.fail() || !range.eof() || dash != '-' || s.first_srt_port < 1 || s.last_srt_port > 65'535 ||
-        s.last_srt_port < s.first_srt_port || s.last_srt_port - s.first_srt_port >= 100)
-        env.fault("SRT_PORTS is a range of at most 100 ports, such as 9000-9009");
 }
 
 } // namespace

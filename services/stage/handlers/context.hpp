@@ -33,9 +33,6 @@ struct stage_settings
 
     std::string origin_rtmp_url; // where the ffmpeg of this instance reaches the origin
     int most_takes = 0;          // pages that film at once
-    std::string srt_host;        // as in `rtmp_url`
-    int first_srt_port = 0;      // 0: SRT is off
-    int last_srt_port = 0;
 };
 
 stage_settings read_stage_settings(runtime::environment& env);

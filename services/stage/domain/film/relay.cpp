@@ -9,7 +9,7 @@ namespace {
 std::vector<std::string> relay_command(
     const std::string& input, std::string_view video, const std::string& target)
 {
-    const auto line = "ffmpeg -nostdin -loglevel error -codec_whitelist h264,vp8,vp9,opus,aac,mp2,mp3float "
+    const auto line = "ffmpeg -nostdin -loglevel error -codec_whitelist h264,vp8,vp9,opus,aac "
                       "-max_pixels 9000000 -threads 1 " +
                       input + " -map 0:v:0 -map 0:a:0? " + std::string(video) +
                       " -c:a aac -b:a 128k -ar 48000 -ac 2 -af aresample=async=1 -max_interleave_delta 500000"
@@ -39,22 +39,9 @@ std::vector<std::string> take_command(const std::string& container, bool is_h264
         is_h264 ? "-c:v copy" : encoded, target);
 }
 
-std::vector<std::string> srt_command(int port, const std::string& target)
-{
-    return relay_command("-protocol_whitelist srt -analyzeduration 1000000 -f mpegts -i srt://0.0.0.0:" +
-                             std::to_string(port) +
-                             "?mode=listener&pbkeylen=16&passphrase=" + secret_in_key(target),
-        "-c:v copy", target);
-}
-
-std::string secret_in_key(std::string_view key)
-{
-    return std::string(key.substr(key.rfind('=') + 1));
-}
-
 std::string without_key(std::string errors, std::string_view target)
 {
-    const auto secret = secret_in_key(target);
+    const auto secret = target.substr(target.rfind('=') + 1);
     for (auto at = errors.find(secret); at != std::string::npos; at = errors.find(secret, at + 1))
         errors.replace(at, secret.size(), "***");
     return errors;

@@ -1,4 +1,4 @@
-// The command lines of the ffmpeg that passes a browser's take or an SRT caller on to the origin.
+// The command line of the ffmpeg that passes a browser's take on to the origin.
 // Authors choose the bytes that this ffmpeg reads, so demuxer, decoders and protocols are fixed here.
 #pragma once
 
@@ -11,12 +11,6 @@ namespace coursegate::stage {
 // `container` is "matroska" or "mp4", and comes on standard input. H.264 is copied, other video is encoded.
 // `target` is the origin's RTMP address with the stream's key.
 std::vector<std::string> take_command(const std::string& container, bool is_h264, const std::string& target);
-
-// Waits for one caller on the UDP `port`, and ends when that caller leaves. The passphrase is the key's secret.
-std::vector<std::string> srt_command(int port, const std::string& target);
-
-// The secret at the end of a stream key, or of an address with a key.
-std::string secret_in_key(std::string_view key);
 
 // ffmpeg quotes addresses in its errors. Returns `errors` without the secret of `target`.
 std::string without_key(std::string errors, std::string_view target);

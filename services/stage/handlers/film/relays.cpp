@@ -2,7 +2,6 @@
 
 #include "clients/child.hpp"
 #include "domain/film/relay.hpp"
-#include "storage/film/srt_ports.hpp"
 #include "storage/film/takes.hpp"
 #include "storage/streams/streams.hpp"
 
@@ -13,10 +12,8 @@
 
 #include <boost/scope_exit.hpp>
 
-#include <algorithm>
 #include <chrono>
 #include <functional>
-#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -41,18 +38,10 @@ public:
     async::task<void> stop() override
     {
         co_await loop_.stop();
-        listeners_.clear();
         co_await feeds_.close(false); // each feed sees that the loop has stopped, and tells its page
     }
 
 private:
-    struct srt_listener
-    {
-        std::string target;
-        std::unique_ptr<child> ffmpeg;
-        std::string errors; // of the last run, so that a lasting fault is logged once
-    };
-
     std::string target_of(db::transaction& tx, const base::uuid& show_id) const
     {
         return d_.settings.origin_rtmp_url + "/" + std::string(stream_key(tx, d_.keys, show_id).expose());
@@ -62,8 +51,6 @@ private:
     async::task<std::chrono::microseconds> step()
     {
         running_.set(static_cast<double>(feeds_.running()));
-        if (d_.settings.first_srt_port > 0)
-            co_await listen_for_srt();
         if (std::cmp_less(feeds_.running(), d_.settings.most_takes)) {
             auto claim = [shows = fed_shows_](db::transaction& tx) { return claim_take(tx, shows); };
             auto take = co_await d_.db.autocommit(claim);
@@ -103,57 +90,10 @@ private:
                                                         {"detail", without_key(result.errors, target)}});
     }
 
-    // The origin's address with the key, by SRT port. Frees the ports that no show needs any more.
-    std::map<int, std::string> wanted_listeners(db::transaction& tx) const
-    {
-        std::map<int, std::string> targets;
-        for (const auto& [port, show_id] : assigned_srt_ports(tx)) {
-            const auto s = find_stream(tx, show_id);
-            if (s && may_publish(*s, base::now()) && port >= d_.settings.first_srt_port &&
-                port <= d_.settings.last_srt_port)
-                targets[port] = target_of(tx, show_id);
-            else
-                free_srt_port(tx, port);
-        }
-        return targets;
-    }
-
-    async::task<void> listen_for_srt()
-    {
-        std::vector<int> on_air;
-        auto find = [&](db::transaction& tx) {
-            on_air = srt_ports_on_air(tx);
-            return wanted_listeners(tx);
-        };
-        const auto wanted = co_await d_.db.transact(find);
-        // A key that is replaced while the encoder stays does not cut the picture. The origin refuses the old key to any
-        // later caller.
-        std::erase_if(listeners_, [&](const auto& one) {
-            return !wanted.contains(one.first) ||
-                   (wanted.at(one.first) != one.second.target && std::ranges::count(on_air, one.first) == 0);
-        });
-        for (const auto& [port, target] : wanted) {
-            auto& listener = listeners_[port];
-            if (listener.ffmpeg && !listener.ffmpeg->has_ended())
-                continue;
-            if (listener.ffmpeg) {
-                const auto result = co_await listener.ffmpeg->finish(0s);
-                const auto before =
-                    std::exchange(listener.errors, without_key(result.errors, listener.target));
-                if (!result.is_ok() && listener.errors.size() != before.size()) // addresses in the text vary
-                    log::info("the ffmpeg of an SRT port ended early",
-                        {{"port", port}, {"status", result.status}, {"detail", listener.errors}});
-            }
-            listener.target = target;
-            listener.ffmpeg = std::make_unique<child>(srt_command(port, target));
-        }
-    }
-
     const context& d_;
     metrics::gauge& running_ = metrics::get_gauge(
         "coursegate_stage_takes", "Pages whose picture this instance passes on to the origin");
-    std::map<int, srt_listener> listeners_; // by port
-    std::vector<base::uuid> fed_shows_;     // whose take has an ffmpeg here
+    std::vector<base::uuid> fed_shows_; // whose take has an ffmpeg here
     async::gate feeds_;
     async::loop loop_;
 };

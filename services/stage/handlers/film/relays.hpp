@@ -1,7 +1,6 @@
-// Runs the ffmpeg processes that pass takes and SRT callers on to the origin. Only an instance with MEDIA_DIR has it.
+// Runs the ffmpeg processes that pass takes on to the origin. Only an instance with MEDIA_DIR has it.
 //
-// A crash kills the processes, and the stream is away. The page finds its pieces unfetched and begins a new take;
-// the next start opens the SRT ports again, and the encoder calls again by itself.
+// A crash kills the processes, and the stream is away. The page finds its pieces unfetched and begins a new take.
 #pragma once
 
 #include "handlers/context.hpp"

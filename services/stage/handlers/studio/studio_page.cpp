@@ -1,7 +1,6 @@
 // The studio's page. Other rooms add their parts to it. Each deed is one transaction, and may be sent again after a
 // crash.
 #include "handlers/chat/room.hpp"
-#include "handlers/film/room.hpp"
 #include "handlers/money/room.hpp"
 #include "handlers/player/room.hpp"
 #include "handlers/recording/room.hpp"
@@ -69,8 +68,6 @@ async::task<http::response> draw_studio(
             note_key_reader(tx, show_id, who.user_id);
         }
         // The other rooms' parts.
-        if (data["studio"].contains("obs"))
-            add_srt_data(tx, d, s, data);
         add_player_data(tx, d, s, who, data, scripts);
         add_chat_data(tx, d, s, who, data, scripts);
         add_sales_data(tx, d, s, who, data, scripts);

@@ -154,7 +154,6 @@ constexpr auto audit_words = std::to_array<std::pair<std::string_view, std::stri
     {"stream.start", say("A rehearsal went live")},
     {"stream.end", say("A live stream was ended")},
     {"stream.film", say("A stream from a browser was started")},
-    {"stream.srt", say("A stream got an SRT address")},
     {"stream.reopen", say("A live stream was opened again")},
     {"stream.new_key", say("A stream key was changed")},
     {"gift.give", say("Gifts were given")},
