@@ -8,12 +8,16 @@
 #include "storage/reversals.hpp"
 
 #include "coursegate/base/words.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"
 #include "coursegate/site/refused.hpp"
 
 #include <algorithm>
 
 namespace coursegate::billing {
+
+BOOST_DESCRIBE_STRUCT(difference, (), (difference_id, provider, object_id, order_id, found_at))
+
 namespace {
 
 constexpr base::words<difference_kind, 5> difference_kinds{{{{difference_kind::other_amount, "other_amount"},
@@ -60,16 +64,11 @@ std::vector<remedy> remedies_for(difference_kind k, bool can_be_booked)
 
 difference read_difference(const pqxx::row& r)
 {
-    difference out;
-    out.difference_id = db::get<base::uuid>(r, "difference_id");
+    auto out = db::read<difference>(r);
     out.kind = difference_kinds.find(db::get<std::string>(r, "kind")).value();
-    out.provider = db::get<std::string>(r, "provider");
-    out.object_id = db::get<std::string>(r, "object_id");
-    out.order_id = db::get_optional<base::uuid>(r, "order_id");
     out.order_number = db::get_optional<std::int64_t>(r, "number");
     out.ours = read_money(r, "our_amount", "our_currency");
     out.theirs = read_money(r, "their_amount", "their_currency");
-    out.found_at = db::get<base::time_point>(r, "found_at");
     out.remedies = remedies_for(out.kind,
         out.theirs && out.theirs->parts > 0 && (!out.ours || out.ours->currency == out.theirs->currency));
     return out;

@@ -1,6 +1,6 @@
 #include "storage/audits.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/events/audit_completed.hpp"
 #include "coursegate/log/log.hpp"
 #include "coursegate/outbox/outbox.hpp"
@@ -15,6 +15,9 @@
 #include <algorithm>
 
 namespace coursegate::boomstream_grant {
+
+BOOST_DESCRIBE_STRUCT(
+    our_buyer, (), (buyer_id, user_id, settled, ends_at, activations_left, activations_most))
 
 using db::get;
 using db::get_optional;
@@ -216,14 +219,8 @@ std::vector<our_buyer> read_our_buyers(db::transaction& tx, const base::keyring&
     std::vector<our_buyer> out;
     int unreadable = 0;
     for (const auto& row : tx.exec(select_ours, subscription, asked_at, course.course_id, course.ends_at)) {
-        our_buyer b;
-        b.buyer_id = get<base::uuid>(row, "buyer_id");
-        b.user_id = get<base::uuid>(row, "user_id");
+        auto b = db::read<our_buyer>(row);
         b.state = parse_buyer_state(get<std::string>(row, "state"));
-        b.settled = get<bool>(row, "settled");
-        b.ends_at = get<base::time_point>(row, "ends_at");
-        b.activations_left = get_optional<int>(row, "activations_left");
-        b.activations_most = get_optional<int>(row, "activations_most");
         auto hash = open_hash(keys, b.buyer_id, db::get_bytes(row, "hash_box"));
         if (!hash.has_value()) {
             ++unreadable;

@@ -2,11 +2,14 @@
 
 #include "coursegate/courses/entitlements.hpp"
 #include "coursegate/courses/syllabus.hpp"
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "domain/moscow_time.hpp"
 #include "storage/locks.hpp"
 
 namespace coursegate::boomstream_grant {
+
+BOOST_DESCRIBE_STRUCT(course_row, (),
+    (course_id, connected, default_subscription, has_ended, key_works, writes_paused, opens_to_all, version))
 
 using db::get;
 using db::get_optional;
@@ -91,19 +94,11 @@ std::vector<course_row> courses_in(const pqxx::result& rows)
 {
     std::vector<course_row> out;
     for (const auto& row : rows) {
-        course_row c;
-        c.course_id = get<std::int64_t>(row, "course_id");
-        c.connected = get<bool>(row, "connected");
-        c.default_subscription = get_optional<std::string>(row, "default_subscription");
+        auto c = db::read<course_row>(row);
         c.ends_at = get_optional<base::time_point>(row, "access_until").value_or(never_ends());
-        c.has_ended = get<bool>(row, "has_ended");
         if (!row["boomstream_api_key_box"].is_null())
             c.api_key_box = db::get_bytes(row, "boomstream_api_key_box");
-        c.key_works = get<bool>(row, "key_works");
-        c.writes_paused = get<bool>(row, "writes_paused");
         c.reserved = courses::reservation_in(row);
-        c.opens_to_all = get<bool>(row, "opens_to_all");
-        c.version = get<std::int64_t>(row, "version");
         out.push_back(std::move(c));
     }
     return out;

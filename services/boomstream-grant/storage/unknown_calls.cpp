@@ -1,5 +1,6 @@
 #include "storage/unknown_calls.hpp"
 
+#include "coursegate/db/rows.hpp"
 #include "coursegate/log/log.hpp"
 #include "coursegate/texts/catalogue.hpp"
 #include "domain/moscow_time.hpp"
@@ -11,6 +12,9 @@
 #include "storage/settlement.hpp"
 
 namespace coursegate::boomstream_grant {
+
+BOOST_DESCRIBE_STRUCT(unknown_call, (),
+    (buyer_id, flight, user_id, ends_at, certain, renew, moves, moves_to_lock, was_answered))
 
 using db::get;
 
@@ -138,17 +142,8 @@ std::vector<unknown_call> take_unknown(db::transaction& tx, const base::keyring&
     if (rows.empty() || !take_list_slot(tx, list.subscription))
         return out;
     for (const auto& row : rows) {
-        unknown_call c;
-        c.buyer_id = get<base::uuid>(row, "buyer_id");
-        c.flight = get<int>(row, "flight");
-        c.user_id = get<base::uuid>(row, "user_id");
+        auto c = db::read<unknown_call>(row);
         c.state = parse_buyer_state(get<std::string>(row, "state"));
-        c.ends_at = get<base::time_point>(row, "ends_at");
-        c.certain = get<bool>(row, "certain");
-        c.renew = get<bool>(row, "renew");
-        c.moves = get<bool>(row, "moves");
-        c.moves_to_lock = get<bool>(row, "moves_to_lock");
-        c.was_answered = get<bool>(row, "was_answered");
         auto hash = open_hash(keys, c.buyer_id, db::get_bytes(row, "hash_box"));
         if (hash.has_value())
             c.hash = std::move(*hash);

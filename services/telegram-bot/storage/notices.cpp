@@ -2,13 +2,17 @@
 
 #include "storage/wanted_notices.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/events/notice_sent.hpp"
 #include "coursegate/outbox/outbox.hpp"
 
 #include <algorithm>
 
 namespace coursegate::telegram_bot {
+
+BOOST_DESCRIBE_STRUCT(
+    opening, (), (course_id, lesson_id, is_backfill, known_at, tried_telegram, is_summed_up))
+
 namespace {
 
 using db::get;
@@ -199,17 +203,7 @@ std::optional<std::chrono::microseconds> until_next_listener(db::transaction& tx
 
 std::vector<opening> waiting_openings(db::transaction& tx, const base::uuid& user_id)
 {
-    std::vector<opening> out;
-    for (const auto& r : tx.exec(select_waiting, user_id)) {
-        auto& o = out.emplace_back();
-        o.course_id = get<std::int64_t>(r, "course_id");
-        o.lesson_id = get<std::int64_t>(r, "lesson_id");
-        o.is_backfill = get<bool>(r, "is_backfill");
-        o.known_at = get<base::time_point>(r, "known_at");
-        o.tried_telegram = get<bool>(r, "tried_telegram");
-        o.is_summed_up = get<bool>(r, "is_summed_up");
-    }
-    return out;
+    return db::read_all<opening>(tx.exec(select_waiting, user_id));
 }
 
 void drop_opening(db::transaction& tx, const base::uuid& user_id, const opening& o, const std::string& why)

@@ -5,6 +5,7 @@
 
 namespace coursegate::web_gateway {
 
+BOOST_DESCRIBE_STRUCT(audit_state, (), (dry_run, state, started_at, finished_at, detail))
 BOOST_DESCRIBE_STRUCT(request_state, (), (state, detail, at))
 
 namespace {
@@ -107,17 +108,12 @@ provider_health read_provider_health(const pqxx::row& r)
 
 audit_state read_audit(const pqxx::row& r)
 {
-    audit_state out;
-    out.dry_run = db::get<bool>(r, "dry_run");
-    out.state = db::get<std::string>(r, "state");
+    auto out = db::read<audit_state>(r);
     out.missing = db::get_optional<int>(r, "missing").value_or(0);
     out.extra = db::get_optional<int>(r, "extra").value_or(0);
     out.wrong_end = db::get_optional<int>(r, "wrong_end").value_or(0);
     out.repaired = db::get_optional<int>(r, "repaired").value_or(0);
-    out.started_at = db::get_optional<base::time_point>(r, "started_at");
-    out.finished_at = db::get_optional<base::time_point>(r, "finished_at");
     out.findings = db::get_optional<std::string>(r, "findings").value_or("null");
-    out.detail = db::get_optional<std::string>(r, "detail");
     return out;
 }
 

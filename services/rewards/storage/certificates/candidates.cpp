@@ -6,6 +6,10 @@
 #include "coursegate/site/school.hpp"
 
 namespace coursegate::rewards {
+
+BOOST_DESCRIBE_STRUCT(
+    certificate_case, (), (certificate_id, state, missing, order_id, is_refunded, is_key_stolen, is_earlier))
+
 namespace {
 
 constexpr db::statement select_design_lessons{"rewards.lessons_of_design", R"(
@@ -90,14 +94,7 @@ counted_lessons counted_lessons_of(db::transaction& tx, const design& d)
 
 certificate_case certificate_case_in(const pqxx::row& row, const counted_lessons& lessons)
 {
-    certificate_case out;
-    out.certificate_id = db::get_optional<base::uuid>(row, "certificate_id");
-    out.state = db::get<std::string>(row, "state");
-    out.missing = db::get<std::vector<std::string>>(row, "missing");
-    out.order_id = db::get_optional<base::uuid>(row, "order_id");
-    out.is_refunded = db::get<bool>(row, "is_refunded");
-    out.is_key_stolen = db::get<bool>(row, "is_key_stolen");
-    out.is_earlier = db::get_optional<bool>(row, "is_earlier");
+    auto out = db::read<certificate_case>(row);
 
     auto& c = out.facts;
     c.user_id = db::get_optional<base::uuid>(row, "user_id");

@@ -13,6 +13,8 @@
 namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(
+    live_session, (), (session_id, signed_in_by, created_at, factor_at, last_seen_at, now, own_pages))
+BOOST_DESCRIBE_STRUCT(
     listed_session, (), (session_id, signed_in_by, created_at, last_seen_at, expires_at, user_agent, address))
 
 namespace {
@@ -97,15 +99,8 @@ constexpr db::statement purge_surplus{"accounts.purge_surplus_sessions", R"(
 
 live_session read_live(const pqxx::row& r)
 {
-    live_session out;
+    auto out = db::read<live_session>(r);
     static_cast<known_person&>(out) = read_person(r);
-    out.session_id = db::get<base::uuid>(r, "session_id");
-    out.signed_in_by = db::get<std::string>(r, "signed_in_by");
-    out.created_at = db::get<base::time_point>(r, "created_at");
-    out.factor_at = db::get_optional<base::time_point>(r, "factor_at");
-    out.last_seen_at = db::get<base::time_point>(r, "last_seen_at");
-    out.now = db::get<base::time_point>(r, "now");
-    out.own_pages = db::get<std::vector<std::string>>(r, "own_pages");
     return out;
 }
 

@@ -4,7 +4,7 @@
 #include "storage/audit_log.hpp"
 #include "storage/catalog/media.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/events/access_ended.hpp"
 #include "coursegate/events/course_connected.hpp"
 #include "coursegate/outbox/outbox.hpp"
@@ -12,6 +12,11 @@
 #include <nlohmann/json.hpp>
 
 namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(course, (),
+    (title, state, default_subscription, access_until, contact, source, stepik_client_id, has_boomstream_key,
+        sweep_seconds, connected_at, changed_at, stepik_keys_at, boomstream_key_at))
+
 namespace {
 
 constexpr db::statement select_courses{"catalog.list_courses", R"(
@@ -56,21 +61,8 @@ constexpr std::string_view courses_table = "catalog.courses";
 
 course read_course(const pqxx::row& r)
 {
-    course out;
+    auto out = db::read<course>(r);
     out.id = db::get<std::int64_t>(r, "course_id");
-    out.title = db::get<std::string>(r, "title");
-    out.state = db::get<std::string>(r, "state");
-    out.source = db::get<std::string>(r, "source");
-    out.stepik_client_id = db::get<std::string>(r, "stepik_client_id");
-    out.has_boomstream_key = db::get<bool>(r, "has_boomstream_key");
-    out.default_subscription = db::get_optional<std::string>(r, "default_subscription");
-    out.access_until = db::get_optional<base::time_point>(r, "access_until");
-    out.sweep_seconds = db::get_optional<int>(r, "sweep_seconds");
-    out.connected_at = db::get<base::time_point>(r, "connected_at");
-    out.changed_at = db::get<base::time_point>(r, "changed_at");
-    out.stepik_keys_at = db::get_optional<base::time_point>(r, "stepik_keys_at");
-    out.boomstream_key_at = db::get_optional<base::time_point>(r, "boomstream_key_at");
-    out.contact = db::get<std::string>(r, "contact");
     return out;
 }
 

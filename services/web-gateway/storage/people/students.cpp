@@ -4,12 +4,16 @@
 #include "storage/accounts/users.hpp"
 #include "storage/person_search.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/input/address.hpp"
 
 #include <algorithm>
 
 namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(timeline_item, (),
+    (at, by_somebody, id, what, who, why, course_id, lesson_id, lesson_title, lessons, access_until))
+
 namespace {
 
 // is_own: the student is in the scope by more than a grant that somebody gave or sold. maker: created_by, unless
@@ -190,18 +194,7 @@ std::vector<timeline_item> timeline_of(db::transaction& tx, const student_scope&
     for (const auto& r : tx.exec(select_timeline, scope.everybody, scope.courses, who.user.id,
              who.user.stepik_user_id, limit, at, place.by_somebody, place.id, scope.creator, who.is_own))
     {
-        timeline_item i;
-        i.at = db::get<base::time_point>(r, "at");
-        i.what = db::get<std::string>(r, "what");
-        i.by_somebody = db::get<bool>(r, "by_somebody");
-        i.id = db::get<std::int64_t>(r, "id");
-        i.who = db::get<std::string>(r, "who");
-        i.why = db::get<std::string>(r, "why");
-        i.course_id = db::get_optional<std::int64_t>(r, "course_id");
-        i.lesson_id = db::get_optional<std::int64_t>(r, "lesson_id");
-        i.lesson_title = db::get<std::string>(r, "lesson_title");
-        i.lessons = db::get<int>(r, "lessons");
-        i.access_until = db::get_optional<base::time_point>(r, "access_until");
+        auto i = db::read<timeline_item>(r);
         if (i.lessons != 1)
             i.lesson_id.reset();
         out.push_back(std::move(i));
