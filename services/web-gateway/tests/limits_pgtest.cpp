@@ -59,23 +59,26 @@ TEST_CASE("every route has a limit of its own, and what is larger is refused bef
         "POST /admin/students/import", "POST /admin/students/{id}/lessons",
         "POST /admin/courses/{course_id}/left", "POST /admin/courses/{course_id}/media",
         "POST /admin/courses/{course_id}/media/choice", "POST /admin/courses/{course_id}/media/lesson",
-        "PUT /v1/school", "POST /admin/school",
-        // 2,000 characters take up to 12 bytes each.
-        "POST /help/ask", "POST /help/questions/{id}", "POST /app/help/ask", "POST /app/help/questions/{id}",
-        "POST /admin/questions/{id}", "POST /admin/faq", "POST /v1/faq", "PATCH /v1/faq/{id}",
-        "POST /v1/questions/{id}/answers", "POST /v1/me/questions", "POST /v1/chat-questions"};
+        "PUT /v1/school", "POST /admin/school"};
+    // A question or an answer may have 2,000 characters. An escaped character takes up to 12 bytes, so a valid
+    // text can need 24,000 bytes, and 16 KB would refuse it.
+    const std::set<std::string> long_texts{"POST /help/ask", "POST /help/questions/{id}",
+        "POST /app/help/ask", "POST /app/help/questions/{id}", "POST /admin/questions/{id}",
+        "POST /admin/faq", "POST /v1/faq", "PATCH /v1/faq/{id}", "POST /v1/questions/{id}/answers",
+        "POST /v1/me/questions", "POST /v1/chat-questions"};
     std::size_t seen = 0;
     for (const auto& r : routes(g.wiring())) {
         const auto name = r.method + " " + r.pattern;
         INFO(name);
         const bool is_large = large.contains(name);
-        seen += is_large;
+        const bool is_long_text = long_texts.contains(name);
+        seen += is_large || is_long_text;
         CHECK(r.body_limit > 0);
-        CHECK(r.body_limit <= (is_large ? 1024u * 1024u : 16u * 1024u));
+        CHECK(r.body_limit <= (is_large ? 1024u : is_long_text ? 32u : 16u) * 1024u);
         const auto page = stranger.send(r.method, filled(r.pattern), std::string(r.body_limit + 1, 'a'));
         CHECK(page.status == 413);
     }
-    CHECK(seen == large.size());
+    CHECK(seen == large.size() + long_texts.size());
     // Strangers' forms are small.
     for (const auto* form : {"/language", "/login", "/login/password", "/login/link"}) {
         INFO(form);
