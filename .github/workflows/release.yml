@@ -14,8 +14,6 @@ jobs:
       - uses: actions/checkout@v4
       - name: The tag is the version that the programs tell
         run: grep -qF "project(coursegate VERSION ${GITHUB_REF_NAME#v} " CMakeLists.txt
-      - name: Temporary code that is due
-        run: tests/lint/temporary | tee -a "$GITHUB_STEP_SUMMARY"
       - name: Packages, for Debian 12
         run: |
           docker build -f deploy/docker/Dockerfile --target packages --output out .

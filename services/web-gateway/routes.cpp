@@ -148,6 +148,7 @@ async::task<http::response> healthz(http::request&)
 
 } // namespace
 
+// NOLINTNEXTLINE(readability-function-size): this is a table.
 std::vector<http::route> routes(gateway& g)
 {
     using namespace api_scope;

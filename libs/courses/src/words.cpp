@@ -26,6 +26,7 @@ constexpr patterns no_devices{
         "ones are left."),
     say("Watch on one of those, or ask the author of the course for new devices.")};
 
+// NOLINTNEXTLINE(readability-function-size): this is a table.
 patterns patterns_of(stage s, const trail& t)
 {
     switch (s) {

@@ -85,6 +85,7 @@ http::response cover_of_course(const world& w, const http::request& r)
 
 } // namespace
 
+// NOLINTNEXTLINE(readability-function-size): this is a table.
 std::vector<http::route> routes(world& w, stage& st, stepik_api& stepik, boomstream_api& boomstream,
     telegram_api& telegram, payment_notices& notices)
 {
