@@ -22,9 +22,13 @@ def gunicorn(app):
 
 def texts_and_schema(world):
     """Writes the two files, and returns the settings that name them."""
-    joined = subprocess.run(["msgcat", "--use-first", *ROOT.glob("libs/texts/po/en.po"), *ROOT.glob("services/*/po/en.po")],
-                            check=True, capture_output=True).stdout
-    compiled = subprocess.run(["msgfmt", "-o", "-", "-"], input=joined, check=True, capture_output=True).stdout
+    # The same steps as in libs/texts/CMakeLists.txt.
+    compiled = subprocess.check_output(
+        "msgcat --use-first --no-wrap libs/texts/po/ru.po services/*/po/ru.po"
+        " | sed -f libs/texts/english.sed | msgen - | msgfmt -o - -",
+        shell=True,
+        cwd=ROOT,
+    )
     texts = {}
     for key, form in gettext.GNUTranslations(io.BytesIO(compiled))._catalog.items():  # the key of a plural form is (text, number)
         texts.setdefault(key if isinstance(key, str) else key[0], []).append(form)
