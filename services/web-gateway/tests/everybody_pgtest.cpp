@@ -275,7 +275,8 @@ struct school : classroom
     }
 
     // Tested with what they need, each in a test of its own: ways in and out, streams, one-time links, the
-    // broker.
+    // broker. A calendar subscription is authorised by the secret in its URL, not by a session, so this walk
+    // does not apply; end_of_access_pgtest tries revoked links, a former author and another author's course.
     static bool is_told_elsewhere(const std::string& route)
     {
         static const std::set<std::string> list{"POST /login", "POST /logout",
@@ -422,7 +423,8 @@ TEST_CASE("what everybody else was refused works for the one who may")
         if (route.find(" /v1/") == std::string::npos) // programs know it by its domain
             CHECK_FALSE(page.says("no-mail.invalid"));
         CHECK((page.status != 302 || page.header("Location").find("/login") == std::string::npos));
-        // Each download is written down once; the table of all students, once for each course in it.
+        // Each download is written down once; the table of all students, once for each course in it,
+        // because an author reads only the audit rows of their own course.
         if (page.header("Content-Disposition").starts_with("attachment"))
             CHECK(s.g.count("accounts.audit_log where what like '%.download'") ==
                   (route == "GET /admin/students/csv" ? s.g.count("catalog.v_course_heads") : 1));
