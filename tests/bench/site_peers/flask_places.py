@@ -13,7 +13,9 @@ from flask import Flask, redirect, request
 app = Flask(__name__)
 psycopg2.extras.register_uuid()
 connection = None
-SOLD_OUT = app.jinja_env.from_string("<!doctype html><title>{{ title }}</title><h1>{{ title }}</h1><p data-places><strong>Sold out</strong></p>")
+SOLD_OUT = app.jinja_env.from_string(
+    "<!doctype html><title>{{ title }}</title><h1>{{ title }}</h1><p data-places><strong>Sold out</strong></p>"
+)
 
 BUYER = "select user_id from accounts.sessions where token_hash = %s and expires_at > now()"
 
@@ -36,10 +38,24 @@ values (%(payment)s, %(order)s, %(account_id)s, 'RUB', %(amount)s, 'asked', %(pa
 
 def ask_provider(sale):
     amount = {"value": f"{sale['amount'] / 100:.2f}", "currency": "RUB"}
-    receipt = {"customer": {"email": sale["email"]}, "items": [{"description": sale["title"], "quantity": 1, "amount": amount, "vat_code": 1}]}
-    body = {"amount": amount, "capture": True, "confirmation": {"type": "redirect", "return_url": "https://site.test"}, "receipt": receipt}
-    headers = {"Authorization": os.environ["YOOKASSA_AUTHORIZATION"], "Idempotence-Key": str(sale["payment"]), "Content-Type": "application/json"}
-    with urllib.request.urlopen(urllib.request.Request(os.environ["YOOKASSA_URL"] + "/payments", json.dumps(body).encode(), headers)) as answer:
+    receipt = {
+        "customer": {"email": sale["email"]},
+        "items": [{"description": sale["title"], "quantity": 1, "amount": amount, "vat_code": 1}],
+    }
+    body = {
+        "amount": amount,
+        "capture": True,
+        "confirmation": {"type": "redirect", "return_url": "https://site.test"},
+        "receipt": receipt,
+    }
+    headers = {
+        "Authorization": os.environ["YOOKASSA_AUTHORIZATION"],
+        "Idempotence-Key": str(sale["payment"]),
+        "Content-Type": "application/json",
+    }
+    with urllib.request.urlopen(
+        urllib.request.Request(os.environ["YOOKASSA_URL"] + "/payments", json.dumps(body).encode(), headers)
+    ) as answer:
         return json.load(answer)
 
 
@@ -52,7 +68,14 @@ def order(product):
         db.execute(BUYER, (hashlib.sha256(request.cookies["__Host-session"].encode()).digest(),))
         buyer = db.fetchone()["user_id"]
         db.execute(PRODUCT, (product,))
-        sale = {**db.fetchone(), "product": product, "buyer": buyer, "email": request.form["email"], "order": uuid.uuid4(), "payment": uuid.uuid4()}
+        sale = {
+            **db.fetchone(),
+            "product": product,
+            "buyer": buyer,
+            "email": request.form["email"],
+            "order": uuid.uuid4(),
+            "payment": uuid.uuid4(),
+        }
         if sale["taken"] < sale["most"]:
             db.execute("select taken from billing.stocks where stock_id = %(stock_id)s for update", sale)
             sale.update(db.fetchone())
@@ -61,6 +84,8 @@ def order(product):
         db.execute(ORDER, sale)
     made = ask_provider(sale)
     with connection, connection.cursor() as db:
-        db.execute("update billing.payments set state = 'open', object_id = %s, pay_url = %s where payment_id = %s",
-                   (made["id"], made["confirmation"]["confirmation_url"], sale["payment"]))
+        db.execute(
+            "update billing.payments set state = 'open', object_id = %s, pay_url = %s where payment_id = %s",
+            (made["id"], made["confirmation"]["confirmation_url"], sale["payment"]),
+        )
     return redirect(f"/purchases/{sale['order']}?pay=1", 303)

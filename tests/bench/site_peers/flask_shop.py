@@ -62,20 +62,56 @@ def buy():
         db.execute(CODE, (product["seller_id"], os.environ["CODE"]))
         code = db.fetchone()
         db.execute(USES, (code["code_id"], buyer))
-        if db.fetchone()["uses"] >= code["most_per_person"] or (code["most_uses"] and code["taken"] >= code["most_uses"]):
+        if db.fetchone()["uses"] >= code["most_per_person"] or (
+            code["most_uses"] and code["taken"] >= code["most_uses"]
+        ):
             return jsonify(error="refused"), 409
         total = product["amount"] * (100 - code["percent"]) // 100
-        db.execute(ORDER, (order, product["seller_id"], os.environ["PRODUCT"], buyer, "buyer@example.org", product["title"], product["term"],
-                           product["contents"], product["amount"], total, code["code_id"]))
+        db.execute(
+            ORDER,
+            (
+                order,
+                product["seller_id"],
+                os.environ["PRODUCT"],
+                buyer,
+                "buyer@example.org",
+                product["title"],
+                product["term"],
+                product["contents"],
+                product["amount"],
+                total,
+                code["code_id"],
+            ),
+        )
         number = db.fetchone()["number"]
         db.execute("update billing.codes set taken = taken + 1 where code_id = %s", (code["code_id"],))
         db.execute(PAYMENT, (payment, order, product["account_id"], total, uuid.uuid4()))
     with connection, connection.cursor() as db:
         db.execute(PAID, (str(payment), payment))
-        db.execute(LEDGER, {"in": f"payment/{payment}/received", "out": f"order/{order}/earned", "seller": product["seller_id"],
-                            "total": total, "order": order})
+        db.execute(
+            LEDGER,
+            {
+                "in": f"payment/{payment}/received",
+                "out": f"order/{order}/earned",
+                "seller": product["seller_id"],
+                "total": total,
+                "order": order,
+            },
+        )
         db.execute(OPEN, (order,))
-        psycopg2.extras.execute_values(db, EVENTS, [
-            (uuid.uuid4(), kind, f"{kind}.v1", str(order), "", json.dumps({"type": kind, "data": {"order_id": str(order), "user_id": str(buyer)}}))
-            for kind in ("entitlement_changed", "notice_wanted", "order_paid")])
+        psycopg2.extras.execute_values(
+            db,
+            EVENTS,
+            [
+                (
+                    uuid.uuid4(),
+                    kind,
+                    f"{kind}.v1",
+                    str(order),
+                    "",
+                    json.dumps({"type": kind, "data": {"order_id": str(order), "user_id": str(buyer)}}),
+                )
+                for kind in ("entitlement_changed", "notice_wanted", "order_paid")
+            ],
+        )
     return jsonify(order=number)

@@ -43,12 +43,24 @@ select s.module_id, s.module_title, s.lesson_id, s.lesson_title, p.passed, p.ste
 
 SAYS = {  # state, its word, the reason, what to do
     "confirmed": ("open", "open", "The video of “{lesson}” is open.", ""),
-    "asked": ("moving", "on its way", "The video of “{lesson}” is being opened right now.",
-              "Reload the page in a minute."),
-    "failed": ("locked", "locked", "The video of “{lesson}” could not be opened, and the author has to put it right.",
-               "Write to the author"),
-    "no_video": ("locked", "locked", "“{lesson}” has no video yet.",
-                 "Go on with the course: the video opens by itself as soon as the author adds it."),
+    "asked": (
+        "moving",
+        "on its way",
+        "The video of “{lesson}” is being opened right now.",
+        "Reload the page in a minute.",
+    ),
+    "failed": (
+        "locked",
+        "locked",
+        "The video of “{lesson}” could not be opened, and the author has to put it right.",
+        "Write to the author",
+    ),
+    "no_video": (
+        "locked",
+        "locked",
+        "“{lesson}” has no video yet.",
+        "Go on with the course: the video opens by itself as soon as the author adds it.",
+    ),
     None: ("locked", "locked", "Solve all tasks, and the video opens: {passed} of {total} so far.", "Solve on Stepik"),
 }
 
@@ -71,20 +83,52 @@ def say(key, **places):
 
 def read_course(user, course):
     seconds = int((datetime.now(timezone.utc) - course["last_read_at"]).total_seconds())
-    when = say("just now") if seconds < 10 else say("{n} second ago", n=seconds) if seconds < 60 else say("{n} minute ago", n=seconds // 60)
-    out = {"course_id": course["course_id"], "title": course["title"], "passed": 0, "open": 0, "lessons": 0, "modules": [],
-           "fresh": say("Your results were read from Stepik {when}." if course["ok"] else
-                        "Stepik can't be read at the moment; your results are those of {when}.", when=when)}
+    when = (
+        say("just now")
+        if seconds < 10
+        else say("{n} second ago", n=seconds)
+        if seconds < 60
+        else say("{n} minute ago", n=seconds // 60)
+    )
+    out = {
+        "course_id": course["course_id"],
+        "title": course["title"],
+        "passed": 0,
+        "open": 0,
+        "lessons": 0,
+        "modules": [],
+        "fresh": say(
+            "Your results were read from Stepik {when}."
+            if course["ok"]
+            else "Stepik can't be read at the moment; your results are those of {when}.",
+            when=when,
+        ),
+    }
     for row in rows(LESSONS, {**user, **course}):
         if not out["modules"] or out["modules"][-1]["module_id"] != row["module_id"]:
-            out["modules"].append({"module_id": row["module_id"], "title": row["module_title"], "passed": 0, "open": 0,
-                                   "unfolded": False, "lessons": []})
+            out["modules"].append(
+                {
+                    "module_id": row["module_id"],
+                    "title": row["module_title"],
+                    "passed": 0,
+                    "open": 0,
+                    "unfolded": False,
+                    "lessons": [],
+                }
+            )
         module = out["modules"][-1]
         state, word, sentence, action = SAYS[row["grant_state"] or (None if row["boom_media"] else "no_video")]
-        lesson = {"lesson_id": row["lesson_id"], "title": row["lesson_title"], "state": state, "state_word": say(word),
-                  "sentence": say(sentence, lesson=row["lesson_title"], passed=row["steps_passed"], total=row["steps_total"]),
-                  "action": action and say(action), "link": None,
-                  "steps_passed": row["steps_passed"], "steps_total": row["steps_total"]}
+        lesson = {
+            "lesson_id": row["lesson_id"],
+            "title": row["lesson_title"],
+            "state": state,
+            "state_word": say(word),
+            "sentence": say(sentence, lesson=row["lesson_title"], passed=row["steps_passed"], total=row["steps_total"]),
+            "action": action and say(action),
+            "link": None,
+            "steps_passed": row["steps_passed"],
+            "steps_total": row["steps_total"],
+        }
         if row["grant_state"] is None and row["next_step"]:
             lesson["link"] = f"{STEPIK_URL}/lesson/{row['lesson_id']}/step/{row['next_step']}"
             if "next" not in out:
@@ -100,7 +144,11 @@ def read_course(user, course):
     if "next" not in out:
         out["modules"][0]["unfolded"] = True
     out.setdefault("card", out.get("next", out["modules"][0]["lessons"][0]))
-    out["progress"] = say("Passed {passed} of {n} lesson", passed=out["passed"], n=out["lessons"]) + " · " + say("{n} video open", n=out["open"])
+    out["progress"] = (
+        say("Passed {passed} of {n} lesson", passed=out["passed"], n=out["lessons"])
+        + " · "
+        + say("{n} video open", n=out["open"])
+    )
     return out
 
 

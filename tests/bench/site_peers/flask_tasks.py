@@ -49,8 +49,21 @@ EVENTS = "insert into fulfilment.outbox (message_id, type, routing_key, correlat
 
 
 def tell(db, task, *kinds):
-    psycopg2.extras.execute_values(db, EVENTS, [(uuid.uuid4(), kind, f"{kind}.v1", str(task["task_id"]), "", json.dumps(
-        {"type": kind, "data": {"task_id": str(task["task_id"]), "title": task["title"]}})) for kind in kinds])
+    psycopg2.extras.execute_values(
+        db,
+        EVENTS,
+        [
+            (
+                uuid.uuid4(),
+                kind,
+                f"{kind}.v1",
+                str(task["task_id"]),
+                "",
+                json.dumps({"type": kind, "data": {"task_id": str(task["task_id"]), "title": task["title"]}}),
+            )
+            for kind in kinds
+        ],
+    )
 
 
 def database():
