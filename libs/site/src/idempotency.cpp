@@ -40,10 +40,10 @@ constexpr db::statement purge_answers{"site.purge_kept_answers", R"(
     delete from kept_answers where (who, key) in (select who, key from kept_answers
       where created_at < now() - interval '24 hours' limit $1))"};
 
-// Each slice's answers are sealed under the slice's schema and the table's original name.
+// Each slice has its own table, and a stored response is encrypted under that table's name.
 std::string table_of(const pqxx::row& r)
 {
-    return db::get<std::string>(r, "slice") + ".idempotency_keys";
+    return db::get<std::string>(r, "slice") + ".kept_answers";
 }
 
 constexpr std::string_view boxes_column = "answer_box";

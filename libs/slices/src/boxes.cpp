@@ -55,7 +55,7 @@ tally seal_pages(db::transaction& tx, const sealed_column& c, const base::keyrin
              fmt::format("({},0)", first + pages_at_once), db::bytes(mark)))
     {
         const auto row = db::get<std::string>(r, "row");
-        const base::box_owner owner{c.sealed_in, c.sealed_as, row};
+        const base::box_owner owner{c.table, c.column, row};
         const auto plain = keys.open(owner, db::get_bytes(r, "box"));
         if (plain.has_value()) {
             places.push_back(db::get<std::string>(r, "place"));

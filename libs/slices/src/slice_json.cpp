@@ -272,24 +272,20 @@ today_line read_today_line(const members& m)
 
 sealed_column read_box(const members& m, const slice& owner)
 {
-    m.are_among({"column", "row", "sealed_as"});
+    m.are_among({"column", "row"});
     const auto name = m.text("column", column_form);
-    const auto as = m.has("sealed_as") ? m.text("sealed_as", column_form) : name;
     if (!has(owner.schemas, schema_of(name)))
         m.wrong("column", "names '" + name + "', which is another's");
     const auto dot = name.rfind('.');
-    const auto other = as.rfind('.');
-    return {name.substr(0, dot), name.substr(dot + 1), m.texts("row", name_form), as.substr(0, other),
-        as.substr(other + 1)};
+    return {name.substr(0, dot), name.substr(dot + 1), m.texts("row", name_form)};
 }
 
 // The sealed columns of the tables that every slice has.
 std::vector<sealed_column> common_boxes(const std::string& schema)
 {
-    return {
-        {schema + ".kept_answers", "answer_box", {"who", "key"}, schema + ".idempotency_keys", "answer_box"},
-        {schema + ".mail_queue", "secret_box", {"letter_id"}, schema + ".letters", "token_box"},
-        {schema + ".lookup_key", "key_box", {"only_one"}, schema + ".lookup_key", "key_box"}};
+    return {{schema + ".kept_answers", "answer_box", {"who", "key"}},
+        {schema + ".mail_queue", "secret_box", {"letter_id"}},
+        {schema + ".lookup_key", "key_box", {"only_one"}}};
 }
 
 bool hears(const slice& s, std::string_view key)

@@ -104,7 +104,7 @@ TEST_CASE("boxes of every table are sealed anew by their owners, and then the ol
             const auto row = add_row(tx, c);
             const auto update = fmt::format("update {} set {} = $1", c.table, c.column);
             tx.exec({"test.seal", update, false},
-                db::bytes(old.seal({c.sealed_in, c.sealed_as, row}, base::secret{c.column + " of " + row})));
+                db::bytes(old.seal({c.table, c.column, row}, base::secret{c.column + " of " + row})));
             rows[c.table + "." + c.column] = {c, row};
         });
     const auto count = static_cast<std::int64_t>(rows.size());
@@ -130,7 +130,7 @@ TEST_CASE("boxes of every table are sealed anew by their owners, and then the ol
         const auto box = data.owner().transact([&](db::transaction& tx) {
             return db::get_bytes(tx.exec({"test.box", select, false})[0], "box");
         });
-        CHECK(fresh.open({c.sealed_in, c.sealed_as, row}, box).value().expose() == c.column + " of " + row);
+        CHECK(fresh.open({c.table, c.column, row}, box).value().expose() == c.column + " of " + row);
     }
 }
 

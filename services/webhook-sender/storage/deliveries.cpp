@@ -268,7 +268,7 @@ std::optional<due_webhook> take_due_deliveries(db::transaction& tx, const base::
     out.url = db::get<std::string>(r, "url");
     for (const auto* box : {"secret_box", "old_secret_box"})
         if (!r[box].is_null())
-            if (auto secret = open_webhook_secret(keys, out.webhook_id, db::get_bytes(r, box));
+            if (auto secret = open_webhook_secret(keys, out.webhook_id, box, db::get_bytes(r, box));
                 !secret.empty())
                 out.secrets.push_back(std::move(secret));
     out.owner = rights_in(tx.exec(select_owner, db::get_optional<base::uuid>(r, "user_id"))[0]);

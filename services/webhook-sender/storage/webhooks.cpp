@@ -56,9 +56,11 @@ constexpr db::statement update_state{"webhooks.change_webhook_state",
     "update webhooks.webhooks set state = $2, off_because = null, failing_since = null where webhook_id = "
     "$1"};
 
-// The old secret is not encrypted anew: it stays bound to the column secret_box.
+constexpr db::statement select_secret{
+    "webhooks.webhook_secret", "select secret_box from webhooks.webhooks where webhook_id = $1"};
+
 constexpr db::statement update_secret{"webhooks.replace_webhook_secret",
-    "update webhooks.webhooks set old_secret_box = secret_box,"
+    "update webhooks.webhooks set old_secret_box = $4,"
     " old_secret_until = now() + make_interval(hours => $3), secret_box = $2 where webhook_id = $1"};
 
 constexpr db::statement delete_one{
@@ -88,17 +90,16 @@ std::optional<base::uuid> person_of(const visitor& who)
     return who.program.empty() ? std::optional(who.user_id) : std::nullopt;
 }
 
-// The table was once in the schema `accounts`. An encrypted secret is bound to the name that it was encrypted
-// under, so the old name stays.
-base::box_owner owner_of(const std::string& row)
+base::box_owner owner_of(std::string_view column, const std::string& row)
 {
-    return {"accounts.webhooks", "secret_box", row};
+    return {"webhooks.webhooks", column, row};
 }
 
-db::param sealed(const base::keyring& keys, const base::uuid& webhook_id, const base::secret& secret)
+db::param sealed(const base::keyring& keys, const base::uuid& webhook_id, std::string_view column,
+    const base::secret& secret)
 {
     const auto row = base::to_string(webhook_id);
-    return db::bytes(keys.seal(owner_of(row), secret));
+    return db::bytes(keys.seal(owner_of(column, row), secret));
 }
 
 std::vector<std::string> list_of(const std::set<std::string>& types)
@@ -200,10 +201,10 @@ std::string webhook_target(const base::uuid& webhook_id, const std::optional<std
 }
 
 base::secret open_webhook_secret(
-    const base::keyring& keys, const base::uuid& webhook_id, const std::string& box)
+    const base::keyring& keys, const base::uuid& webhook_id, std::string_view column, const std::string& box)
 {
     const auto row = base::to_string(webhook_id);
-    auto secret = keys.open(owner_of(row), box);
+    auto secret = keys.open(owner_of(column, row), box);
     if (secret.has_value())
         return std::move(*secret);
     log::error("the secret of a webhook does not open with SECRET_KEY", {{"webhook", row}});
@@ -221,7 +222,8 @@ webhook create_webhook(
     must_fit_into_course(there);
     const std::string state = w.is_paused ? "paused" : "active";
     tx.exec(insert_webhook, w.webhook_id, person_of(who), w.settings.url, list_of(w.settings.types),
-        w.settings.course_id, state, sealed(keys, w.webhook_id, w.secret), w.settings.with_contacts);
+        w.settings.course_id, state, sealed(keys, w.webhook_id, "secret_box", w.secret),
+        w.settings.with_contacts);
     write_audit(tx, service, by, "webhook.create", webhook_target(w.webhook_id, w.settings.course_id),
         nullptr, audit_view(w.settings, state));
     return webhook_named(tx, who, w.webhook_id);
@@ -272,7 +274,11 @@ webhook replace_webhook_secret(db::transaction& tx, const base::keyring& keys, c
     const visitor& who, const base::uuid& webhook_id, const base::secret& secret)
 {
     const auto w = locked(tx, who, webhook_id);
-    tx.exec(update_secret, webhook_id, sealed(keys, webhook_id, secret), old_secret_lasts.count());
+    // A box is bound to its column, so the previous secret is encrypted again.
+    const auto previous = open_webhook_secret(
+        keys, webhook_id, "secret_box", db::get_bytes(tx.exec(select_secret, webhook_id)[0], "secret_box"));
+    tx.exec(update_secret, webhook_id, sealed(keys, webhook_id, "secret_box", secret),
+        old_secret_lasts.count(), sealed(keys, webhook_id, "old_secret_box", previous));
     write_audit(tx, service, by, "webhook.secret", webhook_target(webhook_id, w.settings.course_id), nullptr,
         {{"secret", "changed"}});
     return webhook_named(tx, who, webhook_id);

@@ -97,6 +97,6 @@ std::string webhook_target(const base::uuid& webhook_id, const std::optional<std
 
 // Empty if the secret can't be decrypted, because SECRET_KEY no longer contains its key.
 base::secret open_webhook_secret(
-    const base::keyring& keys, const base::uuid& webhook_id, const std::string& box);
+    const base::keyring& keys, const base::uuid& webhook_id, std::string_view column, const std::string& box);
 
 } // namespace coursegate::webhook_sender

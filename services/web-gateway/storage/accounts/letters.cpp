@@ -18,10 +18,9 @@ constexpr db::statement select_email{
 
 constexpr std::chrono::hours links_live{1};
 
-// Keeps the table's old name, under which the first tokens were encrypted.
 base::box_owner owner_of(const std::string& letter_id)
 {
-    return {"accounts.letters", "token_box", letter_id};
+    return {"accounts.mail_queue", "secret_box", letter_id};
 }
 
 } // namespace

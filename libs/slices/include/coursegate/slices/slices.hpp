@@ -22,10 +22,8 @@ struct sealed_column
 {
     std::string table;  // "access.buyers"
     std::string column; // "hash_box"
-    std::vector<std::string>
-        row;               // the columns whose values, with '/' between them, name the row: {"buyer_id"}
-    std::string sealed_in; // with sealed_as, the names used for sealing: as above, unless moved since
-    std::string sealed_as;
+    // The columns whose values, with '/' between them, name the row: {"buyer_id"}.
+    std::vector<std::string> row;
 };
 
 struct slice
