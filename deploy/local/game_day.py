@@ -1,7 +1,7 @@
 """Game days: things break in a system that works, while students go on to pass lessons. Each time a light has to turn red in time, and all of it to heal.
 
 `at` is how a sabotage reaches the system. Here is what can be done to every one that runs, and what the demo's page offers
-(demo/drill.py); tests/integration/sabotages.py has more.
+(demo/drill.py); tests/support/sabotages.py has more.
 """
 import signal
 import time

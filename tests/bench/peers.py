@@ -10,7 +10,7 @@ import os
 import subprocess
 
 import yaml
-from world import ROOT, Failed, call, eventually, free_port
+from support.world import ROOT, Failed, call, eventually, free_port
 
 FOLDER = ROOT / "tests/bench/site_peers"
 

@@ -5,10 +5,10 @@ import json
 import re
 import uuid
 
-import box_office
-from chat import Reader, admit, moderate, say, tap
-from stage import add_live_show, go_live
-from world import BOT_TOKEN, COURSE, call, eventually
+from support import box_office
+from support.chat import Reader, admit, moderate, say, tap
+from support.stage import add_live_show, go_live
+from support.world import BOT_TOKEN, COURSE, call, eventually
 from visitor import Refused  # world knows where it is
 
 

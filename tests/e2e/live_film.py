@@ -9,9 +9,9 @@ import signal
 import subprocess
 import uuid
 
-import box_office
-from stage import add_live_show
-from world import Failed, eventually
+from support import box_office
+from support.stage import add_live_show
+from support.world import Failed, eventually
 from visitor import Refused  # world knows where it is
 
 SOURCES = ["-f", "lavfi", "-i", "testsrc2=size=160x90:rate=10", "-f", "lavfi", "-i", "sine"]

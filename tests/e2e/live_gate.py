@@ -5,13 +5,13 @@ import os
 import re
 import time
 
-from box_office import add_person, buy, seller
+from support.box_office import add_person, buy, seller
 from shows_orders import refusal
 from shows_tickets import api_of
-from stage import add_live_show, ask_token, go_live, token_of
-from tickets import give_back, link_to
-from viewers import PHONE, Viewer, new_token
-from world import eventually
+from support.stage import add_live_show, ask_token, go_live, token_of
+from support.tickets import give_back, link_to
+from support.viewers import PHONE, Viewer, new_token
+from support.world import eventually
 
 
 def lay_picture(school, show):

@@ -3,10 +3,10 @@ import html
 import re
 import uuid
 
-import box_office
-from chat import Reader, admit
-from stage import add_live_show, go_live
-from world import BOT_TOKEN, COURSE, eventually
+from support import box_office
+from support.chat import Reader, admit
+from support.stage import add_live_show, go_live
+from support.world import BOT_TOKEN, COURSE, eventually
 from shop import put_on_sale  # world knows where these two are
 from visitor import Refused
 

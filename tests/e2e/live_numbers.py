@@ -5,10 +5,10 @@ import io
 import re
 import uuid
 
-from box_office import SELLER, add_person, add_show, add_telegram, buy, let_begin_soon, order, pay, seller
-from door import add_door, report_of
-from stage import add_live_show, ask_token, go_live, token_of
-from world import BOT_TOKEN, COURSE, Failed, call, eventually
+from support.box_office import SELLER, add_person, add_show, add_telegram, buy, let_begin_soon, order, pay, seller
+from support.door import add_door, report_of
+from support.stage import add_live_show, ask_token, go_live, token_of
+from support.world import BOT_TOKEN, COURSE, Failed, call, eventually
 from visitor import Refused  # world knows where it is
 
 

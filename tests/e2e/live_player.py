@@ -6,13 +6,13 @@ import urllib.error
 import urllib.request
 import uuid
 
-from backstage import Backstage, refund
-from box_office import add_person, add_telegram, buy, seller
-from chat import admit, say
+from support.backstage import Backstage, refund
+from support.box_office import add_person, add_telegram, buy, seller
+from support.chat import admit, say
 from shop import put_on_sale
-from stage import add_live_show, go_live
-from tickets import notices
-from world import BOT_TOKEN, COURSE, ROOT, eventually
+from support.stage import add_live_show, go_live
+from support.tickets import notices
+from support.world import BOT_TOKEN, COURSE, ROOT, eventually
 
 TITLE = "Как устроены генераторы в Python"
 SLIDE = "color=0x161b26:size=1280x720:rate=15" + "".join(

@@ -7,11 +7,11 @@ import time
 import urllib.error
 import urllib.request
 
-from box_office import SELLER, add_person, buy, seller
-from recordings import await_recording, colours_of, download, files_of, pieces_of, recording_of
-from stage import add_live_show, go_live, token_of
-from tickets import notices
-from world import COURSE, eventually
+from support.box_office import SELLER, add_person, buy, seller
+from support.recordings import await_recording, colours_of, download, files_of, pieces_of, recording_of
+from support.stage import add_live_show, go_live, token_of
+from support.tickets import notices
+from support.world import COURSE, eventually
 
 NAMES = {(True, False, False): "red", (False, True, False): "lime", (False, False, True): "blue", (True, True, True): "white"}
 

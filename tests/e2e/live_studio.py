@@ -2,12 +2,12 @@
 import http.client
 import uuid
 
-import box_office
-from media import Encoder
-from stage import add_live_show, go_live, stream_address
-from studio import Studio
-from tickets import notices
-from world import COURSE, eventually
+from support import box_office
+from support.media import Encoder
+from support.stage import add_live_show, go_live, stream_address
+from support.studio import Studio
+from support.tickets import notices
+from support.world import COURSE, eventually
 from visitor import Refused  # world knows where it is
 
 

@@ -2,10 +2,10 @@
 import contextlib
 import re
 
-import channels as tg
-from box_office import add_person, add_show, buy, pay, seller
-from club import sell_channel
-from world import COURSE, eventually  # world knows where the next one is
+from support import channels as tg
+from support.box_office import add_person, add_show, buy, pay, seller
+from support.club import sell_channel
+from support.world import COURSE, eventually  # world knows where the next one is
 from visitor import Refused
 
 OTHER_COURSE = 3700

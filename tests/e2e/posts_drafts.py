@@ -4,12 +4,12 @@ import html
 import itertools
 import json
 
-from box_office import SELLER, add_person, add_show, in_hours, seller
-from channels import connect_channel
-from drafts import TRUE_TEXT, as_answer, ask, draft_and_approve, finished, hostile_answers, judge_channel, requests_with, script, take
-from publisher import add_post
+from support.box_office import SELLER, add_person, add_show, in_hours, seller
+from support.channels import connect_channel
+from support.drafts import TRUE_TEXT, as_answer, ask, draft_and_approve, finished, hostile_answers, judge_channel, requests_with, script, take
+from support.publisher import add_post
 from visitor import Refused
-from world import COURSE, Failed, eventually
+from support.world import COURSE, Failed, eventually
 
 KEY = "sandbox-model-key-known-to-everyone"
 RIVAL_COURSE = 300_040

@@ -8,10 +8,10 @@ import shutil
 import sys
 import uuid
 
-from box_office import SELLER, add_person, add_show, in_hours, save_again, seller
-from channels import connect_channel, posts_in
-from publisher import add_post
-from world import COURSE, ROOT, eventually
+from support.box_office import SELLER, add_person, add_show, in_hours, save_again, seller
+from support.channels import connect_channel, posts_in
+from support.publisher import add_post
+from support.world import COURSE, ROOT, eventually
 from visitor import Refused, _Forms  # world knows where it is
 
 PLAIN = "{{title}}\n{{date}}, {{time}}\n{{link}}"

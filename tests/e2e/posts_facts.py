@@ -11,11 +11,11 @@ import urllib.request
 import uuid
 import zlib
 
-from box_office import add_person, add_show, buy, in_hours, save_again, seller
-from certificates import expect
-from channels import connect_channel
-from publisher import add_post
-from world import COURSE, TOKEN, call, eventually
+from support.box_office import add_person, add_show, buy, in_hours, save_again, seller
+from support.certificates import expect
+from support.channels import connect_channel
+from support.publisher import add_post
+from support.world import COURSE, TOKEN, call, eventually
 from visitor import Refused, Visitor  # world knows where it is
 
 YEAR = datetime.date.today().year + 2

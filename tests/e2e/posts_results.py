@@ -8,11 +8,11 @@ import uuid
 
 import psycopg2
 
-from box_office import add_person, add_show, pay, seller
-from channels import connect_channel, posts_in
-from phone import Phone
-from publisher import add_post
-from world import COURSE, eventually
+from support.box_office import add_person, add_show, pay, seller
+from support.channels import connect_channel, posts_in
+from support.phone import Phone
+from support.publisher import add_post
+from support.world import COURSE, eventually
 from shop import put_on_sale  # world knows where it is
 from visitor import Refused, Visitor
 

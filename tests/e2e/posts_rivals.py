@@ -10,13 +10,13 @@ import urllib.parse
 import uuid
 import zlib
 
-import channels as tg
-from box_office import add_person, add_show, in_hours
-from drafts import ask, finished
-from phone import open_staff_commands
-from placements import outcome
-from publisher import add_post
-from world import COURSE, ROOT, eventually
+from support import channels as tg
+from support.box_office import add_person, add_show, in_hours
+from support.drafts import ask, finished
+from support.phone import open_staff_commands
+from support.placements import outcome
+from support.publisher import add_post
+from support.world import COURSE, ROOT, eventually
 from visitor import _Forms  # world knows where it is
 
 RIVAL_COURSE = 3737

@@ -6,12 +6,12 @@ import json
 import re
 import uuid
 
-from box_office import add_show, in_hours, save_again, seller
-from channels import age, chat_of, connect_channel, delete_by_hand, post_by_hand, posts_in, set_rights, stranger
-from phone import Phone
-from placements import TEXT, link_of, outcome, plan, put_product
-from tickets import notices
-from world import COURSE, eventually
+from support.box_office import add_show, in_hours, save_again, seller
+from support.channels import age, chat_of, connect_channel, delete_by_hand, post_by_hand, posts_in, set_rights, stranger
+from support.phone import Phone
+from support.placements import TEXT, link_of, outcome, plan, put_product
+from support.tickets import notices
+from support.world import COURSE, eventually
 
 SHOW_TEXT = "{{title}}\n{{date}}\n{{link}}"
 

@@ -1,7 +1,7 @@
 """The author designs a certificate in Russian, sees how many people would get it, switches it on, and withdraws one."""
 import sys
 
-from world import COURSE, ROOT, Failed
+from support.world import COURSE, ROOT, Failed
 
 
 def check(school):

@@ -1,6 +1,6 @@
 """Taking an exam: with the script and a network that fails, without JavaScript, and in the Mini App until the time ends."""
-from exam_rows import add_exam
-from world import BOT_TOKEN, Failed, eventually
+from support.exam_rows import add_exam
+from support.world import BOT_TOKEN, Failed, eventually
 
 QUESTIONS = [("one", "Что напечатает программа?\n\nfor n in range(2):\n    print(n, end='')", ["01"], ["12", "012"]),
              ("several", "Какие типы изменяемые?", ["list", "dict"], ["tuple", "<b>str</b>"]),

@@ -1,7 +1,7 @@
 """An author goes from Today to three gifts in two clicks, without JavaScript, and makes a rule automatic; the next student who finishes
 gets a gift through the bot. The player is loaded only when a gift is tapped."""
-from phone import OFFSET, Phone, link_account
-from world import COURSE, Failed, eventually
+from support.phone import OFFSET, Phone, link_account
+from support.world import COURSE, Failed, eventually
 
 NAMES = (("Анна", "Петрова"), ("Борис", "Ли"), ("Мария-Магдалена", "Римская-Корсакова"), ("Глеб", "Орлов"), ("Дина", "Ким"))
 

@@ -2,8 +2,8 @@
 tests/integration/long/rewards_issuing does the same with 100 papers of each kind."""
 import json
 
-from certificates import Graduation, expect
-from world import call, eventually
+from support.certificates import Graduation, expect
+from support.world import call, eventually
 
 
 def check(school):

@@ -1,7 +1,7 @@
 """An author switches places on; a student sees a place among others without names, and leaves the ranking in the Mini App. The cache of
 points follows passes, and fills again when it is emptied."""
-from phone import OFFSET, link_account
-from world import BOT_TOKEN, COURSE, eventually
+from support.phone import OFFSET, link_account
+from support.world import BOT_TOKEN, COURSE, eventually
 
 
 def check(school):

@@ -1,6 +1,6 @@
 """An author makes an exam, takes questions from Stepik (which first refuses), pastes some, uploads a table and writes one, all without
 JavaScript. Then students have sat the exam: the bad question stands first, and a student gets another try."""
-from world import COURSE, Failed, eventually
+from support.world import COURSE, Failed, eventually
 
 
 def sit(school, exam_id, count):

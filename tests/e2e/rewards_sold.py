@@ -2,9 +2,9 @@
 certificate by card, and the certificate with Stars in the Mini App. Refunds take an unused try away and withdraw the certificate."""
 import re
 
-from exam_rows import add_exam
-from phone import OFFSET, link_account
-from world import BOT_TOKEN, Failed, eventually
+from support.exam_rows import add_exam
+from support.phone import OFFSET, link_account
+from support.world import BOT_TOKEN, Failed, eventually
 from shop import SHOP, TERMS  # after world, which makes it importable
 from visitor import Refused
 

@@ -10,9 +10,9 @@ import threading
 import urllib.request
 import uuid
 
-from box_office import SELLER, add_person, add_show, in_hours, save_again, seller
-from door import add_door, buy_codes, number_in, print_ticket, report_of
-from world import COURSE, call
+from support.box_office import SELLER, add_person, add_show, in_hours, save_again, seller
+from support.door import add_door, buy_codes, number_in, print_ticket, report_of
+from support.world import COURSE, call
 
 RUSSIAN_KEYS = str.maketrans("QWERTYUIOPASDFGHJKLZXCVBNM:/.", "ЙЦУКЕНГШЩЗФЫВАПРОЛДЯЧСМИТЬЖ.ю")
 

@@ -5,10 +5,10 @@ import html
 import re
 import uuid
 
-from box_office import SELLER, add_person, add_show, buy, in_hours, order, pay, payment_of, receipts_of, save_again, seller, set_up_provider
+from support.box_office import SELLER, add_person, add_show, buy, in_hours, order, pay, payment_of, receipts_of, save_again, seller, set_up_provider
 from shows_selling import refusal
-from tickets import notices
-from world import COURSE, eventually
+from support.tickets import notices
+from support.world import COURSE, eventually
 from visitor import Visitor, _Forms  # world knows where it is
 
 

@@ -5,10 +5,10 @@ import io
 import re
 import uuid
 
-from box_office import SELLER, add_person, add_show, buy, pay, seller
-from exam_rows import add_exam
-from phone import OFFSET, link_account
-from world import BOT_TOKEN, COURSE, eventually
+from support.box_office import SELLER, add_person, add_show, buy, pay, seller
+from support.exam_rows import add_exam
+from support.phone import OFFSET, link_account
+from support.world import BOT_TOKEN, COURSE, eventually
 from shop import put_on_sale  # after world, which makes it importable
 from visitor import Refused
 

@@ -5,8 +5,8 @@ import datetime
 import re
 import uuid
 
-from box_office import SELLER, add_person, add_show, add_telegram, buy, in_hours, seller
-from world import BOT_TOKEN, COURSE, eventually
+from support.box_office import SELLER, add_person, add_show, add_telegram, buy, in_hours, seller
+from support.world import BOT_TOKEN, COURSE, eventually
 from visitor import Refused, Visitor, _Forms  # world knows where it is
 
 LATER_YEAR = datetime.date.today().year + 2  # pages leave out the current year, and the next one may have begun in the show's zone

@@ -2,8 +2,8 @@
 import re
 import uuid
 
-import box_office
-from world import COURSE, eventually
+from support import box_office
+from support.world import COURSE, eventually
 from visitor import Refused
 
 

@@ -10,10 +10,10 @@ import tempfile
 
 import psycopg2
 
-from box_office import SELLER, add_person, add_show, buy, order, payment_of, seller
-from door import DIGITS
-from tickets import give_back, link_to, notices, refunds_of
-from world import call, eventually
+from support.box_office import SELLER, add_person, add_show, buy, order, payment_of, seller
+from support.door import DIGITS
+from support.tickets import give_back, link_to, notices, refunds_of
+from support.world import call, eventually
 from visitor import Refused
 
 

@@ -2,9 +2,9 @@
 billing's waiting_pgtest has the moments between a freed place and its offer; long/shows_waiting measures the time."""
 import re
 
-from box_office import SELLER, add_person, add_show, buy, order, pay, seller
-from phone import OFFSET, link_account
-from world import BOT_TOKEN, COURSE, call, eventually
+from support.box_office import SELLER, add_person, add_show, buy, order, pay, seller
+from support.phone import OFFSET, link_account
+from support.world import BOT_TOKEN, COURSE, call, eventually
 from visitor import Refused  # world knows where it is
 
 

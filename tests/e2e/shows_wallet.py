@@ -11,8 +11,8 @@ import urllib.parse
 import urllib.request
 import zoneinfo
 
-from box_office import add_person, add_show, add_telegram, buy, let_begin_soon, save_again
-from world import BOT_TOKEN, ROOT, eventually
+from support.box_office import add_person, add_show, add_telegram, buy, let_begin_soon, save_again
+from support.world import BOT_TOKEN, ROOT, eventually
 
 JOIN_URL = "https://meet.example.org/only-for-the-admitted"
 LONG_PLACE = "Берлин; Унтер-ден-Линден, 6, главное здание университета, второй этаж, зал у лестницы"

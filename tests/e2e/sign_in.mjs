@@ -2,7 +2,7 @@
 // from an operator. Who needs a second factor sets one up, and shows it the next time.
 import { passSecondFactor } from './second_factor.mjs';
 
-const operator = 'integration-token-0123456789abcdef'; // tests/integration/world.py
+const operator = 'integration-token-0123456789abcdef'; // tests/support/world.py
 
 export async function signInByLink(page, site, email) {
   const made = await fetch(`${site}/v1/sign-in-links`, { method: 'POST', body: JSON.stringify({ user: email }),

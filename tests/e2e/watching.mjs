@@ -1,4 +1,4 @@
-// What the tests of the live picture share. tests/integration/backstage.py is the other end.
+// What the tests of the live picture share. tests/support/backstage.py is the other end.
 import assert from 'node:assert/strict';
 
 export const asked = JSON.parse(process.argv[4]);

@@ -1,0 +1,63 @@
+"""People who write in the chat of a live show as its script does, and readers of its batches."""
+import json
+import uuid
+
+from support import box_office
+from support.stage import ask_token, token_of
+from support.world import call
+
+
+def admit(school, show, first_name="Анна", last_name="Петрова"):
+    """A new person with a ticket of a free show."""
+    person = box_office.add_person(school, first_name, last_name)
+    box_office.buy(school, person, show)
+    return person
+
+
+def post(person, show, path, **fields):
+    if not hasattr(person, "csrf"):
+        ask_token(person, show)
+    return json.loads(person.get(path.format(**show), {"csrf": person.csrf, "script": "1", **fields}))
+
+
+def say(person, show, text, once=None):
+    """{"message": …} or {"error": a sentence}"""
+    return post(person, show, "/live/{show_id}/chat", text=text, once=once or str(uuid.uuid4()))
+
+
+def tap(person, show, once=None, **counts):
+    return post(person, show, "/live/{show_id}/reactions", once=once or str(uuid.uuid4()), **counts)
+
+
+def moderate(person, show, **fields):
+    return post(person, show, "/admin/events/{show_id}/live/chat", **fields)
+
+
+class Reader:
+    """Follows the batches through the edge. `shown` is what a page would show, by number."""
+
+    def __init__(self, school, person, show):
+        self.edge, self.person, self.show = school.media.edge_url, person, show
+        self.token, self.batch, self.shown = token_of(person, show), {"n": -1}, {}
+
+    def ask(self, n):
+        """(status, batch). A token that was unused for a minute is renewed."""
+        for _ in range(2):
+            answer = call(self.edge, "GET", f"/media/{self.token}/{self.show['show_id']}/batch/{n}")
+            if answer[0] != 403:
+                break
+            self.token = token_of(self.person, self.show)
+        return answer
+
+    def read(self):
+        """Takes the next batch, and returns the reader."""
+        status, batch = self.ask(self.batch["n"] + 1)
+        if status == 200:
+            assert batch["n"] > self.batch["n"] and not any(m["number"] in self.shown for m in batch["messages"] if not batch["is_whole"]), batch
+            self.shown = {} if batch["is_whole"] else {number: m for number, m in self.shown.items() if number not in batch["hidden"]}
+            self.shown.update({m["number"]: m for m in batch["messages"]})
+            self.batch = batch
+        return self
+
+    def texts(self):
+        return [m["text"] for m in self.shown.values()]

@@ -1,0 +1,98 @@
+"""Somebody with Telegram on his phone, played by the sandbox: he writes, presses buttons and looks at what the bot says."""
+import urllib.parse
+
+from support.world import COURSE, Failed, eventually
+
+OFFSET = 6_000_000_000  # a student's Telegram id is his Stepik id and this
+
+
+def link_account(world, stepik_id, user_id):
+    """As if the student had linked Telegram by the bot."""
+    world.sql("update accounts.users set telegram_id = %s, telegram_proved_at = now() where id = %s", stepik_id + OFFSET, user_id)
+
+
+def open_staff_commands(world):
+    """As if all staff without a second factor had pressed the button for it on the site."""
+    world.sql("update accounts.user_roles set bot_until = now() + interval '12 hours'")
+
+
+def enrol_by_hand(world, stepik_ids):
+    """Accounts and enrolments as the other daemons would have written them."""
+    world.sql("insert into accounts.users (id, email, stepik_user_id, telegram_id, telegram_proved_at) "
+              "select gen_random_uuid(), id || '@example.org', id, id + %s, now() from unnest(%s::bigint[]) id", OFFSET, stepik_ids)
+    world.sql("insert into learning.enrolments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, found_by) "
+              "select %s, id, now(), now(), false, gen_random_uuid() from unnest(%s::bigint[]) id", COURSE, stepik_ids)
+
+
+class Phone:
+    def __init__(self, world, telegram_id):
+        self.world, self.id = world, telegram_id
+
+    def _chat(self):
+        return self.world.control("GET", f"/telegram/chat?user={self.id}")
+
+    def messages(self):
+        """What the bot has said, in order, as it stands now."""
+        return [m for m in self._chat()["messages"] if m["from"]["is_bot"]]
+
+    def send(self, text):
+        self.world.control("POST", "/telegram/send", {"user": self.id, "text": text})
+
+    def sees(self, *words, limit=60, after=0):
+        """The last message of the bot (with an id above `after`) that holds all of `words`, once there is one."""
+        def look():
+            for message in reversed(self.messages()):
+                if message["message_id"] > after and all(w in message.get("text", "") for w in words):
+                    return message
+            return None
+        try:
+            return eventually(limit, f"the bot says {words}", look)
+        except Failed as fault:
+            raise Failed(f"{fault}; on the phone: {[m.get('text') for m in self.messages()[-4:]]}") from None
+
+    @staticmethod
+    def buttons(message):
+        """[(text, kind, value)] in their order."""
+        return [(b["text"], kind, b[kind]["url"] if kind == "web_app" else b[kind])
+                for row in message.get("reply_markup", {}).get("inline_keyboard", [])
+                for b in row for kind in ("callback_data", "url", "web_app") if kind in b]
+
+    def button(self, message, begins):
+        """The value of the first button whose data or address begins so (or whose path does)."""
+        for _, _, value in self.buttons(message):
+            if value.startswith(begins) or urllib.parse.urlsplit(value).path.startswith(begins):
+                return value
+        raise Failed(f"no button {begins} below “{message.get('text')}”: {self.buttons(message)}")
+
+    def last_with(self, begins):
+        """The last message with such a button, or None."""
+        return next((m for m in reversed(self.messages()) if any(value.startswith(begins) for _, _, value in self.buttons(m))), None)
+
+    def press(self, message, begins):
+        """Presses that button."""
+        data = self.button(message, begins)
+        self.world.control("POST", "/telegram/press", {"user": self.id, "message": message["message_id"], "data": data})
+        return data
+
+    def sees_change(self, message, *words, limit=60):
+        """The same message, once it says `words`."""
+        def look():
+            now = next(m for m in self.messages() if m["message_id"] == message["message_id"])
+            return now if now != message and all(w in now["text"] for w in words) else None
+        return eventually(limit, f"the message changes to {words}", look)
+
+
+def begin_broadcast(world, phone, text):
+    """Somebody who may writes to everybody in his only course; returns the message that tells how far it is."""
+    open_staff_commands(world)
+    last = max([0, *(m["message_id"] for m in phone.messages())])
+    phone.send("/admin")
+    menu = phone.sees(after=last)
+    phone.press(menu, "cast_new")
+    menu = eventually(60, "the bot asks to whom", lambda: phone.last_with("cast_to_"))
+    phone.press(menu, "cast_to_")
+    phone.sees_change(menu)
+    phone.send(text)
+    preview = eventually(60, "the bot shows how it will look", lambda: phone.last_with("cast_send_"))
+    phone.press(preview, "cast_send_")
+    return phone.sees_change(preview)

@@ -1,0 +1,158 @@
+"""Purchases and refunds, for bad days: buyers order on the site, a bank pays or refuses at "YooKassa" or "Stripe", a seller gives back. In the end both
+sides' ledgers say the same, nothing was lost and nothing done twice."""
+import concurrent.futures
+import http.client
+import random
+import re
+import uuid
+
+from support.world import COURSE, TOKEN, Failed, call, eventually, wait
+from shop import open_shop  # world knows where it is
+from visitor import Refused
+
+AWAY = (OSError, http.client.HTTPException)  # somebody was just killed; whoever asked asks again
+
+
+def until_heard(what):
+    """People press again, where the site is away."""
+    for _ in range(1200):
+        try:
+            return what()
+        except AWAY as why:
+            last = why
+            wait(0.1)
+    raise Failed(f"the site was away for two minutes: {last}")
+
+
+class Market:
+    """One shop with a product for each of the last `products` lessons, and `buyers` with an account and nothing bought. Each order
+    goes by one of `providers`."""
+
+    def __init__(self, world, buyers, products, rng=random, providers=("yookassa",)):
+        self.world, self.rng, self.providers = world, rng, providers
+        self.orders = {}   # id -> (buyer, price in kopecks)
+        self.returned = {} # id -> kopecks
+        self.ways = {}     # id -> provider
+        lessons = list(world.lessons())[-products:]
+        author = world.gateway("POST", "/v1/users", {"email": "author@example.org", "locale": "en"})["id"]
+        world.gateway("PUT", f"/v1/users/{author}/roles", {"role": "author", "course_id": COURSE})
+        open_shop(world.visitor("author@example.org"), lambda method, path, body: world.control(method, f"/{path}", body), COURSE,
+                  "The whole course", {"RUB": "5000"})
+        seller = world.gateway("GET", "/v1/sellers")["sellers"][0]["seller_id"]
+        self.products = []
+        for number, (lesson, _) in enumerate(lessons):
+            self.products.append(str(uuid.uuid4()))
+            world.gateway("PUT", f"/v1/products/{self.products[-1]}", {
+                "seller_id": seller, "title": f"Lesson {number}", "state": "on_sale", "prices": [{"currency": c, "amount": str(100 + number)} for c in ("RUB", "USD")],
+                "contents": [{"course_id": COURSE, "lesson_id": lesson}]})
+        self.buyers = []
+        for number in range(buyers):
+            email = f"buyer{number}@example.org"
+            world.gateway("POST", "/v1/users", {"email": email, "locale": "en"})
+            self.buyers.append(world.visitor(email))
+
+    def order(self, buyer, product):
+        """The same form is sent until it is answered: that is one order."""
+        page = until_heard(lambda: buyer.get(f"/shop/{product}"))
+        fields = {name: re.search(rf'name="{name}" value="([^"]+)"', page)[1] for name in ("csrf", "once")}
+        way, price = re.search(rf'name="way" value="({self.rng.choice(self.providers)} [A-Z]+ (\d+))"', page).groups()
+        email = re.search(r'name="email"[^>]* value="([^"]*)"', page)[1]
+        page = until_heard(lambda: buyer.get(f"/shop/{product}/order", {**fields, "way": way, "email": email, "code": ""}))
+        order = re.search(r"/purchases/([0-9a-f-]{36})", page)[1]
+        self.ways[order] = way.split()[0]
+        self.orders[order] = (buyer, int(price))
+        return order
+
+    def bank(self, refuses=0.0):
+        """Whatever waits at a provider is paid, but for a share that is refused; whose payment was refused pays again."""
+        for p in self.world.control("GET", "/payments")["payments"]:
+            if p["status"] in ("pending", "open"):
+                how = "refuse" if self.rng.random() < refuses else "pay"
+                self.world.control("POST", f"/payments/{p['payment']}/{how}", {"reason": "expired"} if (how, p["provider"]) == ("refuse", "stripe") else {})
+        for order, in self.world.sql("""select order_id::text from billing.orders o where state = 'open' and not exists (
+                select from billing.payments p where p.order_id = o.order_id and p.state not in ('cancelled', 'failed'))"""):
+            buyer, _ = self.orders.get(order, (None, 0))
+            if buyer:
+                try:
+                    buyer.send(f"/purchases/{order}", f"/purchases/{order}/pay", way=self.ways[order])
+                except (*AWAY, Refused):  # away, or paid meanwhile: the next look tells
+                    pass
+
+    def until_paid(self, order):
+        while self.world.sql("select state from billing.orders where order_id = %s", order)[0][0] == "open":
+            self.bank()
+            wait(0.05)
+
+    def give_back(self, order, kopecks, there=0):
+        """`there` of the kopecks go back in the provider's cabinet, the rest by us."""
+        if kopecks > there:
+            self.give_back_here(order, kopecks - there)
+        if there:
+            payment, = self.world.sql("select object_id from billing.payments where order_id = %s and state = 'succeeded'", order)[0]
+            self.world.control("POST", f"/payments/{payment}/refund", {"amount": f"{there // 100}.{there % 100:02}"})
+        self.returned[order] = kopecks
+
+    def give_back_here(self, order, kopecks):
+        """The key makes one refund of it, however often it is asked for."""
+        once = str(uuid.uuid4())
+        wish = {"amount": f"{kopecks // 100}.{kopecks % 100:02}", "closes": kopecks == self.orders[order][1], "reason": "a bad day"}
+
+        def ask():
+            status, answer = call(self.world.gateway_url, "POST", f"/v1/orders/{order}/refund", wish, TOKEN, once=once)
+            if status >= 500:
+                raise ConnectionError(f"{status} {answer}")
+            if status != 200:
+                raise Failed(f"the refund of order {order}: {status} {answer}")
+
+        until_heard(ask)
+
+    def all_paid(self):
+        return self.world.sql("select count(*) from billing.orders where state = 'open'")[0][0] == 0
+
+    def all_returned(self):
+        under_way, back = self.world.sql("select count(*) filter (where state <> 'returned'), coalesce(sum(amount), 0)::bigint from billing.refunds")[0]
+        return under_way == 0 and back >= sum(list(self.returned.values()))
+
+    def compare(self):
+        """As at night: finds the refunds whose notices were lost."""
+        self.world.sql("update billing.provider_accounts set compare_at = now()")
+
+    def assert_settled(self, limit=180, free=()):
+        """By the providers' ledgers and ours: each order paid once, each refund returned once, and nothing else but the `free` orders."""
+        world = self.world
+        eventually(limit, "no money on its way", lambda: self.all_paid() and self.all_returned())
+        eventually(limit, "an empty outbox", lambda: world.sql("select count(*) from billing.outbox")[0][0] == 0)
+        theirs = {(p["paid_at"] and p.get("payment_intent")) or p["payment"]: p for p in world.control("GET", "/payments")["payments"]}
+        ours = {object_id: (order, state, amount, returned) for object_id, order, state, amount, returned in world.sql("""
+            select object_id, order_id::text, state, amount, (select coalesce(sum(r.amount), 0)::bigint from billing.refunds r
+              where r.payment_id = p.payment_id and r.state = 'returned') from billing.payments p where object_id is not null""")}
+        if theirs.keys() != ours.keys():
+            raise Failed(f"payments that only one side knows: {list(theirs.keys() ^ ours.keys())[:3]}")
+        for payment, (order, state, amount, returned) in ours.items():
+            p = theirs[payment]
+            said = ("succeeded" if p["paid_at"] else "cancelled", round(float(p["amount"]) * 100), round(float(p["returned"]) * 100))
+            if said != (state, amount, returned):
+                raise Failed(f"payment {payment} of order {order}: {p['provider']} says {said}, we {(state, amount, returned)}")
+        paid = [order for order, state, _, _ in ours.values() if state == "succeeded"]
+        if sorted(paid) != sorted(self.orders):
+            raise Failed(f"{len(paid)} payments for {len(set(paid))} orders, {len(self.orders)} were placed")
+        back = dict(world.sql("select order_id::text, sum(r.amount)::bigint from billing.refunds r join billing.payments using (payment_id) group by 1"))
+        if back != self.returned:
+            raise Failed(f"refunds that differ from what was decided: {list(back.items() ^ self.returned.items())[:3]}")
+        opened = {order for order, in world.sql("select order_id::text from billing.entitlements")} - set(free)
+        kept = {order for order, (_, price) in self.orders.items() if self.returned.get(order) != price}
+        if opened != kept:
+            raise Failed(f"{len(opened - kept)} orders are open without money, {len(kept - opened)} are paid and not open")
+        eventually(limit, "the ledger was looked through", lambda: world.sql(
+            "select seen_entry >= (select max(entry_id) from billing.ledger) from billing.ledger_look")[0][0])
+        wrong = world.sql("select what from billing.ledger_faults") + world.sql("select kind || ' ' || object_id from billing.differences")
+        if wrong:
+            raise Failed(f"what does not add up: {wrong[:3]}")
+        world.assert_nothing_parked()
+        world.assert_no_surprises()
+
+
+def side_by_side(count, what, of):
+    """what(one) for each of `of`, `count` at a time; the first failure is raised."""
+    with concurrent.futures.ThreadPoolExecutor(count) as pool:
+        list(pool.map(what, of))

@@ -1,0 +1,481 @@
+"""A whole Coursegate for one test: fresh database, empty queues of its own, real daemons as processes, the sandbox.
+
+    with World("first-grant") as world:
+        world.start_all()
+        ...
+
+TEST_DATABASE_URL and TEST_AMQP_URL name private servers (tests/run starts them); COURSEGATE_BIN names the folder
+with the programs. Logs of a failed test stay in .local/log/<name>/.
+"""
+import collections
+import contextlib
+import errno
+import http.client
+import json
+import os
+import pathlib
+import random
+import shutil
+import signal
+import socket
+import subprocess
+import sys
+import time
+import urllib.parse
+
+import psycopg2
+
+import services
+from support.spare_queues import SpareQueues, queues_of
+from visitor import Visitor
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+DAEMONS = ("web-gateway", "stepik-sync", "boomstream-grant")  # of the main job; telegram-bot is started by who tests it
+COURSE = 247644
+TOKEN = "integration-token-0123456789abcdef"
+BOT_TOKEN = "8090000001:sandbox-bot-token-known-to-everyone"  # at Telegram
+BOTS_OWN_TOKEN = "telegram-bot-token-0123456789abcdef"          # at the gateway
+SECRETS = {"SECRET_KEY": "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=", "ADMIN_API_TOKEN": TOKEN,
+           "GATEWAY_TOKEN_TELEGRAM_BOT": BOTS_OWN_TOKEN}
+# beside each service's demo.env: tests are in a hurry
+HURRY = {"stepik-sync": {"STEPIK_REQUESTS_PER_SECOND": "200"},
+         "boomstream-grant": {"BOOMSTREAM_REQUESTS_PER_SECOND": "500", "BOOMSTREAM_DEADLINE_SECONDS": "2"}}
+
+
+class Failed(AssertionError):
+    pass
+
+
+_reservations = collections.deque(maxlen=256)  # more than the systems of one test use at a time
+
+
+def free_port():
+    """A port that nobody listens on, and that no other test gets: its program may start much later, or restart. The reservation is an
+    abstract Unix socket, named as testkit::free_port names it. The range lies below the ports of deploy/local/servers and below the ports
+    that the kernel gives to outgoing connections."""
+    while True:
+        port = random.SystemRandom().randrange(12000, 20000)
+        reservation = socket.socket(socket.AF_UNIX)
+        try:
+            reservation.bind(f"\0coursegate-port-{port}")
+            with socket.socket() as s:
+                s.bind(("127.0.0.1", port))
+        except OSError as error:
+            reservation.close()
+            if error.errno != errno.EADDRINUSE:
+                raise
+        else:
+            _reservations.append(reservation)
+            return port
+
+
+def eventually(limit, what, probe, every=0.05):
+    """Polls probe() until it is truthy; raises Failed(what) with the last answer after `limit` seconds."""
+    deadline = time.monotonic() + limit
+    last = None
+    while time.monotonic() < deadline:
+        try:
+            last = probe()
+            if last:
+                return last
+        except (OSError, http.client.HTTPException, psycopg2.OperationalError) as fault:
+            last = fault
+        wait(every)
+    raise Failed(f"not within {limit:.0f} s: {what}; last: {last!r}")
+
+
+def servers(verb, **environment):
+    """Stops, kills or starts the private PostgreSQL or RabbitMQ, as deploy/local/servers calls it."""
+    subprocess.run([os.environ["TEST_SERVERS"], verb, os.environ["TEST_SERVERS_DIR"]], check=True, timeout=180, env={**os.environ, **environment})
+
+
+def tell_broker(expressions):
+    """Erlang for the private node itself, which takes no time."""
+    done = subprocess.run([os.environ["TEST_SERVERS"], "eval", os.environ["TEST_SERVERS_DIR"], expressions], timeout=120,
+                          capture_output=True, text=True)
+    if not done.stdout.startswith("{ok,"):
+        raise Failed(f"the broker does not do it: {done.stdout}{done.stderr}")
+    return done.stdout
+
+
+def wait(seconds):
+    """The one place where a test lets time pass: between two looks at a condition, and between two injected faults."""
+    with contextlib.suppress(TimeoutError):
+        import select
+        select.select([], [], [], seconds)
+
+
+def call(base, method, path, body=None, token=None, timeout=30, once=None):
+    """One HTTP request; returns (status, parsed JSON or text). Sent again with the same `once`, it is done once."""
+    address = urllib.parse.urlsplit(base)
+    connection = http.client.HTTPConnection(address.hostname, address.port, timeout=timeout)
+    headers = {"Accept": "application/json"}
+    if token:
+        headers["Authorization"] = f"Bearer {token}"
+    if once:
+        headers["Idempotency-Key"] = once
+    payload = None
+    if body is not None:
+        payload = json.dumps(body)
+        headers["Content-Type"] = "application/json"
+    try:
+        connection.request(method, path, payload, headers)
+        answer = connection.getresponse()
+        text = answer.read().decode("utf-8", "replace")
+    finally:
+        connection.close()
+    try:
+        return answer.status, json.loads(text)
+    except ValueError:
+        return answer.status, text
+
+
+class World:
+    def __init__(self, name, bin_dir=None, extra_env=None, wrap=None):
+        self.name = name
+        self.bin = pathlib.Path(bin_dir or os.environ["COURSEGATE_BIN"])
+        self.extra_env = extra_env or {}
+        self.wrap = wrap or {}  # daemon -> extra environment for it alone (crash points)
+        self.log_dir = ROOT / ".local" / "log" / name
+        shutil.rmtree(self.log_dir, ignore_errors=True)
+        self.log_dir.mkdir(parents=True)
+        self.owner_url = os.environ["TEST_DATABASE_URL"]
+        self.amqp_url = os.environ["TEST_AMQP_URL"]
+        tag = f"{os.getpid()}_{random.randrange(1 << 30):08x}"
+        self.database = f"it_{tag}"
+        self.prefix = f"it{tag}"
+        self.processes = {}  # instance name -> Popen
+        self.admin_ports = {}
+        self.inner_ports = {}
+        self.started = {}    # instance name -> (daemon, env)
+        self.sandbox_url = None
+        self.gateway_url = None
+        self.kills = 0
+        self._connection = None
+        self.keeper = None   # puts back what is lost of exchanges and queues
+
+    # ---- life cycle ------------------------------------------------------------------------------
+    def __enter__(self):
+        # The first world of a build runs all migrations. The others begin with a copy of what that left, and with spare queues
+        # where there are some.
+        program = self.program("coursegate-ctl").stat()
+        migrated = f"it_migrated_{program.st_mtime_ns:x}"
+        self._spares = SpareQueues(tell_broker, migrated)
+        with self._server("postgres") as db, db.cursor() as server:
+            server.execute("select datname from pg_database where datname like 'it_migrated_%' order by oid desc")
+            known = [name for name, in server.fetchall()]
+            server.execute(f'CREATE DATABASE "{self.database}"'
+                           + (f' TEMPLATE "{migrated}" STRATEGY file_copy' if migrated in known else ""))
+            if migrated in known and (spare := self._spares.take()):
+                self.prefix = spare
+                roles = ", ".join(services.role(daemon) for daemon in services.daemons())  # rights on a database are not copied with it
+                server.execute(f'REVOKE ALL ON DATABASE "{self.database}" FROM PUBLIC; GRANT CONNECT ON DATABASE "{self.database}" TO {roles}')
+            else:
+                self.ctl("migrate")
+            self._spares.begin(self.prefix)
+            if migrated not in known:
+                for old in known[4:]:
+                    server.execute(f'DROP DATABASE IF EXISTS "{old}"')
+                with contextlib.suppress(psycopg2.Error):  # another world was faster
+                    server.execute(f'CREATE DATABASE "{migrated}" TEMPLATE "{self.database}" STRATEGY file_copy')
+        self.keep_queues(self.place("broker", "admin"))
+        return self
+
+    def program(self, name):
+        return self.bin / name
+
+    def keep_queues(self, amqp_url):
+        """Starts `coursegate-ctl keep-queues`, in the place of the one that runs."""
+        self.stop_keeper()
+        with open(self.log_dir / "keep-queues.log", "ab") as log:
+            self.keeper = subprocess.Popen([self.program("coursegate-ctl"), "keep-queues"], stdout=log, stderr=log, start_new_session=True,
+                                           env={**self.environment(), "AMQP_URL": amqp_url})
+
+    def stop_keeper(self):
+        if self.keeper:
+            self.keeper.kill()
+            self.keeper.wait()
+
+    def __exit__(self, kind, value, trace):
+        for name in list(self.processes):
+            self.stop(name, signal.SIGKILL if kind else signal.SIGTERM)
+        if self._connection:
+            self._connection.close()
+        self.stop_keeper()
+        if kind or not self._spares.hand_on(self.prefix):
+            self.remove_queues()
+        with self._server("postgres") as db:
+            db.cursor().execute(f'DROP DATABASE IF EXISTS "{self.database}" WITH (FORCE)')
+        if kind is None:
+            shutil.rmtree(self.log_dir, ignore_errors=True)
+        else:
+            print(f"logs: {self.log_dir}", file=sys.stderr)
+
+    def close(self):
+        self.__exit__(None, None, None)
+
+    def _server(self, database):
+        parts = urllib.parse.urlsplit(self.owner_url)
+        connection = psycopg2.connect(urllib.parse.urlunsplit(parts._replace(path="/" + database)))
+        connection.autocommit = True
+        return contextlib.closing(connection)
+
+    def database_url(self, daemon=None):
+        parts = urllib.parse.urlsplit(self.owner_url)
+        netloc = f"{services.role(daemon)}:test@{parts.hostname}:{parts.port}" if daemon else parts.netloc
+        return urllib.parse.urlunsplit(parts._replace(netloc=netloc, path="/" + self.database))
+
+    def place(self, kind, name):
+        """What stands in braces in a demo.env."""
+        if kind == "database":
+            return self.database_url(None if name == "owner" else name)
+        if kind == "broker":
+            return self.amqp_url
+        if kind == "secret":
+            return SECRETS.get(name) or f"{name.lower()}-of-the-tests-0123456789"
+        if kind == "inner":  # web-gateway is told it before the daemon starts
+            self.inner_ports[name] = self.inner_ports.get(name) or free_port()
+            return f"http://127.0.0.1:{self.inner_ports[name]}"
+        # where the sandbox is not started, nobody is: never the real Stepik, at which our known secrets are refused
+        return self.sandbox_url or "http://127.0.0.1:1" if name == "sandbox" else self.gateway_url or ""
+
+    def environment(self):
+        env = {k: v for k, v in os.environ.items() if k in ("PATH", "HOME", "ASAN_OPTIONS", "UBSAN_OPTIONS", "LANG")}
+        env.update(AMQP_PREFIX=self.prefix, HOST="127.0.0.1")
+        return env
+
+    def publish(self, queue, body):
+        """Straight into a queue, as a program that is not ours would."""
+        tell_broker(f'rabbit_basic:publish(rabbit_misc:r(<<"/">>, exchange, <<>>), <<"{self.prefix}.{queue}">>, [], <<"{body}">>).')
+
+    def ctl(self, *words, check=True, env=None):
+        full = {**self.environment(), **services.logins(self.place)}
+        if self.gateway_url:
+            full.update(GATEWAY_URL=self.gateway_url, GATEWAY_TOKEN=TOKEN, SANDBOX_URL=self.place("url", "sandbox"))
+        full.update(env or {})
+        done = subprocess.run([self.program("coursegate-ctl"), *words], env=full, capture_output=True, text=True, timeout=600)
+        if check and done.returncode != 0:
+            raise Failed(f"coursegate-ctl {' '.join(words)}: exit {done.returncode}\n{done.stdout}{done.stderr}")
+        return done
+
+    def remove_queues(self):
+        if "TEST_SERVERS_DIR" not in os.environ:
+            return
+        with contextlib.suppress(subprocess.SubprocessError):  # a broker that a test left dead: the next ones don't need these queues
+            tell_broker(f'[rabbit_amqqueue:delete(Q, false, false, <<"tests">>) || Q <- {queues_of(self.prefix)}], ok.')
+
+    # ---- processes -------------------------------------------------------------------------------
+    def start(self, daemon, instance=None, ready=True, **env):
+        instance = instance or daemon
+        if daemon == "sandbox":
+            self.sandbox_url = self.sandbox_url or f"http://127.0.0.1:{free_port()}"
+        if daemon == "web-gateway":
+            self.gateway_url = self.gateway_url or f"http://127.0.0.1:{free_port()}"
+        full = {**self.environment(), **services.environment(daemon, self.place, for_tests=True), **HURRY.get(daemon, {})}
+        admin = self.admin_ports.get(instance) or free_port()
+        full["ADMIN_PORT"] = str(admin)
+        if "PORT" in full:
+            full["PORT"] = self.place("url", daemon).rsplit(":", 1)[1]
+        if "INNER_PORT" in full:
+            full["INNER_PORT"] = self.place("inner", instance).rsplit(":", 1)[1]
+        if "GATE_PORT" in full:
+            full["GATE_PORT"] = str(free_port())
+        full.update(self.extra_env.get(daemon, {}))
+        full.update(env)
+        self.started[instance] = (daemon, env)
+        self.start_program(instance, [self.program(daemon)], full)
+        self.admin_ports[instance] = admin
+        if ready:
+            self.wait_ready(instance)
+
+    def start_program(self, instance, command, env):
+        """Runs any program until the world ends, with a log like a daemon's."""
+        with open(self.log_dir / f"{instance}.log", "ab") as log:
+            self.processes[instance] = subprocess.Popen(command, env=env, stdout=log, stderr=log, stdin=subprocess.DEVNULL, start_new_session=True)
+
+    def wait_ready(self, instance, limit=60):
+        def look():
+            if self.processes[instance].poll() is not None:
+                raise Failed(f"{instance} ended with {self.processes[instance].returncode}; "
+                             f"its log ends:\n{self.log_tail(instance)}")
+            return call(f"http://127.0.0.1:{self.admin_ports[instance]}", "GET", "/ready")[0] == 200
+        eventually(limit, f"{instance} ready", look)
+
+    def log(self, instance):
+        return (self.log_dir / f"{instance}.log").read_text(errors="replace")
+
+    def log_tail(self, instance, lines=12):
+        return "\n".join(self.log(instance).splitlines()[-lines:])
+
+    def start_all(self, **per_daemon):
+        self.start("sandbox")
+        for daemon in DAEMONS:
+            self.start(daemon, **per_daemon.get(daemon.replace("-", "_"), {}))
+
+    def stop(self, instance, how=signal.SIGTERM):
+        process = self.processes.pop(instance, None)
+        if not process or process.poll() is not None:
+            return process.returncode if process else None
+        if how == signal.SIGKILL:
+            os.killpg(process.pid, how)  # nginx's workers and stage's ffmpeg, too
+        else:
+            process.send_signal(how)
+        try:
+            return process.wait(60)
+        except subprocess.TimeoutExpired:
+            process.kill()
+            raise Failed(f"{instance} did not stop within 60 s of {how!r}; its log ends:\n{self.log_tail(instance)}")
+
+    def kill_and_restart(self, instance):
+        daemon, env = self.started[instance]
+        process = self.processes[instance]
+        if process.poll() is not None and process.returncode not in (-signal.SIGKILL,):
+            raise Failed(f"{instance} ended by itself with {process.returncode}:\n{self.log_tail(instance)}")
+        process.kill()
+        process.wait()
+        self.kills += 1
+        self.start(daemon, instance, ready=False, **env)
+
+    def assert_no_surprises(self):
+        """Nobody ended by itself and no sanitizer spoke."""
+        for instance, process in self.processes.items():
+            if process.poll() is not None:
+                raise Failed(f"{instance} ended by itself with {process.returncode}:\n{self.log_tail(instance, 40)}")
+        for log in self.log_dir.glob("*.log"):
+            text = log.read_text(errors="replace")
+            for word in ("AddressSanitizer", "runtime error:", "LeakSanitizer"):
+                if word in text:
+                    raise Failed(f"{log.name}: {word}\n{text[text.index(word) - 200:][:4000]}")
+
+    # ---- the two sides ---------------------------------------------------------------------------
+    def gateway(self, method, path, body=None, expect=(200, 201, 202), once=None):
+        status, answer = call(self.gateway_url, method, path, body, TOKEN, once=once)
+        if status not in expect:
+            raise Failed(f"{method} {path}: {status} {answer}")
+        return answer
+
+    def control(self, method, path, body=None):
+        status, answer = call(self.sandbox_url, method, "/control" + path, body)
+        if status not in (200, 201, 202, 204):
+            raise Failed(f"{method} /control{path}: {status} {answer}")
+        return answer
+
+    def sql(self, text, *params):
+        if self._connection is None or self._connection.closed:
+            self._connection = psycopg2.connect(self.database_url())
+            self._connection.autocommit = True
+        try:
+            with self._connection.cursor() as cursor:
+                cursor.execute(text, params or None)
+                return cursor.fetchall() if cursor.description is not None else []
+        except psycopg2.Error:
+            with contextlib.suppress(psycopg2.Error):
+                self._connection.close()
+            self._connection = None
+            raise
+
+    # ---- a course with students ------------------------------------------------------------------
+    def connect_course(self, **more):
+        self.gateway("PUT", f"/v1/courses/{COURSE}", {
+            "title": "Sample", "stepik_client_id": "sandbox-client", "stepik_client_secret": "sandbox-secret",
+            "boomstream_api_key": "sandbox-key", "default_subscription": "SBXGROUP", **more})
+        return eventually(60, "the course's structure is known", lambda: self.lessons())
+
+    def lessons(self):
+        """Lesson ids in course order with their number of gradable steps."""
+        return self.sql("select lesson_id, gradable_steps from learning.v_structure where course_id = %s and not vanished "
+                        "order by module_position, lesson_position", COURSE)
+
+    def enrol(self, count, accounts=True):
+        """New students on Stepik, with an account here unless told otherwise; returns [(stepik id, user id or None)]."""
+        out = []
+        for student in self.control("POST", "/students", {"course": COURSE, "count": count})["students"]:
+            user = None
+            if accounts:
+                user = self.gateway("POST", "/v1/users",
+                                    {"email": student["email"], "stepik_user_id": student["user"]})["id"]
+            out.append((student["user"], user))
+        return out
+
+    def attach(self, lesson_ids, single=True):
+        """A video for each lesson; each lesson its own subscription where `single`, else all share the group."""
+        listed = self.control("GET", "/subscriptions")
+        video = {l["lesson"]: l for l in listed["lessons"]}
+        self.gateway("POST", f"/v1/courses/{COURSE}/media", {"rows": [
+            {"lesson_id": lesson, "part": 1, "boom_media": video[lesson]["media"],
+             "subscription_code": video[lesson]["subscription"] if single else listed["group"]}
+            for lesson in lesson_ids]})
+
+    def visitor(self, email):
+        """They sit at the site, signed in."""
+        return Visitor(self.gateway_url, self.gateway("POST", "/v1/sign-in-links", {"user": email})["path"])
+
+    def pass_lesson(self, stepik_id, lesson_id):
+        self.control("POST", "/pass", {"course": COURSE, "user": stepik_id, "lesson": lesson_id})
+
+    def calls(self, target, path=""):
+        """Calls the sandbox got for one of the services it plays, failed ones included."""
+        return sum(c["calls"] for c in self.control("GET", "/counters")["calls"]
+                   if c["target"] == target and path in c["path"])
+
+    def metric(self, instance, name):
+        """Sum of a metric over its labels, from the instance's admin port."""
+        text = call(f"http://127.0.0.1:{self.admin_ports[instance]}", "GET", "/metrics")[1]
+        return sum(float(line.rsplit(" ", 1)[1]) for line in text.splitlines()
+                   if line.startswith((name + "{", name + " ")))
+
+    # ---- invariants ------------------------------------------------------------------------------
+    def grants(self, state="confirmed"):
+        return self.sql("select count(*) from access.v_grants where state = %s", state)[0][0]
+
+    def assert_settled(self, expected, subscriptions, limit=120, pairs=None, canary=None):
+        """Every passed lesson has exactly one confirmed grant per subscription, the provider exactly one buyer per
+        (student, subscription), one grant_issued per grant, nothing parked, nothing left in an outbox. `pairs`, where
+        given, are the (Stepik user, lesson) that were passed, and nothing else may be open. `canary`: an e-mail whose videos come and go."""
+        eventually(limit, f"{expected} confirmed grants", lambda: self.grants() == expected or None)
+        # rows that a killed relay had claimed are free again after 30 s
+        eventually(60, "empty outboxes", lambda: self.outboxes_empty())
+        eventually(60, "one grant_issued per grant in the event log", lambda: self.sql(
+            "select count(*) from accounts.v_feed where event->>'type' = 'grant_issued'")[0][0] >= expected)
+        doubled = self.sql("select user_id, course_id, lesson_id, subscription_code, count(*) from access.v_grants "
+                           "GROUP BY 1, 2, 3, 4 HAVING count(*) > 1")
+        if doubled:
+            raise Failed(f"doubled grants: {doubled[:3]}")
+        if pairs is not None:
+            opened = set(self.sql("select u.stepik_user_id, g.lesson_id from access.v_grants g "
+                                  "join accounts.v_users u using (user_id) where g.state = 'confirmed'"))
+            if opened != set(pairs):
+                raise Failed(f"passed and not open: {sorted(set(pairs) - opened)[:3]}, "
+                             f"open and not passed: {sorted(opened - set(pairs))[:3]}")
+        others = self.sql("select state, count(*) from access.v_grants where state <> 'confirmed' group by 1")
+        if others:
+            raise Failed(f"grants in another state: {others}")
+        issued = self.sql("select event->'data'->>'grant_id', count(*) from accounts.v_feed "
+                          "where event->>'type' = 'grant_issued' group by 1")
+        if len(issued) != expected or any(n != 1 for _, n in issued):
+            raise Failed(f"{len(issued)} grants told as issued (expected {expected}), "
+                         f"told more than once: {[i for i in issued if i[1] != 1][:3]}")
+        passed = self.sql("select event->'data'->>'stepik_user_id', event->'data'->>'lesson_id', count(*) "
+                          "from accounts.v_feed where event->>'type' = 'lesson_passed' group by 1, 2 having count(*) > 1")
+        if passed:
+            raise Failed(f"lesson_passed told more than once: {passed[:3]}")
+        buyers = [b for b in self.control("GET", "/ledger")["buyers"] if b["email"] != canary]
+        keys = [(b["subscription"], b["hash"]) for b in buyers if b["live"]]
+        if len(keys) != len(set(keys)) or len(keys) != subscriptions:
+            raise Failed(f"{len(keys)} buyers at the provider ({len(set(keys))} different), expected {subscriptions}")
+        twice = [(b["subscription"], b["created"], b["refreshed"]) for b in buyers if b["created"] != 1 or b["refreshed"]]
+        if twice:
+            raise Failed(f"asked for more than once (subscription, created, refreshed): {twice[:3]}")
+        self.assert_nothing_parked()
+        self.assert_no_surprises()
+
+    def outboxes_empty(self):
+        return all(self.sql(f"select count(*) from {schema}.outbox")[0][0] == 0
+                   for schema in ("accounts", "learning", "access"))
+
+    def assert_nothing_parked(self):
+        state = json.loads(self.ctl("status", "--json", check=False).stdout)
+        parked = {q["name"]: q["parked"] for q in state["queues"] if q["parked"]}
+        if parked:
+            raise Failed(f"parked messages: {parked}\n{self.ctl('dead', 'list', check=False).stdout}")
+
