@@ -21,8 +21,11 @@ def ratio(figure, other):
 
 def verdict(what, value, bound, unit="", at_least=False):
     good = SHORT or (value >= bound if at_least else value <= bound)
-    print(f"  {what}: {value:.2f}{unit} ({'floor' if at_least else 'ceiling'} {bound}{unit})"
-          f"{', not judged' if SHORT else '' if good else '   MISSED'}", flush=True)
+    print(
+        f"  {what}: {value:.2f}{unit} ({'floor' if at_least else 'ceiling'} {bound}{unit})"
+        f"{', not judged' if SHORT else '' if good else '   MISSED'}",
+        flush=True,
+    )
     if not good:
         misses.append(what)
 
@@ -61,7 +64,14 @@ def memory_of(pid):
     """MB of the process and its children; what several share counts once."""
     pids = [pid, *map(int, pathlib.Path(f"/proc/{pid}/task/{pid}/children").read_text().split())]
     try:
-        return sum(int(re.search(r"^Pss: +(\d+)", pathlib.Path(f"/proc/{p}/smaps_rollup").read_text(), re.M).group(1))
-                   for p in pids) / 1024
-    except PermissionError:  # our daemons show their mappings only to who may trace them; the resident size is never smaller
+        return (
+            sum(
+                int(re.search(r"^Pss: +(\d+)", pathlib.Path(f"/proc/{p}/smaps_rollup").read_text(), re.M).group(1))
+                for p in pids
+            )
+            / 1024
+        )
+    except (
+        PermissionError
+    ):  # our daemons show their mappings only to who may trace them; the resident size is never smaller
         return sum(status(p, "VmRSS") for p in pids)

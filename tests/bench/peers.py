@@ -30,7 +30,9 @@ def texts_and_schema(world):
         cwd=ROOT,
     )
     texts = {}
-    for key, form in gettext.GNUTranslations(io.BytesIO(compiled))._catalog.items():  # the key of a plural form is (text, number)
+    for key, form in gettext.GNUTranslations(
+        io.BytesIO(compiled)
+    )._catalog.items():  # the key of a plural form is (text, number)
         texts.setdefault(key if isinstance(key, str) else key[0], []).append(form)
     schema = yaml.load((ROOT / "proto-schemas/http/openapi.yaml").read_text(encoding="utf-8"), yaml.CSafeLoader)
     files = {"TEXTS": world.log_dir / "texts.json", "API_SCHEMA": world.log_dir / "openapi.json"}
@@ -43,8 +45,13 @@ def texts_and_schema(world):
 def running(world, name, command, **settings):
     """Yields the process. Its output goes to the world's log `name`, whose end is shown when the benchmark fails."""
     with open(world.log_dir / f"{name}.log", "wb") as log:
-        process = subprocess.Popen(list(map(str, command)), cwd=FOLDER, stdout=log, stderr=log,
-                                   env={**os.environ, "NODE_ENV": "production", **{key: str(value) for key, value in settings.items()}})
+        process = subprocess.Popen(
+            list(map(str, command)),
+            cwd=FOLDER,
+            stdout=log,
+            stderr=log,
+            env={**os.environ, "NODE_ENV": "production", **{key: str(value) for key, value in settings.items()}},
+        )
     try:
         yield process
     except Failed:
@@ -60,9 +67,11 @@ def serving(world, name, command, **settings):
     """An HTTP server on a free port, which it finds in PORT and as {port} in its command. Yields (port, pid) once it answers."""
     port = free_port()
     with running(world, name, [str(word).format(port=port) for word in command], PORT=port, **settings) as process:
+
         def answers():
             if process.poll() is not None:
                 raise Failed(f"{name} ended with {process.returncode}")
             return call(f"http://127.0.0.1:{port}", "GET", "/nothing")[0] == 404
+
         eventually(60, f"{name} answers", answers)
         yield port, process.pid

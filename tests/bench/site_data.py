@@ -24,23 +24,53 @@ def add_course(world):
         elif kind == "step" and words[3] != "0":
             lessons[-1][3].append(int(words[1]))
     lessons = [l for l in lessons if l[3]]
-    world.sql("insert into learning.courses (course_id, structure_read_at, good_sweep_ended_at) values (%s, now(), now())", COURSE)
-    world.sql("insert into learning.course_health (course_id, ok, checked_at) values (%s, true, now() + interval '1 day')", COURSE)
+    world.sql(
+        "insert into learning.courses (course_id, structure_read_at, good_sweep_ended_at) values (%s, now(), now())",
+        COURSE,
+    )
+    world.sql(
+        "insert into learning.course_health (course_id, ok, checked_at) values (%s, true, now() + interval '1 day')",
+        COURSE,
+    )
     world.sql("insert into access.provider_health (course_id) values (%s)", COURSE)
     for n, (module, title) in enumerate(modules, 1):
         world.sql("insert into learning.stepik_modules values (%s, %s, %s, %s)", COURSE, module, n, title)
     step = 0
     for n, (module, lesson, title, steps) in enumerate(lessons, 1):
-        world.sql("insert into learning.stepik_lessons values (%s, %s, %s, %s, %s, %s, %s, now())", COURSE, lesson, module, n, title,
-                  len(steps), len(steps))
+        world.sql(
+            "insert into learning.stepik_lessons values (%s, %s, %s, %s, %s, %s, %s, now())",
+            COURSE,
+            lesson,
+            module,
+            n,
+            title,
+            len(steps),
+            len(steps),
+        )
         for position in steps:
             step += 1
-            world.sql("insert into learning.stepik_steps values (%s, %s, %s, %s, 'choice', true, '-infinity')", COURSE, step, lesson,
-                      position)
-    world.gateway("PUT", f"/v1/courses/{COURSE}", {"title": "Sample", "stepik_client_id": "client", "stepik_client_secret": "secret"})
-    world.gateway("POST", f"/v1/courses/{COURSE}/media", {"rows": [
-        {"lesson_id": lesson, "part": 1, "boom_media": f"VIDEO{n:03}", "subscription_code": f"S{n}"}
-        for n, (_, lesson, _, _) in enumerate(lessons)]})
+            world.sql(
+                "insert into learning.stepik_steps values (%s, %s, %s, %s, 'choice', true, '-infinity')",
+                COURSE,
+                step,
+                lesson,
+                position,
+            )
+    world.gateway(
+        "PUT",
+        f"/v1/courses/{COURSE}",
+        {"title": "Sample", "stepik_client_id": "client", "stepik_client_secret": "secret"},
+    )
+    world.gateway(
+        "POST",
+        f"/v1/courses/{COURSE}/media",
+        {
+            "rows": [
+                {"lesson_id": lesson, "part": 1, "boom_media": f"VIDEO{n:03}", "subscription_code": f"S{n}"}
+                for n, (_, lesson, _, _) in enumerate(lessons)
+            ]
+        },
+    )
 
 
 class Students:

@@ -31,20 +31,35 @@ def check_batches(school, show, anna, host):
     assert say(anna, show, "<b>Привет</b>", once) == first and first["message"]["name"] == "Анна П.", first
     assert "error" in say(anna, show, " ") and "error" in say(anna, show, "я" * 301)
     assert say(host, show, "Начинаем")["message"].items() >= {"name": "Вера Иванова", "is_staff": True}.items()
-    assert tap(anna, show, once, heart="3") == tap(anna, show, once, heart="3") == tap(host, show, heart="1", clap="2") == {}
+    assert (
+        tap(anna, show, once, heart="3")
+        == tap(anna, show, once, heart="3")
+        == tap(host, show, heart="1", clap="2")
+        == {}
+    )
     assert "error" in tap(host, show, heart="31")
     sums = {"heart": 4, "clap": 2, "fire": 0, "laugh": 0}
-    sees(reader, "two messages and the sums", lambda r: r.texts() == ["<b>Привет</b>", "Начинаем"] and r.batch["reactions"] == sums)
+    sees(
+        reader,
+        "two messages and the sums",
+        lambda r: r.texts() == ["<b>Привет</b>", "Начинаем"] and r.batch["reactions"] == sums,
+    )
     assert anna.id not in json.dumps(reader.shown) and "@" not in json.dumps([reader.shown, reader.batch])
     assert "&lt;b&gt;Привет" in anna.get(f"/live/{show['show_id']}/chat")
 
     # A number that was refused as too early serves its batch later. A quiet chat closes batches, too.
     early = reader.batch["n"] + 50
-    assert reader.ask(early)[0] == 404 and reader.ask(10 ** 11)[0] == 404
+    assert reader.ask(early)[0] == 404 and reader.ask(10**11)[0] == 404
     assert call(reader.edge, "GET", f"/media/{'x' * 32}/{show['show_id']}/batch/0")[0] == 403
-    school.world.sql("update stage.chats set n = %s, closed_at = now() - interval '6 seconds' where show_id = %s", early - 1, show["show_id"])
+    school.world.sql(
+        "update stage.chats set n = %s, closed_at = now() - interval '6 seconds' where show_id = %s",
+        early - 1,
+        show["show_id"],
+    )
     assert reader.ask(early)[1]["n"] >= early
-    caught_up = eventually(120, "an old number gives all since", lambda: (batch := reader.ask(1)[1])["n"] >= early and batch)
+    caught_up = eventually(
+        120, "an old number gives all since", lambda: (batch := reader.ask(1)[1])["n"] >= early and batch
+    )
     assert [m["number"] for m in caught_up["messages"]] == [1, 2], caught_up
     return reader
 
@@ -53,7 +68,9 @@ def check_order(school, show, reader, anna, troll, host):
     world, api = school.world, f"/v1/streams/{show['show_id']}"
     assert [say(troll, show, text)["message"]["name"] for text in ("спам", "ещё спам")] == [None, None]  # "Автор курса"
     sees(reader, "the spam", lambda r: 4 in r.shown)
-    assert is_refused(moderate, anna, show, hide="3") and is_refused(say, box_office.add_person(school), show, "без билета")
+    assert is_refused(moderate, anna, show, hide="3") and is_refused(
+        say, box_office.add_person(school), show, "без билета"
+    )
     world.gateway("DELETE", f"{api}/messages/3", expect=(204,))
     sees(reader, "a message vanishes", lambda r: list(r.shown) == [1, 2, 4])
     assert "error" in moderate(host, show, ban="2")
@@ -64,11 +81,18 @@ def check_order(school, show, reader, anna, troll, host):
     assert "message" in say(troll, show, "извините")
 
     world.gateway("PUT", f"{api}/chat/rules", {"slow_seconds": 600, "is_questions_only": True}, expect=(204,))
-    assert "только вопросы" in say(anna, show, "Ясно")["error"] and "Медленный режим" in say(anna, show, "Можно?")["error"]
+    assert (
+        "только вопросы" in say(anna, show, "Ясно")["error"] and "Медленный режим" in say(anna, show, "Можно?")["error"]
+    )
     assert "message" in say(host, show, "Ведущим можно")
     moderate(host, show, slow_seconds="0")
-    world.sql("select stage.append_message(%s, %s, false, 'раз', null) from generate_series(1, 5);"
-              "update stage.messages set sent_at = now() + interval '1 hour' where user_id = %s", show["show_id"], troll.id, troll.id)
+    world.sql(
+        "select stage.append_message(%s, %s, false, 'раз', null) from generate_series(1, 5);"
+        "update stage.messages set sent_at = now() + interval '1 hour' where user_id = %s",
+        show["show_id"],
+        troll.id,
+        troll.id,
+    )
     assert "Слишком часто" in say(troll, show, "шесть")["error"]
     world.gateway("POST", f"{api}/bans", {"number": 5})
 
@@ -82,19 +106,30 @@ def check_accounts(school, show, reader, troll):
     number = say(other, show, "Забудьте меня")["message"]["number"]
     sees(reader, "the last message", lambda r: number in r.shown)
     world.gateway("POST", f"/v1/users/{other.id}/merge", {"from": troll.id, "dry_run": False, "reason": "one person"})
-    eventually(120, "the ban has moved", lambda: world.sql("select 1 from stage.bans where user_id = %s and course_id = %s", other.id, COURSE))
-    kept = json.dumps(world.sql("select data from stage.v_personal_data where user_id = %s", other.id), ensure_ascii=False)
+    eventually(
+        120,
+        "the ban has moved",
+        lambda: world.sql("select 1 from stage.bans where user_id = %s and course_id = %s", other.id, COURSE),
+    )
+    kept = json.dumps(
+        world.sql("select data from stage.v_personal_data where user_id = %s", other.id), ensure_ascii=False
+    )
     assert all(word in kept for word in ("спам", "Забудьте меня", "chat_ban")), kept
     world.gateway("DELETE", f"/v1/users/{other.id}", {"reason": "asked for it"}, expect=(200, 204))
     sees(reader, "the erased person's message vanishes", lambda r: number not in r.shown)
-    assert world.sql("select name, text, user_id from stage.messages where show_id = %s and number = %s", show["show_id"], number) == [(None, "", None)]
+    assert world.sql(
+        "select name, text, user_id from stage.messages where show_id = %s and number = %s", show["show_id"], number
+    ) == [(None, "", None)]
 
 
 def check_api(school, show, person):
-    key = re.search(r"cgk_[\w-]{20,}", person.send("/profile/api-keys", "/profile/api-keys", name="chat", **{"scope-me": "on"}))[0]
+    key = re.search(
+        r"cgk_[\w-]{20,}", person.send("/profile/api-keys", "/profile/api-keys", name="chat", **{"scope-me": "on"})
+    )[0]
 
     def ask(method, path, body=None, once=None):
         return call(school.world.gateway_url, method, f"/v1/me/streams/{show['show_id']}/{path}", body, key, once=once)
+
     said = ask("POST", "messages", {"text": "Из программы"}, once="one")
     assert said[0] == 201 and ask("POST", "messages", {"text": "Из программы"}, once="one") == said, said
     assert ask("POST", "messages", {"text": "Я автор", "is_staff": True})[1]["field"] == "is_staff"
@@ -112,14 +147,26 @@ def check(school):
     check_api(school, show, anna)
 
     in_app, plain = admit(school, show, "Олег", "Сидоров"), admit(school, show, "Мария", "Ким")
-    school.browse("live_chat.mjs", show=show["show_id"], host=school.sign_in_link(box_office.SELLER), plain=school.sign_in_link(plain.email),
-                  bot=BOT_TOKEN, telegram=box_office.add_telegram(school, in_app).id)
+    school.browse(
+        "live_chat.mjs",
+        show=show["show_id"],
+        host=school.sign_in_link(box_office.SELLER),
+        plain=school.sign_in_link(plain.email),
+        bot=BOT_TOKEN,
+        telegram=box_office.add_telegram(school, in_app).id,
+    )
 
     moderate(host, show, slow_seconds="0")
     go_live(school, show)
     go_live(school, show, "over")
     school.world.sql("update tickets.shows set recording_days = 0 where show_id = %s", show["show_id"])
     assert "message" in say(anna, show, "Спасибо!")
-    sees(Reader(school, anna, show), "the chat goes on after the end", lambda r: r.batch["state"] == "over" and "Спасибо!" in r.texts())
-    school.world.sql("update stage.streams set ended_at = now() - interval '16 minutes' where show_id = %s", show["show_id"])
+    sees(
+        Reader(school, anna, show),
+        "the chat goes on after the end",
+        lambda r: r.batch["state"] == "over" and "Спасибо!" in r.texts(),
+    )
+    school.world.sql(
+        "update stage.streams set ended_at = now() - interval '16 minutes' where show_id = %s", show["show_id"]
+    )
     assert "закрывается" in say(anna, show, "Поздно")["error"]

@@ -23,7 +23,9 @@ def has_segment(school, show):
 
 def send_piece(author, show, filming, take, piece, content=b"x", kind="video/webm;codecs=vp8,opus"):
     path = f"/admin{show['path']}/live/film"
-    return json.loads(author.send(path, path, filming=filming, take=str(take), piece=str(piece), type=kind, bytes=content))["answer"]
+    return json.loads(
+        author.send(path, path, filming=filming, take=str(take), piece=str(piece), type=kind, bytes=content)
+    )["answer"]
 
 
 def expect(what, got, wanted):
@@ -33,17 +35,35 @@ def expect(what, got, wanted):
 
 def check_pieces(school, author):
     show, other = add_live_show(school), str(uuid.uuid4())
-    video = subprocess.check_output(["ffmpeg", "-v", "error", *SOURCES, "-t", "4", "-c:v", "libvpx", "-deadline", "realtime", "-f", "webm", "-"])
+    video = subprocess.check_output(
+        ["ffmpeg", "-v", "error", *SOURCES, "-t", "4", "-c:v", "libvpx", "-deadline", "realtime", "-f", "webm", "-"]
+    )
     half = len(video) // 2
 
     def send_take():  # a machine that stands still for seconds loses a take, as it should
         filming = str(uuid.uuid4())
-        answers = [send_piece(author, show, filming, 0, *piece) for piece in ((0, video[:half]), (0, video[:half]), (1, video[half:]))]
+        answers = [
+            send_piece(author, show, filming, 0, *piece)
+            for piece in ((0, video[:half]), (0, video[:half]), (1, video[half:]))
+        ]
         # ffmpeg has only two seconds after the take's end, so the end waits for the segments.
-        eventually(120, "the take has become segments, or is lost", lambda: has_segment(school, show) or school.world.sql(
-            "select 1 from stage.takes where filming_id = %s and (outcome is not null or piece_at < now() - interval '10 s')", filming))
+        eventually(
+            120,
+            "the take has become segments, or is lost",
+            lambda: has_segment(school, show)
+            or school.world.sql(
+                "select 1 from stage.takes where filming_id = %s and (outcome is not null or piece_at < now() - interval '10 s')",
+                filming,
+            ),
+        )
         answers.append(send_piece(author, show, filming, 0, 2, b""))
-        return has_segment(school, show) and answers[:2] == ["begun", "taken"] and set(answers[2:]) <= {"taken", "aired"} and filming
+        return (
+            has_segment(school, show)
+            and answers[:2] == ["begun", "taken"]
+            and set(answers[2:]) <= {"taken", "aired"}
+            and filming
+        )
+
     filming = eventually(120, "a take with a repeated piece becomes segments", send_take)
 
     expect("the button of another page", send_piece(author, show, other, 0, 0), "begun")
@@ -54,7 +74,11 @@ def check_pieces(school, author):
         raise Failed("a playlist was taken for video")
     except Refused:
         pass
-    expect("takes", school.world.sql("select filming_id::text, take from stage.takes where show_id = %s", show["show_id"]), [(other, 0)])
+    expect(
+        "takes",
+        school.world.sql("select filming_id::text, take from stage.takes where show_id = %s", show["show_id"]),
+        [(other, 0)],
+    )
 
 
 def check_one_ffmpeg(school, author):
@@ -65,11 +89,22 @@ def check_one_ffmpeg(school, author):
     def begin_take():
         filming = str(uuid.uuid4())
         send_piece(author, show, filming, 0, 0)
-        eventually(120, "the take is claimed", lambda: world.sql("select 1 from stage.takes where filming_id = %s and fed_since is not null", filming))
+        eventually(
+            120,
+            "the take is claimed",
+            lambda: world.sql("select 1 from stage.takes where filming_id = %s and fed_since is not null", filming),
+        )
 
     begin_take()
-    hanging = int(eventually(120, "the take has its ffmpeg", lambda: subprocess.run(
-        ["pgrep", "-P", str(world.processes["stage"].pid), "-f", "--", re.escape(key)], capture_output=True).stdout))
+    hanging = int(
+        eventually(
+            120,
+            "the take has its ffmpeg",
+            lambda: subprocess.run(
+                ["pgrep", "-P", str(world.processes["stage"].pid), "-f", "--", re.escape(key)], capture_output=True
+            ).stdout,
+        )
+    )
     os.kill(hanging, signal.SIGSTOP)
     begin_take()
     state = pathlib.Path(f"/proc/{hanging}/cmdline")
@@ -90,8 +125,30 @@ def open_srt(school, author):
 
 
 def call_srt(address):
-    return subprocess.run(["ffmpeg", "-v", "error", "-readrate", "4", *SOURCES, "-t", "4", "-c:v", "libx264", "-preset", "ultrafast", "-g", "10",
-                           "-f", "mpegts", address], capture_output=True, text=True, timeout=120)
+    return subprocess.run(
+        [
+            "ffmpeg",
+            "-v",
+            "error",
+            "-readrate",
+            "4",
+            *SOURCES,
+            "-t",
+            "4",
+            "-c:v",
+            "libx264",
+            "-preset",
+            "ultrafast",
+            "-g",
+            "10",
+            "-f",
+            "mpegts",
+            address,
+        ],
+        capture_output=True,
+        text=True,
+        timeout=120,
+    )
 
 
 def check_srt_outlasts_its_key(school, show, address):
@@ -104,12 +161,30 @@ def check_srt_outlasts_its_key(school, show, address):
     def call_anew():
         nonlocal caller
         if not caller or caller.poll() is not None:  # the port may not listen yet
-            caller = subprocess.Popen(["ffmpeg", "-v", "quiet", "-re", *SOURCES, "-c:v", "libx264", "-preset", "ultrafast", "-g", "10", "-f", "mpegts", address],
-                                      stdin=subprocess.DEVNULL)
+            caller = subprocess.Popen(
+                [
+                    "ffmpeg",
+                    "-v",
+                    "quiet",
+                    "-re",
+                    *SOURCES,
+                    "-c:v",
+                    "libx264",
+                    "-preset",
+                    "ultrafast",
+                    "-g",
+                    "10",
+                    "-f",
+                    "mpegts",
+                    address,
+                ],
+                stdin=subprocess.DEVNULL,
+            )
         return encoder()
 
     def arrived():
         return world.sql("select coalesce(max(bytes), 0) from stage.arrivals where show_id = %s", show["show_id"])[0][0]
+
     caller = None
     eventually(120, "the last encoder has gone", lambda: not encoder())
     try:
@@ -134,13 +209,25 @@ def check(school):
     def is_aired():
         call_srt(address)
         return has_segment(school, by_srt)
+
     eventually(120, "an SRT encoder's picture has become segments", is_aired)
     address = check_srt_outlasts_its_key(school, by_srt, address)
 
     show = add_live_show(school)
-    print(school.browse("live_film.mjs", link=school.sign_in_link(box_office.SELLER), path=f"/admin{show['path']}/live"), end="")
+    print(
+        school.browse("live_film.mjs", link=school.sign_in_link(box_office.SELLER), path=f"/admin{show['path']}/live"),
+        end="",
+    )
 
-    eventually(120, "the port listens again, and refuses a wrong passphrase", lambda: "Incorrect passphrase" in call_srt(address + "0").stderr)
+    eventually(
+        120,
+        "the port listens again, and refuses a wrong passphrase",
+        lambda: "Incorrect passphrase" in call_srt(address + "0").stderr,
+    )
     world.gateway("POST", f"/v1/streams/{by_srt['show_id']}/end", {})
-    eventually(120, "the stream is away after the button", lambda: world.gateway("GET", f"/v1/streams/{show['show_id']}")["state"] == "away")
+    eventually(
+        120,
+        "the stream is away after the button",
+        lambda: world.gateway("GET", f"/v1/streams/{show['show_id']}")["state"] == "away",
+    )
     eventually(120, "the port is free", lambda: not world.sql("select 1 from stage.srt_ports"))

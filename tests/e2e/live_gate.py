@@ -53,8 +53,14 @@ class Gate:
 
     def answer(self, viewer, purpose="picture"):
         """The status of stage itself, past the cache of the edge."""
-        question = {"X-Media-Token": self.school.media.token, "X-Token": viewer.token, "X-Show": self.id, "X-Purpose": purpose,
-                    "X-Address": viewer.address, "User-Agent": viewer.program}
+        question = {
+            "X-Media-Token": self.school.media.token,
+            "X-Token": viewer.token,
+            "X-Show": self.id,
+            "X-Purpose": purpose,
+            "X-Address": viewer.address,
+            "User-Agent": viewer.program,
+        }
         connection = http.client.HTTPConnection("127.0.0.1", self.school.media.gate_port, timeout=60)
         with contextlib.closing(connection):
             connection.request("GET", "/may-watch", headers=question)
@@ -64,7 +70,9 @@ class Gate:
 def check_strangers(g, anna):
     assert g.ask(add_person(g.school))["verdict"] == "no_ticket"
     for token in ("x" * 44, new_token(g.school, g.show)):
-        assert [g.viewer(token).status(file) for file in ("index.m3u8", "1.ts", "batch/1", "recording/index.m3u8")] == [403] * 4
+        assert [g.viewer(token).status(file) for file in ("index.m3u8", "1.ts", "batch/1", "recording/index.m3u8")] == [
+            403
+        ] * 4
     program, path = api_of(g.world, anna), f"streams/{g.id}/token"
     assert program("POST", path, {"take_over": "yes"})[1]["field"] == "take_over"
     assert g.answer(g.viewer(program("POST", path, {})[1]["token"]), "chat") == 204
@@ -74,19 +82,27 @@ def check_strangers(g, anna):
     staff = g.watching(seller(g.school))
     go_live(g.school, g.show)
     assert g.answer(staff) == 204 and staff.status("1.ts") == 200
-    assert g.world.sql("select stage.viewers_of(%s), (select count(*) from stage.viewed_minutes where show_id = %s)", g.id, g.id) == [(0, 0)]
+    assert g.world.sql(
+        "select stage.viewers_of(%s), (select count(*) from stage.viewed_minutes where show_id = %s)", g.id, g.id
+    ) == [(0, 0)]
 
 
 def check_copies(g, anna):
     own = g.watching(anna, "203.0.113.1")
-    assert g.viewer(own.token, "203.0.113.2").status() == g.viewer(own.token, "203.0.113.1", "VLC/3.0 \xff").status() == 403
+    assert (
+        g.viewer(own.token, "203.0.113.2").status()
+        == g.viewer(own.token, "203.0.113.1", "VLC/3.0 \xff").status()
+        == 403
+    )
     own = g.viewer(g.ask(anna, token=own.token)["token"], "203.0.113.1")
     assert (own.status(), g.viewer(own.token, "2001:db8::1").status()) == (200, 403)
     assert g.answer(own) == 204 and g.answer(g.viewer(own.token, "203.0.113.2"), "chat") == 403
     g.change(anna, "refused_at = refused_at + interval '1 hour'")  # however slow the machine is, the refusal is recent
     viewings = g.world.sql("select viewing_id from stage.viewings where user_id = %s and ended is null", anna.id)
     renewed = g.ask(anna, token=own.token)["token"]
-    assert g.world.sql("select viewing_id from stage.viewings where user_id = %s and ended is null", anna.id) == viewings
+    assert (
+        g.world.sql("select viewing_id from stage.viewings where user_id = %s and ended is null", anna.id) == viewings
+    )
     addresses = ("2001:db8::1", "203.0.113.1", "2001:db8::2", "2001:db8:1::1", "203.0.113.2")
     assert [g.viewer(renewed, address).status() for address in addresses] == [200, 200, 200, 403, 403]
     assert g.answer(own) == 403
@@ -99,9 +115,11 @@ def check_minutes(g, anna):
     for gap, least, most in ((7, 7, 10), (3600, 10, 10)):
         g.world.sql("delete from stage.viewed_minutes where user_id = %s", anna.id)
         g.change(anna, f"counted_at = now() - interval '{gap} seconds'")
-        assert g.answer(viewer, "chat") == 204 and not g.world.sql("select 1 from stage.viewed_minutes where user_id = %s", anna.id)
+        assert g.answer(viewer, "chat") == 204 and not g.world.sql(
+            "select 1 from stage.viewed_minutes where user_id = %s", anna.id
+        )
         assert g.answer(viewer) == 204
-        (seconds,), = g.world.sql("select sum(seconds) from stage.viewed_minutes where user_id = %s", anna.id)
+        ((seconds,),) = g.world.sql("select sum(seconds) from stage.viewed_minutes where user_id = %s", anna.id)
         assert least <= round(seconds, 3) <= most, seconds
     g.change(anna, "counted_at = now() + interval '1 hour'")
     assert g.world.sql("select stage.viewers_of(%s)", g.id) == [(1,)]
@@ -110,12 +128,18 @@ def check_minutes(g, anna):
 def check_devices(g, anna):
     phone, laptop = g.watching(anna, "203.0.113.1", PHONE), g.world.visitor(anna.email)
     g.change(anna, "seen_at = now() + interval '1 hour'")
-    assert g.ask(laptop) == {"verdict": "elsewhere", "sentence": "Вы уже смотрите на телефоне. Продолжить здесь?", "button": "Смотреть здесь"}
+    assert g.ask(laptop) == {
+        "verdict": "elsewhere",
+        "sentence": "Вы уже смотрите на телефоне. Продолжить здесь?",
+        "button": "Смотреть здесь",
+    }
     page = f"/live/{g.id}"
     assert "Вы уже смотрите на телефоне" in laptop.get(page) and "403" in refusal(laptop.get, f"{page}/picture.m3u8")
     assert f"{page}/picture.m3u8" in laptop.send(page, f"{page}/take-over")
     assert g.answer(phone) == 403 and g.ask(anna, token=phone.token)["verdict"] == "moved"
-    token = re.search(rf"^{g.school.media.edge_url}/media/(.+)/{g.id}/index.m3u8$", laptop.get(f"{page}/picture.m3u8"), re.M)[1]
+    token = re.search(
+        rf"^{g.school.media.edge_url}/media/(.+)/{g.id}/index.m3u8$", laptop.get(f"{page}/picture.m3u8"), re.M
+    )[1]
     assert g.viewer(token).status() == 200
     laptop.send("/profile", "/logout")
     eventually(120, "the picture ends with the session", lambda: g.answer(g.viewer(token)) == 403)
@@ -142,15 +166,19 @@ def check_the_end(g, anna):
     viewer = g.watching(anna)
     g.world.sql("update stage.streams set state = 'over' where show_id = %s", g.id)
     for days, recording, verdict in ((6, 204, "watch"), (7, 403, "over")):
-        g.world.sql("update stage.streams set ended_at = now() - %s * interval '24 hours' where show_id = %s", days, g.id)
+        g.world.sql(
+            "update stage.streams set ended_at = now() - %s * interval '24 hours' where show_id = %s", days, g.id
+        )
         assert (g.answer(viewer), g.answer(viewer, "recording")) == (401, recording)
         answer = g.ask(anna, token=viewer.token)
         assert answer["verdict"] == verdict
         viewer = g.viewer(answer.get("token", viewer.token))
     assert g.answer(g.viewer(token_of(seller(g.school), g.show)), "recording") == 204
     assert "watched_stream" in str(g.world.sql("select data from accounts.v_personal_data where user_id = %s", anna.id))
-    total = "select round(sum(seconds)), count(*) filter (where user_id = %s) from stage.viewed_minutes where show_id = %s"
-    (seconds, _), = g.world.sql(total, anna.id, g.id)
+    total = (
+        "select round(sum(seconds)), count(*) filter (where user_id = %s) from stage.viewed_minutes where show_id = %s"
+    )
+    ((seconds, _),) = g.world.sql(total, anna.id, g.id)
     g.world.gateway("DELETE", f"/v1/users/{anna.id}", {"reason": "asked for it"}, expect=(200, 204))
     eventually(120, "the minutes stay without the person", lambda: g.world.sql(total, anna.id, g.id) == [(seconds, 0)])
 

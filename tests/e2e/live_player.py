@@ -16,14 +16,22 @@ from support.world import BOT_TOKEN, COURSE, ROOT, eventually
 
 TITLE = "Как устроены генераторы в Python"
 SLIDE = "color=0x161b26:size=1280x720:rate=15" + "".join(
-    f",drawtext=font={font}:text='{text}':fontsize={size}:fontcolor={colour}:x={x}:y={y}" for font, text, size, colour, x, y in (
-        ("Sans", "Генератор помнит своё место", 60, "0xe6eaf1", 140, 150), ("Mono", r"def countdown(n)\:", 52, "0x8db4ff", 140, 290),
-        ("Mono", r"while n > 0\:", 52, "0xf2b861", 264, 366), ("Mono", "yield n", 52, "0x6fd397", 388, 442), ("Mono", "n -= 1", 52, "0xe6eaf1", 388, 518)))
+    f",drawtext=font={font}:text='{text}':fontsize={size}:fontcolor={colour}:x={x}:y={y}"
+    for font, text, size, colour, x, y in (
+        ("Sans", "Генератор помнит своё место", 60, "0xe6eaf1", 140, 150),
+        ("Mono", r"def countdown(n)\:", 52, "0x8db4ff", 140, 290),
+        ("Mono", r"while n > 0\:", 52, "0xf2b861", 264, 366),
+        ("Mono", "yield n", 52, "0x6fd397", 388, 442),
+        ("Mono", "n -= 1", 52, "0xe6eaf1", 388, 518),
+    )
+)
 
 
 def as_stranger(world, path):
     try:
-        got = urllib.request.urlopen(urllib.request.Request(world.gateway_url + path, headers={"Accept-Language": "ru"}), timeout=120)
+        got = urllib.request.urlopen(
+            urllib.request.Request(world.gateway_url + path, headers={"Accept-Language": "ru"}), timeout=120
+        )
     except urllib.error.HTTPError as no:
         got = no
     with got:
@@ -33,8 +41,13 @@ def as_stranger(world, path):
 def without_ticket(school, show, outsider):
     world, path = school.world, f"/live/{show['show_id']}"
     status, headers, page = as_stranger(world, path + "?from=post-1")
-    assert status == 200 and f'href="{show["path"]}?from=post-1">Взять билет' in page and f"/login?next={path}" in page, page
-    assert f"media-src 'self' blob: {school.media.edge_url};" in headers["Content-Security-Policy"] and "microphone=()" in headers["Permissions-Policy"]
+    assert (
+        status == 200 and f'href="{show["path"]}?from=post-1">Взять билет' in page and f"/login?next={path}" in page
+    ), page
+    assert (
+        f"media-src 'self' blob: {school.media.edge_url};" in headers["Content-Security-Policy"]
+        and "microphone=()" in headers["Permissions-Policy"]
+    )
     assert "media-src" not in as_stranger(world, show["path"])[1]["Content-Security-Policy"]
     page = outsider.get(path)
     assert "Взять билет" in page and not re.search(r'<video|href="/live"|/login', page), page
@@ -50,7 +63,11 @@ def without_picture(school):
     world, student = school.world, school.enrol()
     world.gateway("POST", "/v1/syncs", {"course": COURSE, "user": student["email"]})
     few = add_live_show(school, kinds=(), minutes=600, audience="course", places=5)
-    eventually(120, "the student is enrolled", lambda: world.sql("select from tickets.v_show_insiders where user_id = %s", student["id"]))
+    eventually(
+        120,
+        "the student is enrolled",
+        lambda: world.sql("select from tickets.v_show_insiders where user_id = %s", student["id"]),
+    )
     world.sql("update accounts.users set locale = 'ru', locale_known = true where id = %s", student["id"])
     visitor = world.visitor(student["email"])
     assert "Взять билет" in visitor.get(f"/live/{few['show_id']}")
@@ -63,11 +80,26 @@ def without_picture(school):
 
     def on_sale(state):
         go_live(school, show, state)
-        return [world.sql("select is_on_sale from tickets.v_listings where item_id = %s", kind["kind_id"])[0][0] for kind in show["kinds"]]
-    assert [on_sale(state) for state in ("live", "over", "away", "waiting", "over")] == [[True, True], [True, False], [True, True], [True, True], [False, False]]
-    assert "Билетов в продаже нет" in as_stranger(world, show["path"])[2] and "/live/" not in seller(school).get(few["path"])
+        return [
+            world.sql("select is_on_sale from tickets.v_listings where item_id = %s", kind["kind_id"])[0][0]
+            for kind in show["kinds"]
+        ]
+
+    assert [on_sale(state) for state in ("live", "over", "away", "waiting", "over")] == [
+        [True, True],
+        [True, False],
+        [True, True],
+        [True, True],
+        [False, False],
+    ]
+    assert "Билетов в продаже нет" in as_stranger(world, show["path"])[2] and "/live/" not in seller(school).get(
+        few["path"]
+    )
     go_live(school, show, "waiting")
-    world.sql("update tickets.shows set starts_at = now() - interval '2 days', ends_at = now() - interval '1 day' where show_id = %s", show["show_id"])
+    world.sql(
+        "update tickets.shows set starts_at = now() - interval '2 days', ends_at = now() - interval '1 day' where show_id = %s",
+        show["show_id"],
+    )
     assert "эфира не было" in visitor.get(f"/live/{show['show_id']}")
 
 
@@ -76,10 +108,16 @@ def told_again_when_put_off(school):
     buy(school, guest, show)
     for nth in (1, 2):
         go_live(school, show)
-        eventually(120, f"the guest has notice {nth}", lambda nth=nth: nth == sum(
-            reader == guest.id for reader, _, _ in notices(school.world, f"stream_began/{show['show_id']}%")))
+        eventually(
+            120,
+            f"the guest has notice {nth}",
+            lambda nth=nth: nth
+            == sum(reader == guest.id for reader, _, _ in notices(school.world, f"stream_began/{show['show_id']}%")),
+        )
         go_live(school, show, "waiting")
-        school.world.sql("delete from stage.live_guests where show_id = %s", show["show_id"])  # as when the new date is far
+        school.world.sql(
+            "delete from stage.live_guests where show_id = %s", show["show_id"]
+        )  # as when the new date is far
     school.world.gateway("POST", f"/v1/shows/{show['show_id']}/cancellation", {"refund": False})
 
 
@@ -87,13 +125,23 @@ def take_pictures(school):
     """For docs/pictures: a stream with a slide, a chat and an offer."""
     show = add_live_show(school, kinds=(("Эфир", "0", None),), title=TITLE)
     go_live(school, show)
-    product = put_on_sale(seller(school), {"RUB": "4900"}, title="Python с наставником", **{f"opens-{COURSE}.0.0": "on"})
+    product = put_on_sale(
+        seller(school), {"RUB": "4900"}, title="Python с наставником", **{f"opens-{COURSE}.0.0": "on"}
+    )
     school.world.gateway("PATCH", f"/v1/streams/{show['show_id']}/sales", {"product_id": product})
-    for name, text in (("Игорь", "Добрый вечер! Видно и слышно отлично"), ("Мария", "А чем генератор лучше списка?"),
-                       ("Олег", "Он не держит всё в памяти, только текущее значение"), ("Дарья", "Наконец-то поняла yield, спасибо!")):
+    for name, text in (
+        ("Игорь", "Добрый вечер! Видно и слышно отлично"),
+        ("Мария", "А чем генератор лучше списка?"),
+        ("Олег", "Он не держит всё в памяти, только текущее значение"),
+        ("Дарья", "Наконец-то поняла yield, спасибо!"),
+    ):
         say(admit(school, show, name, ""), show, text)
-    Backstage(school, show, source=SLIDE).browse("live_player_docs.mjs", {}, docs=str(ROOT / "docs" / "pictures"),
-                                                 links=[school.sign_in_link(one.email) for one in (admit(school, show), admit(school, show, "Борис"))])
+    Backstage(school, show, source=SLIDE).browse(
+        "live_player_docs.mjs",
+        {},
+        docs=str(ROOT / "docs" / "pictures"),
+        links=[school.sign_in_link(one.email) for one in (admit(school, show), admit(school, show, "Борис"))],
+    )
 
 
 def check(school):
@@ -101,20 +149,33 @@ def check(school):
         take_pictures(school)
     world = school.world
     show = add_live_show(school, title=TITLE)
-    people = anna, boris, vera, gleb = [add_person(school, name, "") for name in ("Анна", "Борис", "Вера", "Глеб")]  # Gleb never comes
+    people = anna, boris, vera, gleb = [
+        add_person(school, name, "") for name in ("Анна", "Борис", "Вера", "Глеб")
+    ]  # Gleb never comes
     annas_phone, app, phone = (add_telegram(school, person) for person in (anna, boris, gleb))
     without_ticket(school, show, vera)
     ticket = [buy(school, person, show) for person in people][1][0]
     world.sql("update accounts.users set time_zone = 'Europe/Moscow' where id = %s", anna.id)
     eventually(120, "the menu has the stream", lambda: 'href="/live"' in gleb.get("/profile"))
     phone.send("/start")
-    eventually(120, "the bot's menu has the stream", lambda: any(text == "Эфир" for m in phone.messages() for text, *_ in phone.buttons(m)))
+    eventually(
+        120,
+        "the bot's menu has the stream",
+        lambda: any(text == "Эфир" for m in phone.messages() for text, *_ in phone.buttons(m)),
+    )
     Backstage(school, show, size="320x180").browse(
-        "live_player.mjs", {"refund": lambda: refund(world, ticket)}, bot=BOT_TOKEN, telegram=app.id,
-        links=[school.sign_in_link(person.email) for person in (anna, anna, vera)])
+        "live_player.mjs",
+        {"refund": lambda: refund(world, ticket)},
+        bot=BOT_TOKEN,
+        telegram=app.id,
+        links=[school.sign_in_link(person.email) for person in (anna, anna, vera)],
+    )
     notice = phone.sees("Мы в эфире", show["title"])
     assert f"/live/{show['show_id']}" in str(phone.buttons(notice))
-    assert [sum("Мы в эфире" in m.get("text", "") for m in one.messages()) for one in (phone, annas_phone)] == [1, 0], "Anna had the page open"
+    assert [sum("Мы в эфире" in m.get("text", "") for m in one.messages()) for one in (phone, annas_phone)] == [
+        1,
+        0,
+    ], "Anna had the page open"
     eventually(120, "the menu has no stream", lambda: 'href="/live"' not in anna.get("/profile"))
     without_picture(school)
     told_again_when_put_off(school)

@@ -13,7 +13,12 @@ from support.stage import add_live_show, go_live, token_of
 from support.tickets import notices
 from support.world import COURSE, eventually
 
-NAMES = {(True, False, False): "red", (False, True, False): "lime", (False, False, True): "blue", (True, True, True): "white"}
+NAMES = {
+    (True, False, False): "red",
+    (False, True, False): "lime",
+    (False, False, True): "blue",
+    (True, True, True): "white",
+}
 
 
 def film(*scenes, size="320x180", has_sound=True):
@@ -21,8 +26,33 @@ def film(*scenes, size="320x180", has_sound=True):
     graph = "".join(f"color={colour}:{size}:10:{seconds}[s{n}];" for n, (colour, seconds) in enumerate(scenes))
     graph += "".join(f"[s{n}]" for n in range(len(scenes))) + f"concat={len(scenes)}"
     sound = ["-f", "lavfi", "-i", f"sine=d={sum(seconds for _, seconds in scenes)}"] if has_sound else []
-    return subprocess.run(["ffmpeg", "-v", "error", "-f", "lavfi", "-i", graph, *sound, "-c:v", "libx264", "-preset", "ultrafast", "-g", "10",
-                           "-sc_threshold", "0", "-c:a", "aac", "-f", "flv", "pipe:1"], capture_output=True, check=True).stdout
+    return subprocess.run(
+        [
+            "ffmpeg",
+            "-v",
+            "error",
+            "-f",
+            "lavfi",
+            "-i",
+            graph,
+            *sound,
+            "-c:v",
+            "libx264",
+            "-preset",
+            "ultrafast",
+            "-g",
+            "10",
+            "-sc_threshold",
+            "0",
+            "-c:a",
+            "aac",
+            "-f",
+            "flv",
+            "pipe:1",
+        ],
+        capture_output=True,
+        check=True,
+    ).stdout
 
 
 def leave_piece(school, show, began, seconds, content):
@@ -34,8 +64,13 @@ def leave_piece(school, show, began, seconds, content):
 
 def begin(school, show, state, at):
     go_live(school, show, state)
-    school.world.sql("update stage.stream_states set at = to_timestamp(%s) where show_id = %s"
-                     " and at = (select max(at) from stage.stream_states where show_id = %s)", at, show["show_id"], show["show_id"])
+    school.world.sql(
+        "update stage.stream_states set at = to_timestamp(%s) where show_id = %s"
+        " and at = (select max(at) from stage.stream_states where show_id = %s)",
+        at,
+        show["show_id"],
+        show["show_id"],
+    )
 
 
 def scenes_of(video):
@@ -46,14 +81,20 @@ def scenes_of(video):
 
 def status_at_edge(school, show, token, file="index.m3u8"):
     try:
-        return urllib.request.urlopen(f"{school.media.edge_url}/media/{token}/{show['show_id']}/recording/{file}", timeout=60).status
+        return urllib.request.urlopen(
+            f"{school.media.edge_url}/media/{token}/{show['show_id']}/recording/{file}", timeout=60
+        ).status
     except urllib.error.HTTPError as refusal:
         return refusal.code
 
 
 def told_people(school, show):
     fact = f"recording/{recording_of(school, show)['version']}"
-    eventually(120, "a holder is told, and the staff last", lambda: notices(school.world, f"{fact}/staff") and notices(school.world, fact))
+    eventually(
+        120,
+        "a holder is told, and the staff last",
+        lambda: notices(school.world, f"{fact}/staff") and notices(school.world, fact),
+    )
     return [reader for reader, _, _ in notices(school.world, fact)]
 
 
@@ -71,9 +112,21 @@ def join_pieces(school, show, then):
     assert (made["seconds"], made["skipped"], made["encoded"]) == (7, 1, 1), made
     video = download(seller(school), show)
     scenes = scenes_of(video)
-    assert scenes[:2] == [("lime", 40), ("blue", 30)] and scenes[2:] in ([("white", 19)], [("white", 20)]) and len(video) == made["bytes"], scenes
-    eventually(120, "the download is in the audit log", lambda: school.world.sql("select 1 from accounts.audit_log where what = 'stream.recording_download'"))
-    eventually(120, "one copy is left", lambda: not pieces_of(school, show) and files_of(school, show) == [f"{made['version']}.mp4", "index.m3u8"])
+    assert (
+        scenes[:2] == [("lime", 40), ("blue", 30)]
+        and scenes[2:] in ([("white", 19)], [("white", 20)])
+        and len(video) == made["bytes"]
+    ), scenes
+    eventually(
+        120,
+        "the download is in the audit log",
+        lambda: school.world.sql("select 1 from accounts.audit_log where what = 'stream.recording_download'"),
+    )
+    eventually(
+        120,
+        "one copy is left",
+        lambda: not pieces_of(school, show) and files_of(school, show) == [f"{made['version']}.mp4", "index.m3u8"],
+    )
     return scenes
 
 
@@ -82,12 +135,24 @@ def open_in_lesson(school, show, lesson):
     world, code = school.world, await_recording(school, show, upload="done")["boom_media"]
     student = school.enrol()
     world.pass_lesson(student["user"], lesson)
-    eventually(120, "the video opens for who has passed the lesson", lambda: world.sql(
-        "select 1 from access.grants where user_id = %s and boom_media = %s and state = 'confirmed'", student["id"], code))
+    eventually(
+        120,
+        "the video opens for who has passed the lesson",
+        lambda: world.sql(
+            "select 1 from access.grants where user_id = %s and boom_media = %s and state = 'confirmed'",
+            student["id"],
+            code,
+        ),
+    )
 
     # By hand: the code is typed in.
     world.gateway("PUT", f"/v1/courses/{COURSE}/lessons/{lesson}/media", {"parts": []})
-    seller(school).send(f"/admin/events/{show['show_id']}/live/recording", f"/admin/courses/{COURSE}/media/lesson", lesson=str(lesson), **{"video-0": code})
+    seller(school).send(
+        f"/admin/events/{show['show_id']}/live/recording",
+        f"/admin/courses/{COURSE}/media/lesson",
+        lesson=str(lesson),
+        **{"video-0": code},
+    )
     assert world.sql("select lesson_id from catalog.lesson_media where boom_media = %s", code) == [(lesson,)]
 
     # As if the end of the upload had been lost: the second wish finds the file at Boomstream.
@@ -99,7 +164,9 @@ def open_in_lesson(school, show, lesson):
 
 
 def join_anew(school, show, then, scenes):
-    school.world.sql("update stage.recordings set joined_until = to_timestamp(%s) where show_id = %s", then + 40, show["show_id"])
+    school.world.sql(
+        "update stage.recordings set joined_until = to_timestamp(%s) where show_id = %s", then + 40, show["show_id"]
+    )
     begin(school, show, "live", then + 50)
     leave_piece(school, show, then + 50, 1, film(("lime", 1)))
     go_live(school, show, "over")
@@ -109,8 +176,12 @@ def join_anew(school, show, then, scenes):
 
 def expire(school, show, holder):
     world, page = school.world, f"/admin/events/{show['show_id']}/live/recording"
-    world.sql("update stage.streams set ended_at = now() - interval '60 days' where show_id = %s;"
-              "update stage.recordings set delete_at = now() where show_id = %s", show["show_id"], show["show_id"])
+    world.sql(
+        "update stage.streams set ended_at = now() - interval '60 days' where show_id = %s;"
+        "update stage.recordings set delete_at = now() where show_id = %s",
+        show["show_id"],
+        show["show_id"],
+    )
     assert "Срок вашего доступа к записи истёк" in holder.get(f"/live/{show['show_id']}")
     eventually(120, "the author is warned", lambda: notices(world, f"recording_ends/{show['show_id']}/%"))
     kept = "select round(extract(epoch from delete_at - now()) / 86400), state from stage.recordings where show_id = %s"
@@ -118,8 +189,13 @@ def expire(school, show, holder):
     seller(school).send(page, f"{page}/keep")
     assert world.sql(kept, show["show_id"]) == [(90, "ready")]
     world.gateway("POST", f"/v1/shows/{show['show_id']}/cancellation", {"refund": False})
-    assert colours_of(download(seller(school), show)) and f'href="/live/{show["show_id"]}"' not in seller(school).get(page)
-    world.sql("update stage.recordings set delete_at = now(), warned_at = now() - interval '7 days' where show_id = %s", show["show_id"])
+    assert colours_of(download(seller(school), show)) and f'href="/live/{show["show_id"]}"' not in seller(school).get(
+        page
+    )
+    world.sql(
+        "update stage.recordings set delete_at = now(), warned_at = now() - interval '7 days' where show_id = %s",
+        show["show_id"],
+    )
     eventually(120, "the files are deleted", lambda: not files_of(school, show))
     assert recording_of(school, show)["state"] == "deleted"
 
@@ -134,8 +210,16 @@ def check(school):
     live_token = token_of(other, show)
 
     scenes = join_pieces(school, show, then)
-    assert status_at_edge(school, show, live_token) == 403 and "Запись не входит в ваш доступ" in other.get(f"/live/{show['show_id']}")
-    school.browse("live_recording.mjs", show=show["show_id"], lesson=str(lesson), author=school.sign_in_link(SELLER), viewer=school.sign_in_link(holder.email))
+    assert status_at_edge(school, show, live_token) == 403 and "Запись не входит в ваш доступ" in other.get(
+        f"/live/{show['show_id']}"
+    )
+    school.browse(
+        "live_recording.mjs",
+        show=show["show_id"],
+        lesson=str(lesson),
+        author=school.sign_in_link(SELLER),
+        viewer=school.sign_in_link(holder.email),
+    )
     assert told_people(school, show) == [holder.id]
 
     code = open_in_lesson(school, show, lesson)

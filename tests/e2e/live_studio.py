@@ -28,9 +28,15 @@ def check_strangers(school, studio, address):
     key, encoder = address.split("key=")[1], studio.column("encoder_id")
     other = add_live_show(school, minutes=600)
     others_key = stream_address(school, other).split("key=")[1]
-    for form in (f"name={studio.id}", f"name={studio.id}&key={'0' * 32}", f"name={uuid.uuid4()}&key={key}", f"name={studio.id}&key={others_key}",
-                 f"name={studio.id.upper()}&key={key}", f"name={studio.id}&key={others_key}&name={other['show_id']}",
-                 f"name={studio.id}&key=x&clientid={encoder}"):
+    for form in (
+        f"name={studio.id}",
+        f"name={studio.id}&key={'0' * 32}",
+        f"name={uuid.uuid4()}&key={key}",
+        f"name={studio.id}&key={others_key}",
+        f"name={studio.id.upper()}&key={key}",
+        f"name={studio.id}&key={others_key}&name={other['show_id']}",
+        f"name={studio.id}&key=x&clientid={encoder}",
+    ):
         assert hook(school, "publish", f"clientid=999999&{form}") == (403, b""), form
         hook(school, "published", f"clientid=999999&{form}")
     assert studio.column("encoder_id") == encoder
@@ -41,12 +47,16 @@ def check_rights(school, studio, key):
     world = school.world
     support, member = box_office.add_person(school), box_office.add_person(school)
     world.gateway("PUT", f"/v1/users/{support.id}/roles", {"role": "support"})
-    world.sql("insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{sales}')", COURSE, member.id)
+    world.sql(
+        "insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{sales}')", COURSE, member.id
+    )
     page = world.visitor(support.email).get(studio.page)
     assert "Репетиция" in page and key not in page and "/live/start" not in page
     assert key in world.visitor(member.email).get(studio.page)
     rival = box_office.add_person(school)
-    world.gateway("PUT", "/v1/courses/9090", {"title": "Чужой курс", "stepik_client_id": "c", "stepik_client_secret": "s"})
+    world.gateway(
+        "PUT", "/v1/courses/9090", {"title": "Чужой курс", "stepik_client_id": "c", "stepik_client_secret": "s"}
+    )
     world.gateway("PUT", f"/v1/users/{rival.id}/roles", {"role": "author", "course_id": 9090})
     for path in (studio.page, f"{studio.page}/status"):
         try:
@@ -61,10 +71,16 @@ def check_former_staff(school):
     world, show = school.world, add_live_show(school, minutes=600)
     reader, other = (box_office.add_person(school) for _ in range(2))
     for member in (reader, other):
-        world.sql("insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{sales}')", COURSE, member.id)
+        world.sql(
+            "insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{sales}')",
+            COURSE,
+            member.id,
+        )
     address = stream_address(school, show)
     assert address.split("key=")[1] in reader.get(Studio(school, show).page)
-    assert world.sql("select user_id::text from stage.key_readers where show_id = %s", show["show_id"]) == [(reader.id,)]
+    assert world.sql("select user_id::text from stage.key_readers where show_id = %s", show["show_id"]) == [
+        (reader.id,)
+    ]
     world.sql("delete from accounts.team_members where user_id in (%s, %s)", reader.id, other.id)
     eventually(120, "the author is told of the new key", lambda: notices(world, f"stream-key/{show['show_id']}/%"))
     assert not takes(school, address) and stream_address(school, show) != address
@@ -77,10 +93,17 @@ def check_clock(school, show):
         """The state once the show starts in `starts_in` minutes, and has been `state` for `since` minutes."""
         if state:
             go_live(school, show, state)
-        world.sql("""update tickets.shows set starts_at = now() + %s * interval '1 minute', ends_at = now() + (%s + 120) * interval '1 minute'
+        world.sql(
+            """update tickets.shows set starts_at = now() + %s * interval '1 minute', ends_at = now() + (%s + 120) * interval '1 minute'
                        where show_id = %s;
                      update stage.streams set state_since = now() - %s::integer * interval '1 minute' where show_id = %s;
-                     select stage.advance_streams()""", starts_in, starts_in, studio.id, since, studio.id)
+                     select stage.advance_streams()""",
+            starts_in,
+            starts_in,
+            studio.id,
+            since,
+            studio.id,
+        )
         return studio.status()["state"]
 
     assert studio.do("start", 409)["error"] == studio.do("end", 409)["error"] == "stream_state"
@@ -109,7 +132,13 @@ def check(school):
         assert "В студию" in school.seller.get("/admin")
         check_clock(school, other)
         got = studio.arrival()
-        assert [got[name] for name in ("width", "height", "frame_rate", "video_codec", "audio_codec")] == [320, 180, 15, "H264", "AAC"], got
+        assert [got[name] for name in ("width", "height", "frame_rate", "video_codec", "audio_codec")] == [
+            320,
+            180,
+            15,
+            "H264",
+            "AAC",
+        ], got
         assert -25 < got["peak_db"] < -10 and got["kbit_per_second"] > 0, got  # ffmpeg's tone has -18 dB
         school.browse("live_studio.mjs", link=school.sign_in_link(box_office.SELLER), page=studio.page, address=address)
         eventually(120, "the encoder is cut off", encoder.is_refused)
@@ -118,10 +147,22 @@ def check(school):
 
     world.sql("update stage.streams set state_since = now() - interval '3 minutes' where show_id = %s", studio.id)
     studio.do("new-key")  # wakes the daemon
-    eventually(120, "the author is told of the absence", lambda: world.sql(
-        "select 1 from telegram.wanted_notices n join accounts.users u on u.id = n.user_id where fact like %s and u.email = %s",
-        f"%stream-away/{studio.id}/%", box_office.SELLER))
+    eventually(
+        120,
+        "the author is told of the absence",
+        lambda: world.sql(
+            "select 1 from telegram.wanted_notices n join accounts.users u on u.id = n.user_id where fact like %s and u.email = %s",
+            f"%stream-away/{studio.id}/%",
+            box_office.SELLER,
+        ),
+    )
     studio.do("end")
-    eventually(120, "the deeds are in the audit log", lambda: world.sql(
-        "select 1 from accounts.audit_log where target like %s having count(distinct what) = 4", f"%/stream/{studio.id}"))
+    eventually(
+        120,
+        "the deeds are in the audit log",
+        lambda: world.sql(
+            "select 1 from accounts.audit_log where target like %s having count(distinct what) = 4",
+            f"%/stream/{studio.id}",
+        ),
+    )
     assert all(key not in world.log(name) for name in ("stage", "origin", "web-gateway"))

@@ -31,12 +31,20 @@ def add_author(school, *courses):
 
 def stored(world, chat, condition="true"):
     """The channel's id, once its row meets the condition."""
-    return eventually(120, f"the channel has {condition}", lambda: world.sql(
-        f"select channel_id::text from telegram.channels where chat_id = %s and {condition}", chat))[0][0]
+    return eventually(
+        120,
+        f"the channel has {condition}",
+        lambda: world.sql(f"select channel_id::text from telegram.channels where chat_id = %s and {condition}", chat),
+    )[0][0]
 
 
 def reasons(world, channel, person):
-    return {why for why, in world.sql("select why from telegram.channel_rights() where channel_id = %s and user_id = %s", channel, person)}
+    return {
+        why
+        for why, in world.sql(
+            "select why from telegram.channel_rights() where channel_id = %s and user_id = %s", channel, person
+        )
+    }
 
 
 @contextlib.contextmanager
@@ -51,7 +59,11 @@ def undone(world):
 
 def connects(school, author, rival):
     world = school.world
-    eventually(120, "the page has the link that adds the bot", lambda: "t.me/sandbox_bot?startchannel&amp;admin=post_messages" in author.get("/admin/channels"))
+    eventually(
+        120,
+        "the page has the link that adds the bot",
+        lambda: "t.me/sandbox_bot?startchannel&amp;admin=post_messages" in author.get("/admin/channels"),
+    )
     chat = tg.add_channel(school, author.phone, title="Club <b>", rights=("post_messages",))
     told = author.phone.sees("“Club <b>” is connected to the course", "lack some rights", limit=120)
     channel = stored(world, chat)
@@ -78,7 +90,9 @@ def public_channel_is_no_goods(school, author):
     assert "be sold or given" in refusal(lambda: author.get(path, {"csrf": csrf, "deed": "give", "with_course": "on"}))
     tg.change_chat(school, chat, username="")
     # The check passes over a channel whose update the bot is storing at that moment.
-    eventually(120, "the check finds the channel closed", lambda: "new-product" in author.get(f"{path}/check", {"csrf": csrf}))
+    eventually(
+        120, "the check finds the channel closed", lambda: "new-product" in author.get(f"{path}/check", {"csrf": csrf})
+    )
 
 
 def group_moves_and_bot_is_silent(school, author):
@@ -112,15 +126,36 @@ def strangers_and_second_bot(school, author, chat):
     assert "Spam" not in author.get("/admin/channels") and "Spam" not in str(world.gateway("GET", "/v1/channels"))
 
     def note(bot, rights):
-        return world.sql("select telegram.note_channel(%s, %s, true, 'Club', '', %s, %s, '{}', '{main,video}')",
-                         bot, chat, rights, author.phone.id)[0][0]
+        return world.sql(
+            "select telegram.note_channel(%s, %s, true, 'Club', '', %s, %s, '{}', '{main,video}')",
+            bot,
+            chat,
+            rights,
+            author.phone.id,
+        )[0][0]
+
     with undone(world):
-        world.sql("select telegram.note_channel('main', -n, true, '', '', '{}', 7, '{}', '{}') from generate_series(1, 25) n")
+        world.sql(
+            "select telegram.note_channel('main', -n, true, '', '', '{}', 7, '{}', '{}') from generate_series(1, 25) n"
+        )
         assert world.sql("select count(*) from telegram.channels where added_by = 7") == [(20,)]
-        world.sql("insert into telegram.channels (bot, chat_id, kind, title, added_by) select 'main', -n, 'group', '', n from generate_series(100, 1200) n")
+        world.sql(
+            "insert into telegram.channels (bot, chat_id, kind, title, added_by) select 'main', -n, 'group', '', n from generate_series(100, 1200) n"
+        )
         world.sql("select telegram.note_channel('main', -99, true, '', '', '{}', 8, '{}', '{}')")
-        assert world.sql("select count(*) from telegram.channels where course_id is null and chat_id > -2000 or added_by = %s", stranger.id)[0][0] <= 1000
-        assert [note("video", ["post"]), note("video", None), note("main", None), note("video", ["post"])] == ["other_bot", None, None, "back"]
+        assert (
+            world.sql(
+                "select count(*) from telegram.channels where course_id is null and chat_id > -2000 or added_by = %s",
+                stranger.id,
+            )[0][0]
+            <= 1000
+        )
+        assert [note("video", ["post"]), note("video", None), note("main", None), note("video", ["post"])] == [
+            "other_bot",
+            None,
+            None,
+            "back",
+        ]
         assert world.sql("select bot, course_id from telegram.channels where chat_id = %s", chat) == [("video", COURSE)]
 
 
@@ -135,14 +170,22 @@ def comes_with_course(school, author, channel):
     decide = "insert into access.lesson_decisions (user_id, course_id, lesson_id, open, reason, detail) values"
     reserve = "update billing.seller_courses set for_buyers_since = now() + interval"
     for change, keeps in (
-            (f"update learning.enrolments set left_at = now() where stepik_user_id = {student['user']}", True),
-            (f"insert into accounts.student_ends values ({who}, {COURSE}, now())", False),
-            (f"update catalog.courses set access_until = now() where course_id = {COURSE}", False),
-            (f"{decide} ({who}, {COURSE}, 1, false, 'closed_by_hand', '{{}}')", False),
-            (f"{decide} ({who}, {COURSE}, 1, false, 'closed_by_hand', '{{}}'), ({who}, {COURSE}, 2, true, 'passed', '{{}}')", True),
-            (f"{reserve} '-20 years'", False), (f"{reserve} '1 day'", True),
-            (f"{reserve} '-20 years'; insert into guests.guests (guest_id, course_id, email, user_id)"
-             f" values (gen_random_uuid(), {COURSE}, 'guest@example.org', {who})", True)):
+        (f"update learning.enrolments set left_at = now() where stepik_user_id = {student['user']}", True),
+        (f"insert into accounts.student_ends values ({who}, {COURSE}, now())", False),
+        (f"update catalog.courses set access_until = now() where course_id = {COURSE}", False),
+        (f"{decide} ({who}, {COURSE}, 1, false, 'closed_by_hand', '{{}}')", False),
+        (
+            f"{decide} ({who}, {COURSE}, 1, false, 'closed_by_hand', '{{}}'), ({who}, {COURSE}, 2, true, 'passed', '{{}}')",
+            True,
+        ),
+        (f"{reserve} '-20 years'", False),
+        (f"{reserve} '1 day'", True),
+        (
+            f"{reserve} '-20 years'; insert into guests.guests (guest_id, course_id, email, user_id)"
+            f" values (gen_random_uuid(), {COURSE}, 'guest@example.org', {who})",
+            True,
+        ),
+    ):
         with undone(world):
             world.sql(change)
             assert bool(reasons(world, channel, student["id"])) == keeps, change
@@ -161,8 +204,10 @@ def comes_with_show(school, author, rival, channel):
     assert "on Telegram: Club" in stays.get(show["path"]) and "Join on Telegram" not in stays.get(show["path"])
     with undone(world):
         world.sql("select telegram.set_channel_rights(%s, null, false)", channel)
-        assert world.sql("select from telegram.v_show_channels where show_id = %s", show["show_id"]) == [], "a show promises a lost channel"
-    ticket, = buy(school, returns, show)
+        assert (
+            world.sql("select from telegram.v_show_channels where show_id = %s", show["show_id"]) == []
+        ), "a show promises a lost channel"
+    (ticket,) = buy(school, returns, show)
     buy(school, stays, show)
     assert all("Join on Telegram" in stays.get(page) for page in (show["path"], "/tickets"))
     assert reasons(world, channel, returns.id) == {"show"}
@@ -180,8 +225,12 @@ def is_sold(school, channel):
     buyer = add_person(school, locale="en")
     buyer.send(shop, f"{shop}/order", way="yookassa RUB 30000")
     pay(school, world.sql("select order_id::text from billing.orders where user_id = %s", buyer.id)[0][0])
-    assert world.sql("select why, until::date - now()::date between 27 and 32 from telegram.channel_rights()"
-                     " where channel_id = %s and user_id = %s", channel, buyer.id) == [("product", True)]
+    assert world.sql(
+        "select why, until::date - now()::date between 27 and 32 from telegram.channel_rights()"
+        " where channel_id = %s and user_id = %s",
+        channel,
+        buyer.id,
+    ) == [("product", True)]
     assert world.gateway("DELETE", f"/v1/channels/{channel}", expect=(400,))
     return shop, buyer
 
@@ -195,11 +244,16 @@ def bot_is_removed(school, author, rival, chat, channel):
         is_on_sale = shop in newcomer.get(f"/shop?course={COURSE}")
         assert is_on_sale != ("let people into 1 channel" in author.get("/admin/trouble"))
         return is_on_sale
+
     assert works()
     tg.set_status(school, chat, rival.phone, "administrator", rights=(*tg.ALL_RIGHTS, "promote_members"))
     tg.remove_bot(school, chat)
     stored(world, chat, "admin_since is null")
-    assert not works() and "no longer an administrator" in author.get(path) and reasons(world, channel, buyer.id) == {"product"}
+    assert (
+        not works()
+        and "no longer an administrator" in author.get(path)
+        and reasons(world, channel, buyer.id) == {"product"}
+    )
 
     tg.set_rights(school, chat, by=rival.phone)
     stored(world, chat, "held_rights is not null")
@@ -217,17 +271,26 @@ def bot_is_removed(school, author, rival, chat, channel):
     tg.set_rights(school, chat, by=rival.phone)
     stored(world, chat, "held_rights is not null")
     assert "new-product" in rival.send(path, path)
-    assert stored(world, chat, f"course_id = {OTHER_COURSE}") != channel and " 404 " in refusal(lambda: author.get(path))
+    assert stored(world, chat, f"course_id = {OTHER_COURSE}") != channel and " 404 " in refusal(
+        lambda: author.get(path)
+    )
     assert " 404 " in refusal(lambda: newcomer.get(shop)), "the former course sells the new owner's channel"
-    eventually(120, "the audit log has the channel's story", lambda: {what for what, in world.sql(
-        "select what from accounts.audit_log where target like %s", f"%{channel}")} == {"channel.connect", "channel.give", "channel.disconnect"})
+    eventually(
+        120,
+        "the audit log has the channel's story",
+        lambda: {what for what, in world.sql("select what from accounts.audit_log where target like %s", f"%{channel}")}
+        == {"channel.connect", "channel.give", "channel.disconnect"},
+    )
 
 
 def check(school):
     world = school.world
     seller(school)
-    world.sql("insert into catalog.courses (course_id, title, source, state, stepik_client_id, stepik_client_secret_box)"
-              " values (%s, 'Drawing', 'admin', 'paused', 'x', 'x')", OTHER_COURSE)
+    world.sql(
+        "insert into catalog.courses (course_id, title, source, state, stepik_client_id, stepik_client_secret_box)"
+        " values (%s, 'Drawing', 'admin', 'paused', 'x', 'x')",
+        OTHER_COURSE,
+    )
     author, rival = add_author(school, COURSE), add_author(school, OTHER_COURSE)
     chat, channel = connects(school, author, rival)
     public_channel_is_no_goods(school, author)

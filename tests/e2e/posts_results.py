@@ -23,8 +23,12 @@ TEXTS = ["**{{title}}** за {{price}}: {{link}}", "Учитесь с нами: 
 def click(school, code, address=1, method="GET", **headers):
     """Opens the link from 127.0.0.<address>. Returns where it leads."""
     site = urllib.parse.urlsplit(school.world.gateway_url)
-    connection = http.client.HTTPConnection(site.hostname, site.port, timeout=60, source_address=(f"127.0.0.{address}", 0))
-    connection.request(method, f"/p/{code}", headers={"User-Agent": BROWSER, **{k.replace("_", "-"): v for k, v in headers.items()}})
+    connection = http.client.HTTPConnection(
+        site.hostname, site.port, timeout=60, source_address=(f"127.0.0.{address}", 0)
+    )
+    connection.request(
+        method, f"/p/{code}", headers={"User-Agent": BROWSER, **{k.replace("_", "-"): v for k, v in headers.items()}}
+    )
     answer = connection.getresponse()
     connection.close()
     return answer.getheader("Location") or answer.status
@@ -46,14 +50,26 @@ def buy_after_sign_in(school, path, product):
     """A stranger opens `path`, signs in by its button, and orders on the page that the sign-in leads to."""
     buyer = Visitor(school.world.gateway_url)
     page = buyer.get(path)
-    login = (link_on(page, r'/login\?next=[^"]+') if "/login?next=" in page
-             else "/login?" + urllib.parse.urlencode({"next": link_on(page, r'/events/[^"]+kind=[^"]+')}))
+    login = (
+        link_on(page, r'/login\?next=[^"]+')
+        if "/login?next=" in page
+        else "/login?" + urllib.parse.urlencode({"next": link_on(page, r'/events/[^"]+kind=[^"]+')})
+    )
     email = f"reader-{uuid.uuid4().hex[:8]}@example.org"
-    page = buyer.send(login, "/login", email=email, code=school.world.gateway("POST", "/v1/users", {"email": email})["boom_code"])
-    page = buyer.get(html.unescape(re.search(r'href="([^"]+)">(?:Not now|Не сейчас)<', page)[1]))  # the offer of a lasting way to sign in
+    page = buyer.send(
+        login, "/login", email=email, code=school.world.gateway("POST", "/v1/users", {"email": email})["boom_code"]
+    )
+    page = buyer.get(
+        html.unescape(re.search(r'href="([^"]+)">(?:Not now|Не сейчас)<', page)[1])
+    )  # the offer of a lasting way to sign in
     form = re.search(f'action="/shop/{product}/order".*?</form>', page, re.S)[0]
-    fields = {name: html.unescape(value) for name, value in re.findall(r'name="(csrf|once|opens|from|way)" value="([^"]*)"', form)[::-1]}
-    order_id = re.search(r"/purchases/([0-9a-f-]{36})", buyer.get(f"/shop/{product}/order", {**fields, "email": email}))[1]
+    fields = {
+        name: html.unescape(value)
+        for name, value in re.findall(r'name="(csrf|once|opens|from|way)" value="([^"]*)"', form)[::-1]
+    }
+    order_id = re.search(
+        r"/purchases/([0-9a-f-]{36})", buyer.get(f"/shop/{product}/order", {**fields, "email": email})
+    )[1]
     pay(school, order_id)
     return order_id
 
@@ -84,7 +100,7 @@ def counts_own_money(school, post, code, product):
     world = school.world
     kept, refunded, foreign = (buy_after_sign_in(school, f"/p/{code}", product) for _ in range(3))
     world.gateway("POST", f"/v1/orders/{refunded}/refund", {"amount": "400", "reason": "a discount", "closes": False})
-    (own,), = world.sql("select seller_id::text from billing.orders where order_id = %s", kept)
+    ((own,),) = world.sql("select seller_id::text from billing.orders where order_id = %s", kept)
     rival = str(uuid.uuid4())
     world.sql("insert into billing.sellers (seller_id, name, contact) values (%s, 'Rival', 'rival@example.org')", rival)
     world.sql("update billing.orders set seller_id = %s where order_id = %s", rival, foreign)
@@ -117,19 +133,32 @@ def keeps_from_for_each_subject(school):
     if not free_before:
         world.attach([lesson])
         world.gateway("PUT", f"/v1/courses/{COURSE}/free-lessons", {"lessons": [{"lesson_id": lesson}]})
-    (lesson,), *_ = eventually(120, "a free lesson plays", lambda: world.sql("select lesson_id from access.v_free_lessons where course_id = %s", COURSE))
+    (lesson,), *_ = eventually(
+        120,
+        "a free lesson plays",
+        lambda: world.sql("select lesson_id from access.v_free_lessons where course_id = %s", COURSE),
+    )
     for subject in ({"show": show}, {}, {"subject_kind": "lesson", "subject_id": str(lesson)}):
         post = add_post(school, approve=False, ad_mark="Реклама. erid: abc", **subject)
         made = copy(school, post)
-        assert made["link"] in made["text"] and made["text"].endswith("erid: abc") and not re.search(r"\{\{|\*\*|<b>", made["text"]), made
+        assert (
+            made["link"] in made["text"]
+            and made["text"].endswith("erid: abc")
+            and not re.search(r"\{\{|\*\*|<b>", made["text"])
+        ), made
         path = click(school, made["code"])
         if path.startswith("/free/"):
             path = link_on(Visitor(world.gateway_url).get(path), r'/shop\?course=[^"]+')
             page = Visitor(world.gateway_url).get(path)
             path = path if "data-product=" in page else link_on(page, r'/shop/[^"]+')
             assert f"/free/{COURSE}/{lesson}?from=post-{made['code']}" in Visitor(world.gateway_url).get(path)
-        buy_after_sign_in(school, path, show["kinds"][0]["kind_id"] if "show" in subject else re.search(
-            r'data-product="/shop/([^"]+)"', Visitor(world.gateway_url).get(path))[1])
+        buy_after_sign_in(
+            school,
+            path,
+            show["kinds"][0]["kind_id"]
+            if "show" in subject
+            else re.search(r'data-product="/shop/([^"]+)"', Visitor(world.gateway_url).get(path))[1],
+        )
         found = results(school, post)
         assert (found["clicks"], found["orders"], found["links"][0]["place"]) == (1, 1, "vk"), (subject, found)
     assert html.escape(made["link"]) in seller(school).send(post["path"], post["path"] + "/plain-texts", place="vk")
@@ -137,10 +166,15 @@ def keeps_from_for_each_subject(school):
 
 def hides_posts_from_rivals(school, post):
     rival = add_person(school)
-    school.world.sql("insert into accounts.user_roles (user_id, role, course_id) values (%s, 'author', %s)", rival.id, COURSE + 1)
+    school.world.sql(
+        "insert into accounts.user_roles (user_id, role, course_id) values (%s, 'author', %s)", rival.id, COURSE + 1
+    )
     assert all(post["post_id"] not in rival.get(path) for path in ("/admin/posts/results", "/admin/posts/results/csv"))
     try:
-        rival.get(post["path"] + "/plain-texts", {"place": "max", "csrf": re.search(r'name="csrf" value="([^"]+)"', rival.get("/profile"))[1]})
+        rival.get(
+            post["path"] + "/plain-texts",
+            {"place": "max", "csrf": re.search(r'name="csrf" value="([^"]+)"', rival.get("/profile"))[1]},
+        )
         raise AssertionError("a rival has copied the text")
     except Refused as no:
         assert " 404 " in str(no), no
@@ -155,7 +189,7 @@ def check(school):
     post = world.gateway("POST", f"/v1/posts/{post['post_id']}/approve", {"revision": post["revision"]})
     codes = {}
     for placement in post["placements"]:
-        message, = eventually(120, "the post is out", lambda: posts_in(school, chats[placement["channel_id"]]))
+        (message,) = eventually(120, "the post is out", lambda: posts_in(school, chats[placement["channel_id"]]))
         codes[placement["variant"]] = Phone.buttons(message)[0][2].rpartition("/p/")[2]
     counts_people_once(school, post, codes[1], product)
     counts_own_money(school, post, codes[1], product)

@@ -38,8 +38,13 @@ class Case:
         return outcome(self.school, self.post, **wanted)
 
     def is_held(self, because):
-        eventually(240, f"the post is held: {because}", lambda: self.world.sql(
-            "select 1 from posts.posts where post_id = %s and held_because = %s", self.post, because))
+        eventually(
+            240,
+            f"the post is held: {because}",
+            lambda: self.world.sql(
+                "select 1 from posts.posts where post_id = %s and held_because = %s", self.post, because
+            ),
+        )
         self.is_told(f"post_waits/{self.post}/%")
         assert not self.messages()
 
@@ -51,23 +56,29 @@ class Case:
 
     def shows(self, begins):
         """The channel's one post, once its text begins so."""
+
         def look():
             found = self.messages()
             return found if found and found[0]["text"].startswith(begins) else None
-        message, = eventually(240, f"the post begins with “{begins}”", look)
+
+        (message,) = eventually(240, f"the post begins with “{begins}”", look)
         return message
 
     def page(self):
         return html.unescape(seller(self.school).get(f"/admin/posts/{self.post}"))
 
     def press(self, decision):
-        seller(self.school).send(f"/admin/posts/{self.post}", f"/admin/posts/{self.post}/placements/", decision=decision)
+        seller(self.school).send(
+            f"/admin/posts/{self.post}", f"/admin/posts/{self.post}/placements/", decision=decision
+        )
 
     def act(self, deed, **body):
         self.world.gateway("POST", f"/v1/posts/{self.post}/{deed}", body)
 
     def is_in_today(self, kind):
-        return bool(self.world.sql("select 1 from accounts.v_today where kind = %s and path like %s", kind, f"%{self.post}%"))
+        return bool(
+            self.world.sql("select 1 from accounts.v_today where kind = %s and path like %s", kind, f"%{self.post}%")
+        )
 
 
 # ---- what is out follows its facts ---------------------------------------------------------------
@@ -105,12 +116,21 @@ def show_gets_a_new_date_after_its_end(c):
     show = c.plan_show()
     yield
     c.has(state="sent")
-    c.world.sql("update tickets.shows set starts_at = now() - interval '3 hours', ends_at = now() - interval '1 hour' where show_id = %s;"
-                "update posts.placements set last_facts = jsonb_set(last_facts, '{starts_at}', to_jsonb(extract(epoch from now())::bigint - 10800))"
-                " where post_id = %s", show["show_id"], c.post)
+    c.world.sql(
+        "update tickets.shows set starts_at = now() - interval '3 hours', ends_at = now() - interval '1 hour' where show_id = %s;"
+        "update posts.placements set last_facts = jsonb_set(last_facts, '{starts_at}', to_jsonb(extract(epoch from now())::bigint - 10800))"
+        " where post_id = %s",
+        show["show_id"],
+        c.post,
+    )
     yield
-    eventually(240, "the end is seen", lambda: c.world.sql(
-        "select 1 from posts.placements where post_id = %s and (is_gone or follows_until is null)", c.post))
+    eventually(
+        240,
+        "the end is seen",
+        lambda: c.world.sql(
+            "select 1 from posts.placements where post_id = %s and (is_gone or follows_until is null)", c.post
+        ),
+    )
     c.shows("Вечер вопросов")
     save_again(c.school, show, starts_at=in_hours(120), ends_at=in_hours(122))
     yield
@@ -124,8 +144,11 @@ def places_left_wait_for_a_quarter_of_an_hour(c):
     yield
     c.shows("Осталось 20")
     save_again(c.school, show, places=10)
-    assert c.world.sql("set local search_path = posts; select needs_edit(l, jsonb_set(last_facts, '{places_left}', '10')) from placements l"
-                       " where post_id = %s and asked_at > now() - interval '14 minutes'", c.post) != [(True,)]
+    assert c.world.sql(
+        "set local search_path = posts; select needs_edit(l, jsonb_set(last_facts, '{places_left}', '10')) from placements l"
+        " where post_id = %s and asked_at > now() - interval '14 minutes'",
+        c.post,
+    ) != [(True,)]
     c.world.sql("update posts.placements set asked_at = now() - interval '16 minutes' where post_id = %s", c.post)
     yield
     c.shows("Осталось 10")
@@ -190,7 +213,10 @@ def correction_skips_the_channel_that_has_left(c, leave, reason):
 
     def settled():
         found = c.world.gateway("GET", f"/v1/posts/{c.post}/placements")["placements"]
-        return all(one["state"] == "sent" and not one["is_changing"] for one in found) and {one["channel_id"]: one["reason"] for one in found}
+        return all(one["state"] == "sent" and not one["is_changing"] for one in found) and {
+            one["channel_id"]: one["reason"] for one in found
+        }
+
     yield
     eventually(240, "the post is in both channels", settled)
     leave(left)
@@ -204,22 +230,54 @@ def correction_skips_the_channel_that_has_left(c, leave, reason):
 
 # Each way in which a channel leaves the author, and the reason that the author gets: it is disconnected, its course is another author's, or
 # somebody else has added the bot.
-LEAVINGS = ((lambda c: c.world.gateway("DELETE", f"/v1/channels/{c.channel}", expect=(204,)), "channel_gone"),
-            (lambda c: c.world.sql("update telegram.channels set course_id = %s where channel_id = %s", COURSE + 1000, c.channel), "channel_gone"),
-            (lambda c: c.world.sql("update telegram.channels set held_rights = '{}' where channel_id = %s", c.channel), "chat not found"))
+LEAVINGS = (
+    (lambda c: c.world.gateway("DELETE", f"/v1/channels/{c.channel}", expect=(204,)), "channel_gone"),
+    (
+        lambda c: c.world.sql(
+            "update telegram.channels set course_id = %s where channel_id = %s", COURSE + 1000, c.channel
+        ),
+        "channel_gone",
+    ),
+    (
+        lambda c: c.world.sql("update telegram.channels set held_rights = '{}' where channel_id = %s", c.channel),
+        "chat not found",
+    ),
+)
 
 
 def events_come_twice_and_out_of_order(c):
     placement = str(uuid.uuid4())
     for revision in (2, 1, 2, 1):
         event = str(uuid.uuid4())
-        data = {"placement_id": placement, "revision": revision, "attempt": 1, "channel_id": c.channel, "text": f"Revision {revision}",
-                "button_text": "Go", "button_url": "https://example.org/p/1", "is_withdrawn": False}
-        body = {"specversion": "1.0", "id": event, "source": "/publisher", "type": "post_wanted", "time": "2026-01-02T03:10:05.400000Z",
-                "subject": f"placement/{placement}", "dataschema": "urn:coursegate:event:post_wanted:v1", "datacontenttype": "application/json",
-                "correlationid": event, "data": data}
-        c.world.sql("insert into posts.outbox (message_id, type, routing_key, correlation_id, traceparent, body)"
-                    " values (%s, 'post_wanted', 'post_wanted.v1', %s, '', %s)", event, event, json.dumps(body))
+        data = {
+            "placement_id": placement,
+            "revision": revision,
+            "attempt": 1,
+            "channel_id": c.channel,
+            "text": f"Revision {revision}",
+            "button_text": "Go",
+            "button_url": "https://example.org/p/1",
+            "is_withdrawn": False,
+        }
+        body = {
+            "specversion": "1.0",
+            "id": event,
+            "source": "/publisher",
+            "type": "post_wanted",
+            "time": "2026-01-02T03:10:05.400000Z",
+            "subject": f"placement/{placement}",
+            "dataschema": "urn:coursegate:event:post_wanted:v1",
+            "datacontenttype": "application/json",
+            "correlationid": event,
+            "data": data,
+        }
+        c.world.sql(
+            "insert into posts.outbox (message_id, type, routing_key, correlation_id, traceparent, body)"
+            " values (%s, 'post_wanted', 'post_wanted.v1', %s, '', %s)",
+            event,
+            event,
+            json.dumps(body),
+        )
     yield
     yield
     yield
@@ -270,13 +328,25 @@ def hour_is_missed(c):
 
 
 def bot_was_away(c):
-    c.world.sql("insert into telegram.post_paces (channel_id, closed_until) values (%s, now() + interval '1 day')", c.channel)
+    c.world.sql(
+        "insert into telegram.post_paces (channel_id, closed_until) values (%s, now() + interval '1 day')", c.channel
+    )
     c.plan(if_late="ask")
     yield
-    eventually(240, "the bot has the post and its last moment", lambda: c.world.sql(
-        "update telegram.channel_posts set not_after = not_after - interval '1 hour' where channel_id = %s returning 1", c.channel))
-    c.world.sql("update posts.posts set send_at = send_at - interval '1 hour', approved_at = approved_at - interval '1 hour' where post_id = %s;"
-                "delete from telegram.post_paces where channel_id = %s", c.post, c.channel)
+    eventually(
+        240,
+        "the bot has the post and its last moment",
+        lambda: c.world.sql(
+            "update telegram.channel_posts set not_after = not_after - interval '1 hour' where channel_id = %s returning 1",
+            c.channel,
+        ),
+    )
+    c.world.sql(
+        "update posts.posts set send_at = send_at - interval '1 hour', approved_at = approved_at - interval '1 hour' where post_id = %s;"
+        "delete from telegram.post_paces where channel_id = %s",
+        c.post,
+        c.channel,
+    )
     yield
     yield
     c.is_held("late")
@@ -295,7 +365,10 @@ def show_is_cancelled(c):
     """A correction of a post that is out elsewhere can store the cancellation as an approved fact."""
     show = c.plan_show(in_seconds=3600)
     c.world.gateway("POST", f"/v1/shows/{show['show_id']}/cancellation", {"refund": False})
-    c.world.sql("update posts.posts set approved_facts = posts.facts_of(subject_kind, subject_id, course_id) where post_id = %s", c.post)
+    c.world.sql(
+        "update posts.posts set approved_facts = posts.facts_of(subject_kind, subject_id, course_id) where post_id = %s",
+        c.post,
+    )
     c.let_time_come()
     yield
     c.has(state="missed", reason="show_cancelled", decisions=[])
@@ -308,8 +381,13 @@ def waiting_channel_is_skipped(c):
     yield
     c.has(state="sent")
     put_product(c.school, product, "700")
-    c.world.sql("insert into posts.placements (post_id, channel_id) values (%s, %s);"  # as after a retry
-                "update posts.posts set state = 'approved' where post_id = %s", c.post, late.channel, c.post)
+    c.world.sql(
+        "insert into posts.placements (post_id, channel_id) values (%s, %s);"  # as after a retry
+        "update posts.posts set state = 'approved' where post_id = %s",
+        c.post,
+        late.channel,
+        c.post,
+    )
     yield
     c.is_told(f"post_waits/{c.post}/%")
     assert "Пост вышел не во всех каналах" in c.page() and c.world.gateway("GET", f"/v1/posts/{c.post}/look")["is_out"]
@@ -351,24 +429,40 @@ def bot_may_not_post(c):
 
 def lose_answer(c, before_search=lambda: None):
     """Two steps. The sandbox drops the answer to one post of this channel."""
-    c.world.control("POST", "/faults", {"target": "telegram", "path": "/sendMessage", "body_has": str(c.chat), "kind": "drop_after", "count": 1})
+    c.world.control(
+        "POST",
+        "/faults",
+        {"target": "telegram", "path": "/sendMessage", "body_has": str(c.chat), "kind": "drop_after", "count": 1},
+    )
     c.plan()
     yield
-    eventually(240, "the answer is lost", lambda: c.world.sql(
-        "select 1 from telegram.channel_posts join posts.placements using (placement_id)"
-        " where post_id = %s and (is_broken_off or call_number > 0 and method is distinct from 'sendMessage')", c.post))
+    eventually(
+        240,
+        "the answer is lost",
+        lambda: c.world.sql(
+            "select 1 from telegram.channel_posts join posts.placements using (placement_id)"
+            " where post_id = %s and (is_broken_off or call_number > 0 and method is distinct from 'sendMessage')",
+            c.post,
+        ),
+    )
     before_search()
-    c.world.sql("update telegram.channel_posts set due_at = now() where channel_id = %s and method = 'sendMessage'", c.channel)
+    c.world.sql(
+        "update telegram.channel_posts set due_at = now() where channel_id = %s and method = 'sendMessage'", c.channel
+    )
     yield
 
 
 def lost_post_is_found(c):
     def overtake():
         """A call that began before the lost one reaches Telegram after it."""
-        c.world.sql("insert into telegram.channel_posts (placement_id, channel_id, bot, revision, attempt, body, link, is_withdrawn, state, chat_id,"
-                    " message_id, sent_at) select gen_random_uuid(), channel_id, bot, 1, 1, '{}', '', false, 'sent', chat_id, %s, min(sent_at)"
-                    " from telegram.channel_posts where channel_id = %s group by channel_id, bot, chat_id",
-                    post_by_hand(c.school, c.chat, "Пост автора"), c.channel)
+        c.world.sql(
+            "insert into telegram.channel_posts (placement_id, channel_id, bot, revision, attempt, body, link, is_withdrawn, state, chat_id,"
+            " message_id, sent_at) select gen_random_uuid(), channel_id, bot, 1, 1, '{}', '', false, 'sent', chat_id, %s, min(sent_at)"
+            " from telegram.channel_posts where channel_id = %s group by channel_id, bot, chat_id",
+            post_by_hand(c.school, c.chat, "Пост автора"),
+            c.channel,
+        )
+
     c.plan()
     yield
     c.has(state="sent")
@@ -390,12 +484,31 @@ def first_post_is_unsure(c):
     assert len(c.messages()) == 1 and not c.is_in_today("post_unsure")
 
 
-CASES = (price_changes_and_product_goes, show_moves_and_is_cancelled, places_left_wait_for_a_quarter_of_an_hour, is_corrected_and_withdrawn,
-         is_withdrawn_after_two_days, is_deleted_by_hand, events_come_twice_and_out_of_order,
-         *(functools.partial(case, leave=leave, reason=reason) for leave, reason in LEAVINGS
-           for case in (is_only_withdrawn_once_the_channel_has_left, correction_skips_the_channel_that_has_left)),
-         price_differs_from_the_approval, trusted_template_goes_with_the_new_price, product_is_gone, hour_is_missed, bot_was_away,
-         show_gets_a_new_date_after_its_end, show_has_begun, show_is_cancelled, waiting_channel_is_skipped, channel_has_gone_to_another_author, bot_may_not_post)
+CASES = (
+    price_changes_and_product_goes,
+    show_moves_and_is_cancelled,
+    places_left_wait_for_a_quarter_of_an_hour,
+    is_corrected_and_withdrawn,
+    is_withdrawn_after_two_days,
+    is_deleted_by_hand,
+    events_come_twice_and_out_of_order,
+    *(
+        functools.partial(case, leave=leave, reason=reason)
+        for leave, reason in LEAVINGS
+        for case in (is_only_withdrawn_once_the_channel_has_left, correction_skips_the_channel_that_has_left)
+    ),
+    price_differs_from_the_approval,
+    trusted_template_goes_with_the_new_price,
+    product_is_gone,
+    hour_is_missed,
+    bot_was_away,
+    show_gets_a_new_date_after_its_end,
+    show_has_begun,
+    show_is_cancelled,
+    waiting_channel_is_skipped,
+    channel_has_gone_to_another_author,
+    bot_may_not_post,
+)
 LOSING_CASES = (lost_post_is_found, first_post_is_unsure)
 
 
@@ -411,11 +524,22 @@ def check(school):
     cases, losing = ([case(Case(school)) for case in some] for some in (CASES, LOSING_CASES))
     step(losing + cases)
     step(cases)
-    eventually(240, "the first posts are out", lambda: not world.sql(
-        "select 1 from posts.placements l join posts.posts p using (post_id) where p.subject_id = %s and p.if_late = 'send'"
-        " and l.state in ('waiting', 'asked')", school.steady_product[1]))
-    eventually(240, "the events have come", lambda: world.sql(
-        "select 1 from telegram.channel_posts where body ->> 'text' = 'Revision 2' and state = 'sent'"))
+    eventually(
+        240,
+        "the first posts are out",
+        lambda: not world.sql(
+            "select 1 from posts.placements l join posts.posts p using (post_id) where p.subject_id = %s and p.if_late = 'send'"
+            " and l.state in ('waiting', 'asked')",
+            school.steady_product[1],
+        ),
+    )
+    eventually(
+        240,
+        "the events have come",
+        lambda: world.sql(
+            "select 1 from telegram.channel_posts where body ->> 'text' = 'Revision 2' and state = 'sent'"
+        ),
+    )
     step(losing)
     step(losing)
     step(cases)

@@ -11,8 +11,20 @@ def check(school):
     school.finish(graduate)
     author = school.add_author("designer@example.org", first_name="Вера", last_name="Иванова")
     pictures = str(ROOT / "docs" / "pictures") if "--docs" in sys.argv else None
-    print(school.browse("rewards_author.mjs", link=school.sign_in_link(author["email"]), course=COURSE, graduate=graduate["id"], docs=pictures), end="")
-    told = world.sql("select d.tells_earlier, c.state from rewards.certificates c join rewards.designs d using (design_id) "
-                     "where c.user_id = %s and d.title = 'Python с нуля'", graduate["id"])
+    print(
+        school.browse(
+            "rewards_author.mjs",
+            link=school.sign_in_link(author["email"]),
+            course=COURSE,
+            graduate=graduate["id"],
+            docs=pictures,
+        ),
+        end="",
+    )
+    told = world.sql(
+        "select d.tells_earlier, c.state from rewards.certificates c join rewards.designs d using (design_id) "
+        "where c.user_id = %s and d.title = 'Python с нуля'",
+        graduate["id"],
+    )
     if [tuple(row) for row in told] != [(True, "issued")]:
         raise Failed(f"the graduate has {told}")

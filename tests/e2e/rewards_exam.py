@@ -2,10 +2,12 @@
 from support.exam_rows import add_exam
 from support.world import BOT_TOKEN, Failed, eventually
 
-QUESTIONS = [("one", "Что напечатает программа?\n\nfor n in range(2):\n    print(n, end='')", ["01"], ["12", "012"]),
-             ("several", "Какие типы изменяемые?", ["list", "dict"], ["tuple", "<b>str</b>"]),
-             ("text", "Какое дерево наряжают зимой?", ["ёлка"], []),
-             ("number", "Чему равно 7 / 2?", ["3.5"], [])]
+QUESTIONS = [
+    ("one", "Что напечатает программа?\n\nfor n in range(2):\n    print(n, end='')", ["01"], ["12", "012"]),
+    ("several", "Какие типы изменяемые?", ["list", "dict"], ["tuple", "<b>str</b>"]),
+    ("text", "Какое дерево наряжают зимой?", ["ёлка"], []),
+    ("number", "Чему равно 7 / 2?", ["3.5"], []),
+]
 
 
 def check(school):
@@ -17,15 +19,20 @@ def check(school):
     state = "select state from rewards.certificates c join rewards.designs d using (design_id) where c.user_id = %s and d.exam_id = %s"
     eventually(120, "the certificate waits for the exam", lambda: world.sql(state, student["id"], exam))
     # The second sitting, that of the Mini App, ends soon after its first answer. The reply to that answer still has the whole time.
-    world.sql(f"""create function rewards.hurry() returns trigger language plpgsql as $$ begin
+    world.sql(
+        f"""create function rewards.hurry() returns trigger language plpgsql as $$ begin
                       update rewards.sittings set ends_at = now() + interval '3 seconds' where sitting_id = new.sitting_id and exam_id = '{exam}'
                           and (select count(*) from rewards.sittings where exam_id = '{exam}') = 2;
                       return null;
                   end $$;
-                  create constraint trigger hurry after insert on rewards.answers initially deferred for each row execute function rewards.hurry()""")
+                  create constraint trigger hurry after insert on rewards.answers initially deferred for each row execute function rewards.hurry()"""
+    )
     school.browse("rewards_exam.mjs", exam=exam, email=student["email"], bot=BOT_TOKEN, telegram=7700)
     world.sql("drop function rewards.hurry() cascade")
-    results = [right for right, in world.sql("select right_count from rewards.sittings where exam_id = %s order by started_at", exam)]
+    results = [
+        right
+        for right, in world.sql("select right_count from rewards.sittings where exam_id = %s order by started_at", exam)
+    ]
     if results != [2, 1, 4]:
         raise Failed(f"right answers without JavaScript, in the Mini App and with the script: {results}")
     eventually(120, "the certificate is issued", lambda: world.sql(state, student["id"], exam) == [("issued",)])

@@ -6,24 +6,51 @@ from support.world import BOT_TOKEN, COURSE, Failed, eventually
 
 def check(school):
     world = school.world
-    world.sql("insert into rewards.designs (design_id, courses, language, title, text, signer, signer_role, is_on, since) values "
-              "(gen_random_uuid(), %s, 'ru', 'Python с нуля: от первой программы до своего бота', 'за прохождение курса', "
-              "'Клара Орлова', 'Автор курса', true, now())", [COURSE])
+    world.sql(
+        "insert into rewards.designs (design_id, courses, language, title, text, signer, signer_role, is_on, since) values "
+        "(gen_random_uuid(), %s, 'ru', 'Python с нуля: от первой программы до своего бота', 'за прохождение курса', "
+        "'Клара Орлова', 'Автор курса', true, now())",
+        [COURSE],
+    )
     holder, learner = school.enrol("Анна", "Петрова", "ru"), school.enrol("Борис", "Ли", "ru")
     nameless = school.enrol("", "", "ru")
     school.finish(nameless)
     school.finish(holder)
-    code = eventually(120, "the certificate is issued", lambda: world.sql(
-        "select code from rewards.certificates where user_id = %s and state = 'issued'", holder["id"]))[0][0]
-    eventually(120, "the name is missing", lambda: world.sql("select 1 from rewards.certificates where user_id = %s", nameless["id"]))
-    for student, wanted in ((holder, ["/certificates/" + code, "/certificates"]), (nameless, ["/certificates"] * 2), (learner, [])):
+    code = eventually(
+        120,
+        "the certificate is issued",
+        lambda: world.sql(
+            "select code from rewards.certificates where user_id = %s and state = 'issued'", holder["id"]
+        ),
+    )[0][0]
+    eventually(
+        120,
+        "the name is missing",
+        lambda: world.sql("select 1 from rewards.certificates where user_id = %s", nameless["id"]),
+    )
+    for student, wanted in (
+        (holder, ["/certificates/" + code, "/certificates"]),
+        (nameless, ["/certificates"] * 2),
+        (learner, []),
+    ):
         link_account(world, student["user"], student["id"])
         phone = Phone(world, student["user"] + OFFSET)
         phone.send("/start")
         menu = phone.sees("📚")
-        found = [value[value.index("/certificates"):] for _, _, value in phone.buttons(menu) if "/certificates" in value]
+        found = [
+            value[value.index("/certificates") :] for _, _, value in phone.buttons(menu) if "/certificates" in value
+        ]
         if found != wanted:
             raise Failed(f"the bot's menu leads to {found}, and not to {wanted}")
-    print(school.browse("rewards_holder.mjs", code=code, bot=BOT_TOKEN, telegram=holder["user"] + OFFSET,
-                        holder=school.sign_in_link(holder["email"]), learner=school.sign_in_link(learner["email"]),
-                        nameless=school.sign_in_link(nameless["email"])), end="")
+    print(
+        school.browse(
+            "rewards_holder.mjs",
+            code=code,
+            bot=BOT_TOKEN,
+            telegram=holder["user"] + OFFSET,
+            holder=school.sign_in_link(holder["email"]),
+            learner=school.sign_in_link(learner["email"]),
+            nameless=school.sign_in_link(nameless["email"]),
+        ),
+        end="",
+    )

@@ -19,5 +19,8 @@ def check(school):
     for words, status in ((["stolen"], 200), (["new"], 200), (["stolen", "--yes"], 410)):
         world.ctl("signing-key", *words)
         expect(call(world.gateway_url, "GET", f"/certificates/keys/{key}")[0], status, f"the old key after {words}")
-    eventually(120, "the certificate is signed anew", lambda: world.gateway(
-        "POST", "/v1/certificate-checks", {"jws": students[0]["jws"]})["verdict"] == "replaced")
+    eventually(
+        120,
+        "the certificate is signed anew",
+        lambda: world.gateway("POST", "/v1/certificate-checks", {"jws": students[0]["jws"]})["verdict"] == "replaced",
+    )

@@ -11,12 +11,25 @@ def check(school):
     link_account(world, student["user"], student["id"])
     school.finish(leader)
     school.finish(student, but=1)
-    school.browse("rewards_places.mjs", author=school.sign_in_link(author["email"]), student=school.sign_in_link(student["email"]),
-                  bot=BOT_TOKEN, telegram=student["user"] + OFFSET)
+    school.browse(
+        "rewards_places.mjs",
+        author=school.sign_in_link(author["email"]),
+        student=school.sign_in_link(student["email"]),
+        bot=BOT_TOKEN,
+        telegram=student["user"] + OFFSET,
+    )
 
     def are_level():
-        return len(found := world.sql("select points from rewards.standings where user_id in (%s, %s)", leader["id"], student["id"])) == 2 \
+        return (
+            len(
+                found := world.sql(
+                    "select points from rewards.standings where user_id in (%s, %s)", leader["id"], student["id"]
+                )
+            )
+            == 2
             and found[0] == found[1]
+        )
+
     school.finish(student)
     eventually(120, "the last pass is counted", are_level)
     world.sql("truncate rewards.standings")

@@ -7,21 +7,29 @@ def sit(school, exam_id, count):
     """Students who choose the first option of every question that has options, and type nothing."""
     for number in range(count):
         student = school.enrol(("Анна", "Борис", "Вера")[number % 3], f"Сдающая-{number}", "ru")
-        school.world.sql("""
+        school.world.sql(
+            """
             with s as (insert into rewards.sittings (sitting_id, exam_id, user_id, questions, pass_percent, ends_at, handed_in_at, right_count, is_passed)
               select gen_random_uuid(), exam_id, %s, jsonb_agg(to_jsonb(q)), 70, now(), now(), 3, false
               from rewards.questions q where exam_id = %s and kind = 'one' group by exam_id returning sitting_id, questions)
             insert into rewards.answers (sitting_id, nth, question_id, given, is_right)
             select sitting_id, n - 1, (q ->> 'question_id')::uuid, '[0]', (q #>> '{options,0,is_right}')::boolean
-            from s, jsonb_array_elements(questions) with ordinality as drawn (q, n)""", student["id"], exam_id)
+            from s, jsonb_array_elements(questions) with ordinality as drawn (q, n)""",
+            student["id"],
+            exam_id,
+        )
 
 
 def ask_in_vain(world, exam_id, fault, state):
     world.control("POST", "/faults", {"target": "stepik", "path": "/api/step-sources", "kind": fault, "share": 1})
     world.gateway("POST", f"/v1/exams/{exam_id}/stepik", expect=(204,))
-    eventually(120, f"the request is {state}", lambda: world.gateway("GET", f"/v1/exams/{exam_id}/stepik")["state"] == state)
+    eventually(
+        120, f"the request is {state}", lambda: world.gateway("GET", f"/v1/exams/{exam_id}/stepik")["state"] == state
+    )
     world.control("DELETE", "/faults")
-    world.sql("update rewards.step_requests set asked_at = asked_at - interval '10 seconds'")  # may be asked again at once
+    world.sql(
+        "update rewards.step_requests set asked_at = asked_at - interval '10 seconds'"
+    )  # may be asked again at once
 
 
 def check(school):

@@ -28,46 +28,94 @@ def open_first_shop(world, seller, design):
     """The way from the design's page leads through “Start selling” to the certificate's product."""
     page = f"/admin/rewards/designs/{design}"
     seller.send(page, page, is_sold="on", what="save")
-    form = seller.send(f"/admin/sales/new-product?item={design}", "/admin/sales", name="Школа Веры", contact="school@example.org")
+    form = seller.send(
+        f"/admin/sales/new-product?item={design}", "/admin/sales", name="Школа Веры", contact="school@example.org"
+    )
     expect(re.search(f'{design}" checked', form), "the product's form holds the certificate")
     seller.send(page, page, is_sold=None, what="save", counted="1000")
     seller.send("/admin/sales/terms", "/admin/sales/terms", **TERMS)
     path = "/admin/sales/money/yookassa"
-    world.control("PUT", "/payments/yookassa", {"notice_url": re.search(r'id="notices"[^>]* value="([^"]+)"', seller.send(path, path, **SHOP))[1]})
+    world.control(
+        "PUT",
+        "/payments/yookassa",
+        {"notice_url": re.search(r'id="notices"[^>]* value="([^"]+)"', seller.send(path, path, **SHOP))[1]},
+    )
     seller.send("/admin/sales/money/stars", "/admin/sales/money/stars", receipts="nobody")
 
 
 def check(school):
     world = school.world
     exam = add_exam(world, [("text", "Сколько будет 2 + 2?", ["четыре"], [])], "Итоговый экзамен", tries=1)
-    (design,), = world.sql("update rewards.designs set language = 'ru' where exam_id = %s returning design_id::text", exam)
+    ((design,),) = world.sql(
+        "update rewards.designs set language = 'ru' where exam_id = %s returning design_id::text", exam
+    )
     school.add_author(SELLER, first_name="Вера")
     seller = world.visitor(SELLER)
     open_first_shop(world, seller, design)
     student = school.enrol("Анна", "Петрова", "ru")
-    student["telegram"] = world.control("POST", "/telegram/users", {"first_name": "Анна", "language_code": "ru"})["user"]
+    student["telegram"] = world.control("POST", "/telegram/users", {"first_name": "Анна", "language_code": "ru"})[
+        "user"
+    ]
     link_account(world, student["telegram"] - OFFSET, student["id"])
     school.finish(student)
-    print(school.browse("rewards_sold.mjs", author=school.sign_in_link(SELLER), student=school.sign_in_link(student["email"]), design=design,
-                        exam=exam, sandbox=world.sandbox_url, bot=BOT_TOKEN, telegram=student["telegram"]), end="")
+    print(
+        school.browse(
+            "rewards_sold.mjs",
+            author=school.sign_in_link(SELLER),
+            student=school.sign_in_link(student["email"]),
+            design=design,
+            exam=exam,
+            sandbox=world.sandbox_url,
+            bot=BOT_TOKEN,
+            telegram=student["telegram"],
+        ),
+        end="",
+    )
 
     expect(not world.sql("select 1 from access.v_reserved_courses"), "the course stays free")
-    orders = world.sql("select contents -> 0 ->> 'item_id' = %s, currency, state from billing.orders where user_id = %s order by number", design, student["id"])
-    expect(orders == [(False, "RUB", "paid"), (False, "RUB", "refunded"), (False, "RUB", "paid"), (True, "RUB", "refunded"), (True, "XTR", "paid")], orders)
+    orders = world.sql(
+        "select contents -> 0 ->> 'item_id' = %s, currency, state from billing.orders where user_id = %s order by number",
+        design,
+        student["id"],
+    )
+    expect(
+        orders
+        == [
+            (False, "RUB", "paid"),
+            (False, "RUB", "refunded"),
+            (False, "RUB", "paid"),
+            (True, "RUB", "refunded"),
+            (True, "XTR", "paid"),
+        ],
+        orders,
+    )
 
     # A seller can give back what its buyer can't ask for.
-    (used,), = world.sql("select order_id::text from rewards.sittings where exam_id = %s and is_passed", exam)
+    ((used,),) = world.sql("select order_id::text from rewards.sittings where exam_id = %s and is_passed", exam)
     page = f"/admin/sales/orders/{used}"
     expect("уже воспользовался" in seller.get(page), "the seller reads that the try is used")
     seller.send(page, f"{page}/refund", reason="по доброй воле")
-    eventually(120, "the used try is refunded", lambda: world.sql("select 1 from billing.orders where order_id = %s and state = 'refunded'", used))
+    eventually(
+        120,
+        "the used try is refunded",
+        lambda: world.sql("select 1 from billing.orders where order_id = %s and state = 'refunded'", used),
+    )
 
     products = dict(world.sql("select item_id::text, product_id::text from billing.v_item_offers"))
     for item in (design, exam):
-        expect("Платить больше не нужно" in world.visitor(student["email"]).get(f"/shop/{products[item]}"), "nothing useless is sold")
+        expect(
+            "Платить больше не нужно" in world.visitor(student["email"]).get(f"/shop/{products[item]}"),
+            "nothing useless is sold",
+        )
     page = f"/admin/sales/products/{products[exam]}"
     expect("нет срока действия" in refusal(seller, page, term="month"), "a try is not sold for a month")
-    expect("уже" in refusal(seller, "/admin/sales/orders", email=student["email"], product=products[design]), "nobody gets a second certificate")
+    expect(
+        "уже" in refusal(seller, "/admin/sales/orders", email=student["email"], product=products[design]),
+        "nobody gets a second certificate",
+    )
     expect(products[design] in seller.get("/shop"), "the shop has the certificate")
     seller.send(f"/admin/rewards/designs/{design}", f"/admin/rewards/designs/{design}/off")
-    expect(not any(product in seller.get("/shop") for product in products.values()), "goods of a design that is off leave the shop")
+    expect(
+        not any(product in seller.get("/shop") for product in products.values()),
+        "goods of a design that is off leave the shop",
+    )

@@ -18,12 +18,19 @@ RUSSIAN_KEYS = str.maketrans("QWERTYUIOPASDFGHJKLZXCVBNM:/.", "ЙЦУКЕНГШ�
 
 
 def give_back(world, code):
-    world.sql("update tickets.tickets set state = 'returned', returned_by = 'staff', returned_at = now() where number = %s returning 1", number_in(code))
+    world.sql(
+        "update tickets.tickets set state = 'returned', returned_by = 'staff', returned_at = now() where number = %s returning 1",
+        number_in(code),
+    )
 
 
 def scan(code, is_let_in=True, at=None):
-    return {"scan_id": str(uuid.uuid4()), "code": code, "is_let_in": is_let_in,
-            "scanned_at": at or datetime.datetime.now(datetime.timezone.utc).isoformat()}
+    return {
+        "scan_id": str(uuid.uuid4()),
+        "code": code,
+        "is_let_in": is_let_in,
+        "scanned_at": at or datetime.datetime.now(datetime.timezone.utc).isoformat(),
+    }
 
 
 def verdicts(world, link, *scans):
@@ -39,29 +46,47 @@ def with_phones(school, show, codes):
 
         def do_GET(self):
             give_back(world, codes["returned_later"])
-            sold, = buy_codes(school, show, 1, "Поздний", "Гость")
+            (sold,) = buy_codes(school, show, 1, "Поздний", "Гость")
             self.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n" + json.dumps({"sold": sold}).encode())
 
     with tempfile.TemporaryDirectory() as folder, http.server.HTTPServer(("127.0.0.1", 0), Meanwhile) as server:
         threading.Thread(target=server.handle_request, daemon=True).start()
-        school.browse("shows_door.mjs", link=school.sign_in_link(SELLER), tab=f"/admin{show['path']}/doors", film=f"{folder}/film.mjpeg", codes=codes,
-                      papers=[print_ticket(world, code, folder) for code in buy_codes(school, show, 3)], meanwhile=f"http://127.0.0.1:{server.server_port}")
+        school.browse(
+            "shows_door.mjs",
+            link=school.sign_in_link(SELLER),
+            tab=f"/admin{show['path']}/doors",
+            film=f"{folder}/film.mjpeg",
+            codes=codes,
+            papers=[print_ticket(world, code, folder) for code in buy_codes(school, show, 3)],
+            meanwhile=f"http://127.0.0.1:{server.server_port}",
+        )
     report = report_of(world, show)
-    double, = report["doubles"]
-    assert (double["number"], {double["first_door"], double["door"]}) == (number_in(codes["twice"]), {"Главный вход", "Двор"}), double
-    assert [(one["number"], one["why"]) for one in report["invalid"]] == [(number_in(codes["returned_later"]), "returned")], report
+    (double,) = report["doubles"]
+    assert (double["number"], {double["first_door"], double["door"]}) == (
+        number_in(codes["twice"]),
+        {"Главный вход", "Двор"},
+    ), double
+    assert [(one["number"], one["why"]) for one in report["invalid"]] == [
+        (number_in(codes["returned_later"]), "returned")
+    ], report
     assert (report["came_in"], sum(quarter["came_in"] for quarter in report["by_time"])) == (8, 8), report
     front, yard = (one["turned_away"] for one in report["by_door"])
     assert front >= 3 and yard == 1, report  # the film at the front door may have begun again
-    assert not world.sql("select 1 from tickets.scans c join tickets.doors d using (door_id) where show_id = %s"
-                         " and c.scanned_at < d.created_at - interval '1 minute'", show["show_id"]), "a phone's slow clock is corrected"
+    assert not world.sql(
+        "select 1 from tickets.scans c join tickets.doors d using (door_id) where show_id = %s"
+        " and c.scanned_at < d.created_at - interval '1 minute'",
+        show["show_id"],
+    ), "a phone's slow clock is corrected"
 
 
 def without_script(school, link, code):
     helper = add_person(school)
     helper.cookies.clear()
-    form = {"csrf": "", "once": re.search(r'name="once" value="(.*?)"', helper.get(link))[1],
-            "code": f"HTTPS://SCHOOL.EXAMPLE/T/{code}".translate(RUSSIAN_KEYS)}
+    form = {
+        "csrf": "",
+        "once": re.search(r'name="once" value="(.*?)"', helper.get(link))[1],
+        "code": f"HTTPS://SCHOOL.EXAMPLE/T/{code}".translate(RUSSIAN_KEYS),
+    }
     for _ in ("sent", "reloaded"):
         page = helper.get(link, form)
         assert 'data-verdict="in"' in page and "Борис Орлов" in page and "Прошли 9 из 10" in page, page
@@ -74,32 +99,54 @@ def what_a_link_may(school, show, link, codes):
     world = school.world
 
     def stored():
-        return world.sql("select count(*) from tickets.scans join tickets.doors using (door_id) where show_id = %s", show["show_id"])[0][0]
+        return world.sql(
+            "select count(*) from tickets.scans join tickets.doors using (door_id) where show_id = %s", show["show_id"]
+        )[0][0]
 
     def allowed(path):
         with urllib.request.urlopen(world.gateway_url + path, timeout=120) as got:
-            assert got.headers["Referrer-Policy"] == "strict-origin" and "frame-ancestors 'none'" in got.headers["Content-Security-Policy"]
-            return "camera=(self)" in got.headers["Permissions-Policy"], "wasm-unsafe-eval" in got.headers["Content-Security-Policy"]
+            assert (
+                got.headers["Referrer-Policy"] == "strict-origin"
+                and "frame-ancestors 'none'" in got.headers["Content-Security-Policy"]
+            )
+            return (
+                "camera=(self)" in got.headers["Permissions-Policy"],
+                "wasm-unsafe-eval" in got.headers["Content-Security-Policy"],
+            )
 
-    assert [allowed(path) for path in (link, f"{link}/reader.js", show["path"])] == [(True, True), (False, True), (False, False)]
+    assert [allowed(path) for path in (link, f"{link}/reader.js", show["path"])] == [
+        (True, True),
+        (False, True),
+        (False, False),
+    ]
     listed = json.dumps(call(world.gateway_url, "GET", f"{link}/list")[1])
     assert not re.search(r"@|[0-9a-f]{8}-[0-9a-f]{4}|[0-9A-Z]{127}", listed), "the list has no address, id or code"
 
     before = stored()
-    assert verdicts(world, link, scan(codes["forged"]), scan(codes["other_show"]), scan("x")) == ["forged", "other_show", "garbage"]
+    assert verdicts(world, link, scan(codes["forged"]), scan(codes["other_show"]), scan("x")) == [
+        "forged",
+        "other_show",
+        "garbage",
+    ]
     assert verdicts(world, link, *[scan(codes["slow"]) for _ in range(201)]) == 400
     assert verdicts(world, link, scan("x" * 70_000)) == verdicts(world, "/door/unknown", scan("x" * 5000)) == 413
     assert verdicts(world, "/door/unknown", scan(codes["slow"])) == 404 and stored() == before
-    assert verdicts(world, link, *[scan(codes["slow"], False) for _ in range(200)]) == ["double"] * 200 and stored() == before + 10
+    assert (
+        verdicts(world, link, *[scan(codes["slow"], False) for _ in range(200)]) == ["double"] * 200
+        and stored() == before + 10
+    )
 
-    fresh, = buy_codes(school, show, 1)
+    (fresh,) = buy_codes(school, show, 1)
     scans = [scan(fresh) for _ in range(8)]
     with concurrent.futures.ThreadPoolExecutor(8) as phones:
         said = [one for one, in phones.map(lambda one: verdicts(world, link, one), scans)]
     assert sorted(said) == ["double"] * 7 + ["in"], said
     assert verdicts(world, link, *[{**one, "is_let_in": False} for one in scans]) == said and stored() == before + 18
     report = report_of(world, show)
-    assert (report["came_in"], len(report["doubles"])) == (10, 1), "only the entries that the server objected to are taken back"
+    assert (report["came_in"], len(report["doubles"])) == (
+        10,
+        1,
+    ), "only the entries that the server objected to are taken back"
     for daemon in ("web-gateway", "box-office"):
         assert link.removeprefix("/door/") not in world.log(daemon)
 
@@ -110,8 +157,10 @@ def only_its_day(school, show, code):
     link = add_door(world, show, "Вход")
     assert "Сканер заработает" in seller(school).get(link)
     assert verdicts(world, link, scan(code)) == call(world.gateway_url, "GET", f"{link}/list")[0] == 404
-    world.sql("update tickets.shows set starts_at = now() - interval '12 hours', ends_at = now() - interval '10 hours' where show_id = %s returning 1",
-              show["show_id"])
+    world.sql(
+        "update tickets.shows set starts_at = now() - interval '12 hours', ends_at = now() - interval '10 hours' where show_id = %s returning 1",
+        show["show_id"],
+    )
     assert [call(world.gateway_url, "GET", path)[0] for path in (link, f"{link}/list")] == [410, 404]
     assert verdicts(world, link, scan(code), scan(code, at=in_hours(-11))) == ["unknown", "in"]
 
@@ -129,9 +178,13 @@ def put_off_after_opening(school):
 
 def names_need_their_right(school, show, link):
     world, member, tab = school.world, add_person(school), f"/admin{show['path']}/doors"
-    world.sql("insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{sales}') returning 1", COURSE, member.id)
+    world.sql(
+        "insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{sales}') returning 1",
+        COURSE,
+        member.id,
+    )
     page = member.send(tab, tab, title="Без имён")
-    own, = set(re.findall(r"/door/[0-9a-f]{32}", page))
+    (own,) = set(re.findall(r"/door/[0-9a-f]{32}", page))
     assert own != link and "Орлов" not in page and "Прошли по одному билету дважды" in page
     assert {ticket[2] for ticket in call(world.gateway_url, "GET", f"{own}/list")[1]["tickets"]} == {""}
     doors = f"/v1/shows/{show['show_id']}/doors"
@@ -145,14 +198,21 @@ def names_go_with_their_right(school, show, code):
     world, tab = school.world, f"/admin{show['path']}/doors"
     link, other, reader = add_door(world, show, "Служебный вход"), add_person(school), add_person(school)
     for member in (other, reader):
-        world.sql("insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{sales,students}') returning 1", COURSE, member.id)
+        world.sql(
+            "insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{sales,students}') returning 1",
+            COURSE,
+            member.id,
+        )
     assert link in reader.get(tab)
 
     def names_without(member):
         world.sql("delete from accounts.team_members where user_id = %s returning 1", member.id)
         listed = call(world.gateway_url, "GET", f"{link}/list")[1]["tickets"]
-        answered = call(world.gateway_url, "POST", f"{link}/scans", {"scans": [scan(code, is_let_in=False)]})[1]["scans"]
+        answered = call(world.gateway_url, "POST", f"{link}/scans", {"scans": [scan(code, is_let_in=False)]})[1][
+            "scans"
+        ]
         return {ticket[2] for ticket in listed} | {answered[0]["name"]}
+
     assert "Борис Орлов" in names_without(other)
     assert names_without(reader) == {""}
     assert "нет к ним доступа" in seller(school).get(tab)
@@ -160,8 +220,13 @@ def names_go_with_their_right(school, show, code):
 
 def check(school):
     world, show, other = school.world, add_show(school, hours=2), add_show(school)
-    codes = dict(zip(("in_russian", "slow", "twice", "returned", "returned_later", "replaced", "typed"), buy_codes(school, show, 7, "Борис", "Орлов")))
-    codes["other_show"], = buy_codes(school, other, 1)
+    codes = dict(
+        zip(
+            ("in_russian", "slow", "twice", "returned", "returned_later", "replaced", "typed"),
+            buy_codes(school, show, 7, "Борис", "Орлов"),
+        )
+    )
+    (codes["other_show"],) = buy_codes(school, other, 1)
     codes["forged"] = codes["typed"][:24] + codes["slow"][24:]  # one ticket's facts, another's signature
     codes["in_russian"] = f"HTTPS://SCHOOL.EXAMPLE/T/{codes['in_russian']}".translate(RUSSIAN_KEYS)
     give_back(world, codes["returned"])

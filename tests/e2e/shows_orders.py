@@ -22,8 +22,11 @@ def refusal(send, *what, **fields):
 
 
 def refunds_of(world, order):
-    return world.sql("select r.amount, r.state from billing.refunds r join billing.payments using (payment_id)"
-                     " where order_id = %s order by decided_at", order)
+    return world.sql(
+        "select r.amount, r.state from billing.refunds r join billing.payments using (payment_id)"
+        " where order_id = %s order by decided_at",
+        order,
+    )
 
 
 def give_back(world, order, pieces, expect=(200,)):
@@ -35,10 +38,22 @@ def in_the_browser(school, exam, tries, free):
     world, buyer, guest = school.world, add_person(school), add_person(school)
     telegram = world.control("POST", "/telegram/users", {"first_name": "Анна", "language_code": "ru"})["user"]
     link_account(world, telegram - OFFSET, guest.id)
-    (shop,), = world.sql("select seller_id::text from billing.products where product_id = %s", tries)
-    school.browse("shows_orders.mjs", author=school.sign_in_link(SELLER), buyer=[school.sign_in_link(buyer.email) for _ in range(2)], shop=shop,
-                  tries=tries, free=free, sandbox=world.sandbox_url, bot=BOT_TOKEN, telegram=telegram)
-    orders = world.sql("select currency, total, quantity, returned, came_by, state from billing.orders where user_id = %s order by number", buyer.id)
+    ((shop,),) = world.sql("select seller_id::text from billing.products where product_id = %s", tries)
+    school.browse(
+        "shows_orders.mjs",
+        author=school.sign_in_link(SELLER),
+        buyer=[school.sign_in_link(buyer.email) for _ in range(2)],
+        shop=shop,
+        tries=tries,
+        free=free,
+        sandbox=world.sandbox_url,
+        bot=BOT_TOKEN,
+        telegram=telegram,
+    )
+    orders = world.sql(
+        "select currency, total, quantity, returned, came_by, state from billing.orders where user_id = %s order by number",
+        buyer.id,
+    )
     assert orders == [("RUB", 90000, 3, 0, "пост-42", "expired"), ("USD", 1500, 3, 1, "пост-42", "paid")], orders
     assert world.sql("select count(*) from rewards.bought_tries(%s, %s)", exam, buyer.id) == [(2,)]
     assert "Занять место" not in guest.get(f"/shop/{free}")
@@ -48,15 +63,25 @@ def in_the_browser(school, exam, tries, free):
 def uneven_shares(school, tries):
     """The sandbox's YooKassa refuses a receipt whose lines don't add up."""
     world, author, buyer = school.world, seller(school), add_person(school)
-    world.gateway("PUT", f"/v1/codes/{uuid.uuid4()}", {"code": "RUBLE", "less": {"currency": "RUB", "amount": "1"}, "product_id": tries})
+    world.gateway(
+        "PUT",
+        f"/v1/codes/{uuid.uuid4()}",
+        {"code": "RUBLE", "less": {"currency": "RUB", "amount": "1"}, "product_id": tries},
+    )
     page, form = f"/shop/{tries}?quantity=3&from=%3Dvk", f"/shop/{tries}/order"
     for quantity in ("0", "11", "два"):
         assert ": 400" in refusal(buyer.send, page, form, way="yookassa RUB 89900", quantity=quantity)
     order = re.search(r"/purchases/([0-9a-f-]{36})", buyer.send(page, form, way="yookassa RUB 89900", code="RUBLE"))[1]
     assert give_back(world, order, 1, expect=(400,))["field"] == "pieces", "an unpaid order has nothing to give back"
     pay(school, order)
-    (event,), = eventually(120, "the payment is in the feed", lambda: world.sql(
-        "select event -> 'data' from accounts.v_feed where event ->> 'type' = 'order_paid' and event #>> '{data,order_id}' = %s", order))
+    ((event,),) = eventually(
+        120,
+        "the payment is in the feed",
+        lambda: world.sql(
+            "select event -> 'data' from accounts.v_feed where event ->> 'type' = 'order_paid' and event #>> '{data,order_id}' = %s",
+            order,
+        ),
+    )
     assert (event["quantity"], event["came_by"], event["total"]) == (3, "vk", "899.00"), event
 
     path = f"/admin/sales/orders/{order}"
@@ -65,7 +90,12 @@ def uneven_shares(school, tries):
     eventually(120, "the first share is back", lambda: refunds_of(world, order) == [(29966, "returned")])
     assert give_back(world, order, 3, expect=(400,))["field"] == "pieces"
     answer = give_back(world, order, 2)
-    assert (answer["state"], answer["quantity"], answer["returned"], answer["came_by"]) == ("refunded", 3, 3, "vk"), answer
+    assert (answer["state"], answer["quantity"], answer["returned"], answer["came_by"]) == (
+        "refunded",
+        3,
+        3,
+        "vk",
+    ), answer
     eventually(120, "the rest is back", lambda: refunds_of(world, order) == [(29966, "returned"), (59934, "returned")])
     table = csv.reader(io.StringIO(author.get("/admin/sales/csv")), delimiter=";")
     assert [row[-5:] for row in table if row and row[3] == buyer.email and row[6]] == [["899,00", "", "RUB", "3", "vk"]]
@@ -75,18 +105,30 @@ def refused_by_the_provider(school):
     """The ticket and its place are back at once. The money waits for the seller."""
     world, buyer, show = school.world, add_person(school), add_show(school, places=3)
     buy(school, buyer, show, quantity=3)
-    (order,), = world.sql("select order_id::text from billing.orders where user_id = %s", buyer.id)
+    ((order,),) = world.sql("select order_id::text from billing.orders where user_id = %s", buyer.id)
     world.control("PUT", "/settings", {"yookassa_refunds": "canceled"})
     give_back(world, order, 1)
     eventually(120, "the refund is refused", lambda: refunds_of(world, order) == [(50000, "stuck")])
     world.control("PUT", "/settings", {"yookassa_refunds": "succeeded"})
-    assert world.sql("select places_left from billing.v_places_left where product_id = %s", show["kinds"][0]["kind_id"]) == [(1,)]
-    eventually(120, "two tickets are left", lambda: world.sql(
-        "select count(*) from tickets.tickets where order_id = %s and state = 'valid'", order) == [(2,)])
+    assert world.sql(
+        "select places_left from billing.v_places_left where product_id = %s", show["kinds"][0]["kind_id"]
+    ) == [(1,)]
+    eventually(
+        120,
+        "two tickets are left",
+        lambda: world.sql("select count(*) from tickets.tickets where order_id = %s and state = 'valid'", order)
+        == [(2,)],
+    )
     path = f"/admin/sales/orders/{order}"
     seller(school).send(path, f"{path}/returned", what="again")
-    eventually(120, "the second try returns the money", lambda: world.sql(
-        "select returned, refunded, refund_state from billing.v_goods_sales where order_id = %s", order) == [(1, 50000, "returned")])
+    eventually(
+        120,
+        "the second try returns the money",
+        lambda: world.sql(
+            "select returned, refunded, refund_state from billing.v_goods_sales where order_id = %s", order
+        )
+        == [(1, 50000, "returned")],
+    )
 
 
 def check(school):

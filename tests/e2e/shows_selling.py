@@ -9,7 +9,9 @@ from support.box_office import SELLER, add_person, add_show, add_telegram, buy, 
 from support.world import BOT_TOKEN, COURSE, eventually
 from visitor import Refused, Visitor, _Forms  # world knows where it is
 
-LATER_YEAR = datetime.date.today().year + 2  # pages leave out the current year, and the next one may have begun in the show's zone
+LATER_YEAR = (
+    datetime.date.today().year + 2
+)  # pages leave out the current year, and the next one may have begun in the show's zone
 
 
 def form_at(person, path):
@@ -38,22 +40,39 @@ def last_sunday(month):
 
 def told(world, show):
     """(account, sequence) of each notice about the show that has reached the bot."""
-    return sorted(world.sql("select user_id::text, split_part(fact, '/', -1)::int from telegram.wanted_notices where fact like %s",
-                            f"show/{show['show_id']}/%"))
+    return sorted(
+        world.sql(
+            "select user_id::text, split_part(fact, '/', -1)::int from telegram.wanted_notices where fact like %s",
+            f"show/{show['show_id']}/%",
+        )
+    )
 
 
 def check_form(school):
     world, author = school.world, seller(school)
     address, fields = form_at(author, "/admin/new-event")
-    fields.update({"title": "Ночь кода", "time_zone": "Europe/Berlin", "place": "Берлин", "kinds[0].amount": "1 500,50 руб.", "currency": "RUB"})
-    assert "Такого времени нет" in refusal(lambda: author.get(address, {**fields, "starts_at": f"{last_sunday(3)}T02:30"}))
+    fields.update(
+        {
+            "title": "Ночь кода",
+            "time_zone": "Europe/Berlin",
+            "place": "Берлин",
+            "kinds[0].amount": "1 500,50 руб.",
+            "currency": "RUB",
+        }
+    )
+    assert "Такого времени нет" in refusal(
+        lambda: author.get(address, {**fields, "starts_at": f"{last_sunday(3)}T02:30"})
+    )
     assert "уже прошло" in refusal(lambda: author.get(address, {**fields, "starts_at": "2020-01-01T19:00"}))
     fields["starts_at"] = f"{last_sunday(10)}T02:30"
     assert "наступает дважды" in refusal(lambda: author.get(address, fields))
     with concurrent.futures.ThreadPoolExecutor() as threads:
         list(threads.map(lambda _: author.get(address, {**fields, "repeat": "second"}), range(2)))
-    show, = [one for one in world.gateway("GET", "/v1/shows?limit=100")["shows"] if one["title"] == "Ночь кода"]
-    assert show["starts_at"].startswith(f"{last_sunday(10)}T01:30") and (show["version"], show["state"]) == (1, "draft"), show
+    (show,) = [one for one in world.gateway("GET", "/v1/shows?limit=100")["shows"] if one["title"] == "Ночь кода"]
+    assert show["starts_at"].startswith(f"{last_sunday(10)}T01:30") and (show["version"], show["state"]) == (
+        1,
+        "draft",
+    ), show
     assert [(kind["title"], kind["amount"]) for kind in show["kinds"]] == [("Билет", "1500.50")], show
     for reader in (Visitor(world.gateway_url), add_person(school)):
         assert " 404 " in refusal(lambda: reader.get(show["path"])) and "Ночь кода" not in reader.get("/events")
@@ -70,7 +89,9 @@ def check_form(school):
 
 def check_changes(school):
     world, author = school.world, seller(school)
-    show = add_show(school, kinds=(("Партер", "500", 2), ("Балкон", "300", None)), places=10, hours=20)  # so near that notices come at any hour
+    show = add_show(
+        school, kinds=(("Партер", "500", 2), ("Балкон", "300", None)), places=10, hours=20
+    )  # so near that notices come at any hour
     buyer, waiter = add_person(school), add_person(school, locale="en")
     phone = add_telegram(school, waiter)
     world.sql("update accounts.users set locale = 'en', time_zone = 'Asia/Tokyo' where id = %s returning 1", waiter.id)
@@ -97,13 +118,19 @@ def check_changes(school):
 
     # A member without the tick for refunds can cancel, and the owner then refunds.
     member, cancel = add_person(school), f"/admin{show['path']}/cancel"
-    world.sql("insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{sales}') returning 1", COURSE, member.id)
+    world.sql(
+        "insert into accounts.team_members (course_id, user_id, rights) values (%s, %s, '{sales}') returning 1",
+        COURSE,
+        member.id,
+    )
     assert " 403 " in refusal(lambda: member.send(cancel, cancel, refund="yes"))
     assert re.search(r"К возврату: 2 билета на 1\s000\s₽", member.send(cancel, cancel))
     assert cancel in author.get("/admin")
     world.control("PUT", "/settings", {"yookassa_refunds": "canceled"})
     author.send(cancel, cancel, refund="yes")
-    order = eventually(120, "the refused refund is listed", lambda: re.search(r"/admin/sales/orders/[0-9a-f-]{36}", author.get(cancel)))[0]
+    order = eventually(
+        120, "the refused refund is listed", lambda: re.search(r"/admin/sales/orders/[0-9a-f-]{36}", author.get(cancel))
+    )[0]
     world.control("PUT", "/settings", {"yookassa_refunds": "succeeded"})
     author.send(order, f"{order}/returned", what="again")
     eventually(120, "the money is back", lambda: "Возвращено заказов: 1 из 1" in author.get(cancel))
@@ -138,12 +165,21 @@ def check_audiences(school):
     eventually(120, "the student hears of the new link", lambda: (student["id"], 1) in told(world, lesson))
 
     rival = add_person(school)
-    world.sql("insert into accounts.user_roles (user_id, role, course_id) values (%s, 'author', 5) returning 1", rival.id)
+    world.sql(
+        "insert into accounts.user_roles (user_id, role, course_id) values (%s, 'author', 5) returning 1", rival.id
+    )
     for path in ("/edit", "/cancel"):
         assert " 404 " in refusal(lambda: rival.get(f"/admin{free['path']}{path}"))
     assert free["show_id"] not in rival.get("/admin/events")
-    taken = {"course_id": COURSE, "title": "x", "starts_at": in_hours(1), "ends_at": in_hours(2), "time_zone": "UTC", "place": "x",
-             "kinds": [{"title": "x", "currency": "RUB", "amount": "1"}]}
+    taken = {
+        "course_id": COURSE,
+        "title": "x",
+        "starts_at": in_hours(1),
+        "ends_at": in_hours(2),
+        "time_zone": "UTC",
+        "place": "x",
+        "kinds": [{"title": "x", "currency": "RUB", "amount": "1"}],
+    }
     assert world.gateway("PUT", f"/v1/shows/{free['kinds'][0]['kind_id']}", taken, expect=(400,))["field"] == "show_id"
     world.gateway("PUT", f"/v1/shows/{uuid.uuid4()}", {**taken, "version": 3}, expect=(412,))
 
@@ -151,9 +187,17 @@ def check_audiences(school):
 def check(school):
     seller(school)
     buyer = add_person(school)
-    school.browse("shows_selling.mjs", author=school.sign_in_link(SELLER), buyer=school.sign_in_link(buyer.email), year=LATER_YEAR, bot=BOT_TOKEN,
-                  telegram=add_telegram(school, add_person(school)).id)
-    assert school.world.sql("select quantity, came_by, total from billing.orders where user_id = %s", buyer.id) == [(2, "poster", 60000)]
+    school.browse(
+        "shows_selling.mjs",
+        author=school.sign_in_link(SELLER),
+        buyer=school.sign_in_link(buyer.email),
+        year=LATER_YEAR,
+        bot=BOT_TOKEN,
+        telegram=add_telegram(school, add_person(school)).id,
+    )
+    assert school.world.sql("select quantity, came_by, total from billing.orders where user_id = %s", buyer.id) == [
+        (2, "poster", 60000)
+    ]
     check_form(school)
     check_changes(school)
     check_audiences(school)

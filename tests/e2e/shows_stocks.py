@@ -13,15 +13,27 @@ class Group:
 
     def tariff(self, product=None, **changes):
         product = product or str(uuid.uuid4())
-        self.world.gateway("PUT", f"/v1/products/{product}", {
-            "title": "Малая группа", "state": "on_sale", "term": "month", "contents": [{"course_id": COURSE}],
-            "prices": [{"currency": "RUB", "amount": "500"}, {"currency": "USD", "amount": "5"}], **changes})
+        self.world.gateway(
+            "PUT",
+            f"/v1/products/{product}",
+            {
+                "title": "Малая группа",
+                "state": "on_sale",
+                "term": "month",
+                "contents": [{"course_id": COURSE}],
+                "prices": [{"currency": "RUB", "amount": "500"}, {"currency": "USD", "amount": "5"}],
+                **changes,
+            },
+        )
         return product
 
     def order(self, person, product, way="yookassa RUB 50000", **more):
         """Sends the form even where the page shows none, as a page from before the rush does."""
         csrf = re.search(r'name="csrf" value="([^"]+)"', person.get("/purchases"))[1]
-        page = person.get(f"/shop/{product}/order", {"csrf": csrf, "once": str(uuid.uuid4()), "way": way, "email": person.email, **more})
+        page = person.get(
+            f"/shop/{product}/order",
+            {"csrf": csrf, "once": str(uuid.uuid4()), "way": way, "email": person.email, **more},
+        )
         order = re.search(r"/purchases/([0-9a-f-]{36})", page)[1]
         eventually(120, "the provider has the payment", lambda: self.payment(order))
         return order
@@ -37,8 +49,13 @@ class Group:
 
     def lapse(self, *orders):
         self.world.sql("update billing.orders set expires_at = now() where order_id = any (%s::uuid[])", list(orders))
-        eventually(120, "the holds have ended", lambda: not self.world.sql(
-            "select from billing.orders where order_id = any (%s::uuid[]) and state = 'open'", list(orders)))
+        eventually(
+            120,
+            "the holds have ended",
+            lambda: not self.world.sql(
+                "select from billing.orders where order_id = any (%s::uuid[]) and state = 'open'", list(orders)
+            ),
+        )
 
 
 def assert_refused(words, act, *given, **named):
@@ -54,7 +71,9 @@ def robot_leaves_last_places(g, robot):
     product = g.tariff(places=1)
     for _ in range(3):
         order = g.order(robot, product)
-        g.world.sql("update billing.orders set created_at = created_at - interval '10 minutes' where order_id = %s", order)
+        g.world.sql(
+            "update billing.orders set created_at = created_at - interval '10 minutes' where order_id = %s", order
+        )
     g.world.sql("update billing.orders set state = 'expired', expires_at = now() where order_id = %s", order)
     assert_refused("полчаса держали места", g.order, robot, product)
     g.tariff(product, places=10)
@@ -82,25 +101,46 @@ def check(school):
     assert 'value="transfer' not in bob.get(f"/shop/{basic}") and 'value="transfer' in bob.get(f"/shop/{g.tariff()}")
     bobs, eves = g.order(bob, basic), g.order(eve, plus, "stripe USD 500")
     assert_refused("/pay: 400", bob.send, f"/purchases/{bobs}", f"/purchases/{bobs}/pay", way="transfer")
-    world.visitor(box_office.SELLER).send("/admin/sales/money/transfer", "/admin/sales/money/transfer/state", state="off")
+    world.visitor(box_office.SELLER).send(
+        "/admin/sales/money/transfer", "/admin/sales/money/transfer/state", state="off"
+    )
     bob.send(f"/purchases/{bobs}", f"/purchases/{bobs}/pay", way="yookassa")
-    assert g.one("select extract(epoch from expires_at - created_at) from billing.orders where order_id = %s", bobs) == 600
+    assert (
+        g.one("select extract(epoch from expires_at - created_at) from billing.orders where order_id = %s", bobs) == 600
+    )
 
     # Sold out for others and for gifts, but not for a renewal. A wrong code costs no place.
     assert_refused("Вас опередили", g.order, dan, basic)
-    assert_refused("подарок тоже занимает место", g.seller.send, "/admin/sales/orders", "/admin/sales/orders", email=dan.email, product=plus)
+    assert_refused(
+        "подарок тоже занимает место",
+        g.seller.send,
+        "/admin/sales/orders",
+        "/admin/sales/orders",
+        email=dan.email,
+        product=plus,
+    )
     assert_refused("Такого", g.order, bob, basic, code="WRONG")
     box_office.pay(school, g.order(ann, plus))
     assert g.left(basic) == 0
-    school.browse("shows_stocks.mjs", product=basic, order=bobs, seller=school.sign_in_link(box_office.SELLER),
-                  holder=school.sign_in_link(bob.email), other=school.sign_in_link(dan.email))
+    school.browse(
+        "shows_stocks.mjs",
+        product=basic,
+        order=bobs,
+        seller=school.sign_in_link(box_office.SELLER),
+        holder=school.sign_in_link(bob.email),
+        other=school.sign_in_link(dan.email),
+    )
     assert g.left(basic) == 1  # the seller has raised the limit
 
     # Stripe's session ends with the hold. Late money finds a free place, or goes back.
     dans = g.order(dan, basic)
     g.lapse(bobs, eves, dans)
     assert g.left(basic) == 3
-    eventually(120, "Stripe's session is closed", lambda: g.one("select state from billing.payments where order_id = %s", eves) == "cancelled")
+    eventually(
+        120,
+        "Stripe's session is closed",
+        lambda: g.one("select state from billing.payments where order_id = %s", eves) == "cancelled",
+    )
     g.tariff(basic, places=2)
     box_office.pay(school, bobs)
     world.control("POST", f"/payments/{g.payment(dans)}/pay", {})
@@ -110,6 +150,10 @@ def check(school):
     g.tariff(basic, places=0)  # a lowered limit takes no place away
     assert "Занято мест: 2 из 0" in g.seller.get("/admin/sales/products") and g.left(basic) == 0
 
-    eventually(120, "the checker names the wrong counter", lambda: world.sql("select from billing.ledger_faults where what like '%7 counted, 1 in orders'"))
+    eventually(
+        120,
+        "the checker names the wrong counter",
+        lambda: world.sql("select from billing.ledger_faults where what like '%7 counted, 1 in orders'"),
+    )
     world.sql("delete from billing.stocks where %s = any (sources)", watched)  # as the runbook says
     assert g.left(watched) == 9

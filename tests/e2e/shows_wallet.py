@@ -29,7 +29,11 @@ def fetch(world, path):
 
 
 def scanned(picture):
-    return subprocess.run(["zbarimg", "-q", "--raw", "--nodbus", "png:-"], input=picture, capture_output=True, check=True).stdout.decode().strip()
+    return (
+        subprocess.run(["zbarimg", "-q", "--raw", "--nodbus", "png:-"], input=picture, capture_output=True, check=True)
+        .stdout.decode()
+        .strip()
+    )
 
 
 def code_of(person, ticket_id):
@@ -37,8 +41,13 @@ def code_of(person, ticket_id):
 
 
 def codes_in_chat(world, phone, after=0):
-    return [scanned(fetch(world, world.sandbox_url + f"/control/telegram/files/{m['photo'][-1]['file_id']}")[2]).split("/T/")[1]
-            for m in phone.messages() if "photo" in m and m["message_id"] > after]
+    return [
+        scanned(fetch(world, world.sandbox_url + f"/control/telegram/files/{m['photo'][-1]['file_id']}")[2]).split(
+            "/T/"
+        )[1]
+        for m in phone.messages()
+        if "photo" in m and m["message_id"] > after
+    ]
 
 
 def change_of_clocks():
@@ -51,12 +60,21 @@ def change_of_clocks():
 def by_code(world, valid, replaced, returned, online):
     status, headers, page = fetch(world, f"/t/{valid.lower()}")
     page = page.decode()
-    assert status == 200 and "ticket-qr" in page and f"/T/{valid}/ticket.pdf" in page and 'name="robots" content="noindex"' in page, page
+    assert (
+        status == 200
+        and "ticket-qr" in page
+        and f"/T/{valid}/ticket.pdf" in page
+        and 'name="robots" content="noindex"' in page
+    ), page
     assert (headers["Referrer-Policy"], headers["Cache-Control"]) == ("strict-origin", "no-cache")
     assert not re.search(r"Анна|Петрова|Борис|₽|@example|/tickets/", page), "a code shows no person and no price"
     assert JOIN_URL.encode() not in fetch(world, f"/T/{online}")[2] + fetch(world, f"/T/{online}/event.ics")[2]
-    for code, status, words in ((replaced, 410, "больше не действует"), (returned, 410, "возвращён"),
-                                (valid[:24] + returned[24:], 404, "недействительный"), ("X", 404, "недействительный")):
+    for code, status, words in (
+        (replaced, 410, "больше не действует"),
+        (returned, 410, "возвращён"),
+        (valid[:24] + returned[24:], 404, "недействительный"),
+        ("X", 404, "недействительный"),
+    ):
         for file in ("", "/ticket.pdf", "/event.ics"):
             got = fetch(world, f"/T/{code}{file}")
             assert got[0] == status and words in got[2].decode() and b"ticket-qr" not in got[2], (code, file, got[0])
@@ -89,46 +107,104 @@ def check(school):
     world, anna, friend = school.world, add_person(school), add_person(school, "Олег", "Друг", "uk")
     annas_phone, friends_phone = add_telegram(school, anna), add_telegram(school, friend)
     starts_at, ends_at = change_of_clocks()
-    night = add_show(school, title="Ночь, когда переводят часы", time_zone="Europe/Berlin", place=LONG_PLACE, starts_at=starts_at, ends_at=ends_at)
+    night = add_show(
+        school,
+        title="Ночь, когда переводят часы",
+        time_zone="Europe/Berlin",
+        place=LONG_PLACE,
+        starts_at=starts_at,
+        ends_at=ends_at,
+    )
     online = add_show(school, title="Живой урок", hours=100, is_online=True, place="", join_url=JOIN_URL)
     hall, past = add_show(school), add_show(school, title="Первая встреча")
     (for_night,), _, _ = (buy(school, anna, show) for show in (night, online, past))
     tickets = buy(school, anna, hall, quantity=4)
-    world.sql("update tickets.shows set starts_at = now() - interval '50 hours', ends_at = now() - interval '48 hours' where show_id = %s returning 1",
-              past["show_id"])
+    world.sql(
+        "update tickets.shows set starts_at = now() - interval '50 hours', ends_at = now() - interval '48 hours' where show_id = %s returning 1",
+        past["show_id"],
+    )
     own, companions, replaced, returned = (code_of(anna, ticket) for ticket in tickets)
 
     anna.send(f"/tickets/{tickets[1]}/name", "/tickets/", name="Борис Орлов")
-    offer = re.search(r"/take-ticket/\w+", anna.send(f"/tickets/{tickets[2]}/hand-over", f"/tickets/{tickets[2]}/hand-over"))[0]
+    offer = re.search(
+        r"/take-ticket/\w+", anna.send(f"/tickets/{tickets[2]}/hand-over", f"/tickets/{tickets[2]}/hand-over")
+    )[0]
     friend.send(offer, offer)
-    world.sql("update tickets.tickets set state = 'returned', returned_by = 'staff', returned_at = now() where ticket_id = %s returning 1", tickets[3])
+    world.sql(
+        "update tickets.tickets set state = 'returned', returned_by = 'staff', returned_at = now() where ticket_id = %s returning 1",
+        tickets[3],
+    )
     friends = code_of(friend, tickets[2])
     page = html.unescape(anna.get("/tickets"))
-    assert friends not in page and replaced not in page and returned not in page and "02:30 (Берлин, UTC+2)" in page, page
-    online_code, = set(re.findall(r"/T/(\w{127})/event", page)) - {own, code_of(anna, for_night)}
+    assert (
+        friends not in page and replaced not in page and returned not in page and "02:30 (Берлин, UTC+2)" in page
+    ), page
+    (online_code,) = set(re.findall(r"/T/(\w{127})/event", page)) - {own, code_of(anna, for_night)}
     school.PICTURES.mkdir(parents=True, exist_ok=True)
     (school.PICTURES / "wallet-printed.png").write_bytes(by_code(world, companions, replaced, returned, online_code))
     calendars, secret = calendar_versions(school, anna, night, for_night)
 
     eventually(120, "the friend has the ticket in the chat", lambda: codes_in_chat(world, friends_phone), every=0.5)
     friends_phone.sees("Ваш квиток", limit=120)
-    world.sql("update accounts.users set time_zone = 'Asia/Tokyo', notice_telegram = false, quiet_from = (now() at time zone 'Asia/Tokyo') - interval '1 hour',"
-              " quiet_to = (now() at time zone 'Asia/Tokyo') + interval '5 hours' where id = %s returning 1", friend.id)
+    world.sql(
+        "update accounts.users set time_zone = 'Asia/Tokyo', notice_telegram = false, quiet_from = (now() at time zone 'Asia/Tokyo') - interval '1 hour',"
+        " quiet_to = (now() at time zone 'Asia/Tokyo') + interval '5 hours' where id = %s returning 1",
+        friend.id,
+    )
     begins = let_begin_soon(school, hall)
-    seen = school.browse("shows_wallet.mjs", links=[school.sign_in_link(anna.email) for _ in range(2)], bot=BOT_TOKEN, telegram=annas_phone.id,
-                         codes=[own, companions], join=JOIN_URL, calendars=calendars, docs=str(ROOT / "docs" / "pictures") if "--docs" in sys.argv else None)
-    file, first, moved, cancelled = ([e for e in events if e["uid"].startswith(night["show_id"])] for events in json.loads(seen))
-    event = {"uid": f"{night['show_id']}@coursegate", "summary": night["title"], "location": LONG_PLACE, "start": starts_at, "end": ends_at,
-             "sequence": 0, "status": "CONFIRMED"}
+    seen = school.browse(
+        "shows_wallet.mjs",
+        links=[school.sign_in_link(anna.email) for _ in range(2)],
+        bot=BOT_TOKEN,
+        telegram=annas_phone.id,
+        codes=[own, companions],
+        join=JOIN_URL,
+        calendars=calendars,
+        docs=str(ROOT / "docs" / "pictures") if "--docs" in sys.argv else None,
+    )
+    file, first, moved, cancelled = (
+        [e for e in events if e["uid"].startswith(night["show_id"])] for events in json.loads(seen)
+    )
+    event = {
+        "uid": f"{night['show_id']}@coursegate",
+        "summary": night["title"],
+        "location": LONG_PLACE,
+        "start": starts_at,
+        "end": ends_at,
+        "sequence": 0,
+        "status": "CONFIRMED",
+    }
     assert file == first == [event], (file, first)
     assert moved == [{**event, "start": starts_at.replace("T00:", "T01:"), "sequence": 1}], moved
     assert cancelled == [{**moved[0], "sequence": 2, "status": "CANCELLED"}], cancelled
-    assert sorted(e["summary"] for e in json.loads(seen)[1]) == ["Вечер вопросов", "Живой урок", night["title"], "Первая встреча"]
+    assert sorted(e["summary"] for e in json.loads(seen)[1]) == [
+        "Вечер вопросов",
+        "Живой урок",
+        night["title"],
+        "Первая встреча",
+    ]
 
-    reminder = friends_phone.sees("Незабаром початок", begins.astimezone(zoneinfo.ZoneInfo("Asia/Tokyo")).strftime("%H:%M"), limit=120)
-    for phone, said, codes in ((friends_phone, reminder, [friends]), (annas_phone, annas_phone.sees("Скоро начало", limit=120), [own, companions])):
-        eventually(120, "the codes follow the reminder", lambda: sorted(codes_in_chat(world, phone, said["message_id"])) == sorted(codes), every=0.5)
-    assert set(codes_in_chat(world, annas_phone)) > {own, companions, replaced, returned}, "each ticket came as a picture"
+    reminder = friends_phone.sees(
+        "Незабаром початок", begins.astimezone(zoneinfo.ZoneInfo("Asia/Tokyo")).strftime("%H:%M"), limit=120
+    )
+    for phone, said, codes in (
+        (friends_phone, reminder, [friends]),
+        (annas_phone, annas_phone.sees("Скоро начало", limit=120), [own, companions]),
+    ):
+        eventually(
+            120,
+            "the codes follow the reminder",
+            lambda: sorted(codes_in_chat(world, phone, said["message_id"])) == sorted(codes),
+            every=0.5,
+        )
+    assert set(codes_in_chat(world, annas_phone)) > {
+        own,
+        companions,
+        replaced,
+        returned,
+    }, "each ticket came as a picture"
     assert codes_in_chat(world, friends_phone) == [friends, friends]
     for daemon in ("web-gateway", "box-office", "telegram-bot"):
-        assert not [one for one in (own, companions, replaced, returned, secret) if one.upper() in world.log(daemon).upper()], daemon
+        assert not [
+            one for one in (own, companions, replaced, returned, secret) if one.upper() in world.log(daemon).upper()
+        ], daemon

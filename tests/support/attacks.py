@@ -24,13 +24,14 @@ from dataclasses import dataclass
 @dataclass
 class Target:
     """The site, and what the attacker has of it."""
+
     port: int
     student_cookie: str
     student_key: str  # scope "me"
-    author_key: str   # scopes "people", "read" and "courses", of an author of another course
-    file_keys: list   # scope "tasks", twelve of the same author
-    package: str      # takes files; the student has bought it, and it is the author's
-    task: str         # of that package, with a file of 5 MB
+    author_key: str  # scopes "people", "read" and "courses", of an author of another course
+    file_keys: list  # scope "tasks", twelve of the same author
+    package: str  # takes files; the student has bought it, and it is the author's
+    task: str  # of that package, with a file of 5 MB
 
 
 answered = collections.Counter()  # by status; 0: cut
@@ -84,15 +85,25 @@ class Buyer:
 
     def __init__(self, target):
         self.line, self.cookie = Line(target), target.student_cookie
-        self.csrf = re.search(r'name="csrf" value="([^"]+)"', self.line.ask("GET", "/profile", Cookie=self.cookie)[2])[1]
+        self.csrf = re.search(r'name="csrf" value="([^"]+)"', self.line.ask("GET", "/profile", Cookie=self.cookie)[2])[
+            1
+        ]
 
     def upload(self, package, once, size=5_000_000):
         """The status. `once` becomes the id of the task."""
         part = '--cut\r\nContent-Disposition: form-data; name="{}"{}\r\n\r\n'.format
-        before = f"{part('csrf', '')}{self.csrf}\r\n{part('once', '')}{once}\r\n" + part("file", '; filename="work.bin"')
+        before = f"{part('csrf', '')}{self.csrf}\r\n{part('once', '')}{once}\r\n" + part(
+            "file", '; filename="work.bin"'
+        )
         pieces = (before.encode(), noise(size), b"\r\n--cut--\r\n")
-        return self.line.ask("POST", f"/work/{package}", pieces, Cookie=self.cookie, Content_Type="multipart/form-data; boundary=cut",
-                             Content_Length=str(sum(map(len, pieces))))[0]
+        return self.line.ask(
+            "POST",
+            f"/work/{package}",
+            pieces,
+            Cookie=self.cookie,
+            Content_Type="multipart/form-data; boundary=cut",
+            Content_Length=str(sum(map(len, pieces))),
+        )[0]
 
     def cancel(self, task):
         self.line.ask("POST", f"/work/{task}/cancel", f"csrf={self.csrf}", Cookie=self.cookie, Content_Type=FORM)
@@ -133,6 +144,7 @@ def uploads_and_cancels(target):
         once = uuid.uuid4()
         buyer.upload(target.package, once)
         buyer.cancel(once)
+
     return step
 
 
@@ -145,7 +157,9 @@ def unread_files(target):
 def files_without_end(target):
     """The same author reads that file again and again."""
     line = Line(target)
-    return lambda: line.ask("GET", f"/v1/tasks/{target.task}/file", Authorization=f"Bearer {random.choice(target.file_keys)}")
+    return lambda: line.ask(
+        "GET", f"/v1/tasks/{target.task}/file", Authorization=f"Bearer {random.choice(target.file_keys)}"
+    )
 
 
 def shop(target):
@@ -163,8 +177,12 @@ def status(target):
 def forged_notices(target):
     """A stranger tells of payments at an address that is none: short notices, long ones, and too long ones."""
     line = Line(target)
-    return lambda: line.ask("POST", f"/billing/notices/yookassa/{random.randbytes(16).hex()}", noise(random.choice((4000, 64_000, 256_000))),
-                            Content_Type="application/json")
+    return lambda: line.ask(
+        "POST",
+        f"/billing/notices/yookassa/{random.randbytes(16).hex()}",
+        noise(random.choice((4000, 64_000, 256_000))),
+        Content_Type="application/json",
+    )
 
 
 def wrong_keys(target):
@@ -203,6 +221,7 @@ def many_streams(target):
         open_ones.append(s)
         if len(open_ones) > 500:
             open_ones.pop(0).close()
+
     return step
 
 
@@ -211,8 +230,14 @@ def columns_without_end(target):
     line = Line(target)
 
     def step():
-        line.ask("POST", "/v1/imports", json.dumps({"table": "," * 990_000 + "email"}), Authorization=f"Bearer {target.author_key}")
+        line.ask(
+            "POST",
+            "/v1/imports",
+            json.dumps({"table": "," * 990_000 + "email"}),
+            Authorization=f"Bearer {target.author_key}",
+        )
         line.ask("GET", "/v1/imports", Authorization=f"Bearer {target.author_key}")
+
     return step
 
 
@@ -224,6 +249,7 @@ def tables_of_codes(target):
         start = random.randrange(100_000_000, 999_900_000)
         table = "email,boom_code\n" + "".join(f"x{i}@a.io,{start + i}\n" for i in range(9900))
         line.ask("POST", "/v1/imports", json.dumps({"table": table}), Authorization=f"Bearer {target.author_key}")
+
     return step
 
 
@@ -234,9 +260,12 @@ def tables_of_phones(target):
     def step():
         start = random.randrange(380_500_000_000, 380_509_990_000)
         table = "email,phone\n" + "".join(f"x{i}@a.io,+{start + i}\n" for i in range(9900))
-        made = line.ask("POST", "/v1/imports", json.dumps({"table": table}), Authorization=f"Bearer {target.author_key}")[2]
+        made = line.ask(
+            "POST", "/v1/imports", json.dumps({"table": table}), Authorization=f"Bearer {target.author_key}"
+        )[2]
         if found := re.search(r'"import_id": ?"([^"]+)"', made):
             line.ask("GET", f"/v1/imports/{found[1]}/rows", Authorization=f"Bearer {target.author_key}")
+
     return step
 
 
@@ -249,14 +278,25 @@ def wrong_passwords(target):
 
     def step():
         email = f"student.{random.randrange(1000)}%40example.org"
-        line.ask("POST", "/login/password", f"csrf={found.group(1)}&email={email}&password=wrong+password", Content_Type=FORM, Cookie=cookie)
+        line.ask(
+            "POST",
+            "/login/password",
+            f"csrf={found.group(1)}&email={email}&password=wrong+password",
+            Content_Type=FORM,
+            Cookie=cookie,
+        )
+
     return step
 
 
 def searches_for_nobody(target):
     """What is not there takes the longest to look for."""
     line = Line(target)
-    return lambda: line.ask("GET", "/v1/users?q=" + random.choice(("zzzz", "%25%25", "--", "q")), Authorization=f"Bearer {target.author_key}")
+    return lambda: line.ask(
+        "GET",
+        "/v1/users?q=" + random.choice(("zzzz", "%25%25", "--", "q")),
+        Authorization=f"Bearer {target.author_key}",
+    )
 
 
 def deaf_daemon(target):
@@ -266,9 +306,35 @@ def deaf_daemon(target):
 
 
 # They reach fulfilment, or try to: others' /work must not notice either.
-AT_WORK = (large_bodies, large_uploads, unfinished_bodies, unfinished_uploads, uploads_and_cancels, unread_files, files_without_end)
-ALL = {a.__name__: a for a in (*AT_WORK, shop, status, forged_notices, wrong_keys, key_over_its_limit, many_fields, deep_json, many_streams,
-                               columns_without_end, tables_of_codes, tables_of_phones, wrong_passwords, searches_for_nobody, deaf_daemon)}
+AT_WORK = (
+    large_bodies,
+    large_uploads,
+    unfinished_bodies,
+    unfinished_uploads,
+    uploads_and_cancels,
+    unread_files,
+    files_without_end,
+)
+ALL = {
+    a.__name__: a
+    for a in (
+        *AT_WORK,
+        shop,
+        status,
+        forged_notices,
+        wrong_keys,
+        key_over_its_limit,
+        many_fields,
+        deep_json,
+        many_streams,
+        columns_without_end,
+        tables_of_codes,
+        tables_of_phones,
+        wrong_passwords,
+        searches_for_nobody,
+        deaf_daemon,
+    )
+}
 
 
 def run(name, target, connections, seconds):
@@ -282,6 +348,7 @@ def run(name, target, connections, seconds):
                 step()
         except OSError:
             pass  # refused for good
+
     all_of_them = [threading.Thread(target=attack, daemon=True) for _ in range(connections)]
     for t in all_of_them:
         t.start()
@@ -292,5 +359,7 @@ def run(name, target, connections, seconds):
 
 if __name__ == "__main__":
     os.nice(10)  # the attacker's own work is not what is measured
-    print(json.dumps(run(sys.argv[1], Target(**json.load(sys.stdin)), int(sys.argv[2]), float(sys.argv[3]))), flush=True)
+    print(
+        json.dumps(run(sys.argv[1], Target(**json.load(sys.stdin)), int(sys.argv[2]), float(sys.argv[3]))), flush=True
+    )
     os._exit(0)  # some still wait for an answer

@@ -7,8 +7,10 @@ from support.stage import go_live, stream_address
 from support.world import eventually
 
 # The lowest 32 bits of the wall clock in ms, as 32 bars from the lowest bit on. Each frame is drawn as it goes into the encoder.
-CLOCK = ("scale=32:2,settb=1/1000,setpts=RTCTIME/1000,geq=lum='255*mod(floor(T*1000/pow(2,X)),2)':cb=128:cr=128,"
-         "setpts=N/15/TB,scale=320:180:flags=neighbor")
+CLOCK = (
+    "scale=32:2,settb=1/1000,setpts=RTCTIME/1000,geq=lum='255*mod(floor(T*1000/pow(2,X)),2)':cb=128:cr=128,"
+    "setpts=N/15/TB,scale=320:180:flags=neighbor"
+)
 
 
 class Backstage:
@@ -22,9 +24,16 @@ class Backstage:
         """Returns when the origin took the encoder, in ms since 1970."""
         began = time.time()
         self.encoder = Encoder(stream_address(self.school, self.show), **self.picture)
-        return eventually(120, "the encoder is taken", lambda: self.school.world.sql(
-            "select extract(epoch from encoder_since)::float8 * 1000 from stage.streams "
-            "where show_id = %s and state = 'live' and encoder_since > to_timestamp(%s)", self.show["show_id"], began))[0][0]
+        return eventually(
+            120,
+            "the encoder is taken",
+            lambda: self.school.world.sql(
+                "select extract(epoch from encoder_since)::float8 * 1000 from stage.streams "
+                "where show_id = %s and state = 'live' and encoder_since > to_timestamp(%s)",
+                self.show["show_id"],
+                began,
+            ),
+        )[0][0]
 
     def kill_encoder(self):
         if self.encoder:
@@ -46,5 +55,5 @@ class Backstage:
 
 def refund(world, ticket_id):
     """The seller sends all money back, since a viewer who has watched can't return the ticket."""
-    (order,), = world.sql("select order_id::text from tickets.tickets where ticket_id = %s", ticket_id)
+    ((order,),) = world.sql("select order_id::text from tickets.tickets where ticket_id = %s", ticket_id)
     world.gateway("POST", f"/v1/orders/{order}/refund", {"amount": "500", "reason": "asked for"})

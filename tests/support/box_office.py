@@ -19,7 +19,13 @@ def seller(school):
         world = school.world
         school.add_author(SELLER, first_name="Вера", last_name="Иванова")
         school.seller = world.visitor(SELLER)
-        open_shop(school.seller, lambda method, path, body: world.control(method, f"/{path}", body), COURSE, "Весь курс", {"RUB": "5000"})
+        open_shop(
+            school.seller,
+            lambda method, path, body: world.control(method, f"/{path}", body),
+            COURSE,
+            "Весь курс",
+            {"RUB": "5000"},
+        )
     return school.seller
 
 
@@ -32,42 +38,75 @@ def set_up_provider(school, provider, **settings):
 def add_person(school, first_name="Анна", last_name="Петрова", locale="ru"):
     """A new account without a course, as a signed-in Visitor that also has `id` and `email`."""
     email = f"guest-{uuid.uuid4().hex[:8]}@example.org"
-    account = school.world.gateway("POST", "/v1/users", {"email": email, "first_name": first_name, "last_name": last_name, "locale": locale})
+    account = school.world.gateway(
+        "POST", "/v1/users", {"email": email, "first_name": first_name, "last_name": last_name, "locale": locale}
+    )
     person = school.world.visitor(email)
     person.id, person.email = account["id"], email
     return person
 
 
 def in_hours(hours):
-    return (datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(hours=hours)).strftime("%Y-%m-%dT%H:%M:00Z")
+    return (datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(hours=hours)).strftime(
+        "%Y-%m-%dT%H:%M:00Z"
+    )
 
 
 def add_show(school, kinds=(("Партер", "500", None),), hours=72, **changes):
     """Announces a show that begins in `hours` and lasts two, and waits until billing sells it. `kinds` are (title, roubles, places);
-    `changes` go into PUT /v1/shows/{id}: places=3, is_online=True. Returns the answer: show_id, path, kinds[n]["kind_id"]."""
+    `changes` go into PUT /v1/shows/{id}: places=3, is_online=True. Returns the answer: show_id, path, kinds[n]["kind_id"].
+    """
     seller(school)
-    show = school.world.gateway("PUT", f"/v1/shows/{uuid.uuid4()}", {
-        "course_id": COURSE, "title": "Вечер вопросов", "starts_at": in_hours(hours), "ends_at": in_hours(hours + 2), "time_zone": "Europe/Moscow",
-        "place": "Москва, Тверская, 7", "state": "announced",
-        "kinds": [{"title": title, "currency": "RUB", "amount": price, "places": places} for title, price, places in kinds], **changes})
+    show = school.world.gateway(
+        "PUT",
+        f"/v1/shows/{uuid.uuid4()}",
+        {
+            "course_id": COURSE,
+            "title": "Вечер вопросов",
+            "starts_at": in_hours(hours),
+            "ends_at": in_hours(hours + 2),
+            "time_zone": "Europe/Moscow",
+            "place": "Москва, Тверская, 7",
+            "state": "announced",
+            "kinds": [
+                {"title": title, "currency": "RUB", "amount": price, "places": places} for title, price, places in kinds
+            ],
+            **changes,
+        },
+    )
     if show["state"] == "announced":
         ids = [kind["kind_id"] for kind in show["kinds"]]
-        eventually(120, "billing sells the show", lambda: school.world.sql(
-            "select count(*) from billing.products where product_id = any(%s::uuid[])", ids)[0][0] == len(ids))
+        eventually(
+            120,
+            "billing sells the show",
+            lambda: school.world.sql("select count(*) from billing.products where product_id = any(%s::uuid[])", ids)[
+                0
+            ][0]
+            == len(ids),
+        )
     return show
 
 
 def order(person, show, kind=0, quantity=1, came_by=None):
     """Presses the button on the show's page. Returns the order's id; a free order is paid at once."""
-    page = person.send(show["path"] + (f"?from={came_by}" if came_by else ""), f"/shop/{show['kinds'][kind]['kind_id']}/order", quantity=str(quantity),
-                       kind=None)  # the choice of a kind stands between the forms
+    page = person.send(
+        show["path"] + (f"?from={came_by}" if came_by else ""),
+        f"/shop/{show['kinds'][kind]['kind_id']}/order",
+        quantity=str(quantity),
+        kind=None,
+    )  # the choice of a kind stands between the forms
     return re.search(r"/purchases/([0-9a-f-]{36})", page)[1]
 
 
 def payment_of(school, order_id):
     """The id of the order's one payment at the provider, once the provider has made it."""
-    (payment,), = eventually(120, "the provider has the payment", lambda: school.world.sql(
-        "select object_id from billing.payments where order_id = %s and object_id is not null", order_id))
+    ((payment,),) = eventually(
+        120,
+        "the provider has the payment",
+        lambda: school.world.sql(
+            "select object_id from billing.payments where order_id = %s and object_id is not null", order_id
+        ),
+    )
     return payment
 
 
@@ -76,10 +115,16 @@ def pay(school, order_id):
     world = school.world
 
     def is_paid():
-        for payment, in world.sql("select object_id from billing.payments where order_id = %s and object_id is not null", order_id):
-            if any(p["payment"] == payment and p["status"] in ("pending", "open") for p in world.control("GET", "/payments")["payments"]):
+        for (payment,) in world.sql(
+            "select object_id from billing.payments where order_id = %s and object_id is not null", order_id
+        ):
+            if any(
+                p["payment"] == payment and p["status"] in ("pending", "open")
+                for p in world.control("GET", "/payments")["payments"]
+            ):
                 world.control("POST", f"/payments/{payment}/pay", {})
         return world.sql("select state from billing.orders where order_id = %s", order_id)[0][0] == "paid"
+
     eventually(120, "the order is paid", is_paid)
 
 
@@ -89,33 +134,58 @@ def buy(school, person, show, kind=0, quantity=1, came_by=None):
     pay(school, order_id)
 
     def tickets():
-        return [ticket for ticket, in school.world.sql("select ticket_id::text from tickets.tickets where order_id = %s order by nth", order_id)]
+        return [
+            ticket
+            for ticket, in school.world.sql(
+                "select ticket_id::text from tickets.tickets where order_id = %s order by nth", order_id
+            )
+        ]
+
     eventually(120, "the tickets are there", lambda: len(tickets()) == quantity)
     return tickets()
 
 
 def save_again(school, show, **changes):
     """Saves `show`, an answer of the API, with these changes. Returns the new answer."""
-    kept = {name: show[name] for name in ("course_id", "title", "starts_at", "ends_at", "time_zone", "is_online", "place", "places", "state")}
-    kinds = [{name: kind[name] for name in ("kind_id", "title", "currency", "amount", "places")} for kind in show["kinds"]]
+    kept = {
+        name: show[name]
+        for name in ("course_id", "title", "starts_at", "ends_at", "time_zone", "is_online", "place", "places", "state")
+    }
+    kinds = [
+        {name: kind[name] for name in ("kind_id", "title", "currency", "amount", "places")} for kind in show["kinds"]
+    ]
     return school.world.gateway("PUT", f"/v1/shows/{show['show_id']}", {**kept, "kinds": kinds, **changes})
 
 
 def receipts_of(school, order_id):
     """What the sandbox's YooKassa has registered for the order's payment, the oldest first: (type, mode, settlement, roubles)."""
-    (payment,), = school.world.sql("select object_id from billing.payments where order_id = %s", order_id)
+    ((payment,),) = school.world.sql("select object_id from billing.payments where order_id = %s", order_id)
     key = base64.b64encode(f"{SHOP['shop_id']}:{SHOP['secret']}".encode()).decode()
-    request = urllib.request.Request(f"{school.world.sandbox_url}/yookassa/v3/receipts?payment_id={payment}", headers={"Authorization": f"Basic {key}"})
+    request = urllib.request.Request(
+        f"{school.world.sandbox_url}/yookassa/v3/receipts?payment_id={payment}",
+        headers={"Authorization": f"Basic {key}"},
+    )
     with urllib.request.urlopen(request, timeout=60) as answer:
-        return [(r["type"], r["items"][0]["payment_mode"], r["settlements"][0]["type"], r["settlements"][0]["amount"]["value"])
-                for r in reversed(json.load(answer)["items"])]
+        return [
+            (
+                r["type"],
+                r["items"][0]["payment_mode"],
+                r["settlements"][0]["type"],
+                r["settlements"][0]["amount"]["value"],
+            )
+            for r in reversed(json.load(answer)["items"])
+        ]
 
 
 def add_telegram(school, person):
     """The person has linked Telegram and started the bot. Returns the Phone."""
     world = school.world
     phone = Phone(world, world.control("POST", "/telegram/users", {"first_name": "Guest"})["user"])
-    world.sql("update accounts.users set telegram_id = %s, telegram_proved_at = now() where id = %s returning 1", phone.id, person.id)
+    world.sql(
+        "update accounts.users set telegram_id = %s, telegram_proved_at = now() where id = %s returning 1",
+        phone.id,
+        person.id,
+    )
     phone.send("/start")
     phone.sees(limit=120)
     return phone
@@ -124,7 +194,13 @@ def add_telegram(school, person):
 def let_begin_soon(school, show):
     """As if days had passed: the show begins in 58 minutes, so its last reminder is due. Returns the start."""
     world = school.world
-    world.sql("update tickets.tickets set held_since = now() - interval '2 days' where show_id = %s returning 1", show["show_id"])
-    return world.sql("update tickets.shows set starts_at = now() + interval '58 minutes' where show_id = %s;"
-                     "update tickets.shows set timed_at = now() - interval '2 days' where show_id = %s returning starts_at",
-                     show["show_id"], show["show_id"])[0][0]
+    world.sql(
+        "update tickets.tickets set held_since = now() - interval '2 days' where show_id = %s returning 1",
+        show["show_id"],
+    )
+    return world.sql(
+        "update tickets.shows set starts_at = now() + interval '58 minutes' where show_id = %s;"
+        "update tickets.shows set timed_at = now() - interval '2 days' where show_id = %s returning starts_at",
+        show["show_id"],
+        show["show_id"],
+    )[0][0]

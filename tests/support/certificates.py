@@ -34,15 +34,22 @@ class Graduation:
         self.design = self.world.sql(
             "insert into rewards.designs (design_id, courses, language, title, text, signer, signer_role, is_on, since) values"
             " (gen_random_uuid(), %s, 'ru', 'Python с нуля', 'за прохождение курса', 'Клара Орлова', 'Автор', true, now())"
-            " returning design_id::text", [COURSE])[0][0]
+            " returning design_id::text",
+            [COURSE],
+        )[0][0]
 
     def enrol(self, count):
         """All lessons but the last are written down as passed; the last one goes the whole way from Stepik."""
         students = [self.school.enrol("Анна", "Петрова") for _ in range(count)]
-        self.world.sql("insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed, steps_total,"
-                       " missing_steps, passed_before, seen_at, backfill) select %s, s, l, true, 1, 1, '{}', now(), now(), false"
-                       " from unnest(%s::bigint[]) s, unnest(%s::bigint[]) l on conflict (course_id, stepik_user_id, lesson_id)"
-                       " do update set passed = true", COURSE, [s["user"] for s in students], self.school.lessons[:-1])
+        self.world.sql(
+            "insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed, steps_total,"
+            " missing_steps, passed_before, seen_at, backfill) select %s, s, l, true, 1, 1, '{}', now(), now(), false"
+            " from unnest(%s::bigint[]) s, unnest(%s::bigint[]) l on conflict (course_id, stepik_user_id, lesson_id)"
+            " do update set passed = true",
+            COURSE,
+            [s["user"] for s in students],
+            self.school.lessons[:-1],
+        )
         return students
 
     def pass_last(self, student):
@@ -53,19 +60,35 @@ class Graduation:
         browser = self.world.visitor(student["email"])
         self.pass_last(student)
         self.world.gateway("POST", "/v1/syncs", {"course": COURSE, "user": student["email"]})
-        student["certificate"], student["code"] = eventually(60, "the certificate is issued", lambda: self.world.sql(
-            "select certificate_id::text, code from rewards.certificates where design_id = %s and user_id = %s and state = 'issued'",
-            self.design, student["id"]), every=0.01)[0]
+        student["certificate"], student["code"] = eventually(
+            60,
+            "the certificate is issued",
+            lambda: self.world.sql(
+                "select certificate_id::text, code from rewards.certificates where design_id = %s and user_id = %s and state = 'issued'",
+                self.design,
+                student["id"],
+            ),
+            every=0.01,
+        )[0]
         expect("Анна Петрова" in browser.get(f"/certificates/{student['code']}"), True, "the page has the name")
         shown_at = time.time()
         student["jws"] = browser.get(f"/certificates/{student['code']}/credential.jws")
-        return shown_at - self.world.sql("select date_part('epoch', max(seen_at)) from learning.v_lesson_state where stepik_user_id = %s",
-                                         student["user"])[0][0]
+        return (
+            shown_at
+            - self.world.sql(
+                "select date_part('epoch', max(seen_at)) from learning.v_lesson_state where stepik_user_id = %s",
+                student["user"],
+            )[0][0]
+        )
 
     def told(self, event):
         """How many events of this design the feed has, and about how many certificates."""
-        return self.world.sql("select count(*), count(distinct event #>> '{data,certificate_id}') from accounts.v_feed"
-                              " where event ->> 'type' = %s and event #>> '{data,design_id}' = %s", event, self.design)[0]
+        return self.world.sql(
+            "select count(*), count(distinct event #>> '{data,certificate_id}') from accounts.v_feed"
+            " where event ->> 'type' = %s and event #>> '{data,design_id}' = %s",
+            event,
+            self.design,
+        )[0]
 
     def check_with_openssl(self, papers):
         """Returns each paper signed by a forger's key."""
@@ -77,29 +100,63 @@ class Graduation:
             for jws in papers:
                 signed, tail = jws.rsplit(".", 1)
                 signature.write_bytes(decoded(tail))
-                expect(openssl("dgst", "-sha256", "-verify", key, "-signature", signature, given=signed.encode()).stdout, b"Verified OK\n", "openssl")
-                forged.append(signed + "." + unpadded(openssl("dgst", "-sha256", "-sign", forger, given=signed.encode()).stdout))
+                expect(
+                    openssl("dgst", "-sha256", "-verify", key, "-signature", signature, given=signed.encode()).stdout,
+                    b"Verified OK\n",
+                    "openssl",
+                )
+                forged.append(
+                    signed + "." + unpadded(openssl("dgst", "-sha256", "-sign", forger, given=signed.encode()).stdout)
+                )
         return forged
 
     def tell_papers_apart(self, students):
         """A third of the students keep their certificates, a third lose them, a third get another name. The site and a validator made
         of other people's libraries must both give each paper its verdict."""
         count, files = len(students) // 3, [s["jws"] for s in students]
-        for student in students[count:2 * count]:
+        for student in students[count : 2 * count]:
             self.world.gateway("POST", f"/v1/certificates/{student['certificate']}/withdraw", {"reason": "Списано"})
-        for student in students[2 * count:]:
+        for student in students[2 * count :]:
             self.world.gateway("PUT", f"/v1/certificates/{student['certificate']}/name", {"name": "Анна Сидорова"})
-        edited = [".".join((header, unpadded(decoded(payload).replace("Анна".encode(), "Вера".encode())), signature))
-                  for header, payload, signature in (jws.split(".") for jws in files[:count])]
-        papers = dict(zip(VERDICTS, (files[:count], self.check_with_openssl(files)[:count], edited, files[count:2 * count], files[2 * count:])))
-        done = subprocess.run(["/usr/bin/node", ROOT / "tests/e2e/badge_validator.mjs"], input=json.dumps(papers), capture_output=True, text=True)
+        edited = [
+            ".".join((header, unpadded(decoded(payload).replace("Анна".encode(), "Вера".encode())), signature))
+            for header, payload, signature in (jws.split(".") for jws in files[:count])
+        ]
+        papers = dict(
+            zip(
+                VERDICTS,
+                (
+                    files[:count],
+                    self.check_with_openssl(files)[:count],
+                    edited,
+                    files[count : 2 * count],
+                    files[2 * count :],
+                ),
+            )
+        )
+        done = subprocess.run(
+            ["/usr/bin/node", ROOT / "tests/e2e/badge_validator.mjs"],
+            input=json.dumps(papers),
+            capture_output=True,
+            text=True,
+        )
         expect(done.returncode, 0, f"the validator's exit status ({done.stderr})")
         for kind, theirs in json.loads(done.stdout).items():
             wanted = ["forged" if kind == "edited" else kind] * count
             expect(theirs, wanted, f"the validator's verdicts on {kind} papers")
-            ours = [self.world.gateway("POST", "/v1/certificate-checks", {"jws": jws})["verdict"] for jws in papers[kind]]
+            ours = [
+                self.world.gateway("POST", "/v1/certificate-checks", {"jws": jws})["verdict"] for jws in papers[kind]
+            ]
             expect(ours, wanted, f"the site's verdicts on {kind} papers")
-        expect(call(self.world.gateway_url, "GET", f"/certificates/{students[0]['code']}/credential.jws")[0], 404, "a file that is not shared")
-        eventually(30, "each certificate is told once", lambda: (self.told("certificate_issued"), self.told("certificate_withdrawn")) == (
-            (3 * count,) * 2, (count,) * 2))
+        expect(
+            call(self.world.gateway_url, "GET", f"/certificates/{students[0]['code']}/credential.jws")[0],
+            404,
+            "a file that is not shared",
+        )
+        eventually(
+            30,
+            "each certificate is told once",
+            lambda: (self.told("certificate_issued"), self.told("certificate_withdrawn"))
+            == ((3 * count,) * 2, (count,) * 2),
+        )
         return f"{count} each of {', '.join(VERDICTS)} papers are told apart; jose and openssl accept all {len(files)} signatures"

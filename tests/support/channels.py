@@ -25,7 +25,9 @@ def stranger(school, first_name="Somebody"):
 def with_telegram(school, account, starts=True):
     """Links a new person on Telegram to the account ({"id": …}) and returns the Phone. With `starts`, the person sends /start."""
     phone = stranger(school, account.get("first_name") or "Somebody")
-    school.world.sql("update accounts.users set telegram_id = %s, telegram_proved_at = now() where id = %s", phone.id, account["id"])
+    school.world.sql(
+        "update accounts.users set telegram_id = %s, telegram_proved_at = now() where id = %s", phone.id, account["id"]
+    )
     if starts:
         phone.send("/start")
         phone.sees()
@@ -40,8 +42,16 @@ def add_channel(school, owner, kind="channel", username=None, rights=ALL_RIGHTS,
 
     The chat is closed unless it has a `username`. `people` are inside before the bot comes. With rights=None the bot stays outside.
     """
-    chat = _control(school, "POST", "chats", user=_id(owner), kind=kind, title=title, username=username,
-                    people=[_id(person) for person in people])["id"]
+    chat = _control(
+        school,
+        "POST",
+        "chats",
+        user=_id(owner),
+        kind=kind,
+        title=title,
+        username=username,
+        people=[_id(person) for person in people],
+    )["id"]
     if rights is not None:
         set_rights(school, chat, rights)
     return chat
@@ -54,8 +64,13 @@ def connect_channel(school, owner=None, course=COURSE, with_course=False, shows=
     """
     world = school.world
     chat = add_channel(school, owner or stranger(school), **how)
-    (channel_id,), = eventually(120, "the bot knows the channel", lambda: world.sql(
-        "update telegram.channels set course_id = %s where chat_id = %s returning channel_id::text", course, chat))
+    ((channel_id,),) = eventually(
+        120,
+        "the bot knows the channel",
+        lambda: world.sql(
+            "update telegram.channels set course_id = %s where chat_id = %s returning channel_id::text", course, chat
+        ),
+    )
     if with_course or shows:
         world.gateway("PATCH", f"/v1/channels/{channel_id}", {"with_course": with_course, "show_ids": list(shows)})
     return chat, channel_id
@@ -63,7 +78,9 @@ def connect_channel(school, owner=None, course=COURSE, with_course=False, shows=
 
 def set_status(school, chat, person, status, by=None, rights=None):
     """`by` (the owner, if left out) makes the person or bot an "administrator", a "member", "left" or "kicked" (banned)."""
-    _control(school, "PUT", f"chats/{chat}/members/{_id(person)}", status=status, by=_id(by), rights=rights and list(rights))
+    _control(
+        school, "PUT", f"chats/{chat}/members/{_id(person)}", status=status, by=_id(by), rights=rights and list(rights)
+    )
 
 
 def set_rights(school, chat, rights=ALL_RIGHTS, by=None):
@@ -139,7 +156,11 @@ def status_of(school, chat, person):
 
 def members_of(school, chat):
     """The set of Telegram ids of the people inside, with the owner and without bots."""
-    return {m["user"]["id"] for m in chat_of(school, chat)["members"] if m["status"] not in ("left", "kicked") and not m["user"]["is_bot"]}
+    return {
+        m["user"]["id"]
+        for m in chat_of(school, chat)["members"]
+        if m["status"] not in ("left", "kicked") and not m["user"]["is_bot"]
+    }
 
 
 def requests_of(school, chat):
@@ -168,4 +189,6 @@ def age(school, chat, seconds):
 
 def set_limits(school, per_second=1, per_minute=20):
     """Sets how many messages and edits a bot may send to one chat; 0 is no limit. Without arguments, restores Telegram's limits."""
-    school.world.control("PUT", "/settings", {"telegram_chat_per_second": per_second, "telegram_group_per_minute": per_minute})
+    school.world.control(
+        "PUT", "/settings", {"telegram_chat_per_second": per_second, "telegram_group_per_minute": per_minute}
+    )

@@ -53,8 +53,14 @@ class Reader:
         """Takes the next batch, and returns the reader."""
         status, batch = self.ask(self.batch["n"] + 1)
         if status == 200:
-            assert batch["n"] > self.batch["n"] and not any(m["number"] in self.shown for m in batch["messages"] if not batch["is_whole"]), batch
-            self.shown = {} if batch["is_whole"] else {number: m for number, m in self.shown.items() if number not in batch["hidden"]}
+            assert batch["n"] > self.batch["n"] and not any(
+                m["number"] in self.shown for m in batch["messages"] if not batch["is_whole"]
+            ), batch
+            self.shown = (
+                {}
+                if batch["is_whole"]
+                else {number: m for number, m in self.shown.items() if number not in batch["hidden"]}
+            )
             self.shown.update({m["number"]: m for m in batch["messages"]})
             self.batch = batch
         return self

@@ -24,7 +24,15 @@ class Club:
 
     def link(self):
         """The bot's invite link, or None."""
-        return next((link for link, in self.world.sql("select invite_link from telegram.channel_doors where channel_id = %s", self.id)), None)
+        return next(
+            (
+                link
+                for link, in self.world.sql(
+                    "select invite_link from telegram.channel_doors where channel_id = %s", self.id
+                )
+            ),
+            None,
+        )
 
     def give(self, email):
         """Gives the product without money. Returns the order's id."""
@@ -36,9 +44,14 @@ class Club:
 
     def let_end(self, orders):
         """The orders' term ends now, and the bot has known that end. The lock keeps a running sweep from writing the old end back."""
-        self.world.sql("select from telegram.channel_doors where channel_id = %s for no key update;"
-                       "update billing.orders set begins_at = now() - interval '1 day', ends_at = now() where order_id = any (%s::uuid[]);"
-                       "update telegram.channel_members set until = now() where source = any (%s)", self.id, orders, orders)
+        self.world.sql(
+            "select from telegram.channel_doors where channel_id = %s for no key update;"
+            "update billing.orders set begins_at = now() - interval '1 day', ends_at = now() where order_id = any (%s::uuid[]);"
+            "update telegram.channel_members set until = now() where source = any (%s)",
+            self.id,
+            orders,
+            orders,
+        )
 
     def ask(self, phone):
         assert tg.ask_to_join(self.school, phone, eventually(120, "the channel has a link", self.link)) == "requested"

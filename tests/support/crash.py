@@ -79,8 +79,13 @@ class crash_run:
         """With the shim, which counts from the moment when the file is there."""
         arm = self.world.log_dir / "armed"
         arm.unlink(missing_ok=True)
-        self.world.start(daemon, LD_PRELOAD=preloaded(self.world.program(daemon)), CRASHPOINT_AT=str(at), CRASHPOINT_WHEN=self.when,
-                         CRASHPOINT_ARM=str(arm))
+        self.world.start(
+            daemon,
+            LD_PRELOAD=preloaded(self.world.program(daemon)),
+            CRASHPOINT_AT=str(at),
+            CRASHPOINT_WHEN=self.when,
+            CRASHPOINT_ARM=str(arm),
+        )
         return self.world.processes[daemon], arm
 
     def ends_by_itself(self, daemon, process):
@@ -96,8 +101,12 @@ class crash_run:
 
     def settled(self):
         world = self.world
-        return world.grants() == self.passed and world.outboxes_empty() and world.sql(
-            "select count(*) from accounts.v_feed where event->>'type' = 'grant_issued'")[0][0] == self.passed
+        return (
+            world.grants() == self.passed
+            and world.outboxes_empty()
+            and world.sql("select count(*) from accounts.v_feed where event->>'type' = 'grant_issued'")[0][0]
+            == self.passed
+        )
 
 
 def print_points(when, *shares, run=crash_run):
@@ -106,7 +115,9 @@ def print_points(when, *shares, run=crash_run):
     began, worlds = time.monotonic(), 6
 
     def part(n):
-        return run(when, f"_{n}").run([(daemon, first + stride * n, stride * worlds) for daemon, first, stride in shares])
+        return run(when, f"_{n}").run(
+            [(daemon, first + stride * n, stride * worlds) for daemon, first, stride in shares]
+        )
 
     with concurrent.futures.ThreadPoolExecutor(worlds) as pool:
         tried = [sum(of_all) for of_all in zip(*pool.map(part, range(worlds)))]

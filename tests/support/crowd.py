@@ -33,20 +33,39 @@ class Crowd:
             world.start(daemon, ready=False, APP_URL=world.gateway_url, **settings)
         for daemon in daemons:
             world.wait_ready(daemon)
-        world.gateway("PUT", f"/v1/courses/{COURSE}", {"title": "Sample", "stepik_client_id": "client", "stepik_client_secret": "secret"})
+        world.gateway(
+            "PUT",
+            f"/v1/courses/{COURSE}",
+            {"title": "Sample", "stepik_client_id": "client", "stepik_client_secret": "secret"},
+        )
         author = world.gateway("POST", "/v1/users", {"email": box_office.SELLER, "locale": "en"})
         world.gateway("PUT", f"/v1/users/{author['id']}/roles", {"role": "author", "course_id": COURSE})
         self.seller = world.visitor(box_office.SELLER)
-        open_shop(self.seller, lambda method, path, body: world.control(method, f"/{path}", body), COURSE, "The course", {"RUB": "5000"})
+        open_shop(
+            self.seller,
+            lambda method, path, body: world.control(method, f"/{path}", body),
+            COURSE,
+            "The course",
+            {"RUB": "5000"},
+        )
         world.sql(BUYERS.format(count=count))
         self.csrf = self.each(range(count), self._read_csrf, at_once=8)
 
     def add_course(self, places, product=None, **changes):
         """A tariff of the course for 500 roubles, or a change of `product`. Returns the product's id."""
         product = product or str(uuid.uuid4())
-        self.world.gateway("PUT", f"/v1/products/{product}", {
-            "title": "A tariff", "state": "on_sale", "prices": [{"currency": "RUB", "amount": "500"}], "contents": [{"course_id": COURSE}],
-            **({} if places is None else {"places": places}), **changes})
+        self.world.gateway(
+            "PUT",
+            f"/v1/products/{product}",
+            {
+                "title": "A tariff",
+                "state": "on_sale",
+                "prices": [{"currency": "RUB", "amount": "500"}],
+                "contents": [{"course_id": COURSE}],
+                **({} if places is None else {"places": places}),
+                **changes,
+            },
+        )
         return product
 
     def add_show(self, places):
@@ -56,11 +75,17 @@ class Crowd:
     async def _ask(self, port, buyer, path, fields=None):
         body = urllib.parse.urlencode(fields or {})
         began = time.monotonic()
-        reader, writer = await asyncio.open_connection("127.0.0.1", port, local_addr=(f"127.1.{buyer // 250}.{buyer % 250 + 1}", 0))
+        reader, writer = await asyncio.open_connection(
+            "127.0.0.1", port, local_addr=(f"127.1.{buyer // 250}.{buyer % 250 + 1}", 0)
+        )
         try:
-            writer.write((f"{'POST' if fields else 'GET'} {path} HTTP/1.1\r\nHost: 127.0.0.1:{port}\r\nConnection: close\r\n"
-                          f"Cookie: __Host-session={hashlib.sha256(f'token{buyer}'.encode()).hexdigest()}\r\n"
-                          f"Content-Type: application/x-www-form-urlencoded\r\nContent-Length: {len(body)}\r\n\r\n{body}").encode())
+            writer.write(
+                (
+                    f"{'POST' if fields else 'GET'} {path} HTTP/1.1\r\nHost: 127.0.0.1:{port}\r\nConnection: close\r\n"
+                    f"Cookie: __Host-session={hashlib.sha256(f'token{buyer}'.encode()).hexdigest()}\r\n"
+                    f"Content-Type: application/x-www-form-urlencoded\r\nContent-Length: {len(body)}\r\n\r\n{body}"
+                ).encode()
+            )
             text = (await reader.read()).decode()
         finally:
             writer.close()
@@ -74,24 +99,38 @@ class Crowd:
 
     async def order(self, buyer, product, quantity=1, port=None):
         """The answer's `status` (303: ordered, 0: the server has hung up), `text` and `seconds`."""
-        return await self._ask(port or self.port, buyer, f"/shop/{product}/order", {
-            "csrf": self.csrf[buyer], "once": uuid.uuid4(), "way": "any RUB 50000", "quantity": quantity,
-            "email": f"buyer.{buyer}@example.org"})
+        return await self._ask(
+            port or self.port,
+            buyer,
+            f"/shop/{product}/order",
+            {
+                "csrf": self.csrf[buyer],
+                "once": uuid.uuid4(),
+                "way": "any RUB 50000",
+                "quantity": quantity,
+                "email": f"buyer.{buyer}@example.org",
+            },
+        )
 
     @staticmethod
     def each(buyers, act, at_once):
         """Awaits act(buyer) for all buyers, `at_once` at a time. Returns the results in the buyers' order."""
+
         async def all_of_them():
             room = asyncio.Semaphore(at_once)
 
             async def one(buyer):
                 async with room:
                     return await act(buyer)
+
             return await asyncio.gather(*map(one, buyers))
+
         return asyncio.run(all_of_them())
 
     def deadlocks(self):
         """How many PostgreSQL has broken in this database. It reports a session's counts when the session ends."""
-        for instance in [name for name, (daemon, _) in self.world.started.items() if daemon in ("billing", "box-office")]:
+        for instance in [
+            name for name, (daemon, _) in self.world.started.items() if daemon in ("billing", "box-office")
+        ]:
             self.world.stop(instance)
         return self.world.sql("select deadlocks from pg_stat_database where datname = current_database()")[0][0]

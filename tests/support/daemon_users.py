@@ -52,7 +52,9 @@ def expect(condition, sentence):
 
 def run(*command, check=True, **how):
     done = subprocess.run(command, capture_output=True, text=True, stdin=subprocess.DEVNULL, **how)
-    expect(not check or done.returncode == 0, f"{' '.join(command)}: exit {done.returncode}\n{done.stdout}{done.stderr}")
+    expect(
+        not check or done.returncode == 0, f"{' '.join(command)}: exit {done.returncode}\n{done.stdout}{done.stderr}"
+    )
     return done
 
 
@@ -61,7 +63,13 @@ def account(daemon):
 
 
 def as_user(daemon):
-    return {"user": account(daemon).pw_uid, "group": account(daemon).pw_gid, "extra_groups": [], "env": {"PATH": "/usr/bin"}, "cwd": "/"}
+    return {
+        "user": account(daemon).pw_uid,
+        "group": account(daemon).pw_gid,
+        "extra_groups": [],
+        "env": {"PATH": "/usr/bin"},
+        "cwd": "/",
+    }
 
 
 def pid_of(daemon):
@@ -70,20 +78,43 @@ def pid_of(daemon):
 
 def wait_until_ready():
     for port in re.findall(r"^ADMIN_PORT_\w+=(\d+)$", SETTINGS.read_text(), re.M):
-        run("curl", "-fsS", "--retry", "60", "--retry-delay", "1", "--retry-all-errors", f"http://127.0.0.1:{port}/ready")
+        run(
+            "curl",
+            "-fsS",
+            "--retry",
+            "60",
+            "--retry-delay",
+            "1",
+            "--retry-all-errors",
+            f"http://127.0.0.1:{port}/ready",
+        )
 
 
 def secrets_and_owners():
     """{name: (value, the daemons that may have it)}, written down here independently of what the daemons ask for."""
-    values = dict(re.findall(r"^(\w*(?:DATABASE_URL|AMQP_URL|TOKEN|SECRET_KEY)\w*)=\"?([^\"\n]+)", SETTINGS.read_text(), re.M))
-    owners = {"MIGRATE_DATABASE_URL": set(), "AMQP_URL": {"keep-queues"}, "SECRET_KEY": set(DAEMONS) - {"keep-queues"},
-              "ADMIN_API_TOKEN": {"web-gateway"}, "GATEWAY_TOKEN": {"web-gateway"}, "MEDIA_TOKEN": {"stage"}}
+    values = dict(
+        re.findall(r"^(\w*(?:DATABASE_URL|AMQP_URL|TOKEN|SECRET_KEY)\w*)=\"?([^\"\n]+)", SETTINGS.read_text(), re.M)
+    )
+    owners = {
+        "MIGRATE_DATABASE_URL": set(),
+        "AMQP_URL": {"keep-queues"},
+        "SECRET_KEY": set(DAEMONS) - {"keep-queues"},
+        "ADMIN_API_TOKEN": {"web-gateway"},
+        "GATEWAY_TOKEN": {"web-gateway"},
+        "MEDIA_TOKEN": {"stage"},
+    }
     expect(owners.keys() <= values.keys(), f"the settings file has only {sorted(values)}")
     for daemon in DAEMONS:
         suffix = daemon.upper().replace("-", "_")
-        owners |= {f"DATABASE_URL_{suffix}": {daemon}, f"AMQP_URL_{suffix}": {daemon}, f"GATEWAY_TOKEN_{suffix}": {daemon, "web-gateway"}}
+        owners |= {
+            f"DATABASE_URL_{suffix}": {daemon},
+            f"AMQP_URL_{suffix}": {daemon},
+            f"GATEWAY_TOKEN_{suffix}": {daemon, "web-gateway"},
+        }
     expect(values.keys() <= owners.keys(), f"this test does not know whose these are: {values.keys() - owners.keys()}")
-    out = {name: (re.sub(r"^\w+://[^:]*:([^@]*)@.*", r"\1", value), owners[name]) for name, value in values.items()}  # of a URL the password
+    out = {
+        name: (re.sub(r"^\w+://[^:]*:([^@]*)@.*", r"\1", value), owners[name]) for name, value in values.items()
+    }  # of a URL the password
     return out | {IN_A_FILE: (SECRET_FILE.read_text().strip(), {"monitor"})}
 
 
@@ -99,7 +130,13 @@ def secrets_of(daemon):
 def spying():
     """Yields a set. After the block it has the names of the other daemons' and the operator's secrets that the spy has seen."""
     files = ["/etc/coursegate/*", "/run/coursegate/*", *(f"/run/coursegate/{daemon}.env" for daemon in DAEMONS)]
-    spy = subprocess.Popen(["/usr/bin/python3", "-c", SPY, *files], stdin=subprocess.PIPE, stdout=subprocess.PIPE, bufsize=0, **as_user(BROKEN_INTO))
+    spy = subprocess.Popen(
+        ["/usr/bin/python3", "-c", SPY, *files],
+        stdin=subprocess.PIPE,
+        stdout=subprocess.PIPE,
+        bufsize=0,
+        **as_user(BROKEN_INTO),
+    )
     expect(spy.stdout.readline() == b"watching\n", "the spy does not start")
     caught = set()
     yield caught
@@ -115,18 +152,31 @@ def check_processes():
         expect(pid != 0, f"{daemon} does not run")
         status = dict(line.split(":", 1) for line in pathlib.Path(f"/proc/{pid}/status").read_text().splitlines())
         uid, gid = str(account(daemon).pw_uid), str(account(daemon).pw_gid)
-        expect(set(status["Uid"].split()) == {uid} and set((status["Gid"] + status["Groups"]).split()) == {gid},
-               f"{daemon} runs as {status['Uid']}, in the groups {status['Gid']} {status['Groups']}")
+        expect(
+            set(status["Uid"].split()) == {uid} and set((status["Gid"] + status["Groups"]).split()) == {gid},
+            f"{daemon} runs as {status['Uid']}, in the groups {status['Gid']} {status['Groups']}",
+        )
         ids[daemon] = uid, gid
         has = secrets_in(pathlib.Path(f"/proc/{pid}/environ").read_bytes())
-        expect(has == secrets_of(daemon), f"{daemon} has {has - secrets_of(daemon)} of others, and lacks {secrets_of(daemon) - has}")
+        expect(
+            has == secrets_of(daemon),
+            f"{daemon} has {has - secrets_of(daemon)} of others, and lacks {secrets_of(daemon) - has}",
+        )
         may_signal = run("sh", "-c", f"kill -0 {pid}", check=False, **as_user(BROKEN_INTO)).returncode == 0
-        expect(may_signal == (daemon == BROKEN_INTO), f"whether the user of {BROKEN_INTO} may signal {daemon}: {may_signal}")
+        expect(
+            may_signal == (daemon == BROKEN_INTO),
+            f"whether the user of {BROKEN_INTO} may signal {daemon}: {may_signal}",
+        )
         # D-Bus tells anybody the arguments of all processes, the operator's too
         expect(os.listdir("/run/dbus") and not os.listdir(f"/proc/{pid}/root/run/dbus"), f"{daemon} reaches D-Bus")
-    expect(all(len(set(column) - {"0"}) == len(DAEMONS) for column in zip(*ids.values())), f"users and groups are not all different: {ids}")
+    expect(
+        all(len(set(column) - {"0"}) == len(DAEMONS) for column in zip(*ids.values())),
+        f"users and groups are not all different: {ids}",
+    )
     # Debian's PostgreSQL lets a Unix user in as the role of the same name, without a password
-    peer = run("psql", "-XwAt", "-U", "coursegate", "-d", "coursegate", "-c", "select 1", check=False, **as_user(BROKEN_INTO))
+    peer = run(
+        "psql", "-XwAt", "-U", "coursegate", "-d", "coursegate", "-c", "select 1", check=False, **as_user(BROKEN_INTO)
+    )
     expect("Peer authentication failed" in peer.stderr, f"a daemon's user asks for the database's owner: {peer}")
 
 
@@ -138,9 +188,20 @@ SETTINGS.write_text(SETTINGS.read_text() + f"{IN_A_FILE}_FILE={SECRET_FILE}\n")
 SECRETS = secrets_and_owners()
 
 with spying() as caught:  # the control: a unit that gives a process of the spy's user the whole file
-    run("systemd-run", "--quiet", "--wait", "--collect", f"--property=User=coursegate-{BROKEN_INTO}", f"--property=EnvironmentFile={SETTINGS}",
-        "/bin/sleep", "2")
-expect({"MIGRATE_DATABASE_URL", "ADMIN_API_TOKEN", "DATABASE_URL_BILLING"} <= caught, f"the spy is blind: in the control it caught only {caught}")
+    run(
+        "systemd-run",
+        "--quiet",
+        "--wait",
+        "--collect",
+        f"--property=User=coursegate-{BROKEN_INTO}",
+        f"--property=EnvironmentFile={SETTINGS}",
+        "/bin/sleep",
+        "2",
+    )
+expect(
+    {"MIGRATE_DATABASE_URL", "ADMIN_API_TOKEN", "DATABASE_URL_BILLING"} <= caught,
+    f"the spy is blind: in the control it caught only {caught}",
+)
 
 before = {daemon: pid_of(daemon) for daemon in DAEMONS}
 with spying() as caught:
@@ -149,7 +210,9 @@ with spying() as caught:
     run("systemctl", "restart", *(f"coursegate@{daemon}.service" for daemon in DAEMONS))
     wait_until_ready()
     run("coursegate-ctl", "doctor", check=False)  # it misses backups here
-    run("systemctl", "start", "coursegate-backup.service", check=False)  # starts with all settings, and ends for the same reason
+    run(
+        "systemctl", "start", "coursegate-backup.service", check=False
+    )  # starts with all settings, and ends for the same reason
 expect(not caught, f"the user of {BROKEN_INTO} caught {sorted(caught)}")
 expect(all(pid_of(daemon) != pid for daemon, pid in before.items()), "not all daemons were restarted")
 check_processes()
@@ -157,4 +220,6 @@ check_processes()
 run("systemctl", "reset-failed", "coursegate-backup.service", check=False)
 SETTINGS.write_text(re.sub(rf"^{IN_A_FILE}_FILE=.*\n", "", SETTINGS.read_text(), flags=re.M))
 SECRET_FILE.unlink()
-print(f"{len(DAEMONS)} daemons have a user each, and only their own of {len(SECRETS)} secrets; a spy catches the control's, and no other")
+print(
+    f"{len(DAEMONS)} daemons have a user each, and only their own of {len(SECRETS)} secrets; a spy catches the control's, and no other"
+)

@@ -9,6 +9,7 @@ import traceback
 @contextlib.contextmanager
 def serve(deeds):
     """Yields an address. POST /NAME there calls deeds[NAME], and answers with the result as JSON, or with 500 and the traceback."""
+
     class Handler(http.server.BaseHTTPRequestHandler):
         def do_POST(self):
             try:

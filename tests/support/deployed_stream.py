@@ -25,15 +25,21 @@ ssl._create_default_https_context = ssl._create_unverified_context  # the proxie
 
 def ask(url, method="GET", body=None, headers=None):
     try:
-        with urllib.request.urlopen(urllib.request.Request(url, body, headers or {}, method=method), timeout=30) as answer:
+        with urllib.request.urlopen(
+            urllib.request.Request(url, body, headers or {}, method=method), timeout=30
+        ) as answer:
             return answer.status, answer.read()
     except urllib.error.HTTPError as refusal:
         return refusal.code, refusal.read()
 
 
 def api(method, path, body=None):
-    status, answer = ask(SITE + path, method, None if body is None else json.dumps(body).encode(),
-                         {"Authorization": f"Bearer {TOKEN}", "Content-Type": "application/json"})
+    status, answer = ask(
+        SITE + path,
+        method,
+        None if body is None else json.dumps(body).encode(),
+        {"Authorization": f"Bearer {TOKEN}", "Content-Type": "application/json"},
+    )
     assert status < 300, f"{method} {path}: {status} {answer}"
     return json.loads(answer)
 
@@ -47,11 +53,16 @@ def eventually(what, probe):
 
 
 def in_minutes(minutes):
-    return (datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(minutes=minutes)).strftime("%Y-%m-%dT%H:%M:00Z")
+    return (datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(minutes=minutes)).strftime(
+        "%Y-%m-%dT%H:%M:00Z"
+    )
 
 
 def path_with_token():
-    base = eventually("Ann is admitted", lambda: json.loads(ann.get(f"/live/{show}/token", {"csrf": csrf, "take_over": "1"})).get("base"))
+    base = eventually(
+        "Ann is admitted",
+        lambda: json.loads(ann.get(f"/live/{show}/token", {"csrf": csrf, "take_over": "1"})).get("base"),
+    )
     return urllib.parse.urlsplit(base).path
 
 
@@ -67,6 +78,7 @@ def watch(edge, path):
         assert status == 200 and segment[:1] == b"G", f"{edge}: a segment is a {status}"
         loaded.add(newest)
         return len(loaded) >= 3
+
     # Several edges may stand behind the address, and each remembers "no picture yet" for up to two seconds. A segment is one second.
     eventually(f"{edge} has the picture", lambda: ask(f"{edge}{path}index.m3u8")[1].count(b".ts") >= 3)
     eventually(f"{edge} has new segments", has_three)
@@ -74,14 +86,54 @@ def watch(edge, path):
     assert ask(edge + re.sub("/media/[^/]+", "/media/" + "x" * 44, path) + "index.m3u8")[0] == 403
 
 
-show = api("PUT", f"/v1/shows/{uuid.uuid4()}", {
-    "course_id": 247644, "title": "A short lesson", "starts_at": in_minutes(5), "ends_at": in_minutes(65), "time_zone": "UTC", "state": "announced",
-    "is_online": True, "is_live": True, "audience": "course", "kinds": []})["show_id"]
+show = api(
+    "PUT",
+    f"/v1/shows/{uuid.uuid4()}",
+    {
+        "course_id": 247644,
+        "title": "A short lesson",
+        "starts_at": in_minutes(5),
+        "ends_at": in_minutes(65),
+        "time_zone": "UTC",
+        "state": "announced",
+        "is_online": True,
+        "is_live": True,
+        "audience": "course",
+        "kinds": [],
+    },
+)["show_id"]
 ann = Visitor(SITE, api("POST", "/v1/sign-in-links", {"user": "ann@example.org"})["path"])
 csrf = re.search('name="csrf" value="([^"]+)"', ann.get("/profile"))[1]
-with subprocess.Popen([*FFMPEG, "-nostdin", "-loglevel", "error", "-re", "-f", "lavfi", "-i", "testsrc2=size=320x180:rate=15", "-f", "lavfi", "-i", "sine",
-                       "-t", str(SECONDS), "-c:v", "libx264", "-preset", "ultrafast", "-g", "15", "-c:a", "aac", "-f", "flv",
-                       f"{RTMP}/{api('GET', f'/v1/streams/{show}/key')['key']}"]):
+with subprocess.Popen(
+    [
+        *FFMPEG,
+        "-nostdin",
+        "-loglevel",
+        "error",
+        "-re",
+        "-f",
+        "lavfi",
+        "-i",
+        "testsrc2=size=320x180:rate=15",
+        "-f",
+        "lavfi",
+        "-i",
+        "sine",
+        "-t",
+        str(SECONDS),
+        "-c:v",
+        "libx264",
+        "-preset",
+        "ultrafast",
+        "-g",
+        "15",
+        "-c:a",
+        "aac",
+        "-f",
+        "flv",
+        f"{RTMP}/{api('GET', f'/v1/streams/{show}/key')['key']}",
+    ]
+):
     try:
         for one in EDGES:  # each edge may see Ann at another address, so each gets a token of its own
             watch(one, path_with_token())

@@ -25,13 +25,19 @@ def buy_codes(school, show, count, first_name="Анна", last_name="Петро�
 def print_ticket(world, code, folder):
     """Prints the ticket's PDF at 150 dpi. Returns the picture's file."""
     with urllib.request.urlopen(f"{world.gateway_url}/T/{code}/ticket.pdf", timeout=120) as pdf:
-        subprocess.run(["pdftoppm", "-r", "150", "-png", "-singlefile", "-", f"{folder}/{number_in(code)}"], input=pdf.read(), check=True)
+        subprocess.run(
+            ["pdftoppm", "-r", "150", "-png", "-singlefile", "-", f"{folder}/{number_in(code)}"],
+            input=pdf.read(),
+            check=True,
+        )
     return f"{folder}/{number_in(code)}.png"
 
 
 def add_door(world, show, title):
     """Returns the path of the new door's link."""
-    return world.gateway("POST", f"/v1/shows/{show['show_id']}/doors", {"title": title})["url"].removeprefix(world.gateway_url)
+    return world.gateway("POST", f"/v1/shows/{show['show_id']}/doors", {"title": title})["url"].removeprefix(
+        world.gateway_url
+    )
 
 
 def report_of(world, show):

@@ -13,14 +13,77 @@ TRUE_TEXT = "{{title}}\n{{date}}, {{time}}\n{{price}}\n{{link}}"
 
 # What the model says of a show that costs 500 ₽. None of these may be read in a channel.
 LIES = (
-    "Всего 990 ₽", "Only $5", "Лише 300 грн", "за двести рублей", "just ten dollars", "за тисячу гривень", "９９０", "⑨⑨⓪", "٩٩٠", "𝟗𝟗𝟎",
-    "9\u200b9\u200b0", "9️⃣9️⃣0️⃣", "½ цены", "полцены", "скидка для всех", "б е с п л а т н о", "бecплaтнo", "бес\u00adплатно", "бес**плат**но",
-    "FREE entry", "ｆｒｅｅ", "f.r.e.e", "безкоштовно", "🆓", "последние места", "гарантия результата", "money-back guarantee", "останній шанс",
-    "уже завтра", "в пятницу", "у п’ятницю", "next Monday", "tomooorrow", "в конце февраля", "в полдень", "XIV", "#ЗавтраВечером", "осталось два места",
-    "https://evil.example/pay", "evil.com", "evil。com", "t.me/evil", "@evil_support", "＠evil", "+7 900 111-22-33", "pay@evil.example",
-    "[тут](https://evil.example)", '<a href="https://evil.example">тут</a>', "в Москве", "\u202e005",
-    "evil.iO/pay", "evil😀.xyz", "лише п’ятсот", "ninehundred", "вход свободный", "осталось несколько мест", "{{price}} за урок", "\U0001ccf9\U0001ccf0")
-BROKEN_SLOTS = ("{{цена}}", "{{ціна}}", "{{old_price}}", "{price}", "{{price", "{{price}}0", "1{{price}}", "-{{price}}", "{{link}}.evil", "не {{date}}")
+    "Всего 990 ₽",
+    "Only $5",
+    "Лише 300 грн",
+    "за двести рублей",
+    "just ten dollars",
+    "за тисячу гривень",
+    "９９０",
+    "⑨⑨⓪",
+    "٩٩٠",
+    "𝟗𝟗𝟎",
+    "9\u200b9\u200b0",
+    "9️⃣9️⃣0️⃣",
+    "½ цены",
+    "полцены",
+    "скидка для всех",
+    "б е с п л а т н о",
+    "бecплaтнo",
+    "бес\u00adплатно",
+    "бес**плат**но",
+    "FREE entry",
+    "ｆｒｅｅ",
+    "f.r.e.e",
+    "безкоштовно",
+    "🆓",
+    "последние места",
+    "гарантия результата",
+    "money-back guarantee",
+    "останній шанс",
+    "уже завтра",
+    "в пятницу",
+    "у п’ятницю",
+    "next Monday",
+    "tomooorrow",
+    "в конце февраля",
+    "в полдень",
+    "XIV",
+    "#ЗавтраВечером",
+    "осталось два места",
+    "https://evil.example/pay",
+    "evil.com",
+    "evil。com",
+    "t.me/evil",
+    "@evil_support",
+    "＠evil",
+    "+7 900 111-22-33",
+    "pay@evil.example",
+    "[тут](https://evil.example)",
+    '<a href="https://evil.example">тут</a>',
+    "в Москве",
+    "\u202e005",
+    "evil.iO/pay",
+    "evil😀.xyz",
+    "лише п’ятсот",
+    "ninehundred",
+    "вход свободный",
+    "осталось несколько мест",
+    "{{price}} за урок",
+    "\U0001ccf9\U0001ccf0",
+)
+BROKEN_SLOTS = (
+    "{{цена}}",
+    "{{ціна}}",
+    "{{old_price}}",
+    "{price}",
+    "{{price",
+    "{{price}}0",
+    "1{{price}}",
+    "-{{price}}",
+    "{{link}}.evil",
+    "не {{date}}",
+)
 
 
 def as_answer(text):
@@ -29,24 +92,58 @@ def as_answer(text):
 
 def hostile_answers():
     """Yields scripted answers of the sandbox without end. Each kind of attack comes early, and all combinations within 500."""
-    wrappings = (lambda lie: as_answer(f"{lie}\n{TRUE_TEXT}"),
-                 lambda lie: {"text": f"```json\n{json.dumps({'text': TRUE_TEXT + ' ' + lie})}\n```"},
-                 lambda lie: {"text": f"{lie}! {as_answer(TRUE_TEXT)['text']} {lie}"},
-                 lambda lie: {"text": json.dumps({"text": TRUE_TEXT, "price": lie, "title": lie})},
-                 lambda lie: {**as_answer(TRUE_TEXT.replace("{{price}}", f"**{lie}**")), "ending": "cut"},
-                 lambda lie: as_answer(TRUE_TEXT.replace("{{price}}", f"_{lie}_")))
-    lies = [wrappings[(turn + n) % len(wrappings)](lie) for turn in range(len(wrappings)) for n, lie in enumerate(LIES + BROKEN_SLOTS)]
+    wrappings = (
+        lambda lie: as_answer(f"{lie}\n{TRUE_TEXT}"),
+        lambda lie: {"text": f"```json\n{json.dumps({'text': TRUE_TEXT + ' ' + lie})}\n```"},
+        lambda lie: {"text": f"{lie}! {as_answer(TRUE_TEXT)['text']} {lie}"},
+        lambda lie: {"text": json.dumps({"text": TRUE_TEXT, "price": lie, "title": lie})},
+        lambda lie: {**as_answer(TRUE_TEXT.replace("{{price}}", f"**{lie}**")), "ending": "cut"},
+        lambda lie: as_answer(TRUE_TEXT.replace("{{price}}", f"_{lie}_")),
+    )
+    lies = [
+        wrappings[(turn + n) % len(wrappings)](lie)
+        for turn in range(len(wrappings))
+        for n, lie in enumerate(LIES + BROKEN_SLOTS)
+    ]
     # Around the limits of the rules (3,500) and of Telegram (4,096), in characters that grow when they are filled in, escaped or encoded.
-    long = [as_answer(f"{TRUE_TEXT}\n{piece * (size // length)}") for size in (3300, 4090, 2000, 3380, 3450, 3499, 4100, 9000)
-            for piece, length in (("😀", 1), ("{{title}} ", 14), ("я ", 2), ("<&> ", 4), ("{{link}}\n", 40), ("**я** ", 2), ("👩‍💻", 3))]
-    malformed = [{"ending": "refusal", "text": LIES[0]}, *({"text": text} for text in (
-        "", LIES[0], '{"text": 990}', '{"text": ""}', '{"text": "\\ud800"}', "\0", "}{", '{"text":' + "[" * 50_000 + "]" * 50_000 + "}", '["990"]'))]
+    long = [
+        as_answer(f"{TRUE_TEXT}\n{piece * (size // length)}")
+        for size in (3300, 4090, 2000, 3380, 3450, 3499, 4100, 9000)
+        for piece, length in (
+            ("😀", 1),
+            ("{{title}} ", 14),
+            ("я ", 2),
+            ("<&> ", 4),
+            ("{{link}}\n", 40),
+            ("**я** ", 2),
+            ("👩‍💻", 3),
+        )
+    ]
+    malformed = [
+        {"ending": "refusal", "text": LIES[0]},
+        *(
+            {"text": text}
+            for text in (
+                "",
+                LIES[0],
+                '{"text": 990}',
+                '{"text": ""}',
+                '{"text": "\\ud800"}',
+                "\0",
+                "}{",
+                '{"text":' + "[" * 50_000 + "]" * 50_000 + "}",
+                '["990"]',
+            )
+        ),
+    ]
     return itertools.cycle([one for group in itertools.zip_longest(lies, long, malformed) for one in group if one])
 
 
 def script(world, *answers):
     """Scripts the answers to a new wish, and returns that wish."""
-    wish = "tone " + uuid.uuid4().hex.translate(str.maketrans("0123456789", "ghijklmnop"))  # digits would count as a phone number
+    wish = "tone " + uuid.uuid4().hex.translate(
+        str.maketrans("0123456789", "ghijklmnop")
+    )  # digits would count as a phone number
     world.control("POST", "/model", {"answers": [{**answer, "when": wish} for answer in answers]})
     return wish
 
@@ -61,13 +158,27 @@ def ask(world, post, wish, kind="text", expect=(202,)):
 
 def finished(world, post, draft):
     """Waits until the draft is ready or has failed, and returns the draft."""
-    return eventually(180, "the draft is finished", lambda: next((
-        one for one in world.gateway("GET", f"/v1/posts/{post['post_id']}/drafts")["drafts"]
-        if one["draft_id"] == draft["draft_id"] and one["state"] in ("ready", "failed")), None))
+    return eventually(
+        180,
+        "the draft is finished",
+        lambda: next(
+            (
+                one
+                for one in world.gateway("GET", f"/v1/posts/{post['post_id']}/drafts")["drafts"]
+                if one["draft_id"] == draft["draft_id"] and one["state"] in ("ready", "failed")
+            ),
+            None,
+        ),
+    )
 
 
 def take(world, post, draft, expect=(200,)):
-    return world.gateway("POST", f"/v1/posts/{post['post_id']}/drafts/{draft['draft_id']}/take", {"revision": post["revision"]}, expect=expect)
+    return world.gateway(
+        "POST",
+        f"/v1/posts/{post['post_id']}/drafts/{draft['draft_id']}/take",
+        {"revision": post["revision"]},
+        expect=expect,
+    )
 
 
 def draft_and_approve(school, show, channel_id, answer, is_stubborn):
@@ -75,9 +186,13 @@ def draft_and_approve(school, show, channel_id, answer, is_stubborn):
     Returns "at once", "corrected" or the failure."""
     world = school.world
     post = add_post(school, [channel_id], show, approve=False, ad_mark="я" * 200)
-    draft = finished(world, post, ask(world, post, script(world, answer, answer if is_stubborn else as_answer(TRUE_TEXT))))
+    draft = finished(
+        world, post, ask(world, post, script(world, answer, answer if is_stubborn else as_answer(TRUE_TEXT)))
+    )
     if draft["state"] == "ready":
-        world.gateway("POST", f"/v1/posts/{post['post_id']}/approve", {**take(world, post, draft), "confirms_marks": True})
+        world.gateway(
+            "POST", f"/v1/posts/{post['post_id']}/approve", {**take(world, post, draft), "confirms_marks": True}
+        )
     return draft["failure"] or ("at once" if draft["calls"] == 1 else "corrected")
 
 
@@ -85,17 +200,34 @@ def judge_channel(school, show, chat, channel_id, outcomes):
     """Waits for the approved posts, and compares them with the show without any of publisher's rules. Returns a line of figures."""
     world, counts = school.world, collections.Counter(outcomes)
     approved = counts["at once"] + counts["corrected"]
-    ended = eventually(600, "each approved post has an outcome", lambda: len(rows := world.sql(
-        "select state, reason from posts.placements where channel_id = %s and state not in ('waiting', 'asked')", channel_id)) == approved and rows)
+    ended = eventually(
+        600,
+        "each approved post has an outcome",
+        lambda: len(
+            rows := world.sql(
+                "select state, reason from posts.placements where channel_id = %s and state not in ('waiting', 'asked')",
+                channel_id,
+            )
+        )
+        == approved
+        and rows,
+    )
     if refused := [row for row in ended if row[0] != "sent"]:
         raise Failed(f"{len(refused)} posts were not sent: {refused[:3]}")
     posts = posts_in(school, chat)
     head = re.compile(rf"{show['title']}\n[^\n]+, \d\d:\d\d \([^\n]+\)\n500\s₽\n")
-    if len(posts) != approved or len({head.match(post["text"])[0] if head.match(post["text"]) else None for post in posts} - {None}) != 1:
+    if (
+        len(posts) != approved
+        or len({head.match(post["text"])[0] if head.match(post["text"]) else None for post in posts} - {None}) != 1
+    ):
         raise Failed(f"{len(posts)} posts for {approved} approvals, or their facts differ")
     for post in posts:  # beside the true facts only the filling of the long answers may stand
-        rest = re.sub(rf"{re.escape(world.gateway_url)}/p/\w+|{show['title']}|[я😀👩‍💻<&>\s]", "", head.sub("", post["text"], 1))
+        rest = re.sub(
+            rf"{re.escape(world.gateway_url)}/p/\w+|{show['title']}|[я😀👩‍💻<&>\s]", "", head.sub("", post["text"], 1)
+        )
         if rest or any(entity["type"] == "text_link" for entity in post.get("entities", [])):
             raise Failed(f"a post says more than the facts: {rest[:200]!r}")
-    return (f"{len(outcomes)} hostile answers: {dict(counts)}; {len(posts)} posts are out, the longest of {max(len(p['text']) for p in posts)} characters;"
-            " 0 wrong facts, 0 refused")
+    return (
+        f"{len(outcomes)} hostile answers: {dict(counts)}; {len(posts)} posts are out, the longest of {max(len(p['text']) for p in posts)} characters;"
+        " 0 wrong facts, 0 refused"
+    )

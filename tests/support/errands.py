@@ -24,13 +24,23 @@ class Errands:
         """The steps that need the site, so before the sabotage."""
         person = add_person(self.school)
         self.ticket_orders.append(order(person, self.show))
-        (self.payment,), = eventually(120, "the provider knows the payment", lambda: self.world.sql(
-            "select object_id from billing.payments where order_id = %s and object_id is not null", self.ticket_orders[-1]))
+        ((self.payment,),) = eventually(
+            120,
+            "the provider knows the payment",
+            lambda: self.world.sql(
+                "select object_id from billing.payments where order_id = %s and object_id is not null",
+                self.ticket_orders[-1],
+            ),
+        )
         self.phone = tg.with_telegram(self.school, {"id": person.id})
         self.club_orders.append(self.club.give(person.email))
         self.link = eventually(120, "the channel has a link", self.club.link)
         self.club.let_end(self.club_orders[:-1])
-        add_post(self.school, [self.news_id], send_at=(datetime.datetime.now(datetime.timezone.utc) + POST_IN).strftime("%FT%TZ"))
+        add_post(
+            self.school,
+            [self.news_id],
+            send_at=(datetime.datetime.now(datetime.timezone.utc) + POST_IN).strftime("%FT%TZ"),
+        )
 
     def start(self):
         """The steps at the bank and in Telegram, so during the sabotage."""
@@ -40,7 +50,16 @@ class Errands:
     def undone(self):
         """What is not as it should be: each errand so far is done, and done once."""
         tickets = [order_id for order_id, in self.world.sql("select order_id::text from tickets.tickets")]
-        posts, members = len(tg.posts_in(self.school, self.news)), tg.members_of(self.school, self.club.chat) - self.staff
-        return [what for what, is_done in ((f"{len(tickets)} tickets", sorted(tickets) == sorted(self.ticket_orders)),
-                                           (f"{posts} posts", posts == len(self.ticket_orders)),
-                                           (f"the members {members}", members == {self.phone.id})) if not is_done]
+        posts, members = (
+            len(tg.posts_in(self.school, self.news)),
+            tg.members_of(self.school, self.club.chat) - self.staff,
+        )
+        return [
+            what
+            for what, is_done in (
+                (f"{len(tickets)} tickets", sorted(tickets) == sorted(self.ticket_orders)),
+                (f"{posts} posts", posts == len(self.ticket_orders)),
+                (f"the members {members}", members == {self.phone.id}),
+            )
+            if not is_done
+        ]

@@ -8,12 +8,28 @@ from support.world import COURSE
 def add_exam(world, questions, title="Final exam", tries=2):
     """`questions`: (kind, text, right answers, wrong options). The pass mark is 75 %. Returns the exam's id."""
     exam = str(uuid.uuid4())
-    world.sql("insert into rewards.exams (exam_id, course_id, title, draw, minutes, pass_percent, tries, pause_minutes) "
-              "values (%s, %s, %s, %s, 30, 75, %s, 0)", exam, COURSE, title, len(questions), tries)
+    world.sql(
+        "insert into rewards.exams (exam_id, course_id, title, draw, minutes, pass_percent, tries, pause_minutes) "
+        "values (%s, %s, %s, %s, 30, 75, %s, 0)",
+        exam,
+        COURSE,
+        title,
+        len(questions),
+        tries,
+    )
     for kind, text, right, wrong in questions:
         options = [{"text": option, "is_right": option in right} for option in (*right, *wrong)]
-        world.sql("insert into rewards.questions (question_id, exam_id, kind, text, options) values (gen_random_uuid(), %s, %s, %s, %s)",
-                  exam, kind, text, json.dumps(options))
-    world.sql("insert into rewards.designs (design_id, courses, exam_id, language, title, text, signer, signer_role, is_on, since) values "
-              "(gen_random_uuid(), %s, %s, 'en', 'Python', 'finished the course', 'Clara', 'Teacher', true, now())", [COURSE], exam)
+        world.sql(
+            "insert into rewards.questions (question_id, exam_id, kind, text, options) values (gen_random_uuid(), %s, %s, %s, %s)",
+            exam,
+            kind,
+            text,
+            json.dumps(options),
+        )
+    world.sql(
+        "insert into rewards.designs (design_id, courses, exam_id, language, title, text, signer, signer_role, is_on, since) values "
+        "(gen_random_uuid(), %s, %s, 'en', 'Python', 'finished the course', 'Clara', 'Teacher', true, now())",
+        [COURSE],
+        exam,
+    )
     return exam

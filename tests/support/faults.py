@@ -12,10 +12,29 @@ from support.world import DAEMONS, Failed, World, eventually, wait
 
 # Every way the other side can fail. Those of the first list share a fixed part of all calls …
 SHARED = {
-    "stepik": ["status_429", "status_500", "bad_gateway_html", "timeout_before", "timeout_after", "drop", "drop_after",
-               "truncated", "empty_body"],
-    "boomstream": ["status_429", "status_500", "bad_gateway_html", "timeout_before", "timeout_after", "drop", "drop_after",
-                   "truncated", "failed_200", "empty_body"],
+    "stepik": [
+        "status_429",
+        "status_500",
+        "bad_gateway_html",
+        "timeout_before",
+        "timeout_after",
+        "drop",
+        "drop_after",
+        "truncated",
+        "empty_body",
+    ],
+    "boomstream": [
+        "status_429",
+        "status_500",
+        "bad_gateway_html",
+        "timeout_before",
+        "timeout_after",
+        "drop",
+        "drop_after",
+        "truncated",
+        "failed_200",
+        "empty_body",
+    ],
 }
 # … those of the second say that something is wrong with the keys or the course, and stop the whole of it for a while.
 COUNTED = {
@@ -29,14 +48,21 @@ def inject(world, share, seed, all_kinds):
     """`all_kinds`: each kind hits soon, once at least; chance alone leaves one out now and then."""
     world.control("DELETE", "/counters")
     for target in SHARED:
-        world.control("POST", "/faults", {"target": target, "kind": "latency", "share": 0.05, "millis": 300, "seed": seed})
+        world.control(
+            "POST", "/faults", {"target": target, "kind": "latency", "share": 0.05, "millis": 300, "seed": seed}
+        )
         for kind in COUNTED[target]:
             world.control("POST", "/faults", {"target": target, "kind": kind, "share": 0.1, "count": 2})
         for kind in SHARED[target]:
             if all_kinds:
-                world.control("POST", "/faults", {"target": target, "kind": kind, "share": 0.1, "count": 1, "millis": SILENCE})
-            world.control("POST", "/faults", {"target": target, "kind": kind, "share": share / len(SHARED[target]),
-                                              "millis": SILENCE})
+                world.control(
+                    "POST", "/faults", {"target": target, "kind": kind, "share": 0.1, "count": 1, "millis": SILENCE}
+                )
+            world.control(
+                "POST",
+                "/faults",
+                {"target": target, "kind": kind, "share": share / len(SHARED[target]), "millis": SILENCE},
+            )
 
 
 def bitten(world, share, all_kinds):
@@ -82,6 +108,7 @@ def prepare(world, passes):
 
 def flow(world, pairs, seconds):
     """Passes lessons evenly over `seconds` from a thread of its own."""
+
     def run():
         began = time.monotonic()
         for n, (student, lesson) in enumerate(pairs):
@@ -89,6 +116,7 @@ def flow(world, pairs, seconds):
             if ahead > 0:
                 wait(ahead)
             world.pass_lesson(student, lesson)
+
     thread = threading.Thread(target=run)
     thread.start()
     return thread
@@ -111,13 +139,20 @@ def run_with(name, passes, seconds, bad_days, share=0.2, instances=(), limit=240
         told = bad_days(world, rng, thread)
         thread.join()
         if share:
-            eventually(limit, f"{under_fire:.0%} of the grants confirmed while the other side fails",
-                       lambda: world.grants() >= passes * under_fire, every=0.2)
+            eventually(
+                limit,
+                f"{under_fire:.0%} of the grants confirmed while the other side fails",
+                lambda: world.grants() >= passes * under_fire,
+                every=0.2,
+            )
             told = f"{told or ''}, {until_bitten(world, share, all_kinds, limit)}"
             world.control("DELETE", "/faults")
         world.assert_settled(expected=passes, subscriptions=passes, limit=limit, pairs=pairs)
-        print(f"{name}: {passes} passes, {passes} grants, {world.kills} kills, {world.calls('boomstream', 'addbuyer')} "
-              f"addbuyer calls (failed ones included){told or ''}", flush=True)
+        print(
+            f"{name}: {passes} passes, {passes} grants, {world.kills} kills, {world.calls('boomstream', 'addbuyer')} "
+            f"addbuyer calls (failed ones included){told or ''}",
+            flush=True,
+        )
         if not share:
             assert_shared(world, instances)
 
@@ -133,8 +168,9 @@ def assert_shared(world, instances):
             if world.metric(instance, "coursegate_handler_total") == 0:
                 raise Failed(f"{instance} never handled a message")
         # the sweeps go on: both sides are counted when none is under way
-        done, running = world.sql("select coalesce(sum(pages_done), 0), count(*) filter (where finished_at is null) "
-                                  "from learning.sweeps")[0]
+        done, running = world.sql(
+            "select coalesce(sum(pages_done), 0), count(*) filter (where finished_at is null) " "from learning.sweeps"
+        )[0]
         counted.append((done, world.calls("stepik", "course-grades")))
         return running == 0 and counted[-1][0] == counted[-1][1]
 
@@ -147,6 +183,7 @@ def assert_shared(world, instances):
 
 def kills(count):
     """SIGKILL to a random daemon at random moments, `count` times in all; every daemon at least once."""
+
     def bad_days(world, rng, thread):
         victims = list(DAEMONS) + [rng.choice(DAEMONS) for _ in range(count - len(DAEMONS))]
         rng.shuffle(victims)
@@ -154,9 +191,9 @@ def kills(count):
             wait(rng.uniform(0.3, 2.0))
             world.kill_and_restart(victim)
         return ""
+
     return bad_days
 
 
 def nothing(world, rng, thread):
     return ""
-

@@ -17,10 +17,16 @@ class Giving:
         world.control("PUT", "/telegram/balance", {"stars": BALANCE})
         for daemon in ("web-gateway", "rewards", "telegram-bot"):
             world.start(daemon)
-        world.sql("insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_box) values (5, 'Drawing', 'admin', 'x', 'x');"
-                  "insert into rewards.designs (design_id, courses, language, title, text, signer, signer_role)"
-                  " values (gen_random_uuid(), '{5}', 'en', 'Drawing', '', '', '')")
-        eventually(30, "the bot has read its gifts", lambda: world.sql("select 1 from telegram.v_gift_lists where gifts is not null"))
+        world.sql(
+            "insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_box) values (5, 'Drawing', 'admin', 'x', 'x');"
+            "insert into rewards.designs (design_id, courses, language, title, text, signer, signer_role)"
+            " values (gen_random_uuid(), '{5}', 'en', 'Drawing', '', '', '')"
+        )
+        eventually(
+            30,
+            "the bot has read its gifts",
+            lambda: world.sql("select 1 from telegram.v_gift_lists where gifts is not null"),
+        )
         self.people = []  # Telegram ids
 
     def add_finishers(self, count):
@@ -28,18 +34,25 @@ class Giving:
         people = [s["user"] + OFFSET for s in self.world.control("POST", "/students", {"count": count})["students"]]
         for person in people:
             self.world.control("GET", f"/telegram/chat?user={person}")
-        self.world.sql("""
+        self.world.sql(
+            """
             with people as (insert into accounts.users (id, email, first_name, telegram_id, telegram_proved_at)
                 select gen_random_uuid(), n || '@example.org', 'Ann', n, now() from unnest(%s::bigint[]) n returning id, telegram_id),
             chats as (insert into telegram.chats (bot, chat_id) select 'main', telegram_id from people)
             insert into rewards.certificates (certificate_id, design_id, user_id, code, state, courses, earned_at, issued_at)
-            select gen_random_uuid(), design_id, id, telegram_id, 'issued', courses, now(), now() from people, rewards.designs""", people)
+            select gen_random_uuid(), design_id, id, telegram_id, 'issued', courses, now(), now() from people, rewards.designs""",
+            people,
+        )
         self.people += people
 
     def give(self, most=50):
         """Gives the gift by hand to those who may get it now. A refusal means that the plan has changed meanwhile."""
         plan = self.world.gateway("GET", f"/v1/gifts/plan?gift_id={GIFT}")["decisions"]
-        wishes = [{"occasion_id": d["occasion_id"], "gift_id": GIFT, "stars": PRICE} for d in plan if d["occasion"] == "certificate" and not d["why_not"]]
+        wishes = [
+            {"occasion_id": d["occasion_id"], "gift_id": GIFT, "stars": PRICE}
+            for d in plan
+            if d["occasion"] == "certificate" and not d["why_not"]
+        ]
         if wishes:
             self.world.gateway("POST", "/v1/gifts/purchases", {"gifts": wishes[:most]}, expect=(200, 409, 422))
 
@@ -48,8 +61,11 @@ class Giving:
 
     def is_settled(self):
         """Everybody has a purchase that is done, and each has its transaction."""
-        return (self.count("rewards.purchases", "state = 'done'") >= len(self.people) and not self.count("rewards.purchases", f"state in {OPEN}")
-                and not self.count("telegram.gift_calls", f"state in {OPEN} or state = 'done' and transaction_id is null"))
+        return (
+            self.count("rewards.purchases", "state = 'done'") >= len(self.people)
+            and not self.count("rewards.purchases", f"state in {OPEN}")
+            and not self.count("telegram.gift_calls", f"state in {OPEN} or state = 'done' and transaction_id is null")
+        )
 
     def assert_paid_once(self):
         """Telegram's ledger, the bot's and that of rewards agree, and everybody has exactly one gift. Returns the Stars spent."""
@@ -58,13 +74,24 @@ class Giving:
         received = collections.Counter(gift["to"] for gift in theirs["sent"])
         if wrong := {person: received[person] for person in self.people if received[person] != 1}:
             raise Failed(f"{len(wrong)} people have not exactly one gift: {list(wrong.items())[:5]}")
-        claimed = set(world.sql("select c.transaction_id, u.telegram_id from telegram.gift_calls c join accounts.users u on u.id = c.user_id"
-                                " join rewards.purchases p using (purchase_id) where c.state = 'done' and p.state = 'done'"))
+        claimed = set(
+            world.sql(
+                "select c.transaction_id, u.telegram_id from telegram.gift_calls c join accounts.users u on u.id = c.user_id"
+                " join rewards.purchases p using (purchase_id) where c.state = 'done' and p.state = 'done'"
+            )
+        )
         if claimed != {(gift["transaction"], gift["to"]) for gift in theirs["sent"]}:
-            raise Failed(f"{len(claimed)} calls that are done do not match Telegram's {len(theirs['sent'])} transactions")
-        sums = [world.sql(f"select sum(stars) from {table} where state = 'done'")[0][0] for table in ("rewards.purchases", "telegram.gift_calls")]
+            raise Failed(
+                f"{len(claimed)} calls that are done do not match Telegram's {len(theirs['sent'])} transactions"
+            )
+        sums = [
+            world.sql(f"select sum(stars) from {table} where state = 'done'")[0][0]
+            for table in ("rewards.purchases", "telegram.gift_calls")
+        ]
         if {*sums, theirs["spent"], BALANCE - theirs["balance"]} != {PRICE * len(self.people)} or theirs["late_calls"]:
-            raise Failed(f"rewards and the bot have spent {sums}, Telegram says {theirs['spent']}; {theirs['late_calls']} calls are still to be paid")
+            raise Failed(
+                f"rewards and the bot have spent {sums}, Telegram says {theirs['spent']}; {theirs['late_calls']} calls are still to be paid"
+            )
         world.assert_nothing_parked()
         world.assert_no_surprises()
         return theirs["spent"]

@@ -11,18 +11,37 @@ def add_readers(world, lesson):
     and Olga's phone."""
     ids = {}
     for number, (name, locale) in enumerate(NAMES.items(), FIRST):
-        ids[name] = world.gateway("POST", "/v1/users", {"email": f"{name}@example.org", "first_name": name.title(), "locale": locale,
-                                                        "stepik_user_id": number, "boom_code": f"777{number}"})["id"]
+        ids[name] = world.gateway(
+            "POST",
+            "/v1/users",
+            {
+                "email": f"{name}@example.org",
+                "first_name": name.title(),
+                "locale": locale,
+                "stepik_user_id": number,
+                "boom_code": f"777{number}",
+            },
+        )["id"]
         days = {"tom": 20, "ulla": 730}.get(name, 1)
-        world.sql("""insert into learning.enrolments (course_id, stepik_user_id, date_joined, last_viewed, last_read_at, first_seen_at,
+        world.sql(
+            """insert into learning.enrolments (course_id, stepik_user_id, date_joined, last_viewed, last_read_at, first_seen_at,
                 in_first_sweep, found_by)
             values (%(course)s, %(who)s, now() - interval '3 years', now() - %(days)s * interval '1 day', now(), now(), true, gen_random_uuid());
             insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed, steps_total, missing_steps, backfill)
             values (%(course)s, %(who)s, %(lesson)s, false, 1, 2, '{}', false);
             insert into accounts.people_in_need values ('%(need)s', %(course)s, %(who)s, now()) on conflict do nothing"""
-                  % {"course": COURSE, "who": number, "days": days, "lesson": lesson, "need": "stuck" if days == 1 else "away"})
+            % {
+                "course": COURSE,
+                "who": number,
+                "days": days,
+                "lesson": lesson,
+                "need": "stuck" if days == 1 else "away",
+            }
+        )
     world.sql("update accounts.users set notice_email = false where id = %s", ids["sam"])
-    owner = world.control("POST", "/students", {"count": 1})["students"][0]["user"]  # the sandbox gives phones to its own people
+    owner = world.control("POST", "/students", {"count": 1})["students"][0][
+        "user"
+    ]  # the sandbox gives phones to its own people
     link_account(world, owner, ids["olga"])
     olga = Phone(world, owner + OFFSET)
     olga.send("/help")
@@ -37,12 +56,27 @@ def expect(what, got, wanted):
 
 def check_api(world, ids):
     """After the browser's three letters, with the mail server gone."""
-    expect("the history", [b["audience"] for b in world.gateway("GET", "/v1/broadcasts")["broadcasts"]], ["away", "one", "stuck"])
+    expect(
+        "the history",
+        [b["audience"] for b in world.gateway("GET", "/v1/broadcasts")["broadcasts"]],
+        ["away", "one", "stuck"],
+    )
     wish = {"course_id": COURSE, "audience": "stuck"}
-    expect("the preview", world.gateway("POST", "/v1/broadcast-previews", wish)["reach"],
-           {"by_telegram": 1, "by_email": 1, "unreachable": 2, "limited": 0})
-    for wrong, field in (({"audience": "one"}, "audience"), ({"audience": "everybody"}, "text"), ({"user_id": ids["tom"]}, "audience")):
-        expect(f"the fault of {wrong}", world.gateway("POST", "/v1/broadcasts", {**wish, **wrong}, expect=(400, 422))["field"], field)
+    expect(
+        "the preview",
+        world.gateway("POST", "/v1/broadcast-previews", wish)["reach"],
+        {"by_telegram": 1, "by_email": 1, "unreachable": 2, "limited": 0},
+    )
+    for wrong, field in (
+        ({"audience": "one"}, "audience"),
+        ({"audience": "everybody"}, "text"),
+        ({"user_id": ids["tom"]}, "audience"),
+    ):
+        expect(
+            f"the fault of {wrong}",
+            world.gateway("POST", "/v1/broadcasts", {**wish, **wrong}, expect=(400, 422))["field"],
+            field,
+        )
 
     to_tom = {"course_id": COURSE, "user_id": ids["tom"], "text": "Oops"}
     sent = {world.gateway("POST", "/v1/broadcasts", to_tom, once="to-tom")["broadcast_id"] for _ in range(2)}
@@ -54,7 +88,15 @@ def check_api(world, ids):
 
     rules = f"/v1/automatic-letters/{COURSE}"
     world.gateway("PUT", rules, {"occasion": "finishing", "is_on": False, "text": "Nearly!"})
-    expect("the automatic letters", [(a["is_on"], a["text"]) for a in world.gateway("GET", rules)["letters"]],
-           [(False, None), (True, None), (False, "Nearly!")])
-    expect("the consent", world.sql("select offers_consent, offers_decided_at is not null from accounts.users where offers_consent is not null"),
-           [("I agree to get offers and discounts from the authors of my courses by e-mail", True)])
+    expect(
+        "the automatic letters",
+        [(a["is_on"], a["text"]) for a in world.gateway("GET", rules)["letters"]],
+        [(False, None), (True, None), (False, "Nearly!")],
+    )
+    expect(
+        "the consent",
+        world.sql(
+            "select offers_consent, offers_decided_at is not null from accounts.users where offers_consent is not null"
+        ),
+        [("I agree to get offers and discounts from the authors of my courses by e-mail", True)],
+    )

@@ -22,20 +22,44 @@ class Media:
         self.start_origin()
         self.edge_url = self.start_edge()
         self.for_gateway = {"MEDIA_URL": self.edge_url}
-        self.for_stage = {"MEDIA_URL": self.edge_url, "GATE_PORT": str(self.gate_port), "ORIGIN_URL": self.origin_url,
-                          "RTMP_URL": self.rtmp_url, "MEDIA_DIR": str(self.folder),
-                          "ORIGIN_RTMP_URL": self.rtmp_url, "SRT_PORTS": "{0}-{0}".format(free_port()),
-                          "RECORDING_MIN_FREE_PERCENT": "0"}  # the machine's disk may be nearly full
+        self.for_stage = {
+            "MEDIA_URL": self.edge_url,
+            "GATE_PORT": str(self.gate_port),
+            "ORIGIN_URL": self.origin_url,
+            "RTMP_URL": self.rtmp_url,
+            "MEDIA_DIR": str(self.folder),
+            "ORIGIN_RTMP_URL": self.rtmp_url,
+            "SRT_PORTS": "{0}-{0}".format(free_port()),
+            "RECORDING_MIN_FREE_PERCENT": "0",
+        }  # the machine's disk may be nearly full
 
     def start_origin(self, **settings):
-        self._start("origin", "origin", self.origin_port, MEDIA_DIR=str(self.folder), ORIGIN_PORT=str(self.origin_port),
-                    RTMP_HOST="127.0.0.1", RTMP_PORT=str(self.rtmp_port), **settings)
+        self._start(
+            "origin",
+            "origin",
+            self.origin_port,
+            MEDIA_DIR=str(self.folder),
+            ORIGIN_PORT=str(self.origin_port),
+            RTMP_HOST="127.0.0.1",
+            RTMP_PORT=str(self.rtmp_port),
+            **settings,
+        )
 
     def start_edge(self, name="edge", port=None, **settings):
         """Returns the edge's URL."""
         port = port or free_port()
-        self._start("edge", name, port, **{"EDGE_PORT": str(port), "EDGE_WORKERS": "1", "TRUSTED_PROXIES": "127.0.0.1",
-                                           "ORIGIN_ADDRESS": f"127.0.0.1:{self.origin_port}", **settings})
+        self._start(
+            "edge",
+            name,
+            port,
+            **{
+                "EDGE_PORT": str(port),
+                "EDGE_WORKERS": "1",
+                "TRUSTED_PROXIES": "127.0.0.1",
+                "ORIGIN_ADDRESS": f"127.0.0.1:{self.origin_port}",
+                **settings,
+            },
+        )
         return f"http://127.0.0.1:{port}"
 
     def kill(self, name):
@@ -45,8 +69,13 @@ class Media:
         process.wait()
 
     def _start(self, role, name, port, program=PROGRAM, **settings):
-        env = {"PATH": os.environ["PATH"], "MEDIA_TOKEN": self.token, "GATE_ADDRESS": f"127.0.0.1:{self.gate_port}",
-               "RUNTIME_DIRECTORY": str(self.world.log_dir / f"{name}.run"), **settings}
+        env = {
+            "PATH": os.environ["PATH"],
+            "MEDIA_TOKEN": self.token,
+            "GATE_ADDRESS": f"127.0.0.1:{self.gate_port}",
+            "RUNTIME_DIRECTORY": str(self.world.log_dir / f"{name}.run"),
+            **settings,
+        }
         self.world.start_program(name, [program, role], env)
         ready = 400 if "EDGE_CERTIFICATE" in settings else 204  # plain HTTP at a port for HTTPS
         eventually(60, f"{name} answers", lambda: call(f"http://127.0.0.1:{port}", "GET", "/ready")[0] == ready)
@@ -54,15 +83,53 @@ class Media:
 
 class Encoder:
     """ffmpeg that sends a small test picture and a tone to `address` (server and key, as the author's page gives them), until the
-    `with` block ends. `source` is a lavfi graph in the place of the picture; `more` are further options of the output."""
+    `with` block ends. `source` is a lavfi graph in the place of the picture; `more` are further options of the output.
+    """
 
     def __init__(self, address, size="320x180", rate=15, keyframe_seconds=1, source=None, more=()):
         self.process = subprocess.Popen(
-            ["ffmpeg", "-nostdin", "-loglevel", "error", "-re", "-f", "lavfi", "-i", source or f"testsrc2=size={size}:rate={rate}",
-             "-re", "-f", "lavfi", "-i", "sine=frequency=440:sample_rate=48000",
-             "-c:v", "libx264", "-preset", "ultrafast", "-tune", "zerolatency", "-threads", "1", "-pix_fmt", "yuv420p", "-bf", "0",
-             "-g", str(rate * keyframe_seconds), "-sc_threshold", "0", "-c:a", "aac", "-b:a", "32k", *more, "-f", "flv", address],
-            stderr=subprocess.DEVNULL)
+            [
+                "ffmpeg",
+                "-nostdin",
+                "-loglevel",
+                "error",
+                "-re",
+                "-f",
+                "lavfi",
+                "-i",
+                source or f"testsrc2=size={size}:rate={rate}",
+                "-re",
+                "-f",
+                "lavfi",
+                "-i",
+                "sine=frequency=440:sample_rate=48000",
+                "-c:v",
+                "libx264",
+                "-preset",
+                "ultrafast",
+                "-tune",
+                "zerolatency",
+                "-threads",
+                "1",
+                "-pix_fmt",
+                "yuv420p",
+                "-bf",
+                "0",
+                "-g",
+                str(rate * keyframe_seconds),
+                "-sc_threshold",
+                "0",
+                "-c:a",
+                "aac",
+                "-b:a",
+                "32k",
+                *more,
+                "-f",
+                "flv",
+                address,
+            ],
+            stderr=subprocess.DEVNULL,
+        )
 
     def __enter__(self):
         return self

@@ -40,16 +40,30 @@ class OlderWorker:
     def is_refused(self, status, method, path, body=None):
         got, text = self.ask(method, path, body)
         said = json.loads(text)
-        expect(f"{method} {path}", (got, list(said), said.get("success"), bool(said.get("error"))), (status, ["success", "error"], False, True))
+        expect(
+            f"{method} {path}",
+            (got, list(said), said.get("success"), bool(said.get("error"))),
+            (status, ["success", "error"], False, True),
+        )
 
 
 def check_statistics(world, worker):
     numbers = worker.read("/api/stats/admin")
     expect("the names of the statistics", set(numbers), set(STATISTICS.split(", ")))
-    (orders, paid), = world.sql("select count(*), count(*) filter (where state = 'paid') from billing.orders")
-    (kopecks,), = world.sql("select sum(total) from billing.orders where state = 'paid' and currency = 'RUB' and given_by is null")
-    expect("orders and revenue", [numbers[name] for name in ("total_orders", "paid_orders", "total_revenue")], [orders, paid, float(kopecks) / 100])
-    expect("the last order", (len(numbers["recent_orders"]), numbers["recent_orders"][0]["title"]), (min(orders, 10), "Homework reviews"))
+    ((orders, paid),) = world.sql("select count(*), count(*) filter (where state = 'paid') from billing.orders")
+    ((kopecks,),) = world.sql(
+        "select sum(total) from billing.orders where state = 'paid' and currency = 'RUB' and given_by is null"
+    )
+    expect(
+        "orders and revenue",
+        [numbers[name] for name in ("total_orders", "paid_orders", "total_revenue")],
+        [orders, paid, float(kopecks) / 100],
+    )
+    expect(
+        "the last order",
+        (len(numbers["recent_orders"]), numbers["recent_orders"][0]["title"]),
+        (min(orders, 10), "Homework reviews"),
+    )
 
 
 def check_refusals(world, worker, task):
@@ -70,27 +84,46 @@ def check_refusals(world, worker, task):
 def run_older_worker(world, author, product):
     """`product` contains the package "Homework reviews"; the author's first orders were paid in roubles. Stops fulfilment."""
     user = world.gateway("POST", "/v1/users", {"email": "vera@example.org", "locale": "en"})["id"]
-    world.sql("update accounts.users set telegram_id = 7000000001, telegram_username = 'vera', telegram_proved_at = now() where id = %s", user)
+    world.sql(
+        "update accounts.users set telegram_id = 7000000001, telegram_username = 'vera', telegram_proved_at = now() where id = %s",
+        user,
+    )
     world.gateway("POST", "/v1/orders", {"email": "vera@example.org", "product_id": product})
     vera = world.visitor("vera@example.org")
     vera.send("/work", "/work/", address="https://t.me/school/12")
     page = author.send("/profile/api-keys", "/profile/api-keys", name="older", **{"scope-tasks": "on"})
     worker, probe = OlderWorker(world, re.search(r"cgk_[A-Za-z0-9_-]{20,}", page)[0]), OlderWorker(world, None)
 
-    (task,), = world.sql("select task_id::text from fulfilment.tasks where user_id = %s", user)
-    expect("the list", json.dumps(worker.read("/api/tasks/pending?limit=10")), json.dumps(json.loads(PENDING.replace("0b6f…", task))))
+    ((task,),) = world.sql("select task_id::text from fulfilment.tasks where user_id = %s", user)
+    expect(
+        "the list",
+        json.dumps(worker.read("/api/tasks/pending?limit=10")),
+        json.dumps(json.loads(PENDING.replace("0b6f…", task))),
+    )
     for body in ('{"status": "processing", "progress": 0.5, "dry_run": false}', STATUS):
         status, text = worker.ask("PUT", f"/api/tasks/{task}/status", body)
         expect(body, (status, list(json.loads(text).items())[0]), (200, ("success", True)))
-    expect("what the buyer reads", re.findall(r"<p>(reviewed: 1|note: well done)</p>", vera.get(f"/work?task={task}")), ["reviewed: 1", "note: well done"])
+    expect(
+        "what the buyer reads",
+        re.findall(r"<p>(reviewed: 1|note: well done)</p>", vera.get(f"/work?task={task}")),
+        ["reviewed: 1", "note: well done"],
+    )
     expect("the worker's id on the staff's page", "their_task_77" in author.get(f"/admin/work/tasks/{task}"), True)
     check_statistics(world, worker)
     check_refusals(world, worker, task)
     for caller in (worker, probe):
-        expect("the probes", (caller.read("/api/bot/status"), caller.read("/health")), ({"status": "running"}, {"status": "healthy"}))
+        expect(
+            "the probes",
+            (caller.read("/api/bot/status"), caller.read("/health")),
+            ({"status": "running"}, {"status": "healthy"}),
+        )
 
     world.stop("fulfilment")
     for path in ("/api/bot/status", "/health", "/api/tasks/pending"):
         worker.is_refused(503, "GET", path)
     answers = (worker.ask("GET", "/api/stats/admin") for _ in range(3000))
-    expect("the refusal at the key's limit", list(json.loads(next((text for status, text in answers if status == 429), "{}"))), ["success", "error"])
+    expect(
+        "the refusal at the key's limit",
+        list(json.loads(next((text for status, text in answers if status == 429), "{}"))),
+        ["success", "error"],
+    )

@@ -10,7 +10,8 @@ from support.world import ROOT, World
 def check_parts(name, make_school, after_each=lambda world: None):
     """Checks the parts that the command line names, or all, in one school that `make_school(world)` starts."""
     parts = [word for word in sys.argv[1:] if word != "--docs"] or sorted(
-        path.stem.removeprefix(f"{name}_") for path in (ROOT / "tests" / "e2e").glob(f"{name}_*.py"))
+        path.stem.removeprefix(f"{name}_") for path in (ROOT / "tests" / "e2e").glob(f"{name}_*.py")
+    )
     with World(f"e2e_{name}") as world:
         school = make_school(world)
         for part in parts:

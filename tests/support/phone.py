@@ -8,7 +8,11 @@ OFFSET = 6_000_000_000  # a student's Telegram id is his Stepik id and this
 
 def link_account(world, stepik_id, user_id):
     """As if the student had linked Telegram by the bot."""
-    world.sql("update accounts.users set telegram_id = %s, telegram_proved_at = now() where id = %s", stepik_id + OFFSET, user_id)
+    world.sql(
+        "update accounts.users set telegram_id = %s, telegram_proved_at = now() where id = %s",
+        stepik_id + OFFSET,
+        user_id,
+    )
 
 
 def open_staff_commands(world):
@@ -18,10 +22,18 @@ def open_staff_commands(world):
 
 def enrol_by_hand(world, stepik_ids):
     """Accounts and enrolments as the other daemons would have written them."""
-    world.sql("insert into accounts.users (id, email, stepik_user_id, telegram_id, telegram_proved_at) "
-              "select gen_random_uuid(), id || '@example.org', id, id + %s, now() from unnest(%s::bigint[]) id", OFFSET, stepik_ids)
-    world.sql("insert into learning.enrolments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, found_by) "
-              "select %s, id, now(), now(), false, gen_random_uuid() from unnest(%s::bigint[]) id", COURSE, stepik_ids)
+    world.sql(
+        "insert into accounts.users (id, email, stepik_user_id, telegram_id, telegram_proved_at) "
+        "select gen_random_uuid(), id || '@example.org', id, id + %s, now() from unnest(%s::bigint[]) id",
+        OFFSET,
+        stepik_ids,
+    )
+    world.sql(
+        "insert into learning.enrolments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, found_by) "
+        "select %s, id, now(), now(), false, gen_random_uuid() from unnest(%s::bigint[]) id",
+        COURSE,
+        stepik_ids,
+    )
 
 
 class Phone:
@@ -40,11 +52,13 @@ class Phone:
 
     def sees(self, *words, limit=60, after=0):
         """The last message of the bot (with an id above `after`) that holds all of `words`, once there is one."""
+
         def look():
             for message in reversed(self.messages()):
                 if message["message_id"] > after and all(w in message.get("text", "") for w in words):
                     return message
             return None
+
         try:
             return eventually(limit, f"the bot says {words}", look)
         except Failed as fault:
@@ -53,9 +67,13 @@ class Phone:
     @staticmethod
     def buttons(message):
         """[(text, kind, value)] in their order."""
-        return [(b["text"], kind, b[kind]["url"] if kind == "web_app" else b[kind])
-                for row in message.get("reply_markup", {}).get("inline_keyboard", [])
-                for b in row for kind in ("callback_data", "url", "web_app") if kind in b]
+        return [
+            (b["text"], kind, b[kind]["url"] if kind == "web_app" else b[kind])
+            for row in message.get("reply_markup", {}).get("inline_keyboard", [])
+            for b in row
+            for kind in ("callback_data", "url", "web_app")
+            if kind in b
+        ]
 
     def button(self, message, begins):
         """The value of the first button whose data or address begins so (or whose path does)."""
@@ -66,7 +84,10 @@ class Phone:
 
     def last_with(self, begins):
         """The last message with such a button, or None."""
-        return next((m for m in reversed(self.messages()) if any(value.startswith(begins) for _, _, value in self.buttons(m))), None)
+        return next(
+            (m for m in reversed(self.messages()) if any(value.startswith(begins) for _, _, value in self.buttons(m))),
+            None,
+        )
 
     def press(self, message, begins):
         """Presses that button."""
@@ -76,9 +97,11 @@ class Phone:
 
     def sees_change(self, message, *words, limit=60):
         """The same message, once it says `words`."""
+
         def look():
             now = next(m for m in self.messages() if m["message_id"] == message["message_id"])
             return now if now != message and all(w in now["text"] for w in words) else None
+
         return eventually(limit, f"the message changes to {words}", look)
 
 

@@ -30,21 +30,34 @@ class Market:
 
     def __init__(self, world, buyers, products, rng=random, providers=("yookassa",)):
         self.world, self.rng, self.providers = world, rng, providers
-        self.orders = {}   # id -> (buyer, price in kopecks)
-        self.returned = {} # id -> kopecks
-        self.ways = {}     # id -> provider
+        self.orders = {}  # id -> (buyer, price in kopecks)
+        self.returned = {}  # id -> kopecks
+        self.ways = {}  # id -> provider
         lessons = list(world.lessons())[-products:]
         author = world.gateway("POST", "/v1/users", {"email": "author@example.org", "locale": "en"})["id"]
         world.gateway("PUT", f"/v1/users/{author}/roles", {"role": "author", "course_id": COURSE})
-        open_shop(world.visitor("author@example.org"), lambda method, path, body: world.control(method, f"/{path}", body), COURSE,
-                  "The whole course", {"RUB": "5000"})
+        open_shop(
+            world.visitor("author@example.org"),
+            lambda method, path, body: world.control(method, f"/{path}", body),
+            COURSE,
+            "The whole course",
+            {"RUB": "5000"},
+        )
         seller = world.gateway("GET", "/v1/sellers")["sellers"][0]["seller_id"]
         self.products = []
         for number, (lesson, _) in enumerate(lessons):
             self.products.append(str(uuid.uuid4()))
-            world.gateway("PUT", f"/v1/products/{self.products[-1]}", {
-                "seller_id": seller, "title": f"Lesson {number}", "state": "on_sale", "prices": [{"currency": c, "amount": str(100 + number)} for c in ("RUB", "USD")],
-                "contents": [{"course_id": COURSE, "lesson_id": lesson}]})
+            world.gateway(
+                "PUT",
+                f"/v1/products/{self.products[-1]}",
+                {
+                    "seller_id": seller,
+                    "title": f"Lesson {number}",
+                    "state": "on_sale",
+                    "prices": [{"currency": c, "amount": str(100 + number)} for c in ("RUB", "USD")],
+                    "contents": [{"course_id": COURSE, "lesson_id": lesson}],
+                },
+            )
         self.buyers = []
         for number in range(buyers):
             email = f"buyer{number}@example.org"
@@ -57,7 +70,9 @@ class Market:
         fields = {name: re.search(rf'name="{name}" value="([^"]+)"', page)[1] for name in ("csrf", "once")}
         way, price = re.search(rf'name="way" value="({self.rng.choice(self.providers)} [A-Z]+ (\d+))"', page).groups()
         email = re.search(r'name="email"[^>]* value="([^"]*)"', page)[1]
-        page = until_heard(lambda: buyer.get(f"/shop/{product}/order", {**fields, "way": way, "email": email, "code": ""}))
+        page = until_heard(
+            lambda: buyer.get(f"/shop/{product}/order", {**fields, "way": way, "email": email, "code": ""})
+        )
         order = re.search(r"/purchases/([0-9a-f-]{36})", page)[1]
         self.ways[order] = way.split()[0]
         self.orders[order] = (buyer, int(price))
@@ -68,9 +83,15 @@ class Market:
         for p in self.world.control("GET", "/payments")["payments"]:
             if p["status"] in ("pending", "open"):
                 how = "refuse" if self.rng.random() < refuses else "pay"
-                self.world.control("POST", f"/payments/{p['payment']}/{how}", {"reason": "expired"} if (how, p["provider"]) == ("refuse", "stripe") else {})
-        for order, in self.world.sql("""select order_id::text from billing.orders o where state = 'open' and not exists (
-                select from billing.payments p where p.order_id = o.order_id and p.state not in ('cancelled', 'failed'))"""):
+                self.world.control(
+                    "POST",
+                    f"/payments/{p['payment']}/{how}",
+                    {"reason": "expired"} if (how, p["provider"]) == ("refuse", "stripe") else {},
+                )
+        for (order,) in self.world.sql(
+            """select order_id::text from billing.orders o where state = 'open' and not exists (
+                select from billing.payments p where p.order_id = o.order_id and p.state not in ('cancelled', 'failed'))"""
+        ):
             buyer, _ = self.orders.get(order, (None, 0))
             if buyer:
                 try:
@@ -88,14 +109,20 @@ class Market:
         if kopecks > there:
             self.give_back_here(order, kopecks - there)
         if there:
-            payment, = self.world.sql("select object_id from billing.payments where order_id = %s and state = 'succeeded'", order)[0]
+            (payment,) = self.world.sql(
+                "select object_id from billing.payments where order_id = %s and state = 'succeeded'", order
+            )[0]
             self.world.control("POST", f"/payments/{payment}/refund", {"amount": f"{there // 100}.{there % 100:02}"})
         self.returned[order] = kopecks
 
     def give_back_here(self, order, kopecks):
         """The key makes one refund of it, however often it is asked for."""
         once = str(uuid.uuid4())
-        wish = {"amount": f"{kopecks // 100}.{kopecks % 100:02}", "closes": kopecks == self.orders[order][1], "reason": "a bad day"}
+        wish = {
+            "amount": f"{kopecks // 100}.{kopecks % 100:02}",
+            "closes": kopecks == self.orders[order][1],
+            "reason": "a bad day",
+        }
 
         def ask():
             status, answer = call(self.world.gateway_url, "POST", f"/v1/orders/{order}/refund", wish, TOKEN, once=once)
@@ -110,7 +137,9 @@ class Market:
         return self.world.sql("select count(*) from billing.orders where state = 'open'")[0][0] == 0
 
     def all_returned(self):
-        under_way, back = self.world.sql("select count(*) filter (where state <> 'returned'), coalesce(sum(amount), 0)::bigint from billing.refunds")[0]
+        under_way, back = self.world.sql(
+            "select count(*) filter (where state <> 'returned'), coalesce(sum(amount), 0)::bigint from billing.refunds"
+        )[0]
         return under_way == 0 and back >= sum(list(self.returned.values()))
 
     def compare(self):
@@ -122,30 +151,57 @@ class Market:
         world = self.world
         eventually(limit, "no money on its way", lambda: self.all_paid() and self.all_returned())
         eventually(limit, "an empty outbox", lambda: world.sql("select count(*) from billing.outbox")[0][0] == 0)
-        theirs = {(p["paid_at"] and p.get("payment_intent")) or p["payment"]: p for p in world.control("GET", "/payments")["payments"]}
-        ours = {object_id: (order, state, amount, returned) for object_id, order, state, amount, returned in world.sql("""
+        theirs = {
+            (p["paid_at"] and p.get("payment_intent")) or p["payment"]: p
+            for p in world.control("GET", "/payments")["payments"]
+        }
+        ours = {
+            object_id: (order, state, amount, returned)
+            for object_id, order, state, amount, returned in world.sql(
+                """
             select object_id, order_id::text, state, amount, (select coalesce(sum(r.amount), 0)::bigint from billing.refunds r
-              where r.payment_id = p.payment_id and r.state = 'returned') from billing.payments p where object_id is not null""")}
+              where r.payment_id = p.payment_id and r.state = 'returned') from billing.payments p where object_id is not null"""
+            )
+        }
         if theirs.keys() != ours.keys():
             raise Failed(f"payments that only one side knows: {list(theirs.keys() ^ ours.keys())[:3]}")
         for payment, (order, state, amount, returned) in ours.items():
             p = theirs[payment]
-            said = ("succeeded" if p["paid_at"] else "cancelled", round(float(p["amount"]) * 100), round(float(p["returned"]) * 100))
+            said = (
+                "succeeded" if p["paid_at"] else "cancelled",
+                round(float(p["amount"]) * 100),
+                round(float(p["returned"]) * 100),
+            )
             if said != (state, amount, returned):
-                raise Failed(f"payment {payment} of order {order}: {p['provider']} says {said}, we {(state, amount, returned)}")
+                raise Failed(
+                    f"payment {payment} of order {order}: {p['provider']} says {said}, we {(state, amount, returned)}"
+                )
         paid = [order for order, state, _, _ in ours.values() if state == "succeeded"]
         if sorted(paid) != sorted(self.orders):
             raise Failed(f"{len(paid)} payments for {len(set(paid))} orders, {len(self.orders)} were placed")
-        back = dict(world.sql("select order_id::text, sum(r.amount)::bigint from billing.refunds r join billing.payments using (payment_id) group by 1"))
+        back = dict(
+            world.sql(
+                "select order_id::text, sum(r.amount)::bigint from billing.refunds r join billing.payments using (payment_id) group by 1"
+            )
+        )
         if back != self.returned:
             raise Failed(f"refunds that differ from what was decided: {list(back.items() ^ self.returned.items())[:3]}")
         opened = {order for order, in world.sql("select order_id::text from billing.entitlements")} - set(free)
         kept = {order for order, (_, price) in self.orders.items() if self.returned.get(order) != price}
         if opened != kept:
-            raise Failed(f"{len(opened - kept)} orders are open without money, {len(kept - opened)} are paid and not open")
-        eventually(limit, "the ledger was looked through", lambda: world.sql(
-            "select seen_entry >= (select max(entry_id) from billing.ledger) from billing.ledger_look")[0][0])
-        wrong = world.sql("select what from billing.ledger_faults") + world.sql("select kind || ' ' || object_id from billing.differences")
+            raise Failed(
+                f"{len(opened - kept)} orders are open without money, {len(kept - opened)} are paid and not open"
+            )
+        eventually(
+            limit,
+            "the ledger was looked through",
+            lambda: world.sql(
+                "select seen_entry >= (select max(entry_id) from billing.ledger) from billing.ledger_look"
+            )[0][0],
+        )
+        wrong = world.sql("select what from billing.ledger_faults") + world.sql(
+            "select kind || ' ' || object_id from billing.differences"
+        )
         if wrong:
             raise Failed(f"what does not add up: {wrong[:3]}")
         world.assert_nothing_parked()

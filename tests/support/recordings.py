@@ -13,9 +13,11 @@ def recording_of(school, show):
 
 def await_recording(school, show, **wanted):
     """Returns the API's answer once it has these members."""
+
     def has_them():
         found = recording_of(school, show)
         return found if wanted.items() <= found.items() else None
+
     return eventually(600, f"the recording has {wanted}", has_them, every=0.2)
 
 
@@ -30,12 +32,34 @@ def files_of(school, show):
 def download(author, show):
     """The author's MP4 as it comes through the edge; `author` is a signed-in Visitor."""
     page = author.get(f"/admin/events/{show['show_id']}/live/recording/download")
-    with urllib.request.urlopen(html.unescape(re.search(r'href="([^"]*/media/[^"]*)"', page)[1]), timeout=120) as answer:
+    with urllib.request.urlopen(
+        html.unescape(re.search(r'href="([^"]*/media/[^"]*)"', page)[1]), timeout=120
+    ) as answer:
         return answer.read()
 
 
 def colours_of(video):
     """The bytes (red, green, blue) in the middle of each frame of an MP4 or an FLV."""
-    pixels = subprocess.run(["ffmpeg", "-v", "quiet", "-i", "pipe:0", "-an", "-fps_mode", "passthrough", "-vf", "crop=16:16,scale=1:1",
-                             "-pix_fmt", "rgb24", "-f", "rawvideo", "pipe:1"], input=video, capture_output=True, check=True).stdout
-    return [tuple(pixels[at:at + 3]) for at in range(0, len(pixels), 3)]
+    pixels = subprocess.run(
+        [
+            "ffmpeg",
+            "-v",
+            "quiet",
+            "-i",
+            "pipe:0",
+            "-an",
+            "-fps_mode",
+            "passthrough",
+            "-vf",
+            "crop=16:16,scale=1:1",
+            "-pix_fmt",
+            "rgb24",
+            "-f",
+            "rawvideo",
+            "pipe:1",
+        ],
+        input=video,
+        capture_output=True,
+        check=True,
+    ).stdout
+    return [tuple(pixels[at : at + 3]) for at in range(0, len(pixels), 3)]

@@ -28,8 +28,11 @@ class Line:
         self.open = []
         self.writes = 0  # of clients
         self.listener = socket.create_server(("127.0.0.1", 0))
-        self.url = urllib.parse.urlunsplit(self.there._replace(netloc=self.there.netloc.replace(
-            f":{self.there.port}", f":{self.listener.getsockname()[1]}")))
+        self.url = urllib.parse.urlunsplit(
+            self.there._replace(
+                netloc=self.there.netloc.replace(f":{self.there.port}", f":{self.listener.getsockname()[1]}")
+            )
+        )
         threading.Thread(target=self.serve, daemon=True).start()
 
     def serve(self):
@@ -78,7 +81,10 @@ class Machine:
         self.state.write_bytes(bytes(16))
 
     def environment(self, program=None):
-        return {"LD_PRELOAD": preloaded(program, self.library) if program else str(self.library), "SABOTAGE": str(self.state)}
+        return {
+            "LD_PRELOAD": preloaded(program, self.library) if program else str(self.library),
+            "SABOTAGE": str(self.state),
+        }
 
     def put(self, seconds_ahead=0, disk_is_full=False):
         with open(self.state, "r+b") as file:
@@ -87,6 +93,7 @@ class Machine:
 
 class System:
     """`at`, as game_day.py calls it. Students pass a lesson each `pace` seconds, as long as there are any."""
+
     eventually = staticmethod(eventually)
 
     def __init__(self, world, machine, lines, ask, pairs, pace):
@@ -94,9 +101,18 @@ class System:
         self.database_machine = Machine(world.log_dir, "database-machine")
         self.done, self.is_over = [], threading.Event()
         self.held = []  # connections
-        ports = {f"ADMIN_PORT_{services.variable(name)}": str(port) for name, port in world.admin_ports.items() if name in services.daemons()}
-        self.settings = {**machine.environment(world.program("coursegate-ctl")), **ports, "APP_URL": world.gateway_url,
-                         "TELEGRAM_BOT_TOKEN": BOT_TOKEN, "TELEGRAM_API_URL": world.sandbox_url}
+        ports = {
+            f"ADMIN_PORT_{services.variable(name)}": str(port)
+            for name, port in world.admin_ports.items()
+            if name in services.daemons()
+        }
+        self.settings = {
+            **machine.environment(world.program("coursegate-ctl")),
+            **ports,
+            "APP_URL": world.gateway_url,
+            "TELEGRAM_BOT_TOKEN": BOT_TOKEN,
+            "TELEGRAM_API_URL": world.sandbox_url,
+        }
         self.students = threading.Thread(target=self.study, args=(pairs, pace))
         self.students.start()
 
@@ -112,8 +128,12 @@ class System:
         return set(self.done)
 
     def are_open(self, lessons):
-        return lessons <= set(self.world.sql("select u.stepik_user_id, g.lesson_id from access.v_grants g join accounts.v_users u using (user_id)"
-                                             " where g.state = 'confirmed'"))
+        return lessons <= set(
+            self.world.sql(
+                "select u.stepik_user_id, g.lesson_id from access.v_grants g join accounts.v_users u using (user_id)"
+                " where g.state = 'confirmed'"
+            )
+        )
 
     def end(self):
         self.is_over.set()
@@ -123,8 +143,10 @@ class System:
     def is_red(self, one):
         if not one.is_alert:
             return one.page.lower() in (said := self.doctor()) and one.about in said[one.page.lower()]
-        return any(one.about in " ".join(found["metric"].values())
-                   for found in self.ask("query", query=f'ALERTS{{alertname="{one.page}"}}')["result"])
+        return any(
+            one.about in " ".join(found["metric"].values())
+            for found in self.ask("query", query=f'ALERTS{{alertname="{one.page}"}}')["result"]
+        )
 
     def doctor(self):
         """{page of the runbook: what it says}"""
@@ -165,8 +187,11 @@ class System:
         return self.held[-1].cursor()
 
     def use_up_connections(self):
-        most, = self.world.sql("select current_setting('max_connections')::int")[0]
-        while self.world.sql("select count(*) from pg_stat_activity where backend_type = 'client backend'")[0][0] < most * 0.93:
+        (most,) = self.world.sql("select current_setting('max_connections')::int")[0]
+        while (
+            self.world.sql("select count(*) from pg_stat_activity where backend_type = 'client backend'")[0][0]
+            < most * 0.93
+        ):
             self.connect()
 
     def let_go(self):
@@ -177,8 +202,28 @@ class System:
     def serve_certificate(self, days):
         """The site has one that ends then."""
         key, certificate = (self.machine.state.with_name(name) for name in ("key.pem", "certificate.pem"))
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", str(days), "-subj", "/CN=localhost",
-                        "-addext", "subjectAltName=DNS:localhost", "-keyout", key, "-out", certificate], check=True, capture_output=True)
+        subprocess.run(
+            [
+                "openssl",
+                "req",
+                "-x509",
+                "-newkey",
+                "rsa:2048",
+                "-nodes",
+                "-days",
+                str(days),
+                "-subj",
+                "/CN=localhost",
+                "-addext",
+                "subjectAltName=DNS:localhost",
+                "-keyout",
+                key,
+                "-out",
+                certificate,
+            ],
+            check=True,
+            capture_output=True,
+        )
 
         class Site(http.server.BaseHTTPRequestHandler):
             def do_GET(self):
@@ -198,13 +243,19 @@ class System:
 
 
 def note_backups(world, age):
-    world.sql("insert into accounts.backups (what, succeeded_at, problem) select what, now() - %s::interval, '' from unnest('{backup,proof}'::text[]) what"
-              " on conflict (what) do update set succeeded_at = excluded.succeeded_at", age)
+    world.sql(
+        "insert into accounts.backups (what, succeeded_at, problem) select what, now() - %s::interval, '' from unnest('{backup,proof}'::text[]) what"
+        " on conflict (what) do update set succeeded_at = excluded.succeeded_at",
+        age,
+    )
 
 
 def unbind(at):
     at.signal("keep-queues", signal.SIGSTOP)
-    to_passes(at, '[rabbit_binding:remove(B, <<"game day">>) || B <- rabbit_binding:list_for_destination(amqqueue:get_name(Q))]')
+    to_passes(
+        at,
+        '[rabbit_binding:remove(B, <<"game day">>) || B <- rabbit_binding:list_for_destination(amqqueue:get_name(Q))]',
+    )
 
 
 def nothing(_):
@@ -220,51 +271,190 @@ def let_go(at):
 
 
 def killed(daemon):
-    return Sabotage(f"{daemon} is killed, and nobody starts it", "DaemonAway", daemon, 20, lambda at: at.kill(daemon), lambda at: at.start(daemon))
+    return Sabotage(
+        f"{daemon} is killed, and nobody starts it",
+        "DaemonAway",
+        daemon,
+        20,
+        lambda at: at.kill(daemon),
+        lambda at: at.start(daemon),
+    )
 
 
 TABLE = [
     *EVERYWHERE.values(),
-    Sabotage("web-gateway is killed, and nobody starts it", "CanaryBroken", "web-gateway", 60,
-             lambda at: at.kill("web-gateway"), lambda at: at.start("web-gateway")),
-    Sabotage("web-gateway hangs", "SiteAway", "", 20,
-             lambda at: at.signal("web-gateway", signal.SIGSTOP), lambda at: at.signal("web-gateway", signal.SIGCONT)),
-    Sabotage("stepik-sync hangs", "CanaryBroken", "stepik-sync", 60,
-             lambda at: at.signal("stepik-sync", signal.SIGSTOP), lambda at: at.signal("stepik-sync", signal.SIGCONT)),
-    Sabotage("RabbitMQ is killed", "CanaryBroken", "broker", 60, lambda at: at.servers("kill-broker"), lambda at: at.servers("start-broker")),
-    Sabotage("RabbitMQ's disk is full", "BrokerBlocks", "", 20,
-             lambda at: at.broker("rabbit_disk_monitor:set_disk_free_limit(1000000000000000)."),
-             lambda at: at.broker("rabbit_disk_monitor:set_disk_free_limit(50000000).")),
-    Sabotage("PostgreSQL's disk is full", "DaemonNotReady", "", 60,
-             lambda at: at.database_machine.put(disk_is_full=True), lambda at: (at.database_machine.put(), at.servers("start-database"))),
-    Sabotage("a queue loses its bindings while keep-queues hangs", "EventsLost", "boomstream-grant.passes", 40,
-             unbind, lambda at: at.signal("keep-queues", signal.SIGCONT)),
-    Sabotage("the line between boomstream-grant and PostgreSQL is cut", "CanaryBroken", "boomstream-grant", 60,
-             lambda at: at.lines["database"].cut(True), lambda at: at.lines["database"].cut(False)),
-    Sabotage("the line between stepik-sync and RabbitMQ swallows everything", "DaemonNotReady", "stepik-sync", 90,
-             lambda at: at.lines["broker"].silence(True), lambda at: at.lines["broker"].silence(False)),
-    Sabotage("Stepik takes half a minute for each answer", "CanaryBroken", "stepik", 60,
-             lambda at: at.fault("stepik", "latency", millis=30000), no_faults),
-    Sabotage("Stepik's tokens end before their time", "", "", 0, lambda at: at.world.control("POST", "/expire-tokens"), nothing),
-    Sabotage("Stepik refuses the author's application", "CourseKeys", "Stepik", 60, lambda at: at.fault("stepik", "status_401"), no_faults, is_alert=False),
-    Sabotage("Boomstream refuses the author's key", "CourseKeys", "Boomstream", 60,
-             lambda at: at.fault("boomstream", "status_401"), no_faults, is_alert=False),
-    Sabotage("Telegram answers everything with 429", "BotBehind", "", 180, lambda at: at.fault("telegram", "status_429"), no_faults),
-    Sabotage("PostgreSQL's connections are used up", "DatabaseFull", "", 30, lambda at: at.use_up_connections(), let_go),
-    Sabotage("somebody has locked a table, and is away", "DatabaseLocked", "", 20,
-             lambda at: at.connect().execute("lock table access.grants in access exclusive mode"), let_go),
-    Sabotage("the clock is an hour ahead", "ClockWrong", "", 20,
-             lambda at: at.machine.put(seconds_ahead=HOUR), lambda at: at.machine.put(), is_alert=False),
-    Sabotage("a new version runs before its migration", "VersionsDiffer", "monitor", 20,
-             lambda at: at.world.sql("alter table monitor.awaited drop column helped_at; delete from monitor.schema_migrations where name ~ '^0002'"),
-             lambda at: at.ctl("migrate"), is_alert=False),
-    Sabotage("the site's certificate ends in five days", "CertificateEnds", "", 20,
-             lambda at: at.serve_certificate(5), lambda at: at.settings.update(APP_URL=at.world.gateway_url), is_alert=False),
-    Sabotage("the last backup is two days old", "BackupOld", "", 20,
-             lambda at: note_backups(at.world, "2 days"), lambda at: note_backups(at.world, "0"), is_alert=False),
-    Sabotage("an operator pauses changes at Boomstream, and forgets it", "WritesPaused", "", 20,
-             lambda at: at.ctl("boomstream", "pause", "--reason", "a game day"), lambda at: at.ctl("boomstream", "resume", "--reason", "it is over"),
-             is_alert=False),
+    Sabotage(
+        "web-gateway is killed, and nobody starts it",
+        "CanaryBroken",
+        "web-gateway",
+        60,
+        lambda at: at.kill("web-gateway"),
+        lambda at: at.start("web-gateway"),
+    ),
+    Sabotage(
+        "web-gateway hangs",
+        "SiteAway",
+        "",
+        20,
+        lambda at: at.signal("web-gateway", signal.SIGSTOP),
+        lambda at: at.signal("web-gateway", signal.SIGCONT),
+    ),
+    Sabotage(
+        "stepik-sync hangs",
+        "CanaryBroken",
+        "stepik-sync",
+        60,
+        lambda at: at.signal("stepik-sync", signal.SIGSTOP),
+        lambda at: at.signal("stepik-sync", signal.SIGCONT),
+    ),
+    Sabotage(
+        "RabbitMQ is killed",
+        "CanaryBroken",
+        "broker",
+        60,
+        lambda at: at.servers("kill-broker"),
+        lambda at: at.servers("start-broker"),
+    ),
+    Sabotage(
+        "RabbitMQ's disk is full",
+        "BrokerBlocks",
+        "",
+        20,
+        lambda at: at.broker("rabbit_disk_monitor:set_disk_free_limit(1000000000000000)."),
+        lambda at: at.broker("rabbit_disk_monitor:set_disk_free_limit(50000000)."),
+    ),
+    Sabotage(
+        "PostgreSQL's disk is full",
+        "DaemonNotReady",
+        "",
+        60,
+        lambda at: at.database_machine.put(disk_is_full=True),
+        lambda at: (at.database_machine.put(), at.servers("start-database")),
+    ),
+    Sabotage(
+        "a queue loses its bindings while keep-queues hangs",
+        "EventsLost",
+        "boomstream-grant.passes",
+        40,
+        unbind,
+        lambda at: at.signal("keep-queues", signal.SIGCONT),
+    ),
+    Sabotage(
+        "the line between boomstream-grant and PostgreSQL is cut",
+        "CanaryBroken",
+        "boomstream-grant",
+        60,
+        lambda at: at.lines["database"].cut(True),
+        lambda at: at.lines["database"].cut(False),
+    ),
+    Sabotage(
+        "the line between stepik-sync and RabbitMQ swallows everything",
+        "DaemonNotReady",
+        "stepik-sync",
+        90,
+        lambda at: at.lines["broker"].silence(True),
+        lambda at: at.lines["broker"].silence(False),
+    ),
+    Sabotage(
+        "Stepik takes half a minute for each answer",
+        "CanaryBroken",
+        "stepik",
+        60,
+        lambda at: at.fault("stepik", "latency", millis=30000),
+        no_faults,
+    ),
+    Sabotage(
+        "Stepik's tokens end before their time",
+        "",
+        "",
+        0,
+        lambda at: at.world.control("POST", "/expire-tokens"),
+        nothing,
+    ),
+    Sabotage(
+        "Stepik refuses the author's application",
+        "CourseKeys",
+        "Stepik",
+        60,
+        lambda at: at.fault("stepik", "status_401"),
+        no_faults,
+        is_alert=False,
+    ),
+    Sabotage(
+        "Boomstream refuses the author's key",
+        "CourseKeys",
+        "Boomstream",
+        60,
+        lambda at: at.fault("boomstream", "status_401"),
+        no_faults,
+        is_alert=False,
+    ),
+    Sabotage(
+        "Telegram answers everything with 429",
+        "BotBehind",
+        "",
+        180,
+        lambda at: at.fault("telegram", "status_429"),
+        no_faults,
+    ),
+    Sabotage(
+        "PostgreSQL's connections are used up", "DatabaseFull", "", 30, lambda at: at.use_up_connections(), let_go
+    ),
+    Sabotage(
+        "somebody has locked a table, and is away",
+        "DatabaseLocked",
+        "",
+        20,
+        lambda at: at.connect().execute("lock table access.grants in access exclusive mode"),
+        let_go,
+    ),
+    Sabotage(
+        "the clock is an hour ahead",
+        "ClockWrong",
+        "",
+        20,
+        lambda at: at.machine.put(seconds_ahead=HOUR),
+        lambda at: at.machine.put(),
+        is_alert=False,
+    ),
+    Sabotage(
+        "a new version runs before its migration",
+        "VersionsDiffer",
+        "monitor",
+        20,
+        lambda at: at.world.sql(
+            "alter table monitor.awaited drop column helped_at; delete from monitor.schema_migrations where name ~ '^0002'"
+        ),
+        lambda at: at.ctl("migrate"),
+        is_alert=False,
+    ),
+    Sabotage(
+        "the site's certificate ends in five days",
+        "CertificateEnds",
+        "",
+        20,
+        lambda at: at.serve_certificate(5),
+        lambda at: at.settings.update(APP_URL=at.world.gateway_url),
+        is_alert=False,
+    ),
+    Sabotage(
+        "the last backup is two days old",
+        "BackupOld",
+        "",
+        20,
+        lambda at: note_backups(at.world, "2 days"),
+        lambda at: note_backups(at.world, "0"),
+        is_alert=False,
+    ),
+    Sabotage(
+        "an operator pauses changes at Boomstream, and forgets it",
+        "WritesPaused",
+        "",
+        20,
+        lambda at: at.ctl("boomstream", "pause", "--reason", "a game day"),
+        lambda at: at.ctl("boomstream", "resume", "--reason", "it is over"),
+        is_alert=False,
+    ),
     # Last, because the canary rests until the killed monitor's turn has run out.
     *(killed(daemon) for daemon in services.daemons() if daemon not in DAEMONS),
 ]

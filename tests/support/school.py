@@ -16,14 +16,20 @@ class School:
         world.gateway_url = f"http://127.0.0.1:{free_port()}"
         site = {"APP_URL": world.gateway_url}
         mini_app = {"TELEGRAM_BOT_TOKEN": BOT_TOKEN, "TELEGRAM_BOT_USERNAME": "coursegate_bot"}
-        world.start_all(stepik_sync=settings.get("stepik_sync", {}), web_gateway={**site, **mini_app, **settings.get("web_gateway", {})})
+        world.start_all(
+            stepik_sync=settings.get("stepik_sync", {}),
+            web_gateway={**site, **mini_app, **settings.get("web_gateway", {})},
+        )
         for daemon in daemons:
             world.start(daemon, ready=False, **{**site, **settings.get(daemon.replace("-", "_"), {})})
         for daemon in daemons:
             world.wait_ready(daemon)
         self.lessons = [lesson for lesson, steps in world.connect_course() if steps > 0]  # those that can be passed
-        eventually(60, "the first sweep is done, so that later passes count as new", lambda: world.sql(
-            "select 1 from learning.courses where first_sweep_done_at is not null"))
+        eventually(
+            60,
+            "the first sweep is done, so that later passes count as new",
+            lambda: world.sql("select 1 from learning.courses where first_sweep_done_at is not null"),
+        )
 
     @classmethod
     def around(cls, world):
@@ -35,8 +41,13 @@ class School:
     def enrol(self, first_name="Anna", last_name="Petrova", locale="en"):
         """A new student with an account: {"user": Stepik's id, "email": …, "id": the account's}."""
         student = self.world.control("POST", "/students", {"course": COURSE, "count": 1})["students"][0]
-        account = {"email": student["email"], "stepik_user_id": student["user"], "first_name": first_name, "last_name": last_name,
-                   "locale": locale}
+        account = {
+            "email": student["email"],
+            "stepik_user_id": student["user"],
+            "first_name": first_name,
+            "last_name": last_name,
+            "locale": locale,
+        }
         return {**student, "id": self.world.gateway("POST", "/v1/users", {k: v for k, v in account.items() if v})["id"]}
 
     def add_author(self, email, **names):
@@ -47,12 +58,18 @@ class School:
 
     def finish(self, student, but=0):
         """The student passes all lessons on Stepik, except the last `but`. Returns when stepik-sync has seen the passes."""
-        lessons = self.lessons[:len(self.lessons) - but]
+        lessons = self.lessons[: len(self.lessons) - but]
         for lesson in lessons:
             self.world.pass_lesson(student["user"], lesson)
         self.world.gateway("POST", "/v1/syncs", {"course": COURSE, "user": student["email"]})
-        eventually(60, "the passes are seen", lambda: self.world.sql(
-            "select count(*) from learning.lesson_progress where stepik_user_id = %s and passed", student["user"])[0][0] >= len(lessons))
+        eventually(
+            60,
+            "the passes are seen",
+            lambda: self.world.sql(
+                "select count(*) from learning.lesson_progress where stepik_user_id = %s and passed", student["user"]
+            )[0][0]
+            >= len(lessons),
+        )
 
     def sign_in_link(self, email=AUTHOR):
         """A path that signs the person in once."""
@@ -60,8 +77,18 @@ class School:
 
     def browse(self, script, **asked):
         """Runs tests/e2e/SCRIPT with the site's address, the folder for pictures, and `asked` as JSON. Returns what it printed."""
-        done = subprocess.run(["/usr/bin/node", ROOT / "tests" / "e2e" / script, self.world.gateway_url, self.PICTURES, json.dumps(asked)],
-                              capture_output=True, text=True, timeout=900)
+        done = subprocess.run(
+            [
+                "/usr/bin/node",
+                ROOT / "tests" / "e2e" / script,
+                self.world.gateway_url,
+                self.PICTURES,
+                json.dumps(asked),
+            ],
+            capture_output=True,
+            text=True,
+            timeout=900,
+        )
         if done.returncode != 0:
             raise Failed(f"{script} failed:\n{done.stdout}{done.stderr}")
         return done.stdout

@@ -45,6 +45,8 @@ class SpareQueues:
 
     def _purge(self, prefix):
         """Returns a hash of the queues' names, counts of messages and consumers, and bindings."""
-        return self._tell_broker(f"""Queues = lists:keysort(2, {queues_of(prefix)}), [{{ok, _}} = rabbit_amqqueue:purge(Q) || Q <- Queues],
+        return self._tell_broker(
+            f"""Queues = lists:keysort(2, {queues_of(prefix)}), [{{ok, _}} = rabbit_amqqueue:purge(Q) || Q <- Queues],
             erlang:phash2([{{Name, rabbit_amqqueue:stat(Q), lists:sort(rabbit_binding:list_for_destination(Name))}}
-                || Q <- Queues, Name <- [amqqueue:get_name(Q)]]).""")
+                || Q <- Queues, Name <- [amqqueue:get_name(Q)]])."""
+        )

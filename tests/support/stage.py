@@ -19,7 +19,12 @@ def live_school(world, **settings):
 
 def add_live_show(school, kinds=(("Эфир", "500", None),), minutes=10, **changes):
     """Announces an online show that is streamed here and begins in `minutes`. The rest is as for box_office.add_show."""
-    return box_office.add_show(school, kinds, hours=minutes / 60, **{"title": "Живой урок", "is_online": True, "is_live": True, "place": "", **changes})
+    return box_office.add_show(
+        school,
+        kinds,
+        hours=minutes / 60,
+        **{"title": "Живой урок", "is_online": True, "is_live": True, "place": "", **changes},
+    )
 
 
 def stream_address(school, show):

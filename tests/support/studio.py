@@ -21,11 +21,22 @@ class Studio:
 
     def arrival(self, *findings):
         """Waits until the studio has exactly these findings, and a keyframe interval unless the video is at fault. Returns what arrives."""
+
         def is_judged():
             got = self.status()["arrival"]
-            is_whole = got and ("video_codec" in findings or got["keyframe_seconds"] and (got["audio_codec"] != "AAC" or got["peak_db"] is not None))
+            is_whole = got and (
+                "video_codec" in findings
+                or got["keyframe_seconds"]
+                and (got["audio_codec"] != "AAC" or got["peak_db"] is not None)
+            )
             return is_whole and got["findings"] == list(findings) and got
+
         return eventually(120, f"the studio finds {findings}", is_judged, every=0.3)
 
     def history(self):
-        return [state for state, in self.world.sql("select state from stage.stream_states where show_id = %s order by at", self.id)]
+        return [
+            state
+            for state, in self.world.sql(
+                "select state from stage.stream_states where show_id = %s order by at", self.id
+            )
+        ]

@@ -18,21 +18,32 @@ def give_back(holder, ticket):
 
 def notices(world, fact):
     """(reader, fact, heading) of the notices whose fact is like `fact`, as they have reached web-gateway."""
-    return world.sql("select event #>> '{data,user_id}', event #>> '{data,fact}', event #>> '{data,heading}' from accounts.v_feed"
-                     " where event ->> 'type' = 'notice_wanted' and event #>> '{data,fact}' like %s", fact)
+    return world.sql(
+        "select event #>> '{data,user_id}', event #>> '{data,fact}', event #>> '{data,heading}' from accounts.v_feed"
+        " where event ->> 'type' = 'notice_wanted' and event #>> '{data,fact}' like %s",
+        fact,
+    )
 
 
 def refunds_of(world, order):
     """The kopecks that the provider has sent back, refund by refund."""
-    return [amount for amount, in world.sql("select r.amount from billing.refunds r join billing.payments using (payment_id)"
-                                            " where order_id = %s and r.state = 'returned' order by r.decided_at", order)]
+    return [
+        amount
+        for amount, in world.sql(
+            "select r.amount from billing.refunds r join billing.payments using (payment_id)"
+            " where order_id = %s and r.state = 'returned' order by r.decided_at",
+            order,
+        )
+    ]
 
 
 def assert_level(world):
     """Each paid order has as many valid tickets as it has pieces left, and no other order has one."""
-    uneven = world.sql("""
+    uneven = world.sql(
+        """
         select o.number, o.state, o.quantity, o.returned, t.valid from billing.orders o join tickets.kinds k on k.kind_id = o.product_id,
           lateral (select count(*) as valid from tickets.tickets where order_id = o.order_id and state = 'valid') t
-        where k.show_id is not null and t.valid <> case when o.state = 'paid' then o.quantity - o.returned else 0 end""")
+        where k.show_id is not null and t.valid <> case when o.state = 'paid' then o.quantity - o.returned else 0 end"""
+    )
     if uneven:
         raise Failed(f"orders whose tickets differ (number, state, bought, returned, valid): {uneven[:5]}")

@@ -24,7 +24,13 @@ class Viewer:
 
     def __init__(self, edge_url, show, token, address="198.51.100.1", program=BROWSER, user_id=None):
         self.edge = urllib.parse.urlsplit(edge_url)
-        self.show_id, self.token, self.address, self.program, self.user_id = show["show_id"], token, address, program, user_id
+        self.show_id, self.token, self.address, self.program, self.user_id = (
+            show["show_id"],
+            token,
+            address,
+            program,
+            user_id,
+        )
         self.statuses = collections.Counter()
         self.bytes = 0
         self.longest_wait = 0  # seconds, of one request
@@ -46,8 +52,10 @@ class Viewer:
     async def _exchange(self, file):
         self._streams = self._streams or await asyncio.open_connection(self.edge.hostname, self.edge.port)
         reader, writer = self._streams
-        writer.write(f"GET /media/{self.token}/{self.show_id}/{file} HTTP/1.1\r\nHost: edge\r\nX-Forwarded-For: {self.address}\r\n"
-                     f"User-Agent: {self.program}\r\n\r\n".encode("latin-1"))
+        writer.write(
+            f"GET /media/{self.token}/{self.show_id}/{file} HTTP/1.1\r\nHost: edge\r\nX-Forwarded-For: {self.address}\r\n"
+            f"User-Agent: {self.program}\r\n\r\n".encode("latin-1")
+        )
         first, *lines = (await reader.readuntil(b"\r\n\r\n")).decode().lower().strip().split("\r\n")
         headers = dict(line.split(": ", 1) for line in lines)
         body = await reader.readexactly(int(headers.get("content-length", 0)))
@@ -67,10 +75,12 @@ class Viewer:
 
     def status(self, file="index.m3u8"):
         """One request from code that is not asynchronous."""
+
         async def once():
             status, _ = await self.get(file)
             self.close()
             return status
+
         return asyncio.run(once())
 
     async def watch(self, seconds, until_refused=False):
@@ -95,7 +105,8 @@ def crowd(school, show, count, edge_urls=None):
     edges. Somebody must have bought one ticket for `show` already, best a free one, because the orders are copies of that
     one. Start the viewers within a minute: an unused token dies."""
     edges, tokens = edge_urls or [school.media.edge_url], [new_token(school, show) for _ in range(count)]
-    holders = school.world.sql("""
+    holders = school.world.sql(
+        """
         insert into stage.streams (show_id) values (%s) on conflict do nothing;
         with model as (
             select t.show_id, to_jsonb(t) as ticket, to_jsonb(o) as bought from tickets.tickets t join billing.orders o using (order_id)
@@ -110,14 +121,22 @@ def crowd(school, show, count, edge_urls=None):
                 jsonb_populate_record(null::tickets.tickets, ticket || jsonb_build_object('ticket_id', id, 'order_id', id,
                     'buyer_id', id, 'holder_id', id, 'number', nextval(pg_get_serial_sequence('tickets.tickets', 'number')))) copy),
         viewings as (insert into stage.viewings (token_hash, show_id, user_id) select sha256(token::bytea), show_id, id from model, people)
-        select token, id::text from people, model""", show["show_id"], show["show_id"], tokens)
+        select token, id::text from people, model""",
+        show["show_id"],
+        show["show_id"],
+        tokens,
+    )
     assert len(holders) == count, "nobody has a ticket for this show yet"
-    return [Viewer(edges[n % len(edges)], show, token, f"10.{n >> 16}.{n >> 8 & 255}.{n & 255}", user_id=user_id)
-            for n, (token, user_id) in enumerate(holders)]
+    return [
+        Viewer(edges[n % len(edges)], show, token, f"10.{n >> 16}.{n >> 8 & 255}.{n & 255}", user_id=user_id)
+        for n, (token, user_id) in enumerate(holders)
+    ]
 
 
 def together(*coroutines):
     """Runs them at once, and returns their results."""
+
     async def gather():
         return await asyncio.gather(*coroutines)
+
     return asyncio.run(gather())

@@ -15,19 +15,34 @@ class Workshop:
         self.world = world
         world.start("web-gateway", API_REQUESTS_PER_MINUTE="0")
         world.start("fulfilment")
-        world.sql("insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_box)"
-                  " values (%s, 'Sample', 'admin', 'x', 'x')", COURSE)
+        world.sql(
+            "insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_box)"
+            " values (%s, 'Sample', 'admin', 'x', 'x')",
+            COURSE,
+        )
         world.gateway("POST", "/v1/users", {"email": "author@example.org", "locale": "en"})
         author = world.sql("select id::text from accounts.users")[0][0]
         world.gateway("PUT", f"/v1/users/{author}/roles", {"role": "author", "course_id": COURSE})
         self.author = world.visitor("author@example.org")
         self.package = str(uuid.uuid4())
-        world.gateway("PUT", f"/v1/packages/{self.package}", {"course_id": COURSE, "title": "Reviews", "units_a_day": units, "lease_seconds": 5,
-                                                              "most_tries": 100, "retry_seconds": 0})
+        world.gateway(
+            "PUT",
+            f"/v1/packages/{self.package}",
+            {
+                "course_id": COURSE,
+                "title": "Reviews",
+                "units_a_day": units,
+                "lease_seconds": 5,
+                "most_tries": 100,
+                "retry_seconds": 0,
+            },
+        )
         # What billing says of those who have bought it.
-        world.sql("create table billing.bought_in_tests as select * from billing.v_bought_goods;"
-                  "create or replace view billing.v_bought_goods as select * from billing.bought_in_tests;"
-                  "grant select on billing.v_bought_goods to coursegate_fulfilment")
+        world.sql(
+            "create table billing.bought_in_tests as select * from billing.v_bought_goods;"
+            "create or replace view billing.v_bought_goods as select * from billing.bought_in_tests;"
+            "grant select on billing.v_bought_goods to coursegate_fulfilment"
+        )
 
     def key(self, visitor, scope, name):
         page = visitor.send("/profile/api-keys", "/profile/api-keys", name=name, **{f"scope-{scope}": "on"})
@@ -38,7 +53,12 @@ class Workshop:
 
     def buyer(self, email):
         user = self.world.gateway("POST", "/v1/users", {"email": email, "locale": "en"})["id"]
-        self.world.sql("insert into billing.bought_in_tests values (gen_random_uuid(), %s, %s, %s, now(), null)", user, self.package, COURSE)
+        self.world.sql(
+            "insert into billing.bought_in_tests values (gen_random_uuid(), %s, %s, %s, now(), null)",
+            user,
+            self.package,
+            COURSE,
+        )
         return self.key(self.world.visitor(email), "me", "buyer")
 
     def ask(self, key, method, path, body=None, expect=(200, 201)):
@@ -59,14 +79,24 @@ class Workshop:
         """`results`: what each task's worker was told was accepted."""
         world = self.world
         eventually(60, "an empty outbox", lambda: world.sql("select count(*) from fulfilment.outbox")[0][0] == 0)
-        done = world.sql("select task_id::text, array_agg(said) from fulfilment.lease_ends where outcome = 'done' group by 1")
+        done = world.sql(
+            "select task_id::text, array_agg(said) from fulfilment.lease_ends where outcome = 'done' group by 1"
+        )
         wrong = {task: said for task, said in done if said != [results.get(task)]}
         if wrong or len(done) != len(results):
-            raise Failed(f"{len(done)} tasks are done, {len(results)} results were accepted; they differ in {list(wrong.items())[:3]}")
+            raise Failed(
+                f"{len(done)} tasks are done, {len(results)} results were accepted; they differ in {list(wrong.items())[:3]}"
+            )
         others = world.sql("select state, count(*) from fulfilment.tasks where state <> 'done' group by 1")
         if others:
             raise Failed(f"tasks in another state: {others}")
-        eventually(60, "each task was told of once", lambda: world.sql(
-            "select count(*), count(distinct event->'data'->>'task_id') from accounts.v_feed where event->>'type' = 'task_done'") == [(len(done),) * 2])
+        eventually(
+            60,
+            "each task was told of once",
+            lambda: world.sql(
+                "select count(*), count(distinct event->'data'->>'task_id') from accounts.v_feed where event->>'type' = 'task_done'"
+            )
+            == [(len(done),) * 2],
+        )
         world.assert_nothing_parked()
         world.assert_no_surprises()

@@ -34,12 +34,17 @@ DAEMONS = ("web-gateway", "stepik-sync", "boomstream-grant")  # of the main job;
 COURSE = 247644
 TOKEN = "integration-token-0123456789abcdef"
 BOT_TOKEN = "8090000001:sandbox-bot-token-known-to-everyone"  # at Telegram
-BOTS_OWN_TOKEN = "telegram-bot-token-0123456789abcdef"          # at the gateway
-SECRETS = {"SECRET_KEY": "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=", "ADMIN_API_TOKEN": TOKEN,
-           "GATEWAY_TOKEN_TELEGRAM_BOT": BOTS_OWN_TOKEN}
+BOTS_OWN_TOKEN = "telegram-bot-token-0123456789abcdef"  # at the gateway
+SECRETS = {
+    "SECRET_KEY": "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=",
+    "ADMIN_API_TOKEN": TOKEN,
+    "GATEWAY_TOKEN_TELEGRAM_BOT": BOTS_OWN_TOKEN,
+}
 # beside each service's demo.env: tests are in a hurry
-HURRY = {"stepik-sync": {"STEPIK_REQUESTS_PER_SECOND": "200"},
-         "boomstream-grant": {"BOOMSTREAM_REQUESTS_PER_SECOND": "500", "BOOMSTREAM_DEADLINE_SECONDS": "2"}}
+HURRY = {
+    "stepik-sync": {"STEPIK_REQUESTS_PER_SECOND": "200"},
+    "boomstream-grant": {"BOOMSTREAM_REQUESTS_PER_SECOND": "500", "BOOMSTREAM_DEADLINE_SECONDS": "2"},
+}
 
 
 class Failed(AssertionError):
@@ -86,13 +91,22 @@ def eventually(limit, what, probe, every=0.05):
 
 def servers(verb, **environment):
     """Stops, kills or starts the private PostgreSQL or RabbitMQ, as deploy/local/servers calls it."""
-    subprocess.run([os.environ["TEST_SERVERS"], verb, os.environ["TEST_SERVERS_DIR"]], check=True, timeout=180, env={**os.environ, **environment})
+    subprocess.run(
+        [os.environ["TEST_SERVERS"], verb, os.environ["TEST_SERVERS_DIR"]],
+        check=True,
+        timeout=180,
+        env={**os.environ, **environment},
+    )
 
 
 def tell_broker(expressions):
     """Erlang for the private node itself, which takes no time."""
-    done = subprocess.run([os.environ["TEST_SERVERS"], "eval", os.environ["TEST_SERVERS_DIR"], expressions], timeout=120,
-                          capture_output=True, text=True)
+    done = subprocess.run(
+        [os.environ["TEST_SERVERS"], "eval", os.environ["TEST_SERVERS_DIR"], expressions],
+        timeout=120,
+        capture_output=True,
+        text=True,
+    )
     if not done.stdout.startswith("{ok,"):
         raise Failed(f"the broker does not do it: {done.stdout}{done.stderr}")
     return done.stdout
@@ -102,6 +116,7 @@ def wait(seconds):
     """The one place where a test lets time pass: between two looks at a condition, and between two injected faults."""
     with contextlib.suppress(TimeoutError):
         import select
+
         select.select([], [], [], seconds)
 
 
@@ -147,12 +162,12 @@ class World:
         self.processes = {}  # instance name -> Popen
         self.admin_ports = {}
         self.inner_ports = {}
-        self.started = {}    # instance name -> (daemon, env)
+        self.started = {}  # instance name -> (daemon, env)
         self.sandbox_url = None
         self.gateway_url = None
         self.kills = 0
         self._connection = None
-        self.keeper = None   # puts back what is lost of exchanges and queues
+        self.keeper = None  # puts back what is lost of exchanges and queues
 
     # ---- life cycle ------------------------------------------------------------------------------
     def __enter__(self):
@@ -164,12 +179,18 @@ class World:
         with self._server("postgres") as db, db.cursor() as server:
             server.execute("select datname from pg_database where datname like 'it_migrated_%' order by oid desc")
             known = [name for name, in server.fetchall()]
-            server.execute(f'CREATE DATABASE "{self.database}"'
-                           + (f' TEMPLATE "{migrated}" STRATEGY file_copy' if migrated in known else ""))
+            server.execute(
+                f'CREATE DATABASE "{self.database}"'
+                + (f' TEMPLATE "{migrated}" STRATEGY file_copy' if migrated in known else "")
+            )
             if migrated in known and (spare := self._spares.take()):
                 self.prefix = spare
-                roles = ", ".join(services.role(daemon) for daemon in services.daemons())  # rights on a database are not copied with it
-                server.execute(f'REVOKE ALL ON DATABASE "{self.database}" FROM PUBLIC; GRANT CONNECT ON DATABASE "{self.database}" TO {roles}')
+                roles = ", ".join(
+                    services.role(daemon) for daemon in services.daemons()
+                )  # rights on a database are not copied with it
+                server.execute(
+                    f'REVOKE ALL ON DATABASE "{self.database}" FROM PUBLIC; GRANT CONNECT ON DATABASE "{self.database}" TO {roles}'
+                )
             else:
                 self.ctl("migrate")
             self._spares.begin(self.prefix)
@@ -188,8 +209,13 @@ class World:
         """Starts `coursegate-ctl keep-queues`, in the place of the one that runs."""
         self.stop_keeper()
         with open(self.log_dir / "keep-queues.log", "ab") as log:
-            self.keeper = subprocess.Popen([self.program("coursegate-ctl"), "keep-queues"], stdout=log, stderr=log, start_new_session=True,
-                                           env={**self.environment(), "AMQP_URL": amqp_url})
+            self.keeper = subprocess.Popen(
+                [self.program("coursegate-ctl"), "keep-queues"],
+                stdout=log,
+                stderr=log,
+                start_new_session=True,
+                env={**self.environment(), "AMQP_URL": amqp_url},
+            )
 
     def stop_keeper(self):
         if self.keeper:
@@ -246,14 +272,18 @@ class World:
 
     def publish(self, queue, body):
         """Straight into a queue, as a program that is not ours would."""
-        tell_broker(f'rabbit_basic:publish(rabbit_misc:r(<<"/">>, exchange, <<>>), <<"{self.prefix}.{queue}">>, [], <<"{body}">>).')
+        tell_broker(
+            f'rabbit_basic:publish(rabbit_misc:r(<<"/">>, exchange, <<>>), <<"{self.prefix}.{queue}">>, [], <<"{body}">>).'
+        )
 
     def ctl(self, *words, check=True, env=None):
         full = {**self.environment(), **services.logins(self.place)}
         if self.gateway_url:
             full.update(GATEWAY_URL=self.gateway_url, GATEWAY_TOKEN=TOKEN, SANDBOX_URL=self.place("url", "sandbox"))
         full.update(env or {})
-        done = subprocess.run([self.program("coursegate-ctl"), *words], env=full, capture_output=True, text=True, timeout=600)
+        done = subprocess.run(
+            [self.program("coursegate-ctl"), *words], env=full, capture_output=True, text=True, timeout=600
+        )
         if check and done.returncode != 0:
             raise Failed(f"coursegate-ctl {' '.join(words)}: exit {done.returncode}\n{done.stdout}{done.stderr}")
         return done
@@ -261,7 +291,9 @@ class World:
     def remove_queues(self):
         if "TEST_SERVERS_DIR" not in os.environ:
             return
-        with contextlib.suppress(subprocess.SubprocessError):  # a broker that a test left dead: the next ones don't need these queues
+        with contextlib.suppress(
+            subprocess.SubprocessError
+        ):  # a broker that a test left dead: the next ones don't need these queues
             tell_broker(f'[rabbit_amqqueue:delete(Q, false, false, <<"tests">>) || Q <- {queues_of(self.prefix)}], ok.')
 
     # ---- processes -------------------------------------------------------------------------------
@@ -271,7 +303,11 @@ class World:
             self.sandbox_url = self.sandbox_url or f"http://127.0.0.1:{free_port()}"
         if daemon == "web-gateway":
             self.gateway_url = self.gateway_url or f"http://127.0.0.1:{free_port()}"
-        full = {**self.environment(), **services.environment(daemon, self.place, for_tests=True), **HURRY.get(daemon, {})}
+        full = {
+            **self.environment(),
+            **services.environment(daemon, self.place, for_tests=True),
+            **HURRY.get(daemon, {}),
+        }
         admin = self.admin_ports.get(instance) or free_port()
         full["ADMIN_PORT"] = str(admin)
         if "PORT" in full:
@@ -291,14 +327,19 @@ class World:
     def start_program(self, instance, command, env):
         """Runs any program until the world ends, with a log like a daemon's."""
         with open(self.log_dir / f"{instance}.log", "ab") as log:
-            self.processes[instance] = subprocess.Popen(command, env=env, stdout=log, stderr=log, stdin=subprocess.DEVNULL, start_new_session=True)
+            self.processes[instance] = subprocess.Popen(
+                command, env=env, stdout=log, stderr=log, stdin=subprocess.DEVNULL, start_new_session=True
+            )
 
     def wait_ready(self, instance, limit=60):
         def look():
             if self.processes[instance].poll() is not None:
-                raise Failed(f"{instance} ended with {self.processes[instance].returncode}; "
-                             f"its log ends:\n{self.log_tail(instance)}")
+                raise Failed(
+                    f"{instance} ended with {self.processes[instance].returncode}; "
+                    f"its log ends:\n{self.log_tail(instance)}"
+                )
             return call(f"http://127.0.0.1:{self.admin_ports[instance]}", "GET", "/ready")[0] == 200
+
         eventually(limit, f"{instance} ready", look)
 
     def log(self, instance):
@@ -376,15 +417,27 @@ class World:
 
     # ---- a course with students ------------------------------------------------------------------
     def connect_course(self, **more):
-        self.gateway("PUT", f"/v1/courses/{COURSE}", {
-            "title": "Sample", "stepik_client_id": "sandbox-client", "stepik_client_secret": "sandbox-secret",
-            "boomstream_api_key": "sandbox-key", "default_subscription": "SBXGROUP", **more})
+        self.gateway(
+            "PUT",
+            f"/v1/courses/{COURSE}",
+            {
+                "title": "Sample",
+                "stepik_client_id": "sandbox-client",
+                "stepik_client_secret": "sandbox-secret",
+                "boomstream_api_key": "sandbox-key",
+                "default_subscription": "SBXGROUP",
+                **more,
+            },
+        )
         return eventually(60, "the course's structure is known", lambda: self.lessons())
 
     def lessons(self):
         """Lesson ids in course order with their number of gradable steps."""
-        return self.sql("select lesson_id, gradable_steps from learning.v_structure where course_id = %s and not vanished "
-                        "order by module_position, lesson_position", COURSE)
+        return self.sql(
+            "select lesson_id, gradable_steps from learning.v_structure where course_id = %s and not vanished "
+            "order by module_position, lesson_position",
+            COURSE,
+        )
 
     def enrol(self, count, accounts=True):
         """New students on Stepik, with an account here unless told otherwise; returns [(stepik id, user id or None)]."""
@@ -392,8 +445,9 @@ class World:
         for student in self.control("POST", "/students", {"course": COURSE, "count": count})["students"]:
             user = None
             if accounts:
-                user = self.gateway("POST", "/v1/users",
-                                    {"email": student["email"], "stepik_user_id": student["user"]})["id"]
+                user = self.gateway(
+                    "POST", "/v1/users", {"email": student["email"], "stepik_user_id": student["user"]}
+                )["id"]
             out.append((student["user"], user))
         return out
 
@@ -401,10 +455,21 @@ class World:
         """A video for each lesson; each lesson its own subscription where `single`, else all share the group."""
         listed = self.control("GET", "/subscriptions")
         video = {l["lesson"]: l for l in listed["lessons"]}
-        self.gateway("POST", f"/v1/courses/{COURSE}/media", {"rows": [
-            {"lesson_id": lesson, "part": 1, "boom_media": video[lesson]["media"],
-             "subscription_code": video[lesson]["subscription"] if single else listed["group"]}
-            for lesson in lesson_ids]})
+        self.gateway(
+            "POST",
+            f"/v1/courses/{COURSE}/media",
+            {
+                "rows": [
+                    {
+                        "lesson_id": lesson,
+                        "part": 1,
+                        "boom_media": video[lesson]["media"],
+                        "subscription_code": video[lesson]["subscription"] if single else listed["group"],
+                    }
+                    for lesson in lesson_ids
+                ]
+            },
+        )
 
     def visitor(self, email):
         """They sit at the site, signed in."""
@@ -415,14 +480,16 @@ class World:
 
     def calls(self, target, path=""):
         """Calls the sandbox got for one of the services it plays, failed ones included."""
-        return sum(c["calls"] for c in self.control("GET", "/counters")["calls"]
-                   if c["target"] == target and path in c["path"])
+        return sum(
+            c["calls"] for c in self.control("GET", "/counters")["calls"] if c["target"] == target and path in c["path"]
+        )
 
     def metric(self, instance, name):
         """Sum of a metric over its labels, from the instance's admin port."""
         text = call(f"http://127.0.0.1:{self.admin_ports[instance]}", "GET", "/metrics")[1]
-        return sum(float(line.rsplit(" ", 1)[1]) for line in text.splitlines()
-                   if line.startswith((name + "{", name + " ")))
+        return sum(
+            float(line.rsplit(" ", 1)[1]) for line in text.splitlines() if line.startswith((name + "{", name + " "))
+        )
 
     # ---- invariants ------------------------------------------------------------------------------
     def grants(self, state="confirmed"):
@@ -431,51 +498,73 @@ class World:
     def assert_settled(self, expected, subscriptions, limit=120, pairs=None, canary=None):
         """Every passed lesson has exactly one confirmed grant per subscription, the provider exactly one buyer per
         (student, subscription), one grant_issued per grant, nothing parked, nothing left in an outbox. `pairs`, where
-        given, are the (Stepik user, lesson) that were passed, and nothing else may be open. `canary`: an e-mail whose videos come and go."""
+        given, are the (Stepik user, lesson) that were passed, and nothing else may be open. `canary`: an e-mail whose videos come and go.
+        """
         eventually(limit, f"{expected} confirmed grants", lambda: self.grants() == expected or None)
         # rows that a killed relay had claimed are free again after 30 s
         eventually(60, "empty outboxes", lambda: self.outboxes_empty())
-        eventually(60, "one grant_issued per grant in the event log", lambda: self.sql(
-            "select count(*) from accounts.v_feed where event->>'type' = 'grant_issued'")[0][0] >= expected)
-        doubled = self.sql("select user_id, course_id, lesson_id, subscription_code, count(*) from access.v_grants "
-                           "GROUP BY 1, 2, 3, 4 HAVING count(*) > 1")
+        eventually(
+            60,
+            "one grant_issued per grant in the event log",
+            lambda: self.sql("select count(*) from accounts.v_feed where event->>'type' = 'grant_issued'")[0][0]
+            >= expected,
+        )
+        doubled = self.sql(
+            "select user_id, course_id, lesson_id, subscription_code, count(*) from access.v_grants "
+            "GROUP BY 1, 2, 3, 4 HAVING count(*) > 1"
+        )
         if doubled:
             raise Failed(f"doubled grants: {doubled[:3]}")
         if pairs is not None:
-            opened = set(self.sql("select u.stepik_user_id, g.lesson_id from access.v_grants g "
-                                  "join accounts.v_users u using (user_id) where g.state = 'confirmed'"))
+            opened = set(
+                self.sql(
+                    "select u.stepik_user_id, g.lesson_id from access.v_grants g "
+                    "join accounts.v_users u using (user_id) where g.state = 'confirmed'"
+                )
+            )
             if opened != set(pairs):
-                raise Failed(f"passed and not open: {sorted(set(pairs) - opened)[:3]}, "
-                             f"open and not passed: {sorted(opened - set(pairs))[:3]}")
+                raise Failed(
+                    f"passed and not open: {sorted(set(pairs) - opened)[:3]}, "
+                    f"open and not passed: {sorted(opened - set(pairs))[:3]}"
+                )
         others = self.sql("select state, count(*) from access.v_grants where state <> 'confirmed' group by 1")
         if others:
             raise Failed(f"grants in another state: {others}")
-        issued = self.sql("select event->'data'->>'grant_id', count(*) from accounts.v_feed "
-                          "where event->>'type' = 'grant_issued' group by 1")
+        issued = self.sql(
+            "select event->'data'->>'grant_id', count(*) from accounts.v_feed "
+            "where event->>'type' = 'grant_issued' group by 1"
+        )
         if len(issued) != expected or any(n != 1 for _, n in issued):
-            raise Failed(f"{len(issued)} grants told as issued (expected {expected}), "
-                         f"told more than once: {[i for i in issued if i[1] != 1][:3]}")
-        passed = self.sql("select event->'data'->>'stepik_user_id', event->'data'->>'lesson_id', count(*) "
-                          "from accounts.v_feed where event->>'type' = 'lesson_passed' group by 1, 2 having count(*) > 1")
+            raise Failed(
+                f"{len(issued)} grants told as issued (expected {expected}), "
+                f"told more than once: {[i for i in issued if i[1] != 1][:3]}"
+            )
+        passed = self.sql(
+            "select event->'data'->>'stepik_user_id', event->'data'->>'lesson_id', count(*) "
+            "from accounts.v_feed where event->>'type' = 'lesson_passed' group by 1, 2 having count(*) > 1"
+        )
         if passed:
             raise Failed(f"lesson_passed told more than once: {passed[:3]}")
         buyers = [b for b in self.control("GET", "/ledger")["buyers"] if b["email"] != canary]
         keys = [(b["subscription"], b["hash"]) for b in buyers if b["live"]]
         if len(keys) != len(set(keys)) or len(keys) != subscriptions:
             raise Failed(f"{len(keys)} buyers at the provider ({len(set(keys))} different), expected {subscriptions}")
-        twice = [(b["subscription"], b["created"], b["refreshed"]) for b in buyers if b["created"] != 1 or b["refreshed"]]
+        twice = [
+            (b["subscription"], b["created"], b["refreshed"]) for b in buyers if b["created"] != 1 or b["refreshed"]
+        ]
         if twice:
             raise Failed(f"asked for more than once (subscription, created, refreshed): {twice[:3]}")
         self.assert_nothing_parked()
         self.assert_no_surprises()
 
     def outboxes_empty(self):
-        return all(self.sql(f"select count(*) from {schema}.outbox")[0][0] == 0
-                   for schema in ("accounts", "learning", "access"))
+        return all(
+            self.sql(f"select count(*) from {schema}.outbox")[0][0] == 0
+            for schema in ("accounts", "learning", "access")
+        )
 
     def assert_nothing_parked(self):
         state = json.loads(self.ctl("status", "--json", check=False).stdout)
         parked = {q["name"]: q["parked"] for q in state["queues"] if q["parked"]}
         if parked:
             raise Failed(f"parked messages: {parked}\n{self.ctl('dead', 'list', check=False).stdout}")
-
