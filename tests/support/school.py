@@ -1,8 +1,6 @@
 """A running school with the sample course, for the tests of rewards and box-office."""
-import json
-import subprocess
-
-from support.world import BOT_TOKEN, COURSE, ROOT, Failed, eventually, free_port
+from support.node import run_node
+from support.world import BOT_TOKEN, COURSE, ROOT, eventually, free_port
 
 AUTHOR = "author@example.org"
 
@@ -77,18 +75,4 @@ class School:
 
     def browse(self, script, **asked):
         """Runs tests/e2e/SCRIPT with the site's address, the folder for pictures, and `asked` as JSON. Returns what it printed."""
-        done = subprocess.run(
-            [
-                "/usr/bin/node",
-                ROOT / "tests" / "e2e" / script,
-                self.world.gateway_url,
-                self.PICTURES,
-                json.dumps(asked),
-            ],
-            capture_output=True,
-            text=True,
-            timeout=900,
-        )
-        if done.returncode != 0:
-            raise Failed(f"{script} failed:\n{done.stdout}{done.stderr}")
-        return done.stdout
+        return run_node(script, self.world.gateway_url, self.PICTURES, asked)

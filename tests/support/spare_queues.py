@@ -6,6 +6,7 @@ for each spare set, named `<build>.<prefix>`. Whoever deletes the file has the s
 import contextlib
 import os
 import pathlib
+import tempfile
 
 _OF_PREFIX = 'string:prefix(element(4, {}), <<"{}.">>) =/= nomatch'
 
@@ -13,6 +14,16 @@ _OF_PREFIX = 'string:prefix(element(4, {}), <<"{}.">>) =/= nomatch'
 def queues_of(prefix):
     """An Erlang list of the queues with this prefix."""
     return f'[Q || Q <- rabbit_amqqueue:list(<<"/">>), {_OF_PREFIX.format("amqqueue:get_name(Q)", prefix)}]'
+
+
+@contextlib.contextmanager
+def spare_queue_folder(remove_queues):
+    """Sets TEST_SPARE_QUEUES for one run. The broker may outlive the run, so the sets that are left are removed."""
+    with tempfile.TemporaryDirectory(prefix="spare-queues-") as folder:
+        os.environ["TEST_SPARE_QUEUES"] = folder
+        yield
+        for file in pathlib.Path(folder).iterdir():
+            remove_queues(file.suffix[1:])
 
 
 class SpareQueues:

@@ -26,6 +26,7 @@ import urllib.parse
 import psycopg2
 
 import services
+from support.programs import program
 from support.spare_queues import SpareQueues, queues_of
 from visitor import Visitor
 
@@ -112,6 +113,12 @@ def tell_broker(expressions):
     return done.stdout
 
 
+def remove_queues(prefix):
+    if "TEST_SERVERS_DIR" in os.environ:
+        with contextlib.suppress(subprocess.SubprocessError):  # a test may have left the broker dead
+            tell_broker(f'[rabbit_amqqueue:delete(Q, false, false, <<"tests">>) || Q <- {queues_of(prefix)}], ok.')
+
+
 def wait(seconds):
     """The one place where a test lets time pass: between two looks at a condition, and between two injected faults."""
     with contextlib.suppress(TimeoutError):
@@ -146,9 +153,12 @@ def call(base, method, path, body=None, token=None, timeout=30, once=None):
 
 
 class World:
+    running = []  # conftest.py sets `failed` in these when a test fails
+
     def __init__(self, name, bin_dir=None, extra_env=None, wrap=None):
         self.name = name
-        self.bin = pathlib.Path(bin_dir or os.environ["COURSEGATE_BIN"])
+        self.bin = bin_dir and pathlib.Path(bin_dir)  # for the programs of another build
+        self.failed = False
         self.extra_env = extra_env or {}
         self.wrap = wrap or {}  # daemon -> extra environment for it alone (crash points)
         self.log_dir = ROOT / ".local" / "log" / name
@@ -200,10 +210,11 @@ class World:
                 with contextlib.suppress(psycopg2.Error):  # another world was faster
                     server.execute(f'CREATE DATABASE "{migrated}" TEMPLATE "{self.database}" STRATEGY file_copy')
         self.keep_queues(self.place("broker", "admin"))
+        World.running.append(self)
         return self
 
     def program(self, name):
-        return self.bin / name
+        return self.bin / name if self.bin else program(name)
 
     def keep_queues(self, amqp_url):
         """Starts `coursegate-ctl keep-queues`, in the place of the one that runs."""
@@ -223,16 +234,18 @@ class World:
             self.keeper.wait()
 
     def __exit__(self, kind, value, trace):
+        World.running.remove(self)
+        failed = self.failed or kind is not None
         for name in list(self.processes):
-            self.stop(name, signal.SIGKILL if kind else signal.SIGTERM)
+            self.stop(name, signal.SIGKILL if failed else signal.SIGTERM)
         if self._connection:
             self._connection.close()
         self.stop_keeper()
-        if kind or not self._spares.hand_on(self.prefix):
+        if failed or not self._spares.hand_on(self.prefix):
             self.remove_queues()
         with self._server("postgres") as db:
             db.cursor().execute(f'DROP DATABASE IF EXISTS "{self.database}" WITH (FORCE)')
-        if kind is None:
+        if not failed:
             shutil.rmtree(self.log_dir, ignore_errors=True)
         else:
             print(f"logs: {self.log_dir}", file=sys.stderr)
@@ -289,12 +302,7 @@ class World:
         return done
 
     def remove_queues(self):
-        if "TEST_SERVERS_DIR" not in os.environ:
-            return
-        with contextlib.suppress(
-            subprocess.SubprocessError
-        ):  # a broker that a test left dead: the next ones don't need these queues
-            tell_broker(f'[rabbit_amqqueue:delete(Q, false, false, <<"tests">>) || Q <- {queues_of(self.prefix)}], ok.')
+        remove_queues(self.prefix)
 
     # ---- processes -------------------------------------------------------------------------------
     def start(self, daemon, instance=None, ready=True, **env):

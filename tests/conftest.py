@@ -1,0 +1,109 @@
+"""Selects, groups and orders the tests, and keeps the logs of a failed test's system.
+
+A test takes the `world` fixture to get a system of its own. Tests share one through a fixture of their module:
+
+    @pytest.fixture(scope="module")
+    def school():
+        with World("shop") as world:
+            yield School(world)
+            world.assert_no_surprises()
+
+A suite is a folder that has such a fixture in its conftest.py, with scope="package". That scope needs an __init__.py.
+"""
+import contextlib
+import pathlib
+import re
+
+import pytest
+
+pytest.register_assert_rewrite("support")  # before the first import from it
+
+from support.spare_queues import spare_queue_folder
+from support.world import World, remove_queues
+
+TESTS = pathlib.Path(__file__).resolve().parent
+LONG_TIMEOUT_SECONDS = 90 * 60
+# These groups start first, so that none of them is still running when the other workers have finished.
+SLOWEST_GROUPS = (
+    "e2e/live",
+    "e2e/posts",
+    "e2e/shows",
+    "e2e/rewards",
+    "e2e/site",
+    "e2e/every_page",
+    "e2e/course",
+    "e2e/password",
+    "integration/demo",
+    "integration/telegram_bot",
+)
+
+
+def pytest_addoption(parser):
+    parser.addoption("--long", metavar="PART", help="run only the long tests of this part, or of all parts with 'all'")
+    parser.addoption("--only", metavar="WORD", default="", help="run only the tests with WORD in their path or name")
+    parser.addoption("--docs", action="store_true", help="write the pictures in docs/pictures again")
+
+
+def pytest_configure(config):
+    # The workers inherit the folder. Long tests get none, because some of them stop or reconfigure the broker.
+    if not hasattr(config, "workerinput") and not config.getoption("long"):
+        stack = contextlib.ExitStack()
+        stack.enter_context(spare_queue_folder(remove_queues))
+        config.add_cleanup(stack.close)
+
+
+def group_of(item):
+    """The test's suite or module, such as e2e/shows or integration/locks. One worker runs a whole group."""
+    kind, name, *_ = item.path.relative_to(TESTS).with_suffix("").parts
+    return f"{kind}/{name.removeprefix('test_')}"
+
+
+def check_long_part(part, where):
+    parts = re.findall(r"^[a-z]\S*", (TESTS / "long-parts.txt").read_text(), re.MULTILINE)
+    if part not in parts:
+        raise pytest.UsageError(f"{where}: {part} is not a part of the long tests ({', '.join(parts)})")
+
+
+def is_selected(item):
+    part, word = item.config.getoption("long"), item.config.getoption("only")
+    long = item.get_closest_marker("long")
+    is_in_tier = part in ("all", long.args[0]) if long else not part
+    return is_in_tier and (word in item.nodeid or word in item.nodeid.replace("/test_", "/"))
+
+
+@pytest.hookimpl(tryfirst=True)  # xdist reads the groups in the same hook
+def pytest_collection_modifyitems(config, items):
+    if config.getoption("long") not in (None, "all"):
+        check_long_part(config.getoption("long"), "--long")
+    for item in items:
+        item.add_marker(pytest.mark.xdist_group(group_of(item)))
+        if long := item.get_closest_marker("long"):
+            check_long_part(long.args[0], item.nodeid)
+            if not item.get_closest_marker("timeout"):
+                item.add_marker(pytest.mark.timeout(LONG_TIMEOUT_SECONDS))
+    config.hook.pytest_deselected(items=[item for item in items if not is_selected(item)])
+    ranks = {group: rank for rank, group in enumerate(SLOWEST_GROUPS)}
+    items[:] = sorted(filter(is_selected, items), key=lambda item: ranks.get(group_of(item), len(ranks)))
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport():
+    """A fixture never sees the exception of its test, so the running systems learn of the failure here."""
+    report = (yield).get_result()
+    if report.failed:
+        for running in World.running:
+            running.failed = True
+            report.sections.append((f"logs of {running.name}", str(running.log_dir)))
+
+
+@pytest.fixture
+def world(request):
+    """A migrated system for this test alone, in which no daemon runs yet."""
+    with World(re.sub(r"\W+", "_", f"{group_of(request.node)}_{request.node.name}").strip("_")) as new:
+        yield new
+
+
+@pytest.fixture(scope="session")
+def docs(pytestconfig):
+    """The folder of the documentation's pictures if --docs asks for new ones, otherwise None."""
+    return TESTS.parent / "docs" / "pictures" if pytestconfig.getoption("docs") else None
