@@ -1,0 +1,347 @@
+"""deploy/demo, started in the background by a script, with secrets from before one of its daemons existed.
+
+The long form repeats every test while another demo runs from its own folder."""
+import contextlib
+import datetime
+import html
+import http.client
+import json
+import os
+import pathlib
+import re
+import shutil
+import signal
+import subprocess
+import tempfile
+import urllib.parse
+
+import pytest
+from support import watched
+from support.programs import all_programs
+from support.world import COURSE, ROOT, Failed, Visitor, call, eventually, services
+from visitor import Refused
+
+NEWCOMER = "telegram-bot"
+
+
+def secrets_without(newcomer):
+    """What a demo keeps for its next start, as it was before this daemon came."""
+    names = [
+        "ADMIN_API_TOKEN",
+        *(
+            f"{kind}_PASSWORD_{services.variable(daemon)}"
+            for kind in ("DATABASE", "AMQP")
+            for daemon in services.daemons()
+            if daemon != newcomer
+        ),
+    ]
+    return "".join(f"{name}=kept-{number}-0123456789abcdef\n" for number, name in enumerate(names))
+
+
+class Demo:
+    def __init__(self, folder, secrets=""):
+        self.folder = folder
+        self.secrets = folder / ".local" / "demo" / "secrets"
+        self.secrets.parent.mkdir(parents=True)
+        self.secrets.write_text(secrets)
+        shutil.copytree(ROOT / "deploy", folder / "deploy")
+        for file in (ROOT / "services").glob("*/*"):
+            if file.name in ("slice.json", "demo.env"):
+                (folder / "services" / file.parent.name).mkdir(parents=True, exist_ok=True)
+                shutil.copy(file, folder / "services" / file.parent.name)
+        shutil.copytree(ROOT / "services/stage/media", folder / "services/stage/media")
+        self.output = folder / "output"
+        # a shell that runs a script switches SIGINT off for what it starts in the background
+        started = subprocess.run(
+            ["bash", "-c", 'deploy/demo >"$0" 2>&1 & echo $!', self.output],
+            cwd=folder,
+            env={**os.environ, "COURSEGATE_BIN": str(all_programs())},
+            timeout=60,
+            check=True,
+            stdout=subprocess.PIPE,
+            text=True,
+        )
+        self.pid = int(started.stdout)
+
+    def says(self, pattern, limit=900):
+        """The first match; Failed with all it said when it ended, or did not say it."""
+
+        def look():
+            found = re.search(pattern, self.output.read_text())
+            if not found and not pathlib.Path(f"/proc/{self.pid}").exists():
+                raise Failed(f"the demo ended:\n{self.output.read_text()}")
+            return found
+
+        try:
+            return eventually(limit, f"the demo says {pattern}", look)
+        except Failed as why:
+            raise Failed(f"{why}\n{self.output.read_text()}") from None
+
+    def leftovers(self):
+        out = []
+        for process in pathlib.Path("/proc").glob("[0-9]*"):
+            try:
+                words = (process / "cmdline").read_bytes() + (process / "environ").read_bytes()
+            except OSError:
+                continue
+            if f"{self.folder}/".encode() in words:
+                out.append(f"{process.name} {words[:100]!r}")
+        return out
+
+    def stop(self, how):
+        with contextlib.suppress(ProcessLookupError):
+            os.kill(self.pid, how)
+        eventually(60, f"nothing of {self.folder.name} runs any more", lambda: not self.leftovers())
+
+    def keep_logs(self):
+        kept = ROOT / ".local" / "log" / f"demo_{self.folder.name}"
+        shutil.rmtree(kept, ignore_errors=True)
+        kept.mkdir(parents=True)
+        for log in (self.output, *self.folder.rglob("*.log")):
+            shutil.copy(log, kept)
+        print(f"logs: {kept}")
+
+
+def ctl(demo, *words):
+    return subprocess.run(["deploy/demo", "ctl", *words], cwd=demo.folder, capture_output=True, text=True, timeout=180)
+
+
+@pytest.fixture(
+    scope="module",
+    params=[
+        pytest.param(1, id="alone"),
+        pytest.param(2, id="two_demos", marks=[pytest.mark.long("operations"), pytest.mark.optimised]),
+    ],
+)
+def demos(request):
+    """In the end the first demo gets Ctrl-C and the other one is killed. Neither may leave a process behind."""
+    with tempfile.TemporaryDirectory(prefix="coursegate-demo-") as parent:
+        os.chmod(parent, 0o711)  # the database's user has to walk through
+        with contextlib.ExitStack() as stack:
+
+            def start(name, stop_signal, secrets=""):
+                new = Demo(pathlib.Path(parent) / name, secrets)
+                stack.callback(new.keep_logs)
+                stack.callback(new.stop, stop_signal)
+                return new
+
+            started = [start("one", signal.SIGINT, secrets_without(NEWCOMER))]
+            started += [start(f"other{number}", signal.SIGKILL) for number in range(1, request.param)]
+            for demo in started:
+                demo.says("From now on each grant is printed")
+            sites = [site_of(demo) for demo in started]
+            assert len(set(sites)) == len(sites), "several demos show the same site"
+            yield started
+            os.kill(started[0].pid, 0)  # raises if the demo has ended by itself
+        assert ctl(started[0], "status").returncode == 1, "deploy/demo ctl finds a demo that has ended"
+
+
+def site_of(demo):
+    return demo.says(r"(http://\S+)/v1/courses")[1]
+
+
+@pytest.fixture
+def demo(demos):
+    return demos[0]
+
+
+@pytest.fixture
+def site(demo):
+    return site_of(demo)
+
+
+def test_a_new_daemon_gets_a_login_and_a_queue(demo):
+    demo.says(rf"\d+ {NEWCOMER}")
+    before, added = demo.secrets.read_text().split(secrets_without(NEWCOMER))
+    assert before == ""
+    assert f"AMQP_PASSWORD_{services.variable(NEWCOMER)}=" in added
+    assert f"queue {NEWCOMER}." in ctl(demo, "status").stdout
+
+
+def test_alerts_and_dashboards_find_their_metrics(demo, site):
+    listed = re.findall(r":(\d+) ([a-z-]+)", demo.says("metrics, readiness .*")[0])
+    ports = {name: port for port, name in listed if name in services.daemons()}
+    print(watched.check(demo.folder / ".local/demo/servers", ports, site, demo.folder))
+
+
+def test_doctor_finds_nothing(demo):
+    findings = json.loads(ctl(demo, "doctor", "--json").stdout)["findings"]
+    assert [f for f in findings if f["part"] not in ("machine", "backup")] == []  # a disk may be full
+
+
+def test_the_audit_log_names_the_writing_daemon(demo, site):
+    """Only here each daemon has a broker login of its own, by which the audit log names the writer of a row."""
+    token = re.search(r"(?m)^ADMIN_API_TOKEN=(.*)", demo.secrets.read_text())[1]
+    status, answer = call(site, "POST", "/v1/guests", {"course_id": COURSE, "email": "guest@example.org"}, token=token)
+    assert status == 201, f"no guest is invited: {status} {answer}"
+    (row,) = eventually(
+        60,
+        "the invitation is in the audit log",
+        lambda: json.loads(ctl(demo, "audit-log", "--what", "guest.invite", "--json").stdout)["rows"],
+    )
+    assert (
+        row["daemon"] == "guest-list" and row["received_at"]
+    ), f"the audit log does not name guest-list as the writer of {row}"
+
+
+def test_a_visitor_watches_the_free_lesson(site):
+    """A stranger goes from the front page to the course's product, whose poster leads to a player that lets the
+    stranger in."""
+    stranger = Visitor(site)
+    product = re.search(r'href="(/shop/[0-9a-f-]{36})">Основы', stranger.get("/"))[1]
+    free = eventually(
+        60,
+        "the product's page has a free lesson",
+        lambda: re.search(r'href="([^"]+)" data-plays="free"', stranger.get(product)),
+    )[1]
+    frame = html.unescape(re.search(r'<iframe class="player" src="([^"]+)"', stranger.get(free))[1])
+    player = stranger.get(frame)
+    assert 'data-state="plays"' in player, f"the free lesson does not play:\n{player}"
+
+
+def enter(demo, site, who):
+    """Follows the link that the demo prints, and signs in."""
+    door = urllib.parse.urlsplit(demo.says(rf"http://\S+/{who}")[0])
+    connection = http.client.HTTPConnection(door.netloc, timeout=30)
+    connection.request("GET", door.path)
+    link = connection.getresponse().getheader("Location")
+    person = Visitor(site)
+    person.first_page = person.send(link, urllib.parse.urlsplit(link).path)
+    return person
+
+
+def test_the_live_lesson_plays(demo, site):
+    """The student's link leads to a page with chat and offer, whose token gets a playlist from the edge."""
+    ann = enter(demo, site, "student/live")
+    assert (
+        "Видно и слышно?" in ann.first_page and "Основы Python: все уроки сразу" in ann.first_page
+    ), f"the live lesson lacks its chat or its offer:\n{ann.first_page}"
+    show, csrf = (re.search(pattern, ann.first_page)[1] for pattern in ('data-live="([^"]+)"', 'data-csrf="([^"]+)"'))
+    base = json.loads(ann.get(f"/live/{show}/token", {"csrf": csrf}))["base"]
+
+    def has_segments():
+        with contextlib.suppress(Refused, OSError):
+            return ".ts" in ann.get(f"{base}index.m3u8")
+
+    eventually(120, "the edge has the lesson's picture", has_segments)
+
+
+def test_the_graduate_has_her_rewards(demo, site):
+    """The graduate's first page leads to her certificate and to the exam, she has points, and a gift for her waits
+    for the author."""
+    maria, author = enter(demo, site, "graduate"), enter(demo, site, "author")
+    printed = demo.says(r"her certificate is http://[^/]+(/certificates/\w+)")[1]
+    assert f'href="{printed}"' in maria.get("/dashboard") and "Maria Sokolova" in maria.get(
+        printed
+    ), f"the graduate's dashboard does not lead to {printed}"
+    exam = eventually(
+        60,
+        "the graduate is asked to the exam",
+        lambda: re.search(r'href="(/exams/[0-9a-f-]{36})"', maria.get("/certificates")),
+    )[1]
+    assert "Questions to answer <strong>5<" in maria.get(exam), f"the exam lacks questions:\n{maria.get(exam)}"
+    eventually(
+        60, "the graduate has points", lambda: re.search(r"[1-9][0-9,]+</strong> points in all", maria.get("/place"))
+    )
+    eventually(120, "a gift waits for the author", lambda: "/admin/gifts?" in author.get("/admin"))
+
+
+def test_the_show_has_seats_on_sale(demo, site):
+    """A stranger can buy one of the three places of a show that begins on the day of the demo's start."""
+    page = Visitor(site).get(demo.says(r"at an event +http://[^/]+(/events/\S+)")[1])
+    start = datetime.datetime.fromisoformat(re.search(r'itemprop="startDate" datetime="([^"]+)"', page)[1])
+    in_moscow = start + datetime.timedelta(hours=3)
+    hours_ahead = (start - datetime.datetime.now(datetime.timezone.utc)) / datetime.timedelta(hours=1)
+    assert (
+        "Осталось 3 места" in page and ">Купить<" in page and in_moscow.hour >= 19 and -1 < hours_ahead <= 19.25
+    ), f"the demo's show is not this evening, or has not three places on sale:\n{page}"
+
+
+def channels_in(sandbox):
+    """The posts and links of the sandbox's channels, by title."""
+    chats = [
+        call(sandbox, "GET", f"/control/telegram/chats/{chat['id']}")[1]
+        for chat in call(sandbox, "GET", "/control/telegram/chats")[1]["chats"]
+    ]
+    return {
+        chat["title"]: {
+            "id": chat["id"],
+            "links": [link["invite_link"] for link in chat["links"]],
+            "posts": [
+                (m["message_id"], m["link_preview_options"]["url"]) for m in chat["messages"] if "reply_markup" in m
+            ],
+        }
+        for chat in chats
+    }
+
+
+def ready_channels(sandbox):
+    def look():
+        now = channels_in(sandbox)
+        return now["Новости школы"]["posts"] and now["Клуб питонистов"]["links"] and now
+
+    return eventually(120, "the post is out, and the closed channel has a link", look)
+
+
+def test_the_closed_channel_is_on_sale(demo, site):
+    page = enter(demo, site, "student/club").first_page
+    assert "/order" in page
+    assert "Клуб питонистов" in page
+
+
+def test_the_public_channel_has_a_post_with_a_poster(demo, site):
+    sandbox, name = demo.says(r"in Telegram +(http://[^/]+)/(\w+)").groups()
+    assert "phone.js" in Visitor(sandbox).get(f"/{name}")
+    Visitor(site).get(ready_channels(sandbox)["Новости школы"]["posts"][0][1])
+
+
+def test_killed_daemons_come_back_and_nothing_is_lost(demos):
+    demo, *others = demos
+    sandbox = demo.says(r"in Telegram +(http://[^/]+)/")[1]
+    before = ready_channels(sandbox)
+
+    def post_ids(channels):
+        return [(channel["id"], [post[0] for post in channel["posts"]]) for channel in channels.values()]
+
+    def channels_are_back():
+        now = channels_in(sandbox)
+        return len(now) == 2 and now["Клуб питонистов"]["links"] and post_ids(now) == post_ids(before)
+
+    for name in ("boomstream-grant", "sandbox"):
+        os.kill(int(demo.says(rf"(\d+) {name}")[1]), signal.SIGKILL)
+        demo.says(
+            rf"{name} was killed \(SIGKILL\); it is started again[^~]*\n"
+            r"lost: nothing. Passed on Stepik: [56][0-9] lessons"
+        )
+    eventually(60, "the sandbox has its channels again", channels_are_back)
+    for other in others:
+        assert "killed" not in other.output.read_text()
+    status = json.loads(ctl(demo, "status", "--json").stdout)
+    assert status["ok"], status
+    link = urllib.parse.urlsplit(demo.says(r"http://\S+/author")[0])
+    assert call(link.geturl(), "GET", link.path)[0] == 303
+
+
+def test_the_documented_commands_work(demo):
+    """Every line of docs/running.md, "The operator's commands", works as it is typed."""
+    lines = re.findall(r"(?m)^deploy/demo ctl .*", (ROOT / "docs/running.md").read_text())
+    assert len(lines) >= 10
+    for line in lines:
+        done = subprocess.run(line, shell=True, cwd=demo.folder, capture_output=True, text=True, timeout=180)
+        assert done.returncode == 0, f"{line}\n{done.stdout}{done.stderr}"
+        if " why " in line:
+            shown = done.stdout.splitlines()
+            assert 6 < len(shown) <= 24 and max(map(len, shown)) <= 160 and "{" not in done.stdout, done.stdout
+
+
+def test_errors_of_commands_are_sentences_without_addresses(demo):
+    for words, said in (
+        (["reset-factor", "ann@example.org", "--reason", "lost"], "second factor"),
+        (["courses", "read", "1"], "course"),
+        (["why", "ann@example.org", "1"], "lesson 1"),
+        (["backup", "list"], "docs/running.md"),
+    ):
+        done = ctl(demo, *words)
+        assert (
+            done.returncode == 1 and said in done.stderr and not re.search(r"http:|/v1/|127\.0", done.stderr)
+        ), f"deploy/demo ctl {' '.join(words)} ends with {done.returncode}: {done.stderr}"
