@@ -5,11 +5,10 @@ import random
 import time
 
 from support.phone import OFFSET
-from support.world import COURSE
+from support.world import COURSE, ROOT
 
 FIRST = 900_000_000  # Stepik's id of the first, as in site_students.sql
 KINDS_OF_STUDENTS = 50  # so many in a row have passed 0 to 49 lessons, and some wait for a video (site_students.sql)
-ROOT = pathlib.Path(__file__).resolve().parents[2]
 
 
 def add_course(world):
@@ -82,7 +81,7 @@ class Students:
 
     def grow_to(self, count):
         began = time.monotonic()
-        text = (ROOT / "tests/bench/site_students.sql").read_text()
+        text = pathlib.Path(__file__).with_name("site_students.sql").read_text()
         while self.count < count:
             last = min(count, self.count + 10000) - 1
             self.world.sql("BEGIN;" + text % {"course": COURSE, "first": self.count, "last": last} + "COMMIT")
