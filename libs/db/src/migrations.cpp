@@ -8,6 +8,11 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <map>
+#include <set>
+#include <span>
+
 namespace coursegate::db {
 
 namespace {
@@ -31,12 +36,52 @@ std::string quoted(const std::string& schema)
     return out + "\"";
 }
 
+std::string hash_of(const migration& m)
+{
+    return base::to_hex(base::sha256(m.sql));
+}
+
+// The hashes of the applied migrations, by "schema/name".
+std::map<std::string, std::string> applied_hashes(transaction& tx, const std::vector<migration>& all)
+{
+    std::set<std::string> schemas;
+    for (const auto& m : all)
+        schemas.insert(m.schema);
+    std::map<std::string, std::string> out;
+    for (const auto& schema : schemas) {
+        const auto table = quoted(schema) + ".schema_migrations";
+        if (!get<bool>(tx.exec(find_table, table)[0], "there"))
+            continue;
+        const auto select = "select name, sha256 from " + table;
+        for (const auto& row : tx.exec(statement{"db.migrations_applied", select, false}))
+            out.emplace(schema + "/" + get<std::string>(row, "name"), get<std::string>(row, "sha256"));
+    }
+    return out;
+}
+
+migration_state compare(transaction& tx, const std::vector<migration>& all)
+{
+    auto hashes = applied_hashes(tx, all);
+    migration_state out;
+    for (const auto& m : all) {
+        const auto path = m.schema + "/" + m.name;
+        const auto found = hashes.extract(path);
+        if (found.empty())
+            out.pending.push_back(path);
+        else if (found.mapped() != hash_of(m))
+            out.conflicts.push_back(path + " was edited");
+    }
+    for (const auto& [path, hash] : hashes)
+        out.conflicts.push_back(path + " no longer exists");
+    return out;
+}
+
 constexpr int most_tries = 1200; // a second apart: a dump may take long
 
 bool apply(transaction& tx, const migration& m, bool others_work)
 {
     const auto schema = quoted(m.schema);
-    const auto hash = base::to_hex(base::sha256(m.sql));
+    const auto hash = hash_of(m);
 
     // Building an index takes its time; the lock below may have to wait for another run's.
     tx.exec_script("set local statement_timeout = 0; set local idle_in_transaction_session_timeout = 0");
@@ -54,8 +99,7 @@ bool apply(transaction& tx, const migration& m, bool others_work)
     if (!known.empty()) {
         if (get<std::string>(known[0], "sha256") != hash)
             throw std::runtime_error(
-                fmt::format("migration {}/{} was changed after it had been applied: write a new one instead",
-                    m.schema, m.name));
+                fmt::format("another version has just applied a different {}/{}", m.schema, m.name));
         return true;
     }
 
@@ -71,8 +115,28 @@ bool apply(transaction& tx, const migration& m, bool others_work)
 
 } // namespace
 
+void migration_state::require_no_conflicts() const
+{
+    if (conflicts.empty())
+        return;
+    constexpr std::size_t max_listed = 5;
+    const auto listed = std::span(conflicts).first(std::min(conflicts.size(), max_listed));
+    const auto others = conflicts.size() - listed.size();
+    throw std::runtime_error(fmt::format(
+        "the database's applied migrations differ from this version's files: {}{}. Nothing was changed. "
+        "Databases cannot be upgraded before version 1.0.0: run the version that migrated this one, or "
+        "start with an empty database",
+        fmt::join(listed, ", "), others == 0 ? "" : fmt::format(", and {} more", others)));
+}
+
+migration_state compare_migrations(session& owner, const std::vector<migration>& all)
+{
+    return owner.transact([&](transaction& tx) { return compare(tx, all); });
+}
+
 std::vector<applied> migrate(session& owner, const std::vector<migration>& all)
 {
+    compare_migrations(owner, all).require_no_conflicts();
     std::vector<applied> out;
     out.reserve(all.size());
     for (const auto& m : all) {
@@ -99,6 +163,7 @@ std::vector<applied> migrate(session& owner, const std::vector<migration>& all)
 
 void migrate(transaction& owner, const std::vector<migration>& all)
 {
+    compare(owner, all).require_no_conflicts();
     for (const auto& m : all)
         apply(owner, m, false);
 }

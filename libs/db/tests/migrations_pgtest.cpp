@@ -46,19 +46,37 @@ TEST_CASE("migrations run once, in order, in their own schema")
     CHECK(number(owner, "select count(*) as n from learning.lessons") == 1);
 }
 
-TEST_CASE("a migration changed after it was applied is refused by name")
+TEST_CASE("a database whose applied migrations differ from the files is refused and left unchanged")
 {
     testkit::database empty(false);
-    db::migrate(empty.owner(), two());
-    auto changed = two();
-    changed[1].sql += " ";
-    try {
-        db::migrate(empty.owner(), changed);
-        FAIL("accepted");
+    auto& owner = empty.owner();
+    db::migrate(owner, two());
+
+    auto files = two();
+    std::string conflict;
+    SECTION("an edited file")
+    {
+        files[1].sql += " ";
+        conflict = "learning/0002_add_title.sql was edited";
     }
-    catch (const std::runtime_error& e) {
-        CHECK(std::string(e.what()).find("learning/0002_add_title.sql") != std::string::npos);
+    SECTION("a deleted file")
+    {
+        files.pop_back();
+        conflict = "learning/0002_add_title.sql no longer exists";
     }
+    // These two would run before the conflict is reached.
+    files.insert(files.begin(), {"learning", "0000_notes.sql", "create table notes (id int)"});
+    files.insert(files.begin(), {"access", "0001_notes.sql", "create table notes (id int)"});
+
+    const auto state = db::compare_migrations(owner, files);
+    CHECK(state.conflicts == std::vector{conflict});
+    CHECK(state.pending == std::vector<std::string>{"access/0001_notes.sql", "learning/0000_notes.sql"});
+    CHECK_THROWS_WITH(db::migrate(owner, files), Catch::Contains(conflict));
+    CHECK_THROWS_WITH(
+        owner.transact([&](db::transaction& tx) { db::migrate(tx, files); }), Catch::Contains(conflict));
+    CHECK(number(owner, "select count(*) as n from pg_namespace where nspname = 'access'") == 0);
+    CHECK(number(owner, "select count(*) as n from pg_class where relname = 'notes'") == 0);
+    CHECK(number(owner, "select count(*) as n from learning.schema_migrations") == 2);
 }
 
 TEST_CASE("a migration that fails leaves nothing of itself and all before it")

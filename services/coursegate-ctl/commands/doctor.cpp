@@ -8,7 +8,6 @@
 #include "clients/programs.hpp"
 #include "clients/settings_store.hpp"
 #include "domain/new_settings.hpp"
-#include "storage/migration_state.hpp"
 #include "storage/sealed_boxes.hpp"
 #include "storage/server_state.hpp"
 #include "storage/system_state.hpp"
@@ -120,8 +119,14 @@ void look_at_broker_guest(examination& x)
 
 void look_at_database(examination& x, db::session& owner)
 {
-    if (const auto m = compare_migrations(owner); !m.to_come.empty()) {
-        x.wrong(fmt::format("migrations that have not run: {}", fmt::join(m.to_come, ", ")),
+    const auto migrations = db::compare_migrations(owner, slices::migrations());
+    if (!migrations.conflicts.empty()) {
+        x.wrong("another version has migrated it: " + migrations.conflicts.front(), "install that version",
+            "versionsdiffer");
+        return;
+    }
+    if (!migrations.pending.empty()) {
+        x.wrong(fmt::format("migrations that have not run: {}", fmt::join(migrations.pending, ", ")),
             "coursegate-ctl upgrade", "versionsdiffer");
         return; // the other checks need tables that may be missing
     }

@@ -265,11 +265,10 @@ bool are_daemons_started()
     return has_units() && run_program({"systemctl", "is-active", "coursegate.target"}).code == 0;
 }
 
-bool restart_daemons(gateway_turn turn)
+bool restart_daemons()
 {
-    const bool is_first = turn == gateway_turn::first;
     if (!has_units()) {
-        fmt::print("now restart every daemon, web-gateway {}\n", is_first ? "first" : "last");
+        fmt::print("now restart every daemon, web-gateway first\n");
         return false;
     }
     const std::vector<std::string> gateway{"systemctl", "try-restart", "coursegate@web-gateway.service"};
@@ -277,8 +276,8 @@ bool restart_daemons(gateway_turn turn)
     for (const auto& daemon : daemon_names())
         if (daemon != "web-gateway")
             others.push_back("coursegate@" + daemon + ".service");
-    run_program(is_first ? gateway : others);
-    run_program(is_first ? others : gateway);
+    run_program(gateway); // first, because the other daemons' pages rely on what it sends
+    run_program(others);
     if (are_daemons_started())
         run_program({"systemctl", "start", "coursegate.target"}); // starts daemons that are new in the target
     return true;

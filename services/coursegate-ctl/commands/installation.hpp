@@ -48,15 +48,9 @@ bool has_units();
 // Whether the daemons are meant to run now.
 bool are_daemons_started();
 
-// When web-gateway restarts among the daemons.
-enum class gateway_turn
-{
-    first,
-    last,
-};
 // Restarts the running daemons, and starts new ones. If they are not systemd units, it prints that the
 // operator must restart them, and returns false.
-bool restart_daemons(gateway_turn turn = gateway_turn::first);
+bool restart_daemons();
 
 // The address of the daemon's admin port: http://127.0.0.1:9201. Empty if the settings have none.
 std::string admin_url(const setting_values& all, const std::string& daemon);

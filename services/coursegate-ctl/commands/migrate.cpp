@@ -1,9 +1,8 @@
-// migrate: schemas, tables, roles, broker topology. One run brings any earlier state up to date; a crash
-// anywhere leaves whole migrations applied, and the next run goes on.
+// migrate: schemas, tables, roles, broker topology. It refuses a database whose applied migrations differ
+// from the files. A crash anywhere leaves whole migrations applied, and the next run continues.
 #include "commands/command.hpp"
 
 #include "clients/urls.hpp"
-#include "storage/migration_state.hpp"
 
 #include "coursegate/amqp/caretaker.hpp"
 #include "coursegate/amqp/inspect.hpp"
@@ -38,7 +37,9 @@ bool is_declared(const amqp::settings& broker, const amqp::topology& topology)
 
 int say_what_would_happen(db::session& owner, const amqp::settings& broker, bool as_json)
 {
-    const auto migrations = compare_migrations(owner).to_come;
+    const auto state = db::compare_migrations(owner, slices::migrations());
+    state.require_no_conflicts();
+    const auto& migrations = state.pending;
     const auto missing = amqp::caretaker(broker, slices::whole_topology()).missing();
     if (as_json) {
         fmt::print("{}\n",

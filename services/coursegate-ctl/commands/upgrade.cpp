@@ -1,6 +1,5 @@
-// upgrade: takes an installation to the version of these programs, or back by one version. The old daemons
-// keep running meanwhile. Every migration works with the previous code, so nothing has to stop. web-gateway
-// restarts first, and last on the way back, because the other daemons' pages rely on what their gateway sends.
+// upgrade: takes an installation to the version of these programs, while the old daemons keep running. Like
+// migrate, it refuses a database whose applied migrations differ from the files, before it changes anything.
 //
 // After an interruption it is safe to run again.
 #include "commands/command.hpp"
@@ -9,7 +8,6 @@
 #include "clients/gateway.hpp"
 #include "clients/settings_store.hpp"
 #include "domain/new_settings.hpp"
-#include "storage/migration_state.hpp"
 
 #include "coursegate/amqp/caretaker.hpp"
 #include "coursegate/runtime/settings.hpp"
@@ -67,23 +65,22 @@ int run_upgrade(runtime::environment& env, const std::vector<std::string>& words
     env.finish();
 
     db::session session{owner};
-    const auto migrations = compare_migrations(session);
+    const auto migrations = db::compare_migrations(session, slices::migrations());
+    migrations.require_no_conflicts();
     const auto missing = amqp::caretaker(broker, slices::whole_topology()).missing();
     auto all = read_settings_file();
     const bool has_file = !all.empty(); // in containers the settings come from the environment
     const auto made = has_file ? add_missing(all, asked_settings()) : std::vector<std::string>{};
-    const bool goes_back = !migrations.unknown.empty();
 
     fmt::print("to version {}\n", COURSEGATE_VERSION);
     say("new settings, made by themselves", made);
-    say("migrations, while the daemons go on", migrations.to_come);
+    say("migrations, while the daemons go on", migrations.pending);
     say("new at the broker", missing);
-    say("of a later version, which this one leaves alone", migrations.unknown);
-    if (made.empty() && migrations.to_come.empty() && missing.empty())
+    if (made.empty() && migrations.pending.empty() && missing.empty())
         fmt::print("database, broker and settings are ready for it\n");
     if (args.has("--check")) {
         say_who_runs();
-        fmt::print("they restart at the end, web-gateway {}\n", goes_back ? "last" : "first");
+        fmt::print("they restart at the end, web-gateway first\n");
         return 0;
     }
     if (has_file) {
@@ -92,7 +89,7 @@ int run_upgrade(runtime::environment& env, const std::vector<std::string>& words
     }
     else
         run_migrate(env, {});
-    restart_daemons(goes_back ? gateway_turn::last : gateway_turn::first);
+    restart_daemons();
     fmt::print("this is version {}\n", COURSEGATE_VERSION);
     return 0;
 }

@@ -1,7 +1,7 @@
 // Dumps all data of all slices as lines of JSON, and loads it back. It reads PostgreSQL's catalogue, so a new
 // table is included automatically.
 //
-//   {"coursegate_dump":1,"keys":["XwyaEQ=="],"migrations":{"access":["0000_create_outbox.sql", …], …}}
+//   {"coursegate_dump":1,"keys":["XwyaEQ=="],"migrations":{"access":{"0001_grants.sql":"<SHA-256>", …}, …}}
 //   ["accounts.users",{"id":"018f…","email":"anna@example.org", …}]
 //   ["accounts.feed_seq_seq",{"last_value":17,"is_called":true}]
 //
@@ -40,7 +40,7 @@ struct load_order
 // so that `migrate` afterwards upgrades them like any database of that age. One transaction: any error or
 // interruption leaves everything as before. Returns the number of rows.
 //
-// Throws runtime_error with the reason: a damaged file, a dump of a later version, a key that is missing
+// Throws runtime_error with the reason: a damaged file, a dump with other migrations, a key that is missing
 // here, daemons that are connected, or a database that already has people.
 std::int64_t load_dump(db::session& owner, const base::keyring& keys, const load_order& order);
 

@@ -43,16 +43,18 @@ constexpr db::statement select_places{"ctl.transaction_ids", R"(
 // The migrations of this version that the dump had applied.
 std::vector<db::migration> migrations_of(const nlohmann::json& head)
 {
-    std::set<std::pair<std::string, std::string>> had;
-    for (const auto& [schema, names] : head.at("migrations").items())
-        for (const auto& name : names)
-            had.emplace(schema, name.get<std::string>());
+    std::set<std::pair<std::string, std::string>> had; // "schema/name" and the file's hash
+    for (const auto& [schema, files] : head.at("migrations").items())
+        for (const auto& [name, hash] : files.items())
+            had.emplace(schema + "/" + name, hash.get<std::string>());
     auto out = slices::migrations();
-    std::erase_if(out, [&](const auto& m) { return had.erase({m.schema, m.name}) == 0; });
+    std::erase_if(out, [&](const auto& m) {
+        return had.erase({m.schema + "/" + m.name, base::to_hex(base::sha256(m.sql))}) == 0;
+    });
     if (!had.empty())
-        throw std::runtime_error(
-            fmt::format("the dump is of a later version, which has {}/{}: upgrade this one first",
-                had.begin()->first, had.begin()->second));
+        throw std::runtime_error(fmt::format(
+            "the dump's migration {} differs or is missing here: load it with the version that wrote it",
+            had.begin()->first));
     return out;
 }
 

@@ -25,7 +25,7 @@ std::string head_of(db::transaction& tx, const std::vector<std::string>& schemas
         keys += fmt::format("{}\"{}\"", keys.empty() ? "" : ",", base::to_base64(mark.substr(1)));
     for (const auto& schema : schemas) {
         const auto names = fmt::format(
-            "select json_agg(name order by name collate \"C\")::text as names from {}.schema_migrations",
+            "select json_object_agg(name, sha256 order by name collate \"C\")::text as names from {}.schema_migrations",
             schema);
         migrations += fmt::format(R"({}"{}":{})", migrations.empty() ? "" : ",", schema,
             db::get<std::string>(tx.exec(db::statement{"ctl.migration_names", names, false})[0], "names"));

@@ -91,3 +91,12 @@ TEST_CASE("what an earlier version has dumped comes back byte by byte, and grows
     db::migrate(owner, slices::migrations());
     CHECK(fresh.number("select count(*) from accounts.users where email = 'anna@example.org'") == 1);
 }
+
+TEST_CASE("a dump that was written with an edited migration is refused")
+{
+    testkit::database database;
+    database.sql("update guests.schema_migrations set sha256 = 'other' where name = '0000_messaging.sql'");
+    const auto dump = dumped(database.owner());
+    CHECK_THROWS_WITH(load(database.owner(), dump, made_of('k'), true),
+        Catch::Contains("guests/0000_messaging.sql differs"));
+}

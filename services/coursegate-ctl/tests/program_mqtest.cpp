@@ -156,6 +156,23 @@ TEST_CASE("migrate brings an empty system up, and a second run finds nothing to 
     amqp::remove(t.broker.settings(), slices::whole_topology());
 }
 
+TEST_CASE("migrate and upgrade refuse a database that another version has migrated")
+{
+    testkit::database database;
+    terminal t(slices::whole_topology());
+    database.sql("insert into webhooks.schema_migrations (name, sha256) values ('0900_other.sql', '')");
+    database.sql("drop schema guests cascade"); // it is migrated before webhooks
+    const std::vector<std::vector<std::string>> commands{
+        {"migrate"}, {"migrate", "--dry-run"}, {"upgrade", "--check"}};
+    for (const auto& command : commands) {
+        const auto done = t.ctl(command, database.url());
+        INFO(done.output);
+        CHECK(done.code != 0);
+        CHECK(done.says("webhooks/0900_other.sql no longer exists. Nothing was changed."));
+    }
+    CHECK(database.number("select count(*) from pg_namespace where nspname = 'guests'") == 0);
+}
+
 TEST_CASE("status tells a script whether something is wrong, and what")
 {
     testkit::database database;

@@ -1,5 +1,5 @@
-// Forward-only migrations: files NNNN_verb_noun.sql, applied in order, each in its own transaction, never
-// edited once merged. One code path for compose, production and tests.
+// Forward-only migrations: files NNNN_topic.sql, applied in order, each in its own transaction. One code path
+// for compose, production and tests.
 #pragma once
 
 #include "coursegate/db/pool.hpp"
@@ -12,7 +12,7 @@ namespace coursegate::db {
 struct migration
 {
     std::string schema; // "learning": search_path while it runs; its schema_migrations table remembers it
-    std::string name;   // "0001_create_course_structure.sql"
+    std::string name;   // "0001_courses.sql"
     std::string sql;
 };
 
@@ -23,12 +23,26 @@ struct applied
     bool was_there; // false: applied now
 };
 
+// How a database differs from the migration files.
+struct migration_state
+{
+    std::vector<std::string> pending; // "learning/0002_progress.sql"
+    std::vector<std::string>
+        conflicts; // applied, but "learning/0001_courses.sql was edited" or "… no longer exists"
+
+    // Throws std::runtime_error that names the conflicts and says what the operator can do.
+    void require_no_conflicts() const;
+};
+
+// Reads only the schemas that occur in `all`.
+migration_state compare_migrations(session& owner, const std::vector<migration>& all);
+
 // Creates missing schemas and <schema>.schema_migrations(name, sha256, applied_at), applies what is missing.
 // Each file is looked up and applied in one transaction under a database-wide advisory lock that ends with
 // it: several runs at once take turns file by file, and none applies a file twice. (A session-level lock
 // would be lost unnoticed with its connection.) A crash between two files leaves the earlier ones applied;
-// the next run continues from there. Throws std::runtime_error naming the file whose hash changed or whose
-// SQL failed.
+// the next run continues from there. Throws std::runtime_error naming the file whose SQL failed. A database
+// with conflicts is refused before anything is changed.
 std::vector<applied> migrate(session& owner, const std::vector<migration>& all);
 
 // The same inside the caller's transaction, whose search_path it changes. For code that brings its own
